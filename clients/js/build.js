@@ -1,5 +1,5 @@
 // Builds src into dist: muster.js (ES module), muster.cjs (CommonJS) and their type declarations.
-// muster.react.* holds the React hooks, and muster.server.* the backend SDK.
+// muster.presence.* holds the presence-only client, muster.react.* the hooks, and muster.server.* the backend SDK.
 // With --check it writes nothing and fails if the committed files are stale.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,8 +16,24 @@ const licences = ["jose/LICENSE.md", "standardwebhooks/LICENSE", "standardwebhoo
   .map((file) => `/*! ${file}\n\n${readFileSync(join(here, "node_modules", file), "utf8")}*/`)
   .join("\n");
 
+// The presence-only client is minified, including the names below. They belong to internal classes, and must not be
+// names in the public API, the protocol, the storage or the platform.
+const INTERNAL = `
+  admitted asked assertStarted back background become begin begun beside bytes callers cancelled catchUp cause change
+  check compare conn current declare declared delay deviceChanged dial dialing discard doubt drop emit endAll ended
+  entered envelope expectPings failed failures finish flush followed follows forgetUser go handOver hidden hide idleMs
+  ids input inputAt is isAway keep lateReply left list listen lose lost mark mend merge method named news note offer
+  onPart onScreen open openStore openStream openedAt parting pause paused persistent pong prepare pump recall
+  recentRooms redial reenter refreshable refreshed refuse refused release renew renewIn renewed replaced report
+  requestWatch restore restricted retry retryRefused roomChanged run say seen selfAt sent serverTime session settled
+  slip slower snapshot start store stray subject subscriptions sync tab timer track tried tries typists unasked
+  unreadable unseen up view visibility visibilityChanged wanted welcome worked writes
+`;
+const minify = { mangleProps: { include: new RegExp(`^(${INTERNAL.trim().split(/\s+/).join("|")})$`) } };
+
 for (const [name, input, banner] of [
   ["muster", "src/index.ts"],
+  ["muster.presence", "src/presenceonly.ts"],
   ["muster.react", "src/react/index.ts", '"use client";'],
   ["muster.server", "src/server/index.ts", licences],
 ]) {
@@ -27,7 +43,8 @@ for (const [name, input, banner] of [
     [`${name}.js`, { format: "esm" }],
     [`${name}.cjs`, { format: "cjs", comments: { jsdoc: false } }],
   ]) {
-    const { output } = await bundle.generate({ banner, ...options });
+    const small = name === "muster.presence" && { minify, comments: false };
+    const { output } = await bundle.generate({ banner, ...options, ...small });
     built.set(file, output[0].code);
   }
 }
@@ -57,6 +74,16 @@ function oneFile(folder) {
   return out.join("");
 }
 
+/** Repeats the members that Muster inherits in its own declaration, so that it lists the complete API in one place. */
+function withInherited(text) {
+  const body = (name) => text.match(new RegExp(`^declare class ${name}<.*\\n((?: .*\\n)*)\\}`, "m"))[1];
+  const members = (name) => body(name).match(/^(?: {4}\/\*\*[\s\S]*?\*\/\n)? {4}[\w#].*\n(?: {4}[ }].*\n)*/gm);
+  const nameOf = (member) => member.match(/^ {4}(?:get |readonly )?([\w#]+)/m)[1];
+  const own = new Set(members("Muster").map(nameOf));
+  const inherited = members("PresenceClient").filter((member) => !own.has(nameOf(member)));
+  return text.replace(body("Muster"), (muster) => muster + inherited.join(""));
+}
+
 /** Joins the declarations of the React hooks and of their views, with one import of the client's types. */
 function hooksFile(folder) {
   const text = ["index", "views"].map((file) => readFileSync(join(folder, `${file}.d.ts`), "utf8")).join("");
@@ -71,8 +98,13 @@ try {
   execFileSync(process.execPath, [join(here, "node_modules/typescript/bin/tsc"), "-p", here, "--outDir", types], {
     stdio: "inherit",
   });
-  const declarations = oneFile(types);
+  const declarations = withInherited(oneFile(types));
   built.set("muster.d.ts", declarations).set("muster.d.cts", declarations);
+  const presence = (from) => `export { MusterError, PresenceClient, PresenceClient as Muster } from "${from}";
+export type { Connection, MusterEvent, Presence, PresenceChange, PresenceEvents, PresenceOptions } from "${from}";
+export type { Room, RoomEvent, RoomOptions, wire } from "${from}";
+`;
+  built.set("muster.presence.d.ts", presence("./muster.js")).set("muster.presence.d.cts", presence("./muster.cjs"));
   const hooks = hooksFile(join(types, "react"));
   built.set("muster.react.d.ts", hooks.replaceAll("../index.js", "./muster.js"));
   built.set("muster.react.d.cts", hooks.replaceAll("../index.js", "./muster.cjs"));

@@ -1,16 +1,20 @@
 // Package js embeds the JavaScript client so that the server can serve it. npm run build bundles the modules in src
-// into dist, which is committed. The user's manual is docs/reference/javascript.md.
+// into dist, which is committed. The user's manual is docs/reference/javascript.md, and
+// docs/internals/writing-an-sdk.md has the rules that the client follows.
 //
 // In src, begin with
 //
 //	index.ts, muster.ts, options.ts    what an application sees
-//	client.ts                          joins the parts below
-//	host.ts                            what lobbies need from the client, as interfaces
+//	presenceonly.ts, presence.ts       the presence-only entry point, and the class that Muster extends
+//	client.ts, fullclient.ts, chat.ts  join the parts below: those for presence, all others, and those for chat
 //	session.ts, conn.ts, token.ts      reconnects; one socket; the token
-//	wishes.ts, claims.ts               what is declared anew: users and rooms; claims of the session
-//	view.ts, room.ts, outbox.ts        what comes back
-//	log.ts, sending.ts, once.ts        what is said in rooms that last, and what goes there
-//	lobbies.ts, tickets.ts             the ways into a lobby
+//	writes.ts, durable.ts              the write queue; its persistence, tabs and cancellation
+//	ordering.ts, savedwrites.ts        which writes wait for which; their format in storage
+//	subscriptions.ts, claims.ts        what each connection restores: users and rooms; claims of the session
+//	view.ts, room.ts, outbox.ts        presence, occupants and outbox entries
+//	logs.ts, log.ts, window.ts         fetching the logs of rooms; one log's cursor; the messages on screen
+//	conversations.ts, unsent.ts        the conversation list; messages that are not in the log yet
+//	lobbies.ts, tickets.ts, host.ts    the ways into a lobby; what they need from the client
 //	lobby.ts, seats.ts                 one lobby; how an entry changes it
 //	device.ts, tab.ts, storage.ts      which device this is; what the browser keeps
 //	page.ts, input.ts                  what the browser tells; whether the user is there

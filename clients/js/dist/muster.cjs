@@ -140,12 +140,10 @@ const DEDUPLICATED = [
 	"unpin"
 ];
 // src/retry.ts
-const BACKOFF_MS = {
-	min: 200,
-	max: 2e4
-};
+const MIN_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 2e4;
 function backoff(n, retryAfterMs = 0, random = Math.random) {
-	const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
+	const cap = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(n, 16));
 	return Math.max(retryAfterMs, random() * cap);
 }
 function verdict(code, canRefresh) {
@@ -158,130 +156,34 @@ function abortable(promise, signal) {
 	if (!signal) return promise;
 	return new Promise((resolve, reject) => {
 		const aborted = () => reject(reasonOf(signal));
+		if (signal.aborted) aborted();
 		signal.addEventListener("abort", aborted, { once: true });
 		promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
 	});
 }
-// src/tab.ts
-const DUPLICATE_MS = 300;
-function newId() {
-	const bytes = /* @__PURE__ */ new Uint8Array(16);
-	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
-	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
-}
-function messageId(ms) {
-	const random = newId();
-	const variant = (parseInt(random.slice(0, 1), 16) & 3 | 8).toString(16);
-	const hex = `${Math.floor(ms).toString(16).padStart(12, "0")}7${random.slice(1, 4)}${variant}${random.slice(4, 19)}`;
-	return [
-		hex.slice(0, 8),
-		hex.slice(8, 12),
-		hex.slice(12, 16),
-		hex.slice(16, 20),
-		hex.slice(20)
-	].join("-");
-}
-const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
-var Tab = class {
-	#store;
-	#channel;
-	#nonce = newId();
-	#asking = false;
-	#taken = false;
-	device;
-	renewed = false;
-	constructor(store) {
-		this.#store = store;
-		this.device = this.get("device") || "";
-	}
-	get(key) {
-		return this.#store.getItem(key);
-	}
-	set(key, value) {
-		if (value) this.#store.setItem(key, value);
-		else this.#store.removeItem(key);
-	}
-	attempt() {
-		const next = Number(this.get("attempt")) + 1;
-		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
-		this.set("attempt", String(n));
-		return n;
-	}
-	is(named) {
-		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
-	}
-	static beside(named) {
-		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
-	}
-	renew(device = newId()) {
-		this.renewed = this.device !== "";
-		this.device = device;
-		this.set("device", this.device);
-		this.set("session", "");
-	}
-	async claim() {
-		const free = this.get("free");
-		this.set("free", "");
-		if (!this.device) this.renew();
-		const channel = this.#listen();
-		if (!channel || free || !this.get("session")) return;
-		this.#asking = true;
-		this.#taken = false;
-		channel.postMessage({
-			ask: this.device,
-			nonce: this.#nonce
-		});
-		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
-		this.#asking = false;
-		if (this.#taken) this.renew();
-	}
-	#listen() {
-		this.#channel?.close();
-		let channel;
-		try {
-			channel = this.#channel = new BroadcastChannel("muster.device");
-		} catch {
-			return;
-		}
-		channel.onmessage = ({ data }) => {
-			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
-			if (data.taken === this.#nonce) this.#taken = true;
-		};
-		channel.unref?.();
-		return channel;
-	}
-	release() {
-		this.#channel?.close();
-		this.#channel = void 0;
-		this.set("free", "1");
-	}
-};
-// src/once.ts
-const OUTBOX_FULL = 127;
-async function once(session, method, params, { client_id = "", signal }) {
-	let id = "";
+// src/requests.ts
+const WRITES = [
+	...DEDUPLICATED,
+	"read",
+	"scheduled",
+	"delete",
+	"append",
+	"room.end"
+];
+async function request(session, method, params, signal) {
 	for (let n = 0, unreadable = 0;; n++) try {
 		if (signal?.aborted) throw reasonOf(signal);
-		while (!session.conn) await session.up();
-		if (signal?.aborted) throw reasonOf(signal);
-		id ||= (typeof client_id === "string" ? client_id : client_id()) || messageId(session.serverTime());
-		const all = IDEMPOTENT.some((m) => m === method) ? params : {
-			...params,
-			client_id: id
-		};
-		return await abortable(session.conn.call(method, all), signal);
+		return await abortable(session.call(method, params), signal);
 	} catch (thrown) {
 		const error = asError(thrown);
-		if (error.name === "UNREADABLE") unreadable++;
-		if (!error.retryable || error.code === OUTBOX_FULL || signal?.aborted || unreadable === 3) {
-			if (id && thrown instanceof Error) error.clientId = id;
-			throw thrown;
-		}
-		await abortable(new Promise((r) => setTimeout(r, backoff(n, error.retryAfterMs))), signal).catch(() => {});
+		if (error?.name === "UNREADABLE") unreadable++;
+		if (signal?.aborted || !error.retryable || unreadable > 2) throw thrown;
+		await abortable(new Promise((resolve) => setTimeout(resolve, backoff(n, error.retryAfterMs))), signal);
 	}
 }
-function bindCommands(session) {
+function bindCommands(client) {
 	const methods = {};
+	const among = (list, method) => list.includes(method);
 	for (const method of [
 		...NOT_RETRIED,
 		...IDEMPOTENT,
@@ -290,11 +192,10 @@ function bindCommands(session) {
 		const name = method.replace(/[._](.)/g, (_, letter) => letter.toUpperCase());
 		methods[name] = async (params = {}, { signal } = {}) => {
 			if (signal?.aborted) throw reasonOf(signal);
-			if (NOT_RETRIED.some((m) => m === method)) return abortable(session.call(method, params), signal);
-			return once(session, method, params, {
-				client_id: params.client_id,
-				signal
-			});
+			const onlyLists = method === "scheduled" && !params.client_id;
+			if (among(WRITES, method) && !onlyLists) return client.write(method, params, { signal });
+			if (among(NOT_RETRIED, method)) return abortable(client.session.call(method, params), signal);
+			return request(client.session, method, params, signal);
 		};
 	}
 	return methods;
@@ -361,7 +262,6 @@ var Lobby = class extends Target {
 	#onLeft;
 	#since;
 	#stale = false;
-	#commands = Promise.resolve();
 	#launch;
 	id;
 	state;
@@ -457,7 +357,7 @@ var Lobby = class extends Target {
 		});
 	}
 	token() {
-		return once(this.#client.session, "lobby.token", { room: this.id }, {});
+		return request(this.#client.session, "lobby.token", { room: this.id });
 	}
 	start(how = {}) {
 		return this.#do("lobby.start", {
@@ -496,15 +396,12 @@ var Lobby = class extends Target {
 		});
 	}
 	async #do(method, params) {
-		const all = {
+		await this.#client.write(method, {
 			...params,
 			room: this.id
-		};
-		const done = this.#commands.then(() => once(this.#client.session, method, all, {}));
-		this.#commands = done.catch(() => {});
-		await done;
+		});
 	}
-	take(entry, pushed) {
+	apply(entry, pushed) {
 		this.#since?.push(entry);
 		const { head = 0, role } = this.state;
 		if (entry.offset <= head || this.left) return;
@@ -512,9 +409,15 @@ var Lobby = class extends Target {
 		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
-		const hole = entry.erased || entry.offset > head + 1 && !pushed;
+		const gap = entry.offset > head + 1 && !pushed;
 		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
-		if (hole || untold || entry.erased) this.refresh();
+		if (gap || untold || entry.erased || entry.reload) this.refresh();
+	}
+	checkEpoch(epoch) {
+		if (epoch !== this.state.epoch) this.refresh();
+	}
+	resume() {
+		if (this.#stale) this.refresh();
 	}
 	refresh() {
 		this.#stale = true;
@@ -525,13 +428,14 @@ var Lobby = class extends Target {
 			while (this.#stale && !this.left) {
 				this.#stale = false;
 				this.#since = [];
-				let state = await once(this.#client.session, "room.get", { room: this.id }, {});
+				let state = await request(this.#client.session, "room.get", { room: this.id });
 				if (!state.lobby) return this.over("gone");
 				for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
 				if (!this.left) this.#become(state);
 			}
 		} catch (error) {
-			this.refused(asError(error));
+			if (asError(error).code && this.#client.session.begun) this.refused(asError(error));
+			else this.#stale = true;
 		} finally {
 			this.#since = void 0;
 		}
@@ -554,8 +458,8 @@ var Lobby = class extends Target {
 		const runs = () => !this.left && this.status.phase === "in_game" && this.status.launch === launch;
 		this.token().then((token) => runs() && this.emit("launch", token), (error) => runs() && this.#client.error(error));
 	}
-	refused({ name, code }) {
-		this.over(name === "EXPIRED" ? "closed" : code ? "gone" : "detached");
+	refused({ name }) {
+		this.over(name === "EXPIRED" ? "closed" : "gone");
 	}
 	over(reason) {
 		if (this.left) return;
@@ -567,70 +471,49 @@ var Lobby = class extends Target {
 		this.dispatchEvent(new CustomEvent(type, { detail }));
 	}
 };
-// src/claims.ts
-const SESSION_TTL_MS = 3e5;
-const MIN_TTL_MS = 1e4;
-var Claims = class {
-	#kept = /* @__PURE__ */ new Map();
-	#on;
-	constructor(on) {
-		this.#on = on;
-	}
-	hold(claim) {
-		this.#kept.delete(claim.id);
-		const ttl = claim.ttl_ms || 0;
-		if (ttl <= SESSION_TTL_MS) this.#kept.set(claim.id, {
-			claim,
-			until: ttl ? Date.now() + ttl : 0,
-			lost: false
-		});
-	}
-	drop(id) {
-		this.#kept.delete(id);
-	}
-	clear() {
-		this.#kept.clear();
-	}
-	lose() {
-		for (const kept of this.#kept.values()) kept.lost = true;
-	}
-	see(claims) {
-		for (const [id, kept] of this.#kept) if (claims?.some((c) => c.id === id)) kept.lost = false;
-		else if (!kept.lost) this.#kept.delete(id);
-	}
-	restore(conn) {
-		for (const id of this.#kept.keys()) this.#restore(conn, id);
-	}
-	#restore(conn, id) {
-		const kept = this.#kept.get(id);
-		if (!kept?.lost || conn !== this.#on.conn()) return;
-		const ttl_ms = kept.until ? kept.until - Date.now() : void 0;
-		if (ttl_ms !== void 0 && ttl_ms < 1e4) return this.drop(id);
-		const again = {
-			...kept.claim,
-			ttl_ms
-		};
-		conn.call("claim", again).then(() => this.hold(again), (error) => {
-			if (!error.retryable) this.drop(id);
-			this.#on.amiss(conn, error, () => this.#restore(conn, id));
-		});
-	}
-};
 // src/entries.ts
+const PLACEHOLDER_FIELDS = [
+	"room",
+	"offset",
+	"at",
+	"count",
+	"reload"
+];
 const utf8 = new TextEncoder();
 const bytes = (text) => utf8.encode(text).length;
+const isMessage = (entry) => !entry.edits && (entry.body !== void 0 || !!entry.deleted);
+const isPlaceholder = (entry) => Object.keys(entry).every((key) => PLACEHOLDER_FIELDS.includes(key));
+const isListed = (entry) => !entry.edits && !entry.reacted && !isPlaceholder(entry);
+const isSparse = (entries) => entries.length > 0 && (!entries.some(isMessage) || 2 * entries.filter(isListed).length < entries.length);
+function outdatedBy(entry) {
+	const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
+	return entry.reload ?? (all ? {
+		from: 1,
+		to: entry.offset
+	} : void 0);
+}
+function withFields(message, fields) {
+	const copy = {
+		...message,
+		...fields
+	};
+	for (const [key, value] of Object.entries(fields)) if (value === void 0 || key === "reactions" && !fields.reactions?.length) delete copy[key];
+	return copy;
+}
 function amended(m, entry, pushed) {
 	const { edits, body, preview, text, deleted, edited_at, reply_to, reply_number = 0 } = entry;
-	if (edits === m.offset) return {
-		...m,
+	if (edits === m.offset) return withFields(m, {
 		body,
 		preview,
 		text,
 		deleted,
 		edited_at,
-		open: false,
-		reactions: deleted ? [] : m.reactions
-	};
+		open: void 0,
+		...deleted && {
+			reactions: void 0,
+			files: void 0
+		}
+	});
 	if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return {
 		...m,
 		replies: reply_number
@@ -638,556 +521,1316 @@ function amended(m, entry, pushed) {
 	const now = entry.reacted?.find((r) => r.offset === m.offset);
 	if (!now) return m;
 	const mine = (key) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
-	return {
-		...m,
-		reactions: now.reactions?.map((r) => mine(r.key) ? {
-			...r,
-			mine: true
-		} : r)
-	};
+	return withFields(m, { reactions: now.reactions?.map((r) => mine(r.key) ? {
+		...r,
+		mine: true
+	} : r) });
 }
-function grown(text, piece) {
-	const known = bytes(text) - (piece.at ?? 0);
+function appended(text, chunk) {
+	const known = bytes(text) - (chunk.at ?? 0);
 	if (known < 0) return void 0;
-	return known === 0 ? text + piece.text : text;
+	return known === 0 ? text + chunk.text : text;
 }
-// src/log.ts
-const AHEAD = 100;
-const SHOWN = 500;
-const PAGE = 100;
-const ENOUGH = 25;
-const MAX_PAGES = 40;
-const isMessage = (e) => !e.edits && (e.body !== void 0 || !!e.deleted);
-const blank = (entry) => Object.keys(entry).every((key) => [
-	"room",
-	"offset",
-	"at",
-	"count"
-].includes(key));
-const shown = (entries) => entries.filter((e) => !e.edits && !e.reacted && !blank(e)).map((e) => ({
-	...e,
-	state: "sent"
-}));
-const sparse = (entries) => entries.length > 0 && (!entries.some(isMessage) || 2 * shown(entries).length < entries.length);
-var Log = class {
-	#room;
-	#entries = [];
-	#on;
-	#epoch = "";
-	#first = 0;
-	#last;
-	#at = 0;
-	#head = 0;
-	#ahead = /* @__PURE__ */ new Map();
-	#reading;
-	#most = SHOWN;
-	#bare = false;
-	#sparse = false;
-	#older;
-	#ended = false;
-	#rereading = /* @__PURE__ */ new Set();
-	#missed = false;
-	constructor(room, after, on) {
-		this.#room = room;
-		this.#on = on;
-		if (after) [this.#epoch, this.#last] = [after.epoch, after.offset];
-	}
-	turn(room, entered) {
-		this.#room = room;
-		this.#most = entered ? SHOWN : 0;
-		this.#entries = [];
-		if (this.#last === void 0) return;
-		this.#first = this.#last + 1;
-		this.#bare = room.more = entered && this.#last > 0;
-		room.position = {
-			epoch: this.#epoch,
-			offset: this.#last
-		};
-	}
-	end() {
-		this.#ended = true;
-		this.#reading = void 0;
-	}
-	push(entry) {
-		const { offset, at } = entry;
-		if (this.#last !== void 0 && !this.#reading && offset === this.#last + 1) return this.#give([entry]);
-		if (this.#last !== void 0 && offset <= this.#last && !(at > this.#at)) return;
-		this.#head = Math.max(this.#head, offset);
-		if (this.#most && this.#ahead.size < AHEAD) this.#ahead.set(offset, entry);
-		const conn = this.#on.conn();
-		if (conn && this.#last !== void 0) this.read(conn);
-	}
-	reacted({ offset, reactions }) {
-		this.#change(offset, (m) => ({
-			...m,
-			reactions
-		}));
-	}
-	piece(piece) {
-		this.#change(piece.offset, (m) => {
-			const text = grown(m.text ?? "", piece);
-			if (m.open && text === void 0) this.#reread(m.offset);
-			return m.open && text ? {
-				...m,
-				text
-			} : m;
-		});
-	}
-	async #reread(offset) {
-		if (this.#rereading.has(offset)) return;
-		this.#rereading.add(offset);
-		const one = {
-			room: this.#room.id,
-			after: offset - 1,
-			limit: 1
-		};
-		const page = await this.#on.conn()?.call("history", one).catch(() => void 0);
-		this.#rereading.delete(offset);
-		const text = page?.messages?.find((m) => m.offset === offset)?.text;
-		if (text) this.#change(offset, (m) => m.open ? {
-			...m,
-			text
-		} : m);
-	}
-	#change(offset, change) {
-		this.#entries = this.#entries.map((m) => m.offset === offset ? change(m) : m);
-		this.show();
-	}
-	stands(epoch, head) {
-		if (this.#last !== void 0 && (epoch !== this.#epoch || head > this.#last)) this.missed();
-	}
-	missed() {
-		const conn = this.#on.conn();
-		this.#missed = true;
-		if (conn) this.read(conn);
-	}
-	async read(conn) {
-		if (this.#ended || this.#reading === conn) return;
-		this.#reading = conn;
-		try {
-			for (let more = true; more;) {
-				this.#missed = false;
-				const from = this.#last === void 0 ? {} : {
-					after: this.#last,
-					limit: PAGE
-				};
-				const page = await conn.call("history", {
-					room: this.#room.id,
-					...from
-				});
-				if (this.#reading !== conn) return;
-				this.#on.page(page);
-				more = this.#page(page) || this.#missed;
-			}
-			this.#reading = void 0;
-		} catch (thrown) {
-			if (this.#reading !== conn) return;
-			this.#reading = void 0;
-			const error = thrown;
-			if (this.#most || error.code !== 102) this.#on.amiss(conn, error, () => void this.read(conn));
-		}
-		if (this.#bare) await this.#precede(conn);
-	}
-	async #precede(conn) {
-		try {
-			await this.older((how) => conn.call("history", {
-				room: this.#room.id,
-				...how
-			}));
-			this.#bare = false;
-		} catch (error) {
-			this.#on.amiss(conn, error, () => void this.#precede(conn));
-		}
-	}
-	#page({ epoch, from, to = 0, head, began = 0, messages = [], more = false }) {
-		const first = this.#last === void 0;
-		if (this.#epoch && epoch !== this.#epoch && this.#rewind(began)) {
-			this.#epoch = epoch;
-			return true;
-		}
-		this.#epoch = epoch;
-		this.#head = Math.max(this.#head, head);
-		const last = this.#last ?? 0;
-		if (!this.#first) [this.#first, this.#room.more] = first ? [from, more] : [last + 1, last > 0];
-		if (first && more && this.#most && sparse(messages)) this.#bare = this.#sparse = true;
-		const entries = [...messages];
-		let end = Math.max(last, to);
-		for (const offset of [...this.#ahead.keys()].sort((a, b) => a - b)) {
-			const entry = this.#ahead.get(offset);
-			if (offset > end + 1) break;
-			this.#ahead.delete(offset);
-			if (offset === end + 1) end = entries.push(entry) && offset;
-		}
-		this.#give(entries, end, to);
-		return !this.#ended && end > last && (more && !first || end < this.#head);
-	}
-	#rewind(began) {
-		this.#ahead.clear();
-		this.#head = 0;
-		if (this.#last === void 0 || this.#last <= began) return false;
-		this.#last = began;
-		this.#first = Math.min(this.#first, began + 1);
-		this.#at = 0;
-		this.#entries = this.#entries.filter((m) => m.offset <= began);
-		this.show();
-		return true;
-	}
-	older(read) {
-		this.#older ??= this.#back(read).finally(() => {
-			this.#older = void 0;
-		});
-		return this.#older;
-	}
-	async #back(read) {
-		for (let pages = 0, found = 0; this.#room.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
-			const before = this.#first;
-			const { epoch, from, messages = [], more = false } = await read(this.#sparse ? {
-				before,
-				messages_only: true
-			} : { before });
-			if (this.#ended || epoch !== this.#epoch || this.#first !== before) break;
-			const older = shown(messages);
-			this.#entries = [...older, ...this.#entries];
-			this.#most += older.length;
-			this.#first = from;
-			this.#room.more = more;
-			this.#sparse = sparse(messages);
-			this.show();
-			if (!this.#sparse) break;
-			found += messages.filter(isMessage).length;
-		}
-		return this.#room.more;
-	}
-	#give(entries, last = entries.at(-1)?.offset ?? 0, read = 0) {
-		const room = this.#room;
-		this.#last = last;
-		if (this.#most) this.#entries = [...this.#entries, ...shown(entries)];
-		for (const e of entries) if (e.edits || e.reacted || e.reply_to) this.#entries = this.#entries.map((m) => amended(m, e, e.offset > read));
-		if (this.#entries.length > this.#most) {
-			this.#entries = this.#entries.slice(-this.#most);
-			this.#first = this.#entries[0]?.offset ?? 0;
-			room.more = true;
-		}
-		for (const entry of entries) {
-			if (this.#ended) return;
-			this.#at = entry.at;
-			room.position = {
-				epoch: this.#epoch,
-				offset: entry.offset
-			};
-			this.#on.message(entry);
-		}
-		room.position = {
-			epoch: this.#epoch,
-			offset: last
-		};
-		if (entries.length) this.show();
-	}
-	show() {
-		if (this.#ended || !this.#most) return;
-		this.#room.messages = [...this.#entries, ...this.#on.unsent(this.#room.id, this.#entries, this.#last ?? 0)];
-		this.#on.changed(this.#room);
-	}
-};
 // src/conversations.ts
-const READ_MS = 1e3;
-const KEY$1 = "read";
+const UNKNOWN_TARGET$1 = 102;
+const REFETCH_MS = 1e3;
+const MAX_MENTIONS = 100;
+const LEGACY_KEY$1 = "read";
+const withDefaults = ({ muted_until = 0, hidden = false, marked = false } = {}) => ({
+	muted_until,
+	hidden,
+	marked
+});
 var Conversations = class {
-	#lists;
-	#store;
-	#on;
+	#host;
+	#enabled;
 	#rows = /* @__PURE__ */ new Map();
 	#list = Object.freeze([]);
-	#telling = false;
+	#notifying = false;
 	#clock = 0;
-	#began = 0;
+	#loadAt = 0;
 	#moved = /* @__PURE__ */ new Set();
 	#early = /* @__PURE__ */ new Map();
-	#before = {};
-	#owed = /* @__PURE__ */ new Map();
+	#legacyReads = {};
+	#stale = /* @__PURE__ */ new Set();
 	#timer;
-	constructor(lists, store, on) {
-		this.#lists = lists;
-		this.#store = store;
-		this.#on = on;
+	constructor(enabled, host) {
+		this.#enabled = enabled;
+		this.#host = host;
 	}
 	get list() {
 		this.#list ??= Object.freeze([...this.#rows.values()].flatMap((r) => r.shown ?? []).sort((a, b) => b.at - a.at || (a.room < b.room ? -1 : 1)));
 		return this.#list;
 	}
-	userOf(room) {
-		return this.#rows.get(room)?.shown?.user;
+	get(room) {
+		return this.#rows.get(room)?.shown;
 	}
 	roomOf(user) {
 		return this.list.find((c) => c.user === user)?.room ?? "";
 	}
+	#row(room) {
+		const row = this.#rows.get(room) ?? {
+			settingsAt: 0,
+			confirmedAt: 0
+		};
+		this.#rows.set(room, row);
+		return row;
+	}
+	#show(row, c) {
+		const expired = c.last && c.last.offset < (row.first ?? 0);
+		row.shown = Object.freeze({
+			...c,
+			...withDefaults(row.settings),
+			last: expired ? void 0 : c.last
+		});
+		this.#changed();
+	}
 	#changed() {
 		this.#list = void 0;
-		if (this.#telling) return;
-		this.#telling = true;
+		if (this.#notifying || !this.#enabled) return;
+		this.#notifying = true;
 		queueMicrotask(() => {
-			this.#telling = false;
-			this.#on.changed();
+			this.#notifying = false;
+			this.#host.changed();
 		});
 	}
-	#show(row, now) {
-		row.shown = Object.freeze(now);
-		this.#rows.set(now.room, row);
+	#remove(room) {
+		if (this.get(room)) this.#host.described({
+			room,
+			gone: true
+		});
+		this.#rows.delete(room);
+		this.#stale.delete(room);
+		this.#host.logs.unfollow(room);
 		this.#changed();
-	}
-	forget() {
-		this.clear();
-		this.#store.removeItem(KEY$1);
 	}
 	clear() {
-		for (const room of this.#rows.keys()) this.#drop(room);
+		for (const room of [...this.#rows.keys()]) this.#remove(room);
+		this.#loadAt = ++this.#clock;
 		this.#early = /* @__PURE__ */ new Map();
-		this.#owed = /* @__PURE__ */ new Map();
+		this.#legacyReads = {};
 	}
-	#drop(room) {
-		this.#rows.delete(room);
-		this.#owed.delete(room);
-		this.#on.unfollow(room);
-		this.#changed();
-	}
-	end() {
-		this.#rest();
-		this.#tell();
-		this.#rest();
-	}
-	#rest() {
+	stop() {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 	}
-	async connected(conn, page) {
-		this.#began = ++this.#clock;
+	async load(conn, page) {
+		const began = this.#loadAt = ++this.#clock;
+		const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+		const fetchPage = async (before) => {
+			const askedAt = this.#clock;
+			const reply = await conn.call("conversations", { before });
+			return current() ? this.#applyPage(reply, askedAt) : 0;
+		};
+		const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
 		this.#moved.clear();
-		if (this.#early) this.#before = this.#stored();
-		if (!this.#lists) for (const [room, [, offset]] of Object.entries(this.#before)) this.#owe(room, offset, true);
+		this.#stale.clear();
+		this.#takeLegacyReads();
+		if (!this.#enabled) return;
 		try {
-			let more = this.#lists && this.#page(this.#began, page ?? await conn.call("conversations", {}), conn);
-			while (more) more = this.#page(this.#clock, await conn.call("conversations", { before: more }), conn);
-			if (this.#moved.size) await this.#findMoved(conn);
+			let before = page ? this.#applyPage(page, began) : await fetchPage();
+			while (before) before = await fetchPage(before);
+			for (let last = ""; current() && unlisted() && unlisted() !== last;) {
+				last = unlisted();
+				do
+					before = await fetchPage(before || void 0);
+				while (before && unlisted());
+				before = 0;
+			}
 		} catch (error) {
-			return this.#on.amiss(conn, error, () => void this.connected(conn));
+			return this.#host.retry(conn, error, () => void this.load(conn));
 		}
-		if (conn !== this.#on.conn()) return;
-		for (const [room, { told }] of this.#rows) if (told < this.#began) this.#drop(room);
+		if (!current()) return;
+		for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
 		this.#early = void 0;
-		this.#before = {};
-		if (this.#lists) this.#changed();
-		this.#tell();
+		this.#legacyReads = {};
+		this.#changed();
+		this.#refetchStale();
 	}
-	async #findMoved(conn) {
-		const lacking = () => [...this.#moved].filter((room) => (this.#rows.get(room)?.told ?? 0) < this.#began).join();
-		for (let lacked = ""; lacking() && lacking() !== lacked && conn === this.#on.conn();) {
-			lacked = lacking();
-			let before;
-			do
-				before = this.#page(this.#clock, await conn.call("conversations", { before }), conn);
-			while (before && lacking());
-		}
-	}
-	#page(asked, { conversations = [], more = false }, conn) {
-		if (conn !== this.#on.conn()) return 0;
+	#applyPage({ conversations = [], more }, askedAt) {
 		for (const c of conversations) {
-			const row = this.#rows.get(c.room);
-			const since = !!row && row.told > asked;
-			if (since && !row.shown) continue;
-			this.#stands(c, !since, row && row.kept > asked ? void 0 : c.settings ?? {});
+			const row = this.#row(c.room);
+			if (row.confirmedAt > askedAt && !row.shown) continue;
+			if (row.settingsAt <= askedAt) row.settings = c.settings;
+			this.#apply(row, c);
 		}
 		return more ? conversations.at(-1)?.at ?? 0 : 0;
 	}
-	push(c) {
-		if (!this.#lists) return this.#on.stands(c);
-		const row = this.#rows.get(c.room) ?? {
-			told: 0,
-			kept: 0
-		};
-		if (c.gone) {
-			this.#drop(c.room);
-			this.#rows.set(c.room, {
-				told: ++this.#clock,
-				kept: 0
-			});
-			return;
-		}
-		if (c.settings) {
-			row.kept = ++this.#clock;
-			this.#rows.set(c.room, row);
-			if (row.shown) this.#show(row, {
-				...row.shown,
-				...kept(c.settings)
-			});
-		}
-		if (c.epoch) this.#stands(c, !row.shown, c.settings);
+	#invalidate(room) {
+		this.#stale.add(room);
+		this.#refetchStale();
 	}
-	#stands(c, sure, settings, said = 0) {
+	#refetchStale() {
+		const { conn } = this.#host.session;
+		if (!conn || this.#timer || !this.#stale.size) return;
+		this.#timer = setTimeout(() => {
+			this.#timer = void 0;
+			this.#refetchStale();
+		}, REFETCH_MS);
+		for (const room of this.#stale) conn.call("read", {
+			room,
+			offset: 0
+		}, void 0, { background: true }).then((c) => conn === this.#host.session.conn && this.#update(c), (error) => error.retryable && this.get(room) && this.#invalidate(room));
+		this.#stale.clear();
+	}
+	push(c) {
+		if (!this.#enabled) return this.#host.described(c);
+		if (c.gone) this.#remove(c.room);
+		const row = this.#row(c.room);
+		if (c.gone) row.confirmedAt = ++this.#clock;
+		if (c.settings) [row.settings, row.settingsAt] = [c.settings, ++this.#clock];
+		if (c.epoch) this.#apply(row, c);
+		else if (row.shown) this.#show(row, row.shown);
+	}
+	#update(c) {
+		if (c.epoch && this.get(c.room)) this.#apply(this.#row(c.room), c);
+	}
+	#apply(row, c) {
 		const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
-		const row = this.#rows.get(room) ?? {
-			told: 0,
-			kept: 0
+		const { logs, writes } = this.#host;
+		const shown = row.shown?.epoch === epoch ? row.shown : void 0;
+		row.confirmedAt = ++this.#clock;
+		if (c.large) logs.unfollow(room);
+		else logs.follow(room, {
+			epoch,
+			offset: shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read)
+		});
+		this.#host.described(c);
+		if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
+		row.uncounted = 0;
+		if (shown && head < shown.head) return this.#show(row, shown);
+		row.first = c.first;
+		const known = Math.min(head, row.readRejected ? 0 : Math.max(shown?.read ?? 0, this.#savedRead(room, epoch)));
+		row.readRejected = false;
+		if (read < known) writes.read(room, known, epoch);
+		const counts = known >= head ? {
+			unread: 0,
+			mentions: 0
+		} : {
+			unread,
+			mentions
 		};
-		const { shown } = row;
-		const now = {
+		this.#show(row, {
 			room,
 			user,
 			epoch,
 			head,
 			at,
 			last,
-			read,
-			unread,
-			mentions,
-			...kept(settings ?? shown ?? {})
-		};
-		row.told = ++this.#clock;
-		if (c.large) this.#on.unfollow(room);
-		else {
-			const offset = shown?.head ?? (this.#early ? this.#early.get(room) ?? head : read);
-			this.#on.follow(room, {
-				epoch,
-				offset
-			});
-		}
-		this.#on.stands(c);
-		const [of, offset] = shown ? [shown.epoch, shown.read] : this.#before[room] ?? ["", 0];
-		const known = !of || of === epoch ? Math.min(offset, head) : 0;
-		const odd = read < known || shown?.epoch === epoch && head < shown.head;
-		if (sure ? read < known && said < known : odd) this.#owe(room, Math.max(read, known));
-		if (odd && !sure) return;
-		if (said < known) now.read = Math.max(read, known);
-		if (now.read >= head) now.unread = now.mentions = 0;
-		this.#show(row, now);
+			read: Math.max(read, known),
+			...counts,
+			...withDefaults()
+		});
 	}
-	said(entry, given = false) {
-		const { room, offset, from, at, count, preview, deleted, edits, mentions = [] } = entry;
+	trim({ room = "", first }) {
 		const row = this.#rows.get(room);
-		const shown = row?.shown;
-		if (!shown || row.told < this.#began) {
+		if (row) row.first = first;
+		if (row?.shown?.last && row.shown.last.offset < (first ?? 0)) this.#show(row, row.shown);
+	}
+	count(entry, delivered) {
+		if (!this.#enabled) return;
+		const { room, offset, from, from_erased, at, count, preview, deleted, edits, mentions = [] } = entry;
+		const row = this.#row(room);
+		const { shown } = row;
+		if (!shown || row.confirmedAt < this.#loadAt) {
+			row.uncounted = Math.max(row.uncounted ?? 0, offset);
 			this.#moved.add(room);
 			if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
 			return;
 		}
-		row.told = ++this.#clock;
 		if (offset <= shown.head) return;
-		if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : void 0;
-		const now = {
+		if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : void 0;
+		const next = {
 			...shown,
 			head: offset
 		};
-		if (edits && edits === shown.last?.offset) now.last = {
-			...shown.last,
+		const { user } = this.#host.writes;
+		if (edits && edits === shown.last?.offset) next.last = withFields(shown.last, {
 			preview,
 			deleted
-		};
+		});
 		if (isMessage(entry)) {
-			now.at = at;
-			now.last = {
+			next.at = at;
+			next.last = withFields({
 				room,
 				offset,
+				at
+			}, {
 				from,
-				at,
+				from_erased,
 				count,
 				preview,
 				deleted
-			};
-			if (entry.from_erased) now.last = {
-				...now.last,
-				from_erased: true
-			};
-			const me = this.#on.user();
-			if (from !== me) {
-				now.unread++;
-				if (mentions.includes(me) || mentions.includes("room")) now.mentions++;
-			}
+			});
+			if (from !== user) next.unread++;
+			if (from !== user && (mentions.includes(user) || mentions.includes("room"))) next.mentions++;
 		}
-		this.#show(row, now);
+		this.#show(row, next);
+		if (outdatedBy(entry) && !entry.reload || next.mentions > Math.max(shown.mentions, MAX_MENTIONS)) this.#invalidate(room);
 	}
-	read(room, offset) {
+	read(room, offset, epoch = this.get(room)?.epoch) {
+		const { writes } = this.#host;
 		const row = this.#rows.get(room);
 		const shown = row?.shown;
-		const to = shown ? Math.min(offset ?? shown.head, shown.head) : offset;
-		const last = shown?.last;
-		const earlier = !!last && last.offset < shown.read && last.from !== this.#on.user() && !row?.reported;
-		if (to === void 0 || shown && to <= shown.read && !shown.marked && !earlier) return;
-		if (row) row.reported = true;
-		if (shown && to === shown.head) this.#show(row, {
-			...shown,
-			read: to,
-			unread: 0,
-			mentions: 0
+		if (writes.list.filter(({ data }) => data.method === "conversation" && data.params.room === room).flatMap(({ data }) => data.params.marked ?? []).pop() ?? shown?.marked) writes.addDetached("conversation", {
+			room,
+			marked: false
 		});
-		this.#keep(room, [shown?.epoch ?? "", to]);
-		this.#owe(room, to, true);
-	}
-	#keep(room, position) {
-		const user = this.#on.user();
-		const rooms = Object.entries(this.#stored()).filter(([id]) => id !== room);
-		if (position) rooms.push([room, position]);
-		if (user) this.#store.keep(KEY$1, () => JSON.stringify({
-			user,
-			rooms: Object.fromEntries(rooms.slice(-200))
-		}));
-	}
-	#stored() {
-		try {
-			const { user, rooms } = JSON.parse(this.#store.getItem(KEY$1) ?? "{}");
-			return user === this.#on.user() ? rooms ?? {} : {};
-		} catch {
-			return {};
+		const to = offset ?? shown?.head;
+		if (to === void 0) return;
+		if (row && shown) {
+			const { last } = shown;
+			const earlier = !!last && last.offset < shown.read && last.from !== writes.user && !row.reported;
+			if (Math.min(to, shown.head) <= shown.read && !earlier) return;
+			row.reported = true;
+			if (to >= shown.head) this.#show(row, {
+				...shown,
+				read: shown.head,
+				unread: 0,
+				mentions: 0
+			});
 		}
+		writes.read(room, Math.min(to, shown?.head ?? to), epoch);
 	}
-	#owe(room, offset, opened = false) {
-		const before = this.#owed.get(room);
-		this.#owed.set(room, {
-			offset: Math.max(offset, before?.offset ?? 0),
-			opened: opened || !!before?.opened
-		});
-		this.#tell();
+	readSettled({ params: { room = "" } }, reply, error) {
+		const { conn } = this.#host.session;
+		if (reply) this.#update(reply);
+		if (error?.code === UNKNOWN_TARGET$1) return this.#enabled;
+		if (error && conn && this.get(room)) {
+			this.#row(room).readRejected = true;
+			this.load(conn);
+		}
+		return false;
 	}
-	#tell() {
-		const conn = this.#on.conn();
-		if (!conn || this.#timer || !this.#owed.size) return;
-		this.#timer = setTimeout(() => {
-			this.#timer = void 0;
-			this.#tell();
-		}, READ_MS);
-		const owed = [...this.#owed];
-		this.#owed.clear();
-		for (const [room, { offset, opened }] of owed) this.#say(conn, room, offset, opened);
+	#savedRead(room, epoch) {
+		const all = [...this.#host.writes.list.filter(({ data }) => data.method === "read" && data.params.room === room && !data.cancelled).map(({ data }) => [data.epoch, data.params.offset]), this.#legacyReads[room] ?? []];
+		return Math.max(...all.map(([of, offset = 0]) => !of || of === epoch ? offset : 0));
 	}
-	async #say(conn, room, offset, opened) {
-		const owed = this.#owed;
+	#takeLegacyReads() {
+		const { store, writes } = this.#host;
 		try {
-			if (opened && this.#rows.get(room)?.shown?.marked) await conn.call("conversation", {
-				room,
-				marked: false
-			});
-			const asked = this.#clock;
-			const c = await conn.call("read", {
-				room,
-				offset
-			});
-			if (owed !== this.#owed) return;
-			const row = this.#rows.get(room);
-			if (row?.shown && conn === this.#on.conn()) this.#stands(c, row.told <= asked, void 0, offset);
-			if (!this.#lists && !((this.#stored()[room]?.[1] ?? 0) > offset)) this.#keep(room);
-		} catch (thrown) {
-			const error = asError(thrown);
-			if (owed !== this.#owed) return;
-			if (error.retryable) return this.#owe(room, offset, opened);
-			this.#keep(room);
-			const removed = this.#lists && error.code === 102;
-			if (opened && !removed) this.#on.error(error);
+			const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY$1) ?? "{}");
+			if (user !== writes.user) return;
+			store.removeItem(LEGACY_KEY$1);
+			const positions = Object.entries(rooms).filter(([, position]) => Array.isArray(position));
+			if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
+			else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || void 0);
+		} catch {
+			store.removeItem(LEGACY_KEY$1);
 		}
 	}
 };
-const kept = ({ muted_until = 0, hidden = false, marked = false }) => ({
-	muted_until,
-	hidden,
-	marked
+// src/window.ts
+const CAPACITY = 500;
+const MAX_PAGE = 100;
+const ENOUGH = 25;
+const MAX_PAGES = 40;
+const itemOf = (entry, asOf) => ({
+	message: {
+		...entry,
+		state: "sent"
+	},
+	asOf
 });
+const itemsOf = ({ messages = [], head }) => messages.filter(isListed).map((m) => itemOf(m, head));
+var MessageWindow = class {
+	#host;
+	#items = [];
+	#first = 0;
+	#floor = 0;
+	#capacity = CAPACITY;
+	#sparse = false;
+	#needsOlder = false;
+	#stale = /* @__PURE__ */ new Set();
+	#refreshing = false;
+	#replay;
+	#version = 0;
+	#tasks = Promise.resolve();
+	#older;
+	#newer;
+	last;
+	more = false;
+	constructor(host) {
+		this.#host = host;
+	}
+	get messages() {
+		return this.#items.map((item) => item.message);
+	}
+	clear(after) {
+		this.#version++;
+		this.#items = [];
+		this.#stale.clear();
+		this.#floor = 0;
+		this.#needsOlder = this.#sparse = false;
+		this.#capacity = CAPACITY;
+		[this.#first, this.last, this.more] = [
+			(after ?? 0) + 1,
+			after,
+			!!after
+		];
+	}
+	open(page, more = !!page.more) {
+		this.#items = itemsOf(page);
+		this.#capacity = CAPACITY;
+		[this.#first, this.last, this.more] = [
+			page.from,
+			page.to ?? 0,
+			more
+		];
+		this.#needsOlder = this.#sparse = more && isSparse(page.messages ?? []);
+	}
+	apply(batch) {
+		this.#replay?.push(() => this.apply(batch));
+		const { after, to, entries, page } = batch;
+		const { last } = this;
+		if (last === void 0) return;
+		const pushed = ({ offset }) => offset > (page?.to ?? 0);
+		if (after <= last && to > last) {
+			const added = entries.filter((e) => e.offset > last && isListed(e));
+			this.#items = [...this.#items, ...added.map((e) => itemOf(e, pushed(e) ? e.offset : page?.head ?? 0))];
+			this.last = to;
+		}
+		for (const entry of entries) {
+			const { from = 0, to = 0 } = outdatedBy(entry) ?? {};
+			if (entry.members?.some((m) => m.erased)) this.#stale.add(entry.offset);
+			if (!to && !entry.edits && !entry.reacted && !entry.reply_to) continue;
+			for (const item of this.#items) {
+				const { message } = item;
+				if (item.asOf >= entry.offset) continue;
+				if (message.offset >= from && message.offset <= to) this.#stale.add(message.offset);
+				item.message = amended(message, entry, pushed(entry));
+			}
+		}
+		if (this.#items.length > this.#capacity) {
+			this.#items = this.#items.slice(-this.#capacity);
+			[this.#first, this.more] = [this.#items[0]?.message.offset ?? 0, true];
+		}
+	}
+	applyReactions({ offset, reactions }, pageInFlight) {
+		const item = this.#find(offset);
+		if (item) item.message = withFields(item.message, { reactions });
+		if (!item || pageInFlight || this.#replay) this.#stale.add(offset);
+	}
+	applyChunk(chunk) {
+		this.#replay?.push(() => this.applyChunk(chunk));
+		const item = this.#find(chunk.offset);
+		if (item && !item.message.open) return;
+		const text = item && appended(item.message.text ?? "", chunk);
+		if (item && text) item.message = {
+			...item.message,
+			text
+		};
+		else this.#stale.add(chunk.offset);
+	}
+	trim(floor = 0) {
+		this.#floor = Math.max(this.#floor, floor);
+		const [count, more] = [this.#items.length, this.more];
+		if (this.last === void 0 || this.#first > this.#floor) return false;
+		this.#items = this.#items.filter((item) => item.message.offset >= this.#floor);
+		[this.#first, this.more] = [this.#floor, false];
+		return more || count !== this.#items.length;
+	}
+	invalidate(test) {
+		for (const { message, asOf } of this.#items) if (test(message, asOf)) this.#stale.add(message.offset);
+	}
+	#find(offset) {
+		return this.#items.find((item) => item.message.offset === offset);
+	}
+	refresh() {
+		if (this.#refreshing || !this.#stale.size && !this.#needsOlder) return;
+		this.#refreshing = true;
+		this.#enqueue(async () => {
+			try {
+				while (this.#needsOlder || this.#staleHeld().length) {
+					const version = this.#version;
+					if (this.#needsOlder) await this.#loadOlder(true);
+					else if (!await this.#reloadStale() && version === this.#version) break;
+				}
+			} catch (error) {
+				this.#host.failed(error);
+			} finally {
+				this.#refreshing = false;
+			}
+		});
+	}
+	#staleHeld() {
+		const held = this.#items.map((item) => item.message.offset).filter((offset) => this.#stale.has(offset));
+		const ahead = [...this.#stale].filter((offset) => offset > (this.last ?? 0));
+		this.#stale = /* @__PURE__ */ new Set([...held, ...ahead.slice(-100)]);
+		return held;
+	}
+	async #reloadStale() {
+		const held = this.#staleHeld();
+		const before = (held.at(-1) ?? 0) + 1;
+		const offsets = held.filter((offset) => offset >= before - MAX_PAGE);
+		let missing = offsets;
+		for (const offset of offsets) this.#stale.delete(offset);
+		try {
+			return await this.#load({
+				before,
+				limit: before - (offsets[0] ?? 0)
+			}, true, (page) => {
+				const from = page.more ? page.from : 0;
+				const fresh = new Map(itemsOf(page).map((item) => [item.message.offset, item]));
+				const covered = (offset) => offset >= from && offset < before;
+				this.#items = this.#items.flatMap((i) => covered(i.message.offset) ? fresh.get(i.message.offset) ?? [] : i);
+				missing = offsets.filter((offset) => !covered(offset));
+			});
+		} finally {
+			for (const offset of missing) this.#stale.add(offset);
+		}
+	}
+	older() {
+		this.#older ??= this.#enqueue(() => this.#loadOlder(false)).finally(() => {
+			this.#older = void 0;
+		});
+		return this.#older;
+	}
+	async #loadOlder(background) {
+		for (let pages = 0, found = 0; this.more && found < ENOUGH && pages < MAX_PAGES; pages++) {
+			const before = this.#first;
+			if (!await this.#load({
+				before,
+				messages_only: this.#sparse || void 0
+			}, background, (page) => {
+				if (this.#first !== before) return;
+				const items = itemsOf(page);
+				this.#items = [...items, ...this.#items];
+				this.#capacity += items.length;
+				[this.#first, this.more, this.#sparse] = [
+					page.from,
+					!!page.more,
+					isSparse(page.messages ?? [])
+				];
+				found += this.#sparse ? items.filter((item) => isMessage(item.message)).length : ENOUGH;
+			})) return;
+		}
+		this.#needsOlder = false;
+	}
+	newer(behind) {
+		this.#newer ??= this.#enqueue(async () => {
+			for (let pages = 0, found = false; behind() && !found && pages < MAX_PAGES; pages++) {
+				const after = this.last ?? 0;
+				if (!await this.#load({
+					after,
+					limit: pages ? MAX_PAGE : void 0
+				}, false, (page) => {
+					const items = itemsOf(page).filter((item) => item.message.offset > (this.last ?? 0));
+					this.#items = [...this.#items, ...items];
+					this.#capacity += items.length;
+					this.last = Math.max(this.last ?? 0, page.to ?? 0);
+					found = items.some((item) => isMessage(item.message));
+				})) return;
+			}
+		}).finally(() => {
+			this.#newer = void 0;
+		});
+		return this.#newer;
+	}
+	moveTo(offset) {
+		return this.#enqueue(async () => {
+			if (offset === void 0) return this.#load({}, false, (page) => this.open(page));
+			if (offset >= this.#first && offset <= (this.last ?? 0)) return;
+			const open = (page) => this.open(page, page.from > (page.first ?? 1));
+			if (!await this.#load({ after: Math.max(offset - 1, 0) }, false, open)) return;
+			this.#sparse = false;
+			await this.#loadOlder(false);
+		});
+	}
+	#enqueue(task) {
+		const done = this.#tasks.then(task);
+		this.#tasks = done.catch(() => {});
+		return done;
+	}
+	async #load(query, background, merge) {
+		const [version, replay] = [this.#version, []];
+		this.#replay = replay;
+		let page;
+		try {
+			page = await this.#host.fetch(query, background);
+		} finally {
+			this.#replay = void 0;
+		}
+		if (version !== this.#version || !this.#host.accepts(page)) return false;
+		merge(page);
+		for (const change of replay) change();
+		this.trim(page.first);
+		this.#host.changed();
+		this.refresh();
+		return true;
+	}
+};
+// src/log.ts
+const MAX_AHEAD = 100;
+const notEntered = (room) => new MusterError({
+	name: "NOT_ENTERED",
+	message: `the client is not in the room ${room}`
+});
+var Log = class {
+	#host;
+	#cursorAt = 0;
+	#head = 0;
+	#ahead = /* @__PURE__ */ new Map();
+	#reactionsUnsure = false;
+	#waiting = [];
+	id;
+	epoch = "";
+	cursor;
+	view;
+	behind = false;
+	reading;
+	constructor(id, host, after) {
+		this.id = id;
+		this.#host = host;
+		if (after) [this.epoch, this.cursor] = [after.epoch, after.offset];
+	}
+	open(room, fromCursor) {
+		const window = new MessageWindow({
+			fetch: (query, background) => this.#host.fetch(this, query, background),
+			accepts: (page) => !this.#changeEpoch(page),
+			changed: () => this.view?.window === window && this.#host.show(this),
+			failed: (error) => this.#host.failed(this, error, () => this.view?.window.refresh())
+		});
+		if (fromCursor) window.clear(this.cursor);
+		this.view = {
+			room,
+			window
+		};
+		this.#setPosition();
+	}
+	close() {
+		this.view?.window.clear();
+		this.view = void 0;
+		this.wake();
+	}
+	discard() {
+		this.view?.window.clear();
+		this.#ahead.clear();
+		this.#head = 0;
+		this.reading = void 0;
+		this.#host.show(this);
+		this.wake();
+	}
+	end() {
+		this.close();
+		this.#host = {
+			...this.#host,
+			deliver() {},
+			schedule() {}
+		};
+		this.reading = void 0;
+	}
+	push(entry) {
+		const { offset, at } = entry;
+		const { cursor } = this;
+		if (cursor !== void 0 && offset === cursor + 1 && !this.behind && !this.reading) return this.#advance([entry]);
+		if (cursor !== void 0 && offset <= cursor && at <= this.#cursorAt) return;
+		this.#head = Math.max(this.#head, offset);
+		if (this.view && this.#ahead.size < MAX_AHEAD) this.#ahead.set(offset, entry);
+		if (cursor !== void 0 && (!this.reading || offset <= cursor)) this.catchUp();
+	}
+	compare({ epoch, head = 0, first }) {
+		if (this.cursor === void 0) return;
+		if (epoch !== this.epoch || head > this.cursor) this.catchUp();
+		if (epoch === this.epoch && head >= this.cursor) this.trim(first);
+	}
+	catchUp() {
+		this.behind = true;
+		this.#host.schedule(this);
+	}
+	get readAfter() {
+		return this.view && this.view.window.last === void 0 ? void 0 : this.cursor;
+	}
+	receive(page, after) {
+		if (this.#changeEpoch(page)) return;
+		const { from, to = 0, head, messages = [] } = page;
+		const window = this.view?.window;
+		const cursor = this.cursor ?? from - 1;
+		this.epoch = page.epoch;
+		this.#head = Math.max(this.#head, head);
+		if (after !== void 0) {
+			window?.invalidate((message) => message.open);
+			this.#reactionsUnsure = true;
+		} else if (window?.last === void 0) window?.open(page);
+		const gap = after === void 0 && from > cursor + 1;
+		const entries = gap ? [] : messages.filter((entry) => entry.offset > cursor);
+		let end = gap ? cursor : Math.max(cursor, to);
+		for (let next = this.#ahead.get(end + 1); next; next = this.#ahead.get(end + 1)) {
+			entries.push(next);
+			end++;
+		}
+		for (const offset of this.#ahead.keys()) if (offset <= end) this.#ahead.delete(offset);
+		this.cursor = cursor;
+		this.#advance(entries, end, page, after === void 0);
+		if (gap || end > cursor && end < this.#head) this.catchUp();
+		this.wake();
+	}
+	#changeEpoch({ epoch, began = 0 }) {
+		if (!this.epoch || epoch === this.epoch) return false;
+		this.epoch = epoch;
+		this.#cursorAt = 0;
+		if (this.cursor !== void 0) this.cursor = Math.min(this.cursor, began);
+		this.#host.epochChanged(this);
+		this.discard();
+		this.catchUp();
+		return true;
+	}
+	#advance(entries, to = entries.at(-1)?.offset ?? 0, page, opened = false) {
+		const window = this.view?.window;
+		const after = this.cursor ?? 0;
+		this.cursor = to;
+		window?.apply({
+			after,
+			to,
+			entries,
+			page
+		});
+		const trimmed = window?.trim(page?.first);
+		for (const entry of entries) {
+			if (entry.offset > (page?.to ?? 0)) this.#checkPushed(entry);
+			this.#cursorAt = entry.at;
+			this.#setPosition(entry.offset);
+			this.#host.deliver(entry);
+		}
+		this.#setPosition();
+		if (!opened && entries.some((entry) => entry.changed?.settings?.history)) {
+			this.discard();
+			this.catchUp();
+		} else if (entries.length || trimmed || opened) this.#host.show(this);
+		this.view?.window.refresh();
+	}
+	#checkPushed({ reacted }) {
+		if (!reacted || !this.#reactionsUnsure) return;
+		this.#reactionsUnsure = false;
+		this.view?.window.invalidate((message) => reacted.some(({ offset }) => offset === message.offset));
+	}
+	#setPosition(offset = this.cursor) {
+		if (this.view) this.view.room.position = offset === void 0 ? void 0 : {
+			epoch: this.epoch,
+			offset
+		};
+	}
+	trim(first) {
+		if (this.view?.window.trim(first)) this.#host.show(this);
+	}
+	recheck(offset) {
+		const window = this.view?.window;
+		const before = window?.messages.filter((message) => message.offset < offset).pop();
+		window?.invalidate((message, asOf) => message === before && asOf < offset);
+	}
+	applyReactions(own) {
+		this.view?.window.applyReactions(own, !!this.reading);
+		this.#changed();
+	}
+	applyChunk(chunk) {
+		this.view?.window.applyChunk(chunk);
+		this.#changed();
+	}
+	#changed() {
+		this.#host.show(this);
+		this.view?.window.refresh();
+	}
+	get hasNewer() {
+		return (this.view?.window.last ?? 1e400) < (this.cursor ?? 0);
+	}
+	wake() {
+		for (const resolve of this.#waiting.splice(0)) resolve();
+	}
+	async loaded(entered) {
+		for (; this.view && entered(); await new Promise((resolve) => this.#waiting.push(resolve))) if (this.view.window.last !== void 0) return;
+		throw notEntered(this.id);
+	}
+	async jump(offset, test = (_) => true) {
+		const window = this.view?.window;
+		if (!window) throw notEntered(this.id);
+		if (offset === void 0 || offset > Math.max(this.cursor ?? 0, window.last ?? 0)) {
+			if (this.hasNewer) await window.moveTo();
+			return;
+		}
+		await window.moveTo(offset);
+		for (let last;; last = window.last, await window.newer(() => this.hasNewer)) {
+			const found = window.messages.find((m) => m.offset >= offset && isMessage(m) && test(m));
+			if (found || !this.hasNewer || last === window.last) return found?.offset;
+		}
+	}
+};
+// src/logs.ts
+const PAGE = 100;
+const BATCH = {
+	min: 4,
+	max: 50
+};
+const NO_ACCESS = [102, 110];
+var Logs = class {
+	#host;
+	#logHost;
+	#logs = /* @__PURE__ */ new Map();
+	#followed = /* @__PURE__ */ new Map();
+	#due = /* @__PURE__ */ new Set();
+	#flushing = false;
+	#batchOn;
+	#noBatchesOn;
+	constructor(host) {
+		this.#host = host;
+		this.#logHost = {
+			schedule: (log) => this.#schedule(log),
+			fetch: (log, query, background) => this.#fetchForWindow(log, query, background),
+			failed: (log, error, again) => this.#failed(log, error, again),
+			deliver: (entry) => host.deliver(entry),
+			epochChanged: (log) => host.epochChanged(log),
+			show: (log) => host.show(log)
+		};
+	}
+	get(room = "") {
+		return this.#logs.get(room);
+	}
+	open(room, after) {
+		const log = this.get(room.id);
+		if (log?.view?.room !== room) (log && !after ? log : this.#create(room.id, after)).open(room, !!after);
+	}
+	close(room) {
+		const [log, position] = [this.get(room), this.#followed.get(room)];
+		if (!position) this.#remove(room);
+		else if (log?.cursor === void 0) this.#create(room, position);
+		else log.close();
+	}
+	follow(room, after) {
+		this.#followed.set(room, after);
+		if (!this.get(room)) this.#create(room, after);
+	}
+	unfollow(room) {
+		if (this.#followed.delete(room) && !this.get(room)?.view) this.#remove(room);
+	}
+	clear(cursors) {
+		for (const log of [...this.#logs.values()]) {
+			const room = log.view?.room;
+			if (cursors && room) this.#create(log.id).open(room, false);
+			this.get(log.id)?.discard();
+		}
+	}
+	#create(room, after) {
+		this.#remove(room);
+		const log = new Log(room, this.#logHost, after);
+		this.#logs.set(room, log);
+		return log;
+	}
+	#remove(room) {
+		const log = this.get(room);
+		if (!log) return;
+		log.end();
+		this.#due.delete(log);
+		this.#logs.delete(room);
+	}
+	wake() {
+		for (const log of this.#logs.values()) log.wake();
+	}
+	resume() {
+		for (const log of this.#logs.values()) if (!log.view && (log.behind || log.reading)) log.catchUp();
+	}
+	retryEntered() {
+		for (const log of this.#logs.values()) if (this.#host.subscriptions.room(log.id)) log.catchUp();
+	}
+	#schedule(log) {
+		if (log) this.#due.add(log);
+		if (this.#flushing) return;
+		this.#flushing = true;
+		queueMicrotask(() => {
+			this.#flushing = false;
+			this.#flush();
+		});
+	}
+	#flush() {
+		const { session, subscriptions } = this.#host;
+		const { conn } = session;
+		if (!conn) return;
+		const waiting = [];
+		for (const log of [...this.#due]) {
+			if (log.reading === conn) continue;
+			if (log.readAfter === void 0 || log.view && subscriptions.onScreen(log.id)) this.#fetchOne(conn, log);
+			else waiting.push(log);
+		}
+		if (this.#batchOn === conn) return;
+		waiting.sort((a, b) => Number(!a.view) - Number(!b.view));
+		if (waiting.length >= BATCH.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH.max));
+		else for (const log of waiting) this.#fetchOne(conn, log);
+	}
+	#begin(conn, log) {
+		const after = log.readAfter;
+		this.#due.delete(log);
+		[log.behind, log.reading] = [false, conn];
+		return (page, error) => {
+			this.#schedule();
+			if (log.reading !== conn || conn !== this.#host.session.conn) return;
+			log.reading = void 0;
+			if (page && !error) {
+				this.#host.pageArrived(page);
+				log.receive(page, after);
+			} else if (error) this.#failed(log, error, () => log.catchUp());
+			else log.catchUp();
+		};
+	}
+	#fetchOne(conn, log) {
+		const after = log.readAfter;
+		const done = this.#begin(conn, log);
+		const params = {
+			room: log.id,
+			after,
+			limit: after === void 0 ? void 0 : PAGE
+		};
+		conn.call("history", params, void 0, this.#priority(log)).then(done, (error) => done(void 0, error));
+	}
+	#fetchBatch(conn, logs) {
+		const rooms = logs.map((log) => ({
+			room: log.id,
+			after: log.readAfter
+		}));
+		const results = logs.map((log) => this.#begin(conn, log));
+		const finish = (pages, error) => {
+			if (this.#batchOn === conn) this.#batchOn = void 0;
+			results.forEach((done, i) => done(pages[i], pages[i]?.error ? new MusterError(pages[i].error) : error));
+		};
+		this.#batchOn = conn;
+		conn.call("histories", {
+			rooms,
+			limit: PAGE
+		}).then(({ pages = [] }) => finish(pages), (error) => {
+			if (!error.retryable) this.#noBatchesOn = conn;
+			finish([], error.retryable ? error : void 0);
+		});
+	}
+	#fetchForWindow(log, query, background) {
+		const { session } = this.#host;
+		const params = {
+			room: log.id,
+			...query
+		};
+		if (!background || !session.conn) return session.call("history", params);
+		return session.conn.call("history", params, void 0, this.#priority(log));
+	}
+	#priority(log) {
+		return { background: !log.view || !this.#host.subscriptions.onScreen(log.id) };
+	}
+	#failed(log, error, again) {
+		const { conn } = this.#host.session;
+		if (!conn || log !== this.get(log.id)) return;
+		if (!NO_ACCESS.includes(error.code)) this.#host.retry(conn, error, again);
+		else if (log.view) this.#host.subscriptions.refuse(log.id, error);
+	}
+};
+// src/receipts.ts
+const ACK_MS = 1e3;
+const ACK_ROOMS = 100;
+const NONE = Object.freeze({
+	delivered: 0,
+	read: 0
+});
+var Receipts = class {
+	#conn;
+	#changed;
+	#rooms = /* @__PURE__ */ new Map();
+	#owed = /* @__PURE__ */ new Map();
+	#timer;
+	constructor(conn, changed) {
+		this.#conn = conn;
+		this.#changed = changed;
+	}
+	get(room) {
+		return this.#rooms.get(room)?.ticks;
+	}
+	update({ room, epoch, ticks, head = 0, acked = 0 }) {
+		if (!epoch) return;
+		if (!ticks) return this.remove(room);
+		if ((this.#rooms.get(room)?.epoch ?? epoch) !== epoch) this.remove(room);
+		this.#rooms.set(room, {
+			epoch,
+			ticks: this.get(room) ?? NONE
+		});
+		this.push({
+			...ticks,
+			room
+		});
+		if (head > acked) this.got(room, head);
+	}
+	push({ room = "", delivered = 0, read = 0 }) {
+		const known = this.#rooms.get(room) ?? { ticks: NONE };
+		if (delivered <= known.ticks.delivered && read <= known.ticks.read) return;
+		known.ticks = {
+			delivered: Math.max(delivered, known.ticks.delivered),
+			read: Math.max(read, known.ticks.read)
+		};
+		this.#rooms.set(room, known);
+		this.#changed(room, known.ticks);
+	}
+	remove(room) {
+		const had = this.get(room) ?? NONE;
+		this.#rooms.delete(room);
+		if (had !== NONE) this.#changed(room, NONE);
+	}
+	got(room, offset) {
+		if (!this.#rooms.has(room)) return;
+		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
+		this.#timer ??= setTimeout(() => this.#ack(), 0);
+	}
+	#ack() {
+		const conn = this.#conn();
+		const rooms = [...this.#owed].slice(0, ACK_ROOMS).map(([room, offset]) => ({
+			room,
+			offset
+		}));
+		this.#timer = conn && rooms.length ? setTimeout(() => this.#ack(), ACK_MS) : void 0;
+		if (!conn || !rooms.length) return;
+		for (const { room } of rooms) this.#owed.delete(room);
+		conn.call("ack", { rooms }).catch(({ retryable }) => {
+			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
+		});
+	}
+	end() {
+		clearTimeout(this.#timer);
+		this.#timer = void 0;
+		this.#owed.clear();
+	}
+	clear() {
+		this.end();
+		for (const room of [...this.#rooms.keys()]) this.remove(room);
+	}
+};
+// src/unsent.ts
+const MAX_FAILED = 50;
+const isIn = (place, { room, user }) => user ? user === place.user : room === place.room;
+const isShown = ({ method, params }) => method === "send" && !params.due;
+var Unsent = class {
+	#writes;
+	#sending = /* @__PURE__ */ new WeakMap();
+	#settled = [];
+	constructor(writes) {
+		this.#writes = writes;
+	}
+	list(place, shown = []) {
+		const queued = this.#writes.list.map((w) => w.data).filter((w) => isShown(w) && !w.cancelled);
+		const own = [...this.#settled, ...queued.map((w) => this.#messageOf(w))].filter((m) => isIn(place, m));
+		const stored = new Set(own.length ? shown.filter((m) => m.from === this.#writes.user).map((m) => m.client_id) : []);
+		return own.filter((m) => !stored.has(m.client_id));
+	}
+	#messageOf(write) {
+		let message = this.#sending.get(write);
+		const from = this.#writes.user;
+		if (!message || message.client_id !== write.params.client_id || message.from !== from) {
+			const { files, ...content } = write.params;
+			message = {
+				...content,
+				at: write.at,
+				from,
+				state: "sending"
+			};
+			if (Array.isArray(files)) message.file_ids = files;
+			this.#sending.set(write, message);
+		}
+		return message;
+	}
+	keep(write, result) {
+		const message = {
+			...this.#messageOf(write),
+			...result
+		};
+		this.#settled.push(message);
+		const failed = this.#settled.filter((m) => m.error && isIn(message, m));
+		if (failed.length > MAX_FAILED) this.#drop((m) => m === failed[0]);
+	}
+	dropFailed(id) {
+		const failed = this.#settled.find((m) => m.error && m.client_id === id);
+		this.#drop((m) => m === failed);
+		return failed;
+	}
+	dropStored(place, upTo = 1e400) {
+		this.#drop((m) => m.offset !== void 0 && m.offset <= upTo && isIn(place, m));
+	}
+	clear() {
+		return this.#settled.splice(0);
+	}
+	#drop(test) {
+		this.#settled = this.#settled.filter((m) => !test(m));
+	}
+};
+// src/chat.ts
+const ROOM_COPIES = [
+	"pins",
+	"members",
+	"state"
+];
+var Chat = class {
+	#client;
+	#listsConversations;
+	#unsent;
+	#stale = /* @__PURE__ */ new Map();
+	writes;
+	logs;
+	conversations;
+	receipts;
+	constructor(client, writes, conversations) {
+		this.#client = client;
+		this.#listsConversations = conversations;
+		this.#unsent = new Unsent(writes);
+		this.writes = writes;
+		this.logs = new Logs(this);
+		this.conversations = new Conversations(conversations, this);
+		this.receipts = new Receipts(() => client.session.conn, (room, ticks) => client.emit("ticks", {
+			room,
+			...ticks
+		}));
+	}
+	get session() {
+		return this.#client.session;
+	}
+	get subscriptions() {
+		return this.#client.subscriptions;
+	}
+	get store() {
+		return this.#client.store;
+	}
+	retry(conn, error, again) {
+		this.#client.retry(conn, error, again);
+	}
+	error(error) {
+		this.#client.error(error);
+	}
+	roomOf({ room = "", user }) {
+		return user ? this.conversations.roomOf(user) : room;
+	}
+	#placeOf(room) {
+		return {
+			room,
+			user: this.conversations.get(room)?.user
+		};
+	}
+	messages(place) {
+		return this.logs.get(this.roomOf(place))?.view?.room.messages ?? this.#unsent.list(place);
+	}
+	push(push) {
+		const { logs, conversations } = this;
+		if (push.room?.all && this.subscriptions.room(push.room.room)) logs.get(push.room.room)?.catchUp();
+		for (const entry of push.messages ?? []) {
+			const { room, from } = entry;
+			if (from && isMessage(entry)) this.#client.typists.end(from, room);
+			if (from && isMessage(entry) && room.startsWith("direct:")) this.#client.typists.end(from);
+			conversations.count(entry, false);
+			logs.get(room)?.push(entry);
+			if (entry.ended) this.subscriptions.reenter(room);
+		}
+		for (const c of push.conversations ?? []) conversations.push(c);
+		for (const trimmed of push.trimmed ?? []) {
+			conversations.trim(trimmed);
+			logs.get(trimmed.room)?.trim(trimmed.first);
+			this.#invalidateRoom(trimmed.room ?? "", ["pins"]);
+		}
+		for (const room of push.missed ?? []) logs.get(room)?.catchUp();
+		for (const ticks of push.ticks ?? []) this.receipts.push(ticks);
+		for (const own of push.reacted ?? []) logs.get(own.room)?.applyReactions(own);
+		for (const chunk of push.append ?? []) logs.get(chunk.room)?.applyChunk(chunk);
+		for (const cast of push.cast ?? []) this.#client.emit("cast", cast);
+		for (const room of push.scheduled ?? []) this.invalidate({
+			what: "scheduled",
+			room
+		});
+	}
+	deliver(entry) {
+		const { room, offset, members, changed, edits } = entry;
+		this.conversations.count(entry, true);
+		this.#client.entryDelivered(entry);
+		if (entry.body !== void 0) this.receipts.got(room, offset);
+		if (outdatedBy(entry)) this.#invalidateRoom(room, ROOM_COPIES);
+		if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
+		if (members || changed) this.#invalidateRoom(room, ["state"]);
+		if (entry.pins_changed || edits) this.#invalidateRoom(room, ["pins"], edits);
+		if (members?.some((m) => m.user === this.writes.user && m.role && !m.seat)) this.logs.get(room)?.recheck(offset);
+		if (!isPlaceholder(entry)) this.#client.emit("message", entry);
+	}
+	pageArrived(page) {
+		this.receipts.update(page);
+		this.#client.epochSeen(page.room, page.epoch);
+	}
+	epochChanged({ id, epoch }) {
+		this.#unsent.dropStored(this.#placeOf(id));
+		this.#invalidateRoom(id, ROOM_COPIES);
+		this.#client.epochSeen(id, epoch);
+	}
+	described(c) {
+		if (c.gone) return this.subscriptions.room(c.room) ? void 0 : this.receipts.remove(c.room);
+		if (!c.epoch) return;
+		this.receipts.update(c);
+		this.logs.get(c.room)?.compare(c);
+		this.subscriptions.retryRefused(c.room);
+	}
+	changed() {
+		this.#client.emit("conversations", this.conversations.list);
+		this.#client.chatChanged();
+	}
+	admitted(room) {
+		this.logs.get(room)?.catchUp();
+		this.#invalidateRoom(room, ROOM_COPIES);
+	}
+	refused(room) {
+		this.#unsent.dropStored(this.#placeOf(room));
+		this.receipts.remove(room);
+		this.logs.get(room)?.discard();
+	}
+	left(room) {
+		this.#unsent.dropStored(this.#placeOf(room));
+		this.logs.close(room);
+		if (!this.conversations.get(room)) this.receipts.remove(room);
+	}
+	clear() {
+		const places = this.#unsent.clear();
+		this.conversations.clear();
+		this.receipts.clear();
+		this.logs.clear(false);
+		for (const place of places) this.#showPlace(place);
+	}
+	queueChanged(write) {
+		if (isShown(write)) this.#showPlace(write.params);
+	}
+	sendSettled(write, reply, error) {
+		if (!isShown(write)) return;
+		const log = this.logs.get(this.roomOf(write.params));
+		const entered = log?.view && this.subscriptions.room(log.id);
+		const sameEpoch = !log?.epoch || !reply?.epoch || reply.epoch >= log.epoch;
+		if (reply && entered && sameEpoch && !write.cancelled) this.#unsent.keep(write, {
+			state: "sent",
+			offset: reply.offset,
+			at: reply.at
+		});
+		if (error && (log?.view || this.#listsConversations) && !write.cancelled) this.#unsent.keep(write, {
+			state: "failed",
+			error
+		});
+		this.#showPlace(write.params);
+	}
+	dropFailed(id) {
+		const failed = this.#unsent.dropFailed(id);
+		if (failed) this.#showPlace(failed);
+		return failed;
+	}
+	#showPlace(place) {
+		const log = this.logs.get(this.roomOf(place));
+		const { user } = place;
+		if (log?.view) this.show(log);
+		else if (user) this.#client.emit("messages", {
+			room: "",
+			user,
+			messages: this.#unsent.list({ user })
+		});
+	}
+	show(log) {
+		if (!log.view) return;
+		const { room, window } = log.view;
+		const place = this.#placeOf(log.id);
+		const loaded = window.messages;
+		if (window.last !== void 0) this.#unsent.dropStored(place, Math.max(window.last, log.cursor ?? 0));
+		const messages = [...loaded, ...this.#unsent.list(place, loaded)];
+		Object.assign(room, {
+			messages,
+			more: window.more,
+			newer: log.hasNewer
+		});
+		this.#client.emit("messages", {
+			room: log.id,
+			user: place.user,
+			messages
+		});
+		this.#client.chatChanged(log.id);
+	}
+	async jump(room, to) {
+		const log = this.logs.get(room);
+		if (!log) throw notEntered(room);
+		await log.loaded(() => this.session.begun && !!this.subscriptions.room(room));
+		if (to !== "unread") return log.jump(to === "latest" ? void 0 : to);
+		const { read = 0 } = this.conversations.get(room) ?? await request(this.session, "read", {
+			room,
+			offset: 0
+		});
+		return log.jump(read + 1, (message) => message.from !== this.writes.user);
+	}
+	#invalidateRoom(room, copies, offset) {
+		if (!this.logs.get(room)?.view) return;
+		for (const what of copies) this.invalidate(offset ? {
+			what,
+			room,
+			offset
+		} : {
+			what,
+			room
+		});
+	}
+	invalidate(stale) {
+		if (!this.#stale.size) queueMicrotask(() => {
+			const events = [...this.#stale.values()];
+			this.#stale.clear();
+			for (const event of events) this.#client.emit("stale", event);
+		});
+		const { what, room } = stale;
+		const key = `${what} ${room}`;
+		const before = this.#stale.get(key);
+		this.#stale.set(key, before && before.offset !== stale.offset ? {
+			what,
+			room
+		} : stale);
+	}
+};
+// src/claims.ts
+const SESSION_TTL_MS = 3e5;
+const MIN_TTL_MS = 1e4;
+const endsWithSession = ({ ttl_ms = 0 }) => ttl_ms <= SESSION_TTL_MS;
+function claimOf({ method, params }) {
+	if (method === "status") return params.state === "invisible" ? void 0 : "manual";
+	return method.startsWith("claim") ? params.id : void 0;
+}
+var Claims = class {
+	#held = /* @__PURE__ */ new Map();
+	track(write, succeeded) {
+		const { method, params } = write;
+		const id = claimOf(write);
+		if (id === void 0 || !succeeded && method !== "claim.end") return;
+		this.#held.delete(id);
+		const { ttl_ms } = params;
+		if (!endsWithSession(params) || method !== "claim" && !ttl_ms) return;
+		const manual = method === "status" && {
+			id,
+			source: "manual",
+			state: params.state || "online"
+		};
+		const claim = {
+			...params,
+			...manual,
+			client_id: void 0
+		};
+		this.#held.set(id, {
+			claim,
+			until: ttl_ms ? Date.now() + ttl_ms : 0
+		});
+	}
+	clear() {
+		this.#held.clear();
+	}
+	lose() {
+		for (const held of this.#held.values()) held.lost = true;
+	}
+	compare(active) {
+		for (const [id, held] of this.#held) if (active?.some((c) => c.id === id)) held.lost = false;
+		else if (!held.lost) this.#held.delete(id);
+	}
+	restore(writes, failed) {
+		for (const [id, { claim, until, lost }] of this.#held) {
+			if (!lost || writes.list.some((write) => claimOf(write.data) === id)) continue;
+			const ttl_ms = until ? until - Date.now() : void 0;
+			if (ttl_ms !== void 0 && ttl_ms < 1e4) this.#held.delete(id);
+			else writes.add("claim", {
+				...claim,
+				ttl_ms
+			}).catch((error) => {
+				if (error.name !== "CLOSED" && this.#held.delete(id)) failed(error);
+			});
+		}
+	}
+};
 // src/page.ts
 const INPUT = [
 	"pointerdown",
@@ -1236,6 +1879,90 @@ function watchClock(slept, signal) {
 	}, TICK_MS);
 	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
 }
+// src/tab.ts
+const DUPLICATE_MS = 300;
+function newId() {
+	const bytes = /* @__PURE__ */ new Uint8Array(16);
+	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
+	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
+}
+function messageId(ms) {
+	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
+}
+const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
+var Tab = class {
+	#store;
+	#channel;
+	#nonce = newId();
+	#asking = false;
+	#taken = false;
+	device;
+	renewed = false;
+	constructor(store) {
+		this.#store = store;
+		this.device = this.get("device") || "";
+	}
+	get(key) {
+		return this.#store.getItem(key);
+	}
+	set(key, value) {
+		if (value) this.#store.setItem(key, value);
+		else this.#store.removeItem(key);
+	}
+	attempt() {
+		const next = Number(this.get("attempt")) + 1;
+		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
+		this.set("attempt", String(n));
+		return n;
+	}
+	is(named) {
+		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
+	}
+	static beside(named) {
+		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
+	}
+	renew(device = newId()) {
+		this.renewed = this.device !== "";
+		this.device = device;
+		this.set("device", this.device);
+		this.set("session", "");
+	}
+	async claim() {
+		const free = this.get("free");
+		this.set("free", "");
+		if (!this.device) this.renew();
+		const channel = this.#listen();
+		if (!channel || free || !this.get("session")) return;
+		this.#asking = true;
+		this.#taken = false;
+		channel.postMessage({
+			ask: this.device,
+			nonce: this.#nonce
+		});
+		await new Promise((r) => setTimeout(r, DUPLICATE_MS));
+		this.#asking = false;
+		if (this.#taken) this.renew();
+	}
+	#listen() {
+		this.#channel?.close();
+		let channel;
+		try {
+			channel = this.#channel = new BroadcastChannel("muster.device");
+		} catch {
+			return;
+		}
+		channel.onmessage = ({ data }) => {
+			if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce)) channel.postMessage({ taken: data.nonce });
+			if (data.taken === this.#nonce) this.#taken = true;
+		};
+		channel.unref?.();
+		return channel;
+	}
+	release() {
+		this.#channel?.close();
+		this.#channel = void 0;
+	}
+};
 // src/device.ts
 var Device = class {
 	#named;
@@ -1258,14 +1985,23 @@ var Device = class {
 		if (!this.tab.is(this.#named)) this.tab.renew(this.#named);
 	}
 	recall() {
-		this.#shown.sessionId = this.tab.get("session") || "";
+		this.#shown.sessionId = this.tab.get("device") === this.tab.device && this.tab.get("session") || "";
 	}
 	keep(session) {
 		this.#shown.sessionId = session;
-		this.tab.set("session", session);
+		this.#save("");
+	}
+	release() {
+		this.tab.release();
+		this.#save("1");
+	}
+	#save(free) {
+		this.tab.set("device", this.tab.device);
+		this.tab.set("session", this.#shown.sessionId);
+		this.tab.set("free", free);
 	}
 	declare() {
-		if (this.#bound && this.#named && this.tab.device !== this.#named) this.#become(this.#named);
+		if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
 		return {
 			device_id: this.id,
 			session_id: this.#shown.sessionId || void 0,
@@ -1275,18 +2011,12 @@ var Device = class {
 	refused(reason) {
 		if (reason === "the token is for another device") this.#bound = true;
 	}
-	mend(field) {
-		if (field === "session_id" && this.#shown.sessionId) this.keep("");
-		else if (field === "device_id" && this.id !== this.#named) this.#become(this.#named || void 0);
-		else return false;
-		return true;
-	}
 	replaced() {
 		if (this.#bound) return "later";
-		this.#become(this.#named && Tab.beside(this.#named));
+		this.become(this.#named && Tab.beside(this.#named));
 		return hidden() && !this.#named ? "later" : "now";
 	}
-	#become(device) {
+	become(device) {
 		this.tab.renew(device);
 		this.#shown.sessionId = "";
 		this.#changed(!!device);
@@ -1298,7 +2028,7 @@ var Input = class {
 	#conn;
 	#hidden;
 	#at = Date.now();
-	#away = false;
+	isAway = false;
 	#toldAt = 0;
 	constructor(conn, hidden) {
 		this.#conn = conn;
@@ -1306,7 +2036,10 @@ var Input = class {
 	}
 	note() {
 		this.#at = Date.now();
-		this.#away = false;
+		this.isAway = false;
+	}
+	get idleMs() {
+		return Math.max(0, Date.now() - this.#at);
 	}
 	activity() {
 		this.note();
@@ -1319,7 +2052,7 @@ var Input = class {
 	}
 	away() {
 		this.#toldAt = 0;
-		this.#away = true;
+		this.isAway = true;
 	}
 	visibility() {
 		const conn = this.#conn();
@@ -1331,8 +2064,8 @@ var Input = class {
 		conn.inactive = this.#hidden();
 		conn.inputAt = this.#at;
 		return {
-			idle_ms: Math.max(0, Date.now() - this.#at),
-			away: this.#away || void 0,
+			idle_ms: this.idleMs,
+			away: this.isAway || void 0,
 			inactive: conn.inactive || void 0
 		};
 	}
@@ -1344,45 +2077,2106 @@ var Input = class {
 		if (this.#at > conn.inputAt) this.#tell(conn);
 	}
 };
+// src/conn.ts
+const ANSWER_MS = 1e4;
+const UNREADABLE = [
+	1007,
+	1009,
+	4001,
+	4002
+];
+const TOO_FAST = 4008;
+const BAD_REQUEST$1 = 107;
+const RATE_LIMITED = 111;
+const WHOLE = ["room.enter", "lobby.list"];
+const PING_MS = 1e3;
+const ALIVE_MS = 2e3;
+const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
+function subjectOf(method, params) {
+	const { user, room, id } = params ?? {};
+	return SETTERS.test(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+}
+var HeldBack = class extends MusterError {};
+var Conn = class {
+	#ws;
+	#on;
+	#pace;
+	#calls = /* @__PURE__ */ new Map();
+	#id = 0;
+	#pings = 0;
+	#heard = 0;
+	#spoke = 0;
+	#dog;
+	#doubted = false;
+	asked = /* @__PURE__ */ new Set();
+	unasked = /* @__PURE__ */ new Set();
+	entered = /* @__PURE__ */ new Map();
+	inactive = false;
+	inputAt = 0;
+	followed = false;
+	openedAt = 0;
+	parting = null;
+	cause = "";
+	revision = 0;
+	restricted = false;
+	constructor(ws, pace, on) {
+		this.#ws = ws;
+		this.#pace = pace;
+		this.#on = on;
+		ws.onopen = () => {
+			this.#hear();
+			on.open(this);
+		};
+		ws.onmessage = (e) => this.#frame(e.data);
+		ws.onclose = (e) => this.end(e.code, e.reason);
+		ws.onerror = (e) => {
+			this.cause ||= e?.message || e?.error?.code || "";
+		};
+		this.#hear();
+	}
+	expectPings(ms) {
+		this.#pings = ms || 2e4;
+		this.#hear();
+	}
+	#hear() {
+		this.#heard = Date.now();
+		this.#doubted = false;
+		this.#wait(this.#pings ? this.#pings + PING_MS : ANSWER_MS, () => this.#doubt());
+	}
+	#wait(ms, then) {
+		clearTimeout(this.#dog);
+		this.#dog = setTimeout(then, ms);
+	}
+	check() {
+		if (this.#ws.readyState === 0 || this.#pings) this.#doubt();
+	}
+	#doubt() {
+		if (this.#doubted) return;
+		this.#doubted = true;
+		const silent = () => this.end(4012, "the server stopped responding");
+		const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
+		if (left <= 0) return silent();
+		this.#wait(Math.min(left, ALIVE_MS), silent);
+		if (this.#pings) this.call("ping", {}).catch(() => {});
+	}
+	forget(user) {
+		if (this.asked.delete(user)) this.unasked.add(user);
+	}
+	send(command) {
+		const text = encode(command);
+		const why = fault(text, Object.keys(command).join());
+		if (why) this.#on.stray(why);
+		else this.#write(text);
+	}
+	offer(command) {
+		if (this.#pace.slip()) this.send(command);
+	}
+	#write(text) {
+		this.#spoke = Date.now();
+		if (this.#ws.readyState === 1) this.#ws.send(text);
+	}
+	call(method, params, onPart, options) {
+		const id = ++this.#id;
+		const text = encode({
+			id,
+			[method]: params,
+			...options?.envelope
+		});
+		const why = fault(text, method);
+		if (why) return Promise.reject(why);
+		const subject = subjectOf(method, params);
+		return new Promise((resolve, reject) => {
+			const background = (subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject) || options)?.background;
+			const call = {
+				...options,
+				background,
+				method,
+				text,
+				subject,
+				resolve,
+				reject,
+				onPart
+			};
+			this.#calls.set(id, call);
+			if (method === "connect") this.#ask(id);
+			else this.#queue(id, call);
+		});
+	}
+	#queue(id, { background = false }) {
+		this.#pace.run(() => this.#ask(id), background);
+	}
+	#repeat(first, subject, ms) {
+		this.#pace.pause(ms);
+		for (const [old, call] of [...this.#calls]) {
+			if (old < first || call.subject !== subject) continue;
+			const id = ++this.#id;
+			this.#settle(old, () => this.#calls.set(id, {
+				...call,
+				text: encode({
+					...JSON.parse(call.text),
+					id
+				})
+			}));
+			this.#queue(id, call);
+		}
+	}
+	#ask(id) {
+		const call = this.#calls.get(id);
+		if (!call || call.wanted?.() === false) {
+			this.#calls.delete(id);
+			return false;
+		}
+		const late = new MusterError({
+			name: "TIMEOUT",
+			message: `${call.method} timed out`,
+			retryable: true
+		});
+		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
+		call.sent = true;
+		this.#write(call.text);
+		return true;
+	}
+	handOver(all = false) {
+		const held = new HeldBack({
+			name: "DISCONNECTED",
+			message: "the connection was lost",
+			retryable: true
+		});
+		for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+	}
+	end(code, reason = "") {
+		this.handOver(code === TOO_FAST);
+		this.discard(void 0, UNREADABLE.includes(code) ? `connection closed with code ${code} ${reason}` : "");
+		this.#on.lost(this, code, reason);
+	}
+	discard(code, unreadable = "") {
+		clearTimeout(this.#dog);
+		const ws = this.#ws;
+		ws.onopen = ws.onmessage = ws.onclose = null;
+		try {
+			ws.close(code);
+		} catch (error) {
+			if (code !== 1001) throw error;
+		}
+		const [name, message] = unreadable ? ["UNREADABLE", unreadable] : ["DISCONNECTED", "the connection was lost"];
+		for (const id of [...this.#calls.keys()]) this.#settle(id, (c) => c.reject(new MusterError({
+			name,
+			message,
+			retryable: true
+		})));
+	}
+	#settle(id, how) {
+		const call = this.#calls.get(id);
+		if (!call) return;
+		clearTimeout(call.timer);
+		this.#calls.delete(id);
+		how(call);
+	}
+	#frame(data) {
+		this.#hear();
+		for (const m of decode(data)) try {
+			this.#message(m);
+		} catch (error) {
+			this.#on.stray(new MusterError({
+				name: "BAD_MESSAGE",
+				message: `invalid message from the server: ${error.message}`
+			}));
+		}
+		if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
+		this.#pace.go();
+	}
+	#message(m) {
+		if (m.id) this.#answer(m.id, m);
+		else if (m.push) this.#on.push(this, m.push);
+		else if (m.error) this.#on.stray(new MusterError(m.error));
+		else if (!Object.keys(m).length) this.send(this.#on.pong(this));
+	}
+	#answer(id, m) {
+		const call = this.#calls.get(id);
+		if (!call) return;
+		const { error } = m;
+		if (error?.code === RATE_LIMITED && this.openedAt) {
+			call.sent = false;
+			const ms = error.retry_after_ms ?? 1e3;
+			if (call.subject) return this.#repeat(id, call.subject, ms);
+			clearTimeout(call.timer);
+			call.timer = setTimeout(() => this.#queue(id, call), ms);
+			return;
+		}
+		if (error && call.method === "connect") this.cause = error.message;
+		if (error?.code === BAD_REQUEST$1 && call.method === "connect") {
+			this.#settle(id, (c) => c.reject(new MusterError(error)));
+			this.parting = {
+				code: error.code,
+				reason: error.message ?? "",
+				reconnect: false
+			};
+			return this.end(error.code);
+		}
+		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
+		const body = m[call.method] ?? {};
+		call.onPart?.(body);
+		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
+	}
+};
+// src/pace.ts
+var Pace = class {
+	#each = 55;
+	#burst = 40;
+	#full = 0;
+	#pause = {
+		from: 0,
+		ms: 0
+	};
+	#slipped = 0;
+	#queue = [];
+	#many = [];
+	#turn = false;
+	#timer;
+	run(send, many) {
+		(many ? this.#many : this.#queue).push(send);
+		this.go();
+	}
+	go() {
+		clearTimeout(this.#timer);
+		while (this.#queue.length || this.#many.length) {
+			const wait = this.#wait();
+			if (wait > 0) {
+				this.#timer = setTimeout(() => this.go(), wait);
+				return;
+			}
+			this.#turn = !this.#turn;
+			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
+			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
+		}
+	}
+	slip() {
+		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
+		this.#slipped = Date.now();
+		this.#full += this.#each;
+		return true;
+	}
+	#wait() {
+		const now = Date.now();
+		const most = this.#burst * this.#each;
+		this.#full = Math.min(Math.max(this.#full, now), now + most);
+		const { from, ms } = this.#pause;
+		return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+	}
+	pause(ms) {
+		this.#pause = {
+			from: Date.now(),
+			ms
+		};
+		this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
+	}
+	slower() {
+		this.#each = Math.min(this.#each * 2, 1e3);
+		this.#burst = Math.max(Math.floor(this.#burst / 2), 1);
+	}
+};
+// src/token.ts
+const MAX = 8192;
+var Token = class {
+	current = null;
+	#source;
+	#timer;
+	#drops = 0;
+	constructor(source) {
+		this.#source = source;
+	}
+	get refreshable() {
+		return typeof this.#source === "function";
+	}
+	fetch() {
+		const source = this.#source;
+		if (typeof source !== "function") return Promise.resolve(source);
+		let timer;
+		const late = new Promise((_, reject) => {
+			timer = setTimeout(() => reject(new MusterError({
+				name: "TIMEOUT",
+				message: "the token function timed out",
+				retryable: true
+			})), ANSWER_MS);
+		});
+		const asked = (async () => {
+			const token = await source();
+			if (typeof token === "string" && token && token.length <= MAX) return token;
+			throw new MusterError({
+				name: "BAD_TOKEN",
+				message: "the token function returned no token",
+				retryable: true
+			});
+		})();
+		return Promise.race([asked, late]).finally(() => clearTimeout(timer));
+	}
+	renewIn(left, use, failed) {
+		clearTimeout(this.#timer);
+		if (left === void 0 || !this.refreshable) return;
+		const wait = Math.min(2 ** 31 - 1, Math.max(1e3, left - Math.min(6e4, left / 2)));
+		const drops = this.#drops;
+		this.#timer = setTimeout(async () => {
+			try {
+				const token = await this.fetch();
+				if (drops !== this.#drops) return;
+				this.current = token;
+				this.renewIn(await use(token), use, failed);
+			} catch (error) {
+				failed(error);
+				if (drops === this.#drops && left - wait > 2e3) this.renewIn(left - wait, use, failed);
+			}
+		}, wait);
+	}
+	drop() {
+		this.#drops++;
+		clearTimeout(this.#timer);
+	}
+};
+// src/session.ts
+const PROTOCOL = "muster.v1.json";
+const REFUSED = [101, 4504];
+const EXPIRED$1 = [109, 4013];
+const SUBSCRIPTION_ERRORS = [
+	103,
+	106,
+	107,
+	125,
+	4507,
+	...UNREADABLE
+];
+const WRONG_URL = /(response:|HTTP) ([23]..|40[045]|410)/;
+const STEADY_MS = 1e4;
+var Session = class {
+	#owner;
+	#socket;
+	#url;
+	#token;
+	#transports;
+	#next = null;
+	#timer;
+	#pace = new Pace();
+	#tries = 0;
+	#ends = 0;
+	#refusals = 0;
+	#unreachable = 0;
+	#causes = /* @__PURE__ */ new Set();
+	#plain = false;
+	#waiting = [];
+	#clock = null;
+	conn = null;
+	connection = { state: "idle" };
+	transport = "websocket";
+	constructor(owner, token, socket, url, transports) {
+		this.#transports = transports;
+		this.#owner = owner;
+		this.#token = new Token(token);
+		this.#socket = socket;
+		this.#url = url;
+	}
+	say(connection) {
+		this.connection = Object.freeze(connection);
+		this.#owner.say(connection);
+	}
+	get begun() {
+		return this.connection.state !== "idle" && this.connection.state !== "closed";
+	}
+	get url() {
+		return this.#url || ownUrl();
+	}
+	begin() {
+		this.#tries = 0;
+		this.say({ state: "connecting" });
+	}
+	async dial() {
+		clearTimeout(this.#timer);
+		if (this.#next || this.connection.state === "closed") return;
+		const { state, reason } = this.connection;
+		if (!this.conn && state !== "connecting") this.say({
+			state: "connecting",
+			reason
+		});
+		const placeholder = this.#next = { discard() {} };
+		try {
+			const token = this.#token.current ?? await this.#token.fetch();
+			if (this.#next !== placeholder) return;
+			this.#token.current = token;
+			this.#owner.dialing?.(token);
+			const transport = this.#transports?.next ?? "websocket";
+			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
+			if (this.#next !== placeholder) return;
+			const socket = Socket ? open(Socket, this.url) : this.#transports.openStream(this.url, () => this.#token.current ?? token);
+			this.#next = new Conn(socket, this.#pace, {
+				open: (conn) => this.#open(conn, token, transport),
+				push: (conn, push) => this.#push(conn, push),
+				pong: (conn) => this.#owner.pong(conn),
+				stray: (error) => this.#owner.error(error),
+				lost: (conn, code, reason) => this.#lost(conn, code, reason)
+			});
+		} catch (error) {
+			if (this.#next !== placeholder) return;
+			this.#next = null;
+			if (error instanceof Hopeless) return this.end(error, {
+				state: "closed",
+				reason: error.message
+			});
+			this.#owner.error(error);
+			this.#retry(0, String(asError(error).message), 0);
+		}
+	}
+	redial(ms, needless = () => false) {
+		clearTimeout(this.#timer);
+		this.#timer = setTimeout(() => needless() || this.dial(), ms);
+	}
+	check() {
+		this.#tries = 0;
+		this.conn?.check();
+		if (this.#next instanceof Conn) this.#next.check();
+		if (this.connection.state === "waiting" && !this.connection.ordered) this.dial();
+	}
+	async #open(conn, token, transport) {
+		if (this.conn) this.conn.followed = true;
+		const [wants, take] = this.#owner.declare(conn, this.#plain);
+		try {
+			await conn.call("connect", {
+				token,
+				...wants
+			}, (part) => {
+				if (!conn.openedAt) this.#welcome(conn, part, transport);
+				if (conn === this.conn) take(part);
+			});
+		} catch (thrown) {
+			if (conn.openedAt) return;
+			const error = asError(thrown);
+			this.#owner.doubt(error);
+			if (conn !== this.#next) return;
+			conn.parting ??= {
+				code: error.code,
+				reason: error.message,
+				reconnect: error.retryable,
+				retry_after_ms: error.retryAfterMs
+			};
+			conn.end(error.code, error.message);
+		}
+	}
+	#welcome(conn, reply, transport) {
+		this.transport = transport;
+		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
+		this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
+		conn.openedAt = Date.now();
+		conn.revision = reply.revision ?? 0;
+		conn.expectPings(reply.ping_ms);
+		this.conn?.handOver();
+		this.conn?.discard();
+		this.conn = conn;
+		this.#next = null;
+		this.#refusals = 0;
+		this.#unreachable = void 0;
+		this.#causes.clear();
+		this.#plain = false;
+		clearTimeout(this.#timer);
+		const { server_at, exp_at } = reply;
+		this.#clock = server_at ? {
+			server_at,
+			at: performance.now()
+		} : null;
+		const ahead = server_at ? server_at - Date.now() : 0;
+		const left = (at) => at ? at - Date.now() - ahead : void 0;
+		const refresh = async (token) => left((await this.call("refresh", { token })).exp_at);
+		this.#token.renewIn(left(exp_at), refresh, (error) => this.#owner.error(error));
+		this.#owner.welcome(conn, reply);
+		for (const { resolve } of this.#waiting.splice(0)) resolve();
+	}
+	serverTime() {
+		return this.#clock ? this.#clock.server_at + performance.now() - this.#clock.at : Date.now();
+	}
+	#push(conn, push) {
+		this.#owner.push(conn, push);
+		if (push.disconnect) conn.parting = push.disconnect;
+		if (push.session_revoked) conn.parting = {
+			code: 4505,
+			reason: push.session_revoked.reason,
+			reconnect: false
+		};
+		if (push.reconnect) this.redial(push.reconnect.retry_after_ms ?? 0);
+	}
+	#lost(conn, code, reason) {
+		const opening = conn === this.#next;
+		if (opening) this.#next = null;
+		else if (conn === this.conn) {
+			this.conn = null;
+			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
+			this.#owner.lost();
+		} else return;
+		const part = conn.parting;
+		const answered = !!part?.code || code >= 4e3 && code !== 4012;
+		if (opening && !answered) this.#causes.add(conn.cause || part?.reason || reason);
+		if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
+		if (part) [code, reason] = [part.code || code, opening && conn.cause || part.reason || reason];
+		if (opening && !answered) reason = this.#explainUnreachable();
+		this.#causes.clear();
+		if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
+		let what = verdict(code, this.#token.refreshable);
+		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
+		if (code === 4008) this.#pace.slower();
+		this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
+		if (this.#plain) return void this.dial();
+		const refused = REFUSED.includes(code);
+		if (refused || EXPIRED$1.includes(code)) {
+			this.#token.current = null;
+			if (this.#token.refreshable) what = "retry";
+		}
+		if (refused && what === "retry") this.#unauthorized(code, reason);
+		if (what === "renew" && (this.#next || this.conn)) return;
+		if (what === "renew" && conn.followed) what = "retry";
+		if (what === "renew" && this.#owner.replaced() === "later") return this.say({
+			state: "waiting",
+			code,
+			reason
+		});
+		if (what === "final") return opening && this.conn ? void 0 : this.#final(code, reason);
+		this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
+	}
+	#explainUnreachable() {
+		const causes = [...this.#causes].filter(Boolean).join("; ") || "the connection failed";
+		const message = `cannot connect to ${this.url.split("?")[0]}: ${causes}`;
+		if (this.#unreachable === void 0) return message;
+		const error = new MusterError({
+			name: "UNREACHABLE",
+			message,
+			retryable: true
+		});
+		if (!this.#unreachable++) this.#owner.error(error);
+		if (this.#unreachable > 2 && WRONG_URL.test(causes)) this.#rejectWaiting(error);
+		return message;
+	}
+	#rejectWaiting(error) {
+		for (const { reject } of this.#waiting.splice(0)) reject(error);
+	}
+	#unauthorized(code, message) {
+		const error = new MusterError({
+			code,
+			name: "UNAUTHORIZED",
+			message,
+			retryable: true
+		});
+		this.#owner.error(error);
+		if (this.#refusals >= 2) this.#rejectWaiting(error);
+	}
+	#retry(code, reason, retryAfterMs, slower = 1) {
+		const delay = backoff(this.#tries++, retryAfterMs) * slower;
+		this.redial(delay);
+		if (!this.conn && !this.#next) this.say({
+			state: "waiting",
+			code,
+			reason,
+			retry_at: Date.now() + delay,
+			ordered: !!retryAfterMs
+		});
+	}
+	#final(code, reason) {
+		this.end(new MusterError({
+			code,
+			name: "REFUSED",
+			message: reason || `the server closed with code ${code}`
+		}), {
+			state: "closed",
+			code,
+			reason
+		});
+	}
+	end(error, connection, code) {
+		this.#token.current = null;
+		this.#ends++;
+		this.#owner.ended(connection.code);
+		this.drop(code);
+		this.#rejectWaiting(error);
+		this.say(connection);
+	}
+	drop(code) {
+		clearTimeout(this.#timer);
+		this.#token.drop();
+		this.#transports?.drop();
+		this.#next?.discard(code);
+		this.conn?.discard(code);
+		this.#next = this.conn = null;
+		this.#owner.lost();
+	}
+	assertStarted() {
+		const { code, reason } = this.connection;
+		if (!this.begun) throw new MusterError({
+			code,
+			name: "NOT_CONNECTED",
+			message: reason || "call connect first"
+		});
+	}
+	up(limit = true) {
+		if (this.conn) return Promise.resolve();
+		return new Promise((resolve, reject) => {
+			this.assertStarted();
+			let timer;
+			const waiter = {
+				resolve: () => (clearTimeout(timer), resolve()),
+				reject: (error) => (clearTimeout(timer), reject(error))
+			};
+			const late = () => {
+				this.#waiting = this.#waiting.filter((w) => w !== waiter);
+				reject(new MusterError({
+					name: "NOT_CONNECTED",
+					message: this.connection.reason || "no connection to the server",
+					retryable: true
+				}));
+			};
+			if (limit) timer = setTimeout(late, ANSWER_MS);
+			this.#waiting.push(waiter);
+		});
+	}
+	async call(method, params, onPart) {
+		while (!this.conn) await this.up();
+		const [conn, ends] = [this.conn, this.#ends];
+		try {
+			const reply = await conn.call(method, params, onPart);
+			if (method === "refresh") this.#owner.refreshed(conn, reply.denied ?? []);
+			return reply;
+		} catch (error) {
+			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
+			throw error;
+		}
+	}
+};
+var Hopeless = class extends MusterError {};
+function open(Socket, url) {
+	try {
+		const socket = new Socket(url, [PROTOCOL]);
+		if (globalThis.navigator?.product === "ReactNative") {
+			const close = socket.close.bind(socket);
+			socket.close = (code = 1001) => close(code);
+		}
+		return socket;
+	} catch (error) {
+		const { name, message } = asError(error);
+		throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({
+			name: "BAD_URL",
+			message
+		}) : error;
+	}
+}
+async function nodeSocket() {
+	const name = "ws";
+	try {
+		return (await import(
+			/* @vite-ignore */
+			/* webpackIgnore: true */
+			name
+)).WebSocket;
+	} catch {
+		throw new Hopeless({
+			name: "NO_WEBSOCKET",
+			message: "WebSocket is not available: install the ws package or set options.WebSocket"
+		});
+	}
+}
+function ownUrl() {
+	if (!globalThis.location) throw new Hopeless({
+		name: "BAD_URL",
+		message: "set options.url outside a browser page"
+	});
+	const { protocol, host } = globalThis.location;
+	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
+}
+// src/storage.ts
+var SafeStore = class {
+	#store;
+	#prefix;
+	#memory = /* @__PURE__ */ new Map();
+	#failed;
+	constructor(store, prefix, failed) {
+		this.#failed = failed;
+		this.#store = this.#try(store);
+		this.#prefix = prefix;
+	}
+	getItem(key) {
+		return this.#memory.get(key) ?? this.#try(() => this.#store?.getItem(this.#prefix + key)) ?? null;
+	}
+	setItem(key, value) {
+		if (this.keep(key, value)) return void this.#memory.delete(key);
+		this.removeItem(key);
+		this.#memory.set(key, value);
+	}
+	keep(key, value) {
+		return !!this.#try(() => {
+			this.#store?.setItem(this.#prefix + key, value);
+			return this.#store;
+		});
+	}
+	get persistent() {
+		return !!this.#store;
+	}
+	removeItem(key) {
+		this.#memory.delete(key);
+		this.#try(() => this.#store?.removeItem(this.#prefix + key));
+	}
+	#try(what) {
+		try {
+			return what();
+		} catch (error) {
+			const failed = this.#failed;
+			this.#failed = () => {};
+			queueMicrotask(() => failed(error));
+			return;
+		}
+	}
+};
+// src/room.ts
+var Room = class {
+	occupants = /* @__PURE__ */ new Map();
+	count = 0;
+	mode = void 0;
+	unseen = void 0;
+	ver = void 0;
+	messages = [];
+	more = false;
+	newer = false;
+	position = void 0;
+	id;
+	params;
+	constructor(id, params) {
+		this.id = id;
+		this.params = params;
+	}
+	reset(reply) {
+		this.ver = reply.ver;
+		this.mode = reply.mode;
+		this.count = reply.count ?? reply.occupants?.length ?? 0;
+		const before = this.occupants;
+		this.unseen = this.mode === "merged" && !this.params.enter_only ? new Set(before.keys()) : void 0;
+		if (this.unseen) return {
+			enter: [],
+			update: [],
+			leave: []
+		};
+		this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
+		const gone = [...before.keys()].filter((user) => !this.occupants.has(user));
+		return difference(before, [...this.occupants.values()], gone);
+	}
+	apply(push) {
+		if (push.ver && compare(push.ver, this.ver) <= 0) return void 0;
+		if (push.all) return this.reset({
+			...push,
+			occupants: push.enter
+		});
+		this.ver = push.ver ?? this.ver;
+		this.mode = push.mode;
+		const change = this.merge({
+			enter: push.enter ?? [],
+			update: push.update ?? [],
+			leave: push.leave ?? []
+		});
+		this.count = push.count ?? (this.mode ? 0 : this.occupants.size);
+		return change;
+	}
+	merge(change) {
+		for (const o of [...change.enter, ...change.update]) {
+			this.occupants.set(o.user, o);
+			this.unseen?.delete(o.user);
+		}
+		for (const o of change.leave) this.occupants.delete(o.user);
+		return change;
+	}
+};
+function difference(before, now, gone) {
+	return {
+		enter: now.filter((o) => !before.has(o.user)),
+		update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
+		leave: gone.map((user) => ({ user }))
+	};
+}
+// src/subscriptions.ts
+const LIMIT_EXCEEDED = 106;
+const BAD_REQUEST = 107;
+const EXPIRED = 110;
+const TOO_LARGE = 125;
+const IN_CONNECT = {
+	ids: 50,
+	bytes: 12288
+};
+const FIRST_RETRY_MS = 500;
+const MAX_RETRY_MS = 1e4;
+const BACKGROUND = { background: true };
+var Subscriptions = class {
+	#host;
+	#rooms = /* @__PURE__ */ new Map();
+	#refused = /* @__PURE__ */ new Map();
+	#left = /* @__PURE__ */ new Set();
+	#syncing = false;
+	constructor(host) {
+		this.#host = host;
+	}
+	watch(users) {
+		for (const user of users) if (typeof user === "string") this.#host.view.add(user);
+		else this.#host.error(invalid("watch", user, "the user ID must be a string"));
+		this.sync();
+	}
+	enter(id, { after, ...options }) {
+		if (typeof id !== "string") {
+			const error = invalid("enter", id, "the room ID must be a string");
+			queueMicrotask(() => this.#host.roomChanged({
+				room: id,
+				error
+			}));
+			return new Room(id, { room: id });
+		}
+		if (this.#refused.has(id)) this.leave(id);
+		const params = JSON.stringify({
+			room: id,
+			...options
+		});
+		const room = this.#rooms.get(id) ?? new Room(id, JSON.parse(params));
+		if (params !== JSON.stringify(room.params)) room.params = JSON.parse(params);
+		this.#rooms.set(id, room);
+		this.#left.delete(id);
+		this.sync();
+		return room;
+	}
+	leave(id) {
+		if (this.#rooms.delete(id) && !this.#refused.has(id)) this.#left.add(id);
+		this.#forgetRefusal(id);
+		this.#host.left?.(id);
+		this.sync();
+	}
+	room(id) {
+		return this.#refused.has(id) ? void 0 : this.#rooms.get(id);
+	}
+	onScreen(id) {
+		return !!this.#host.recentRooms?.includes(id);
+	}
+	declare(conn, plain) {
+		const first = this.#rooms.size > IN_CONNECT.ids && this.#host.recentRooms || [];
+		const wanted = [.../* @__PURE__ */ new Set([...first, ...this.#rooms.keys()])].flatMap((id) => this.room(id)?.params ?? []);
+		const [watch = []] = plain ? [] : portions(this.#host.view.named());
+		const [rooms = []] = plain ? [] : portions(wanted, IN_CONNECT);
+		conn.asked = new Set(watch);
+		for (const id of this.#left) conn.entered.set(id, void 0);
+		for (const params of rooms) conn.entered.set(params.room, params);
+		return {
+			watch,
+			rooms
+		};
+	}
+	sync() {
+		if (this.#syncing) return;
+		this.#syncing = true;
+		queueMicrotask(() => {
+			this.#syncing = false;
+			const { conn } = this.#host.session;
+			if (!conn) return;
+			this.#syncUsers(conn);
+			this.#syncRooms(conn);
+		});
+	}
+	#syncUsers(conn) {
+		const named = this.#host.view.named();
+		const wanted = new Set(named);
+		for (const user of [...conn.asked]) if (!wanted.has(user)) conn.forget(user);
+		for (const remove of portions(conn.unasked)) this.requestWatch(conn, { remove }).catch((error) => this.#retry(conn, error, () => remove.forEach((user) => conn.asked.add(user))));
+		conn.unasked.clear();
+		for (const users of portions(named.filter((user) => !conn.asked.has(user)))) this.#addWatches(conn, users);
+	}
+	requestWatch(conn, params) {
+		const { view, session } = this.#host;
+		const { mark } = view;
+		const apply = (part) => conn === session.conn && view.snapshot(params.add ?? [], part, mark);
+		return conn.call("watch", params, apply, BACKGROUND);
+	}
+	#addWatches(conn, add) {
+		for (const user of add) conn.asked.add(user);
+		this.requestWatch(conn, { add }).catch((error) => {
+			const [user = "", second] = add;
+			if (![BAD_REQUEST, TOO_LARGE].includes(error.code) || conn !== this.#host.session.conn) this.#retry(conn, error, () => add.forEach((user) => conn.asked.delete(user)));
+			else if (second === void 0) {
+				conn.asked.delete(user);
+				this.#host.view.remove(user);
+				this.#host.error(invalid("watch", user, error.message));
+			} else {
+				this.#addWatches(conn, add.slice(0, add.length >> 1));
+				this.#addWatches(conn, add.slice(add.length >> 1));
+			}
+		});
+	}
+	#syncRooms(conn) {
+		const active = (id) => this.#rooms.has(id) && !this.#refused.get(id)?.paused;
+		for (const id of [...conn.entered.keys()]) {
+			if (active(id)) continue;
+			conn.entered.delete(id);
+			conn.call("room.leave", { room: id }, void 0, BACKGROUND).then(() => this.#left.delete(id), (error) => {
+				if (!error.retryable) this.#left.delete(id);
+				else this.#retry(conn, error, () => conn.entered.has(id) || conn.entered.set(id, void 0));
+			});
+		}
+		for (const [id, { params }] of this.#rooms) {
+			if (!active(id) || conn.entered.get(id) === params) continue;
+			conn.entered.set(id, params);
+			const apply = (reply) => this.entered(conn, params, {
+				...reply,
+				room: id
+			});
+			conn.call("room.enter", params, apply, { background: !this.onScreen(id) }).catch((error) => apply({ error }));
+		}
+	}
+	#retry(conn, error, forget) {
+		this.#host.retry(conn, error, () => {
+			forget();
+			this.sync();
+		});
+	}
+	entered(conn, params, reply) {
+		const id = reply.room;
+		const room = this.#rooms.get(id);
+		if (!room || room.params !== params || conn !== this.#host.session.conn) return;
+		if (reply.error) {
+			const error = reply.error instanceof MusterError ? reply.error : new MusterError(reply.error);
+			return error.retryable ? this.#retry(conn, error, () => conn.entered.delete(id)) : this.refuse(id, error);
+		}
+		if (this.#refused.get(id)?.paused) return;
+		const wasRefused = this.#forgetRefusal(id);
+		this.#left.delete(id);
+		const change = (reply.ver || wasRefused) && room.reset(reply);
+		this.#host.admitted?.(room);
+		if (change) this.report(room, change);
+	}
+	report(room, change) {
+		this.#host.roomChanged({
+			room: room.id,
+			...change,
+			count: room.count
+		});
+	}
+	refuse(id, error) {
+		const { code } = error;
+		const before = this.#refused.get(id);
+		this.#rooms.get(id)?.reset({});
+		if ([
+			BAD_REQUEST,
+			TOO_LARGE,
+			LIMIT_EXCEEDED
+		].includes(code)) this.leave(id);
+		else {
+			if (before) this.#host.session.conn?.entered.delete(id);
+			else this.#left.add(id);
+			clearTimeout(before?.timer);
+			const tries = (before?.tries ?? 0) + 1;
+			const ms = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 1.5 ** (tries - 1)) * Math.max(1, this.#refused.size / 10);
+			const timer = code === EXPIRED ? void 0 : setTimeout(() => this.retryRefused(id), ms);
+			this.#refused.set(id, {
+				code,
+				tries,
+				paused: true,
+				timer
+			});
+			for (const oldest of [...this.#refused.keys()].slice(0, -100)) this.leave(oldest);
+			this.sync();
+		}
+		if (before?.code !== code) this.#host.roomChanged({
+			room: id,
+			error
+		});
+	}
+	#forgetRefusal(id) {
+		clearTimeout(this.#refused.get(id)?.timer);
+		return this.#refused.delete(id);
+	}
+	retryRefused(only) {
+		for (const [id, refusal] of this.#refused) {
+			if (only !== void 0 && id !== only) continue;
+			if (refusal.paused) this.reenter(id);
+			refusal.paused = false;
+		}
+	}
+	reenter(id) {
+		if (this.#rooms.has(id)) this.#host.session.conn?.entered.delete(id);
+		this.sync();
+	}
+	stop() {
+		for (const { timer } of this.#refused.values()) clearTimeout(timer);
+	}
+	clear() {
+		for (const room of [...this.#rooms.values()]) {
+			const wasRefused = this.#forgetRefusal(room.id);
+			if (room.ver || wasRefused) this.report(room, room.reset({}));
+		}
+	}
+};
+const invalid = (action, id, why) => new MusterError({
+	code: BAD_REQUEST,
+	name: "BAD_REQUEST",
+	message: `cannot ${action} ${String(id)}: ${why}`
+});
+// src/typing.ts
+const TYPING_MS = 3e3;
+const keyOf$1 = (user = "", room = "") => `${room}\n${user}`;
+var Typists = class {
+	#others = /* @__PURE__ */ new Map();
+	#own = /* @__PURE__ */ new Map();
+	#emit;
+	constructor(emit) {
+		this.#emit = emit;
+	}
+	has(user, room) {
+		return this.#others.has(keyOf$1(user, room));
+	}
+	news({ user, room, stop }) {
+		const key = keyOf$1(user, room);
+		if (stop) return this.#own.delete(key);
+		const now = Date.now();
+		if (Math.abs(now - (this.#own.get(key) ?? 0)) < TYPING_MS) return false;
+		this.#own.set(key, now);
+		return true;
+	}
+	push({ user, room = "", kind = "text", stop, ttl_ms = 6e3 }) {
+		if (stop) return this.end(user, room);
+		const key = keyOf$1(user, room);
+		const was = this.#others.get(key);
+		clearTimeout(was);
+		this.#others.set(key, setTimeout(() => this.end(user, room), ttl_ms));
+		if (!was) this.#emit({
+			user,
+			room,
+			kind,
+			typing: true
+		});
+	}
+	end(user, room = "") {
+		const key = keyOf$1(user, room);
+		if (!this.#others.has(key)) return;
+		clearTimeout(this.#others.get(key));
+		this.#others.delete(key);
+		this.#emit({
+			user,
+			room,
+			typing: false
+		});
+	}
+	endAll() {
+		for (const key of [...this.#others.keys()]) {
+			const [room, user = ""] = key.split("\n");
+			this.end(user, room);
+		}
+	}
+};
+// src/view.ts
+const STATES = [
+	"online",
+	"away",
+	"dnd",
+	"offline",
+	"invisible",
+	"unknown"
+];
+const visible = (p) => p.state === "online" || p.state === "away" || p.state === "dnd";
+const unknown = (user) => Object.freeze({
+	user,
+	state: "unknown",
+	stale: false
+});
+var View = class {
+	#users = /* @__PURE__ */ new Map();
+	#emit;
+	#tick = 0;
+	follows = false;
+	constructor(emit) {
+		this.#emit = emit;
+	}
+	get mark() {
+		return this.#tick;
+	}
+	ids() {
+		return [...this.#users.keys()];
+	}
+	has(user) {
+		return this.#users.has(user);
+	}
+	named() {
+		return this.ids().filter((user) => !this.#users.get(user)?.contact);
+	}
+	#row(user) {
+		if (this.follows && !this.has(user)) this.#users.set(user, {
+			presence: unknown(user),
+			seen: 0,
+			contact: true
+		});
+		return this.#users.get(user);
+	}
+	#gone(user) {
+		const row = this.#users.get(user);
+		if (!row?.contact) return;
+		const previous = row.presence;
+		this.#users.delete(user);
+		this.#emit(visible(previous) ? "leave" : "update", {
+			user,
+			presence: unknown(user),
+			previous
+		});
+	}
+	get(user) {
+		return this.#users.get(user)?.presence;
+	}
+	add(user) {
+		const row = this.#users.get(user);
+		if (row) row.contact = false;
+		else this.#users.set(user, {
+			presence: unknown(user),
+			seen: 0
+		});
+	}
+	remove(user) {
+		const row = this.#users.get(user);
+		if (row && this.follows && row.presence.state !== "unknown") row.contact = true;
+		else this.#users.delete(user);
+	}
+	push(presences) {
+		for (const p of presences) {
+			if (this.follows && p.state === "unknown" && !p.stale) {
+				this.#gone(p.user);
+				continue;
+			}
+			const row = this.#row(p.user);
+			if (!row) continue;
+			if (p.stale && p.state === "unknown") {
+				if (row.presence.state !== "unknown") this.#put(row, {
+					...row.presence,
+					stale: true,
+					as_of_at: p.as_of_at
+				});
+				continue;
+			}
+			const order = p.ver ? compare(p.ver, row.ver) : 1;
+			const { state, ver, stale } = row.presence;
+			if (order > 0 || state === "unknown" || order === 0 && (!ver || !!p.stale !== stale)) this.#put(row, p);
+		}
+	}
+	snapshot(asked, part, mark, whole = false) {
+		for (const p of part.presences ?? []) {
+			if (this.follows && p.state === "unknown") {
+				this.#gone(p.user);
+				continue;
+			}
+			const row = this.#row(p.user);
+			if (!row) continue;
+			row.seen = ++this.#tick;
+			if (row.presence.state === "unknown" || compare(p.ver, row.ver) >= 0) this.#put(row, p);
+		}
+		for (const user of part.pending ?? []) {
+			const row = this.#row(user);
+			if (!row) continue;
+			row.seen = ++this.#tick;
+			if (row.presence.state !== "unknown") this.#put(row, {
+				...row.presence,
+				stale: true
+			});
+		}
+		if (!part.done) return;
+		for (const user of asked) {
+			const row = this.#users.get(user);
+			if (row && row.seen <= mark) this.#put(row, {
+				user,
+				state: "offline"
+			});
+		}
+		if (whole) {
+			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#gone(user);
+		}
+	}
+	lose(now) {
+		for (const row of this.#users.values()) {
+			const p = row.presence;
+			if (!p.stale && p.state !== "unknown") this.#put(row, {
+				...p,
+				stale: true,
+				as_of_at: now
+			});
+		}
+	}
+	clear() {
+		for (const [user, row] of [...this.#users]) {
+			row.ver = void 0;
+			if (row.contact) this.#gone(user);
+			else this.#put(row, unknown(user));
+		}
+	}
+	#put(row, p) {
+		const previous = row.presence;
+		const presence = Object.freeze({
+			...p,
+			state: STATES.includes(p.state) ? p.state : "unknown",
+			stale: !!p.stale
+		});
+		row.seen = ++this.#tick;
+		if (p.ver) row.ver = p.ver;
+		if (JSON.stringify(previous) === JSON.stringify(presence)) return;
+		row.presence = presence;
+		const left = presence.state === "offline" ? "leave" : "update";
+		const event = visible(presence) === visible(previous) ? "update" : visible(presence) ? "enter" : left;
+		this.#emit(event, {
+			user: p.user,
+			presence,
+			previous
+		});
+	}
+};
+// src/writes.ts
+const UNKNOWN_TARGET = 102;
+const OUTBOX_FULL = 127;
+var WriteQueue = class {
+	#host;
+	list = [];
+	user = "";
+	constructor(host) {
+		this.#host = host;
+	}
+	add(method, params) {
+		return new Promise((resolve, reject) => {
+			this.#host.session.assertStarted();
+			const data = {
+				method,
+				params: JSON.parse(JSON.stringify(params)),
+				at: 0
+			};
+			this.list.push({
+				data,
+				callers: [{
+					resolve,
+					reject
+				}],
+				failures: 0,
+				unreadable: 0
+			});
+			this.pump();
+		});
+	}
+	pump() {
+		const [next] = this.list;
+		if (next && !next.attempt) this.send(next);
+	}
+	flush(writes = this.list) {
+		for (const write of writes) if (write.attempt !== this.#host.session.conn) this.send(write);
+	}
+	prepare({ data }) {
+		data.params.client_id ||= messageId(this.#host.session.serverTime());
+		data.tried = true;
+	}
+	send(write) {
+		const { conn } = this.#host.session;
+		if (!conn) return;
+		if (!write.data.tried) this.prepare(write);
+		const { method, params, epoch, cancelled } = write.data;
+		const current = () => write.attempt === conn && write.data.cancelled === cancelled && this.list.includes(write);
+		write.attempt = conn;
+		conn.call(method, params, void 0, {
+			wanted: current,
+			envelope: {
+				epoch,
+				cancel: cancelled
+			}
+		}).then((reply) => current() ? this.finish(write, reply) : this.lateReply?.(write, reply), (error) => current() && this.#fail(write, conn, error));
+	}
+	#fail(write, conn, error) {
+		const { method, params } = write.data;
+		if (error.code === UNKNOWN_TARGET && write.failures && (method === "claim.end" || params.cancel)) return this.finish(write, {});
+		if (error.name === "UNREADABLE") write.unreadable++;
+		if (!error.retryable || error.code === OUTBOX_FULL || write.unreadable > 2) return this.finish(write, void 0, error);
+		const ms = backoff(write.failures++, error.retryAfterMs);
+		this.delay(write, conn === this.#host.session.conn ? ms : 0);
+	}
+	delay(write, ms) {
+		const timer = ms && setTimeout(() => write.attempt === timer && this.delay(write, 0), ms);
+		write.attempt = timer;
+		if (!ms) this.pump();
+	}
+	finish(write, reply, error) {
+		this.remove(write);
+		this.#host.settled(write, reply, error);
+		if (error) this.reject(write, error);
+		for (const { resolve } of write.callers) resolve(reply);
+		this.pump();
+	}
+	remove(write) {
+		this.list = this.list.filter((other) => other !== write);
+	}
+	reject({ data, callers }, error) {
+		if (error instanceof Error) error.clientId = data.params.client_id;
+		for (const { reject } of callers.splice(0)) reject(error);
+	}
+	start(user) {
+		this.user = user;
+		this.pump();
+	}
+	stop(code) {
+		const message = "the client was closed";
+		for (const write of this.list) {
+			write.attempt = void 0;
+			this.reject(write, new MusterError({
+				code,
+				name: "CLOSED",
+				message
+			}));
+		}
+	}
+	clear(signedOut) {
+		for (const write of this.list.splice(0)) {
+			const name = signedOut && (!write.data.tried || write.data.method === "send") ? "CANCELLED" : "CLOSED";
+			this.reject(write, new MusterError({
+				name,
+				message: "the user has signed out"
+			}));
+		}
+		this.user = "";
+	}
+};
+// src/client.ts
+const PERMISSION_DENIED = 103;
+var Client = class {
+	#facade;
+	#options;
+	#unlisten = new AbortController();
+	store;
+	device;
+	session;
+	writes = new WriteQueue(this);
+	claims = new Claims();
+	subscriptions = new Subscriptions(this);
+	input = new Input(() => this.session.conn, () => this.hidden);
+	typists = new Typists((event) => this.emit("typing", event));
+	view = new View((event, detail) => {
+		if (event === "leave") this.typists.end(detail.user);
+		this.emit(event, detail);
+	});
+	selfAt = 0;
+	constructor(facade, options, transports) {
+		this.#facade = facade;
+		this.#options = options;
+		this.view.follows = !!options.contacts;
+		this.store = this.openStore(() => options.storage ?? globalThis.sessionStorage);
+		this.device = new Device(this.store, options.deviceId, facade, (named) => this.deviceChanged(named));
+		this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url, transports);
+	}
+	openStore(store) {
+		return new SafeStore(store, this.#options.storagePrefix ?? "muster.", (error) => this.error(error));
+	}
+	deviceChanged(named) {
+		if (!named) this.claims.clear();
+	}
+	get hidden() {
+		return hidden(this.#options.appState);
+	}
+	async connect() {
+		if (this.session.begun) return this.session.up(false);
+		this.session.begin();
+		const up = this.session.up(false);
+		up.catch(() => {});
+		this.#unlisten.abort();
+		this.#unlisten = new AbortController();
+		this.listen(this.#unlisten.signal);
+		const asking = this.device.claim();
+		if (asking !== void 0) await asking;
+		this.device.recall();
+		this.dial();
+		return up;
+	}
+	dial() {
+		return this.session.dial();
+	}
+	bye(forget) {
+		this.writes.flush();
+		if (forget) this.session.conn?.send({ device: { forget: true } });
+		this.session.conn?.send({ bye: {} });
+		this.device.keep("");
+		this.writes.clear(true);
+		this.forgetUser();
+		this.close(1e3);
+	}
+	close(code) {
+		this.writes.flush();
+		this.session.end(new MusterError({
+			name: "CLOSED",
+			message: "the client was closed"
+		}), { state: "closed" }, code);
+	}
+	forgetUser() {
+		this.#facade.me = null;
+		this.claims.clear();
+		this.view.clear();
+		this.subscriptions.clear();
+	}
+	typing({ stop, ...target }) {
+		if (!stop) this.input.note();
+		const typing = {
+			...target,
+			stop: stop || void 0
+		};
+		if (this.typists.news(typing)) this.session.conn?.offer({ typing });
+	}
+	listen(signal) {
+		listen({
+			input: this.#options.trackActivity === false ? void 0 : () => this.#facade.activity(),
+			visibility: () => this.visibilityChanged(),
+			change: () => this.session.check(),
+			hide: (kept) => {
+				this.device.release();
+				this.writes.flush();
+				this.session.drop(kept ? void 0 : 1001);
+				this.session.say({ state: "idle" });
+			},
+			back: () => {
+				this.#facade.connect().catch(() => {});
+			}
+		}, signal, this.#options.appState);
+	}
+	visibilityChanged() {
+		this.input.visibility();
+	}
+	emit(type, detail) {
+		this.#facade.dispatchEvent(new CustomEvent(type, { detail }));
+	}
+	error(error) {
+		this.emit("error", asError(error));
+	}
+	roomChanged(event) {
+		this.emit("room", event);
+	}
+	retry(conn, error, again) {
+		if (conn !== this.session.conn) return;
+		if (error.code === PERMISSION_DENIED) conn.restricted = true;
+		if (error.retryable) setTimeout(() => conn === this.session.conn && again(), backoff(3, error.retryAfterMs));
+		else this.error(error);
+	}
+	settled({ data, callers }, _reply, error) {
+		this.claims.track(data, !error);
+		if (error && !callers.length) this.error(error);
+	}
+	declare(conn, plain) {
+		const { watch, rooms } = this.subscriptions.declare(conn, plain);
+		const { deviceClass = "web", client = "muster.js", graceMs, contacts } = this.#options;
+		const fields = {
+			...this.device.declare(),
+			...this.input.declare(conn),
+			class: deviceClass,
+			watch,
+			contacts: contacts || void 0,
+			rooms,
+			grace_ms: graceMs,
+			client,
+			resends: false
+		};
+		let mark;
+		const apply = (part) => {
+			mark ??= this.view.mark;
+			this.view.snapshot(watch, part, mark, true);
+		};
+		return [fields, apply];
+	}
+	welcome(conn, { user, node = "", resumed = false, session_id, self, rooms = [] }) {
+		if (this.writes.user && user !== this.writes.user) {
+			this.writes.clear(false);
+			this.forgetUser();
+		}
+		if (!resumed) this.claims.lose();
+		Object.assign(this.#facade, {
+			user,
+			node,
+			resumed
+		});
+		this.device.keep(session_id);
+		this.input.declared(conn);
+		this.writes.start(user);
+		this.session.say({ state: "connected" });
+		this.#applySelf(self);
+		for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
+		this.claims.restore(this.writes, (error) => this.error(error));
+		this.input.catchUp(conn);
+		this.subscriptions.retryRefused();
+		this.subscriptions.sync();
+	}
+	refreshed(conn, denied) {
+		const { restricted } = conn;
+		conn.restricted = denied.length > 0;
+		this.subscriptions.retryRefused();
+		if (denied.includes("watch")) this.view.clear();
+		else if (restricted) {
+			conn.asked.clear();
+			this.subscriptions.sync();
+			if (this.view.follows) this.#watchContacts(conn);
+		}
+	}
+	#watchContacts(conn) {
+		this.subscriptions.requestWatch(conn, { contacts: true }).catch((error) => this.retry(conn, error, () => this.#watchContacts(conn)));
+	}
+	push(_conn, push) {
+		if (push.presence) this.view.push(push.presence);
+		this.#applySelf(push.self);
+		for (const typing of push.typing ?? []) this.typists.push(typing);
+		const room = push.room && this.subscriptions.room(push.room.room);
+		const change = push.room && room?.apply(push.room);
+		if (room && change) this.subscriptions.report(room, change);
+		for (const id of push.expelled ?? []) this.subscriptions.reenter(id);
+	}
+	#applySelf(self) {
+		if (!self) return;
+		const ver = this.#facade.me?.presence?.ver;
+		this.claims.compare(self.claims);
+		if (ver && self.presence?.ver && compare(self.presence.ver, ver) < 0) return;
+		this.#facade.me = self;
+		this.selfAt = Date.now();
+		this.emit("self", self);
+	}
+	pong(_conn) {
+		return {};
+	}
+	lost() {
+		this.typists.endAll();
+		this.view.lose(Date.now());
+	}
+	doubt({ message }) {
+		this.claims.lose();
+		this.device.refused(message);
+	}
+	replaced() {
+		return this.device.replaced();
+	}
+	ended(code) {
+		this.#unlisten.abort();
+		this.writes.stop(code);
+		this.subscriptions.stop();
+		this.device.release();
+	}
+	say(connection) {
+		this.emit("state", connection);
+	}
+};
+// src/ordering.ts
+const CHANGES_USER = /^(status|claim|claim\.end|audience|contact|block|notify_when|device)$/;
+const CHANGES_SEAT = /^(room\.(create|join|quit|end)|queue\.\w+)$/;
+const changesUser = ({ method }) => CHANGES_USER.test(method);
+function subjectsOf({ method, params }) {
+	const { room, party, user } = params;
+	if (method === "read") return [[
+		"self",
+		"seats",
+		`read ${room}`
+	], [`read ${room}`]];
+	const both = [
+		room && `#${room}`,
+		party && `#${party}`,
+		user && `@${user}`,
+		CHANGES_SEAT.test(method) && "seats"
+	];
+	const [direct, block] = [room?.startsWith("direct:"), method === "block"];
+	return [[
+		...both,
+		"self",
+		(user || block) && "direct",
+		(direct || block) && "users"
+	], [
+		...both,
+		CHANGES_USER.test(method) && "self",
+		direct && "direct",
+		user && "users"
+	]];
+}
+// src/savedwrites.ts
+const LEGACY_KEY = "unsent";
+const keyOf = (user) => `writes.${user}`;
+function parse(text) {
+	try {
+		return JSON.parse(text ?? "null") ?? void 0;
+	} catch {
+		return;
+	}
+}
+const listOf = (value) => Array.isArray(value) ? value.filter(Boolean) : [];
+var SavedWrites = class {
+	#store;
+	#text = null;
+	#parsed = {
+		writes: [],
+		notes: []
+	};
+	constructor(store) {
+		this.#store = store;
+	}
+	read(user) {
+		const text = this.#store.getItem(keyOf(user));
+		if (text !== this.#text) {
+			const saved = parse(text);
+			const writes = listOf(saved?.writes).filter((w) => w.key && typeof w.method === "string" && w.params);
+			[this.#text, this.#parsed] = [text, {
+				writes,
+				notes: listOf(saved?.notes)
+			}];
+		}
+		return this.#parsed;
+	}
+	write(user, saved) {
+		if (saved.writes.length || saved.notes.length) return this.#store.keep(keyOf(user), JSON.stringify(saved));
+		this.#store.removeItem(keyOf(user));
+		return true;
+	}
+	takeLegacy(user, device) {
+		const all = listOf(parse(this.#store.getItem(LEGACY_KEY)));
+		const others = all.filter((unsent) => unsent.user !== user);
+		if (others.length === all.length) return [];
+		if (others.length) this.#store.keep(LEGACY_KEY, JSON.stringify(others));
+		else this.#store.removeItem(LEGACY_KEY);
+		return all.filter((unsent) => unsent.user === user && unsent.send?.client_id).map(({ send, at, ...unsent }) => {
+			const tried = unsent.tried || unsent.device !== device;
+			return {
+				key: send.client_id,
+				method: "send",
+				params: send,
+				at,
+				tried
+			};
+		});
+	}
+};
+// src/durable.ts
+const MAX_SAVED = 500;
+const MAX_REMEMBERED = 500;
+const POLL_MS$1 = 1e3;
+const TAKE_OVER_MS = 2e3;
+const READ_MS = 1e3;
+const LOBBY_MS = 6e5;
+const ID_AGE_MS = 3e5;
+const MINUTE_MS = 6e4;
+const DAY_MS = 864e5;
+const OUTCOME_UNKNOWN = [
+	0,
+	110,
+	121,
+	126
+];
+const idField = (method) => method === "scheduled" ? "change_id" : "client_id";
+const idOf = ({ method, params }) => params[idField(method)];
+const cancelledError = () => new MusterError({
+	name: "CANCELLED",
+	message: "the request was cancelled"
+});
+function undoOf({ method, params, local, at }, reply) {
+	const { room, user, client_id, pool } = params;
+	const result = reply;
+	if (method === "send" && params.due) return ["scheduled", {
+		room,
+		client_id,
+		cancel: true
+	}];
+	if (method === "send") return ["delete", {
+		room,
+		user,
+		offset: result.offset
+	}];
+	if (method === "room.create") return ["room.end", { room: result.room }];
+	if (method === "room.join" && local) return ["room.quit", { room: result.room }];
+	return method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1e3 ? ["queue.leave", { pool }] : void 0;
+}
+function isObsolete({ method, params, local, at, cancelled }, now) {
+	if (local && now - at > DAY_MS) return true;
+	if (cancelled) return false;
+	if (method === "status" || method === "claim") return now - at > (params.ttl_ms || 1e400);
+	return !!(method === "queue.join" || method.startsWith("lobby.") || local && method.startsWith("room.")) && now - at > LOBBY_MS;
+}
+var DurableQueue = class extends WriteQueue {
+	#host;
+	#saved;
+	#shared;
+	#owner = "";
+	#merged;
+	#finished = /* @__PURE__ */ new Set();
+	#notes = [];
+	#replacedIds = /* @__PURE__ */ new Map();
+	#readAt = /* @__PURE__ */ new Map();
+	#poll;
+	constructor(host, shared) {
+		super(host);
+		this.#host = host;
+		this.#saved = new SavedWrites(host.store);
+		this.#shared = shared;
+	}
+	add(method, params, how = {}) {
+		const { signal, ...options } = how;
+		return new Promise((resolve, reject) => {
+			if (signal?.aborted) throw reasonOf(signal);
+			if (method !== "send") this.#host.session.assertStarted();
+			this.#pull();
+			const write = this.#findCopy(method, params) ?? this.#create(method, params, options);
+			const abort = () => signal && this.cancel(write, reasonOf(signal));
+			const settle = (then) => (value) => {
+				signal?.removeEventListener("abort", abort);
+				then(value);
+			};
+			signal?.addEventListener("abort", abort);
+			write.callers.push({
+				resolve: settle(resolve),
+				reject: settle(reject)
+			});
+			this.#changed(write);
+		});
+	}
+	addDetached(method, params) {
+		this.#pull();
+		this.#changed(this.#create(method, params, {}));
+	}
+	#findCopy(method, params) {
+		const id = params[idField(method)] && this.#currentId(params[idField(method)]);
+		const sameTarget = ({ room, user }) => room === params.room && user === params.user;
+		return id ? this.list.find(({ data: w }) => w.method === method && idOf(w) === id && sameTarget(w.params) && !w.cancelled) : void 0;
+	}
+	#create(method, given, options) {
+		const params = JSON.parse(JSON.stringify(given));
+		const at = this.#host.session.serverTime();
+		const data = {
+			...options,
+			key: newId(),
+			method,
+			params,
+			at,
+			named: !!params[idField(method)]
+		};
+		const firstId = params[idField(method)] || messageId(at);
+		const write = {
+			data,
+			callers: [],
+			failures: 0,
+			unreadable: 0,
+			storage: "new",
+			firstId
+		};
+		const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
+		if (method === "device" || method === "claim" && endsWithSession(params) || endsLocal) data.local = true;
+		params[idField(method)] = this.#currentId(firstId);
+		this.list.push(write);
+		return write;
+	}
+	#currentId(id = "") {
+		const next = this.#replacedIds.get(id);
+		return next ? this.#currentId(next) : id;
+	}
+	read(room, offset, epoch) {
+		this.#pull();
+		const last = this.list.filter(({ data }) => data.method === "read" && data.params.room === room).pop();
+		const queued = last && last.data.epoch === epoch && !last.data.cancelled ? last : void 0;
+		if (queued && (queued.data.params.offset ?? 0) >= offset) return;
+		const write = queued && !queued.data.tried ? queued : this.#create("read", { room }, { epoch });
+		write.data.params.offset = offset;
+		this.#changed(write);
+	}
+	findMessages(id) {
+		return this.list.filter((w) => w.data.method === "send" && (idOf(w.data) === id || w.firstId === id));
+	}
+	#changed(write) {
+		this.#save();
+		this.#host.queueChanged(write.data);
+		this.pump();
+	}
+	pump() {
+		this.#pull();
+		const held = /* @__PURE__ */ new Set();
+		for (const write of this.#host.session.conn ? [...this.list] : []) {
+			const [needs, holds] = subjectsOf(write.data);
+			if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
+			for (const subject of holds) held.add(subject);
+		}
+	}
+	#isDue(write) {
+		const { method, params, device, at } = write.data;
+		if (write.attempt) return false;
+		if (write.adopted && device !== this.#host.device.id) {
+			const young = Math.abs(this.#host.session.serverTime() - at) < TAKE_OVER_MS;
+			if (this.#shared && young && this.list.slice(this.list.indexOf(write)).every((w) => w.adopted)) return false;
+		}
+		const wait = method === "read" ? READ_MS - Math.abs(Date.now() - (this.#readAt.get(params.room ?? "") ?? 0)) : 0;
+		if (wait > 0) this.delay(write, wait);
+		return wait <= 0;
+	}
+	flush() {
+		this.#pull();
+		super.flush(this.list.filter(({ data }) => data.method === "read" || changesUser(data)));
+	}
+	prepare(write) {
+		const { data } = write;
+		const before = idOf(data);
+		const now = this.#host.session.serverTime();
+		let id = this.#currentId(before);
+		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = messageId(now - now % MINUTE_MS).slice(0, 14) + id.slice(14);
+		data.params[idField(data.method)] = id;
+		data.tried = true;
+		this.#save();
+		if (idOf(data) !== before) this.#host.queueChanged(data);
+	}
+	send(write) {
+		const { conn } = this.#host.session;
+		const { method, params, cancelled } = write.data;
+		if (!conn || !this.list.includes(write)) return;
+		if (cancelled && !conn.revision) return this.finish(write, void 0, cancelledError());
+		if (method === "read" && this.#superseded(write)) return this.finish(write, {});
+		if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
+		super.send(write);
+	}
+	#superseded(write) {
+		const { params, epoch } = write.data;
+		const covers = ({ data }) => data.method === "read" && data.params.room === params.room && data.epoch === epoch && !data.cancelled && (data.params.offset ?? 0) > (params.offset ?? 0);
+		return !write.callers.length && this.list.some(covers);
+	}
+	finish(write, reply, error) {
+		const { data } = write;
+		const undo = data.cancelled && reply && undoOf(data, reply);
+		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code);
+		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		if (undo) this.#insertUndo(write, undo, reply.epoch);
+		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
+		super.finish(write, reply, error);
+	}
+	remove(write) {
+		super.remove(write);
+		this.#finished.add(write.data.key);
+		trim(this.#finished);
+		this.#save();
+	}
+	#note({ data, adopted }, outcome) {
+		if (adopted && this.#shared) this.#notes.push({
+			key: data.key,
+			id: idOf(data),
+			outcome
+		});
+	}
+	cancel(write, reason = cancelledError()) {
+		this.#pull();
+		if (!this.list.includes(write) || write.data.cancelled) return;
+		this.#markCancelled(write, reason);
+		if (write.data.tried) this.#changed(write);
+		else this.finish(write, void 0, cancelledError());
+	}
+	#markCancelled(write, reason) {
+		write.data.cancelled = true;
+		write.attempt = void 0;
+		this.reject(write, reason);
+	}
+	lateReply(write, reply) {
+		const { cancelled, method } = write.data;
+		const undo = cancelled && method === "send" && !this.#host.session.conn?.revision && undoOf(write.data, reply);
+		if (undo && this.user) this.addDetached(undo[0], undo[1]);
+	}
+	#insertUndo(write, [method, params], epoch) {
+		const key = `${write.data.key}.undo`;
+		if (this.list.some((w) => w.data.key === key)) return;
+		const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : void 0 });
+		undo.data.key = key;
+		this.list.pop();
+		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
+	}
+	expect(token) {
+		if (this.user) return;
+		try {
+			const utf8 = atob((token.split(".")[1] ?? "").replaceAll("-", "+").replaceAll("_", "/")).replace(/[^ -$&-~]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(2, "0")}`);
+			const { sub } = JSON.parse(decodeURIComponent(utf8));
+			if (typeof sub === "string") this.#setOwner(sub);
+		} catch {}
+	}
+	start(user) {
+		this.user = user;
+		this.#setOwner(user);
+		const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+		this.list.unshift(...legacy.map((data) => ({
+			...adopt(data),
+			storage: "new",
+			adopted: false
+		})));
+		this.#save();
+		for (const { data } of [...this.list]) this.#host.queueChanged(data);
+		if (this.#shared) this.#poll ??= setInterval(() => this.pump(), POLL_MS$1);
+		this.pump();
+	}
+	#setOwner(user) {
+		if (this.#owner && this.#owner !== user) {
+			const { writes, notes } = this.#saved.read(this.#owner);
+			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+			this.#saved.write(this.#owner, {
+				writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)),
+				notes
+			});
+			for (const write of own) write.storage = "new";
+			this.list = own;
+			for (const { data } of adopted) this.#host.queueChanged(data);
+		}
+		this.#owner = user;
+		this.#merged = void 0;
+		this.#save();
+	}
+	stop(code) {
+		clearInterval(this.#poll);
+		this.#poll = void 0;
+		super.stop(code);
+	}
+	clear(signedOut) {
+		const removed = [...this.list];
+		if (signedOut && this.#owner) {
+			this.#saved.takeLegacy(this.#owner, "");
+			this.#saved.write(this.#owner, {
+				writes: [],
+				notes: []
+			});
+		}
+		this.#owner = "";
+		this.#replacedIds.clear();
+		super.clear(signedOut);
+		for (const { data } of removed) this.#host.queueChanged(data);
+	}
+	#pull() {
+		const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : void 0;
+		if (!saved || saved === this.#merged) return;
+		this.#merged = saved;
+		const byKey = new Map(saved.writes.map((data) => [data.key, data]));
+		const changed = this.list.filter((w) => w.storage === "saved" && this.#merge(w, byKey.get(w.data.key), saved));
+		const known = new Map(this.list.map((w) => [w.data.key, w]));
+		let at = 0;
+		for (const data of saved.writes) {
+			const write = known.get(data.key);
+			if (write) at = this.list.indexOf(write) + 1;
+			else if (this.#mayAdopt(data)) {
+				while (this.list[at]?.storage === "gone") at++;
+				const adopted = adopt(data);
+				if (!this.#shared && data.device !== this.#host.device.id) adopted.data.named = true;
+				this.list.splice(at++, 0, adopted);
+				changed.push(adopted);
+			}
+		}
+		for (const { data } of changed) this.#host.queueChanged(data);
+	}
+	#mayAdopt(data) {
+		if (this.#finished.has(data.key) || isObsolete(data, this.#host.session.serverTime())) return false;
+		return !data.local || !!this.user && data.device === this.#host.device.id;
+	}
+	#merge(write, copy, { notes }) {
+		const { data } = write;
+		if (copy) {
+			const before = JSON.stringify(data);
+			if (!data.tried && (copy.tried || (copy.params.offset ?? 0) > (data.params.offset ?? 0))) Object.assign(data, {
+				params: { ...copy.params },
+				tried: copy.tried
+			});
+			if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
+			return JSON.stringify(data) !== before;
+		}
+		const note = notes.find(({ key }) => key === data.key);
+		if (note?.outcome === "cancelled") this.reject(write, cancelledError());
+		if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({});
+		if (note?.outcome || !write.callers.length && (note || write.adopted)) super.remove(write);
+		else {
+			write.storage = "gone";
+			data.params[idField(data.method)] = note?.id ?? idOf(data);
+			data.tried = true;
+		}
+		return true;
+	}
+	#save() {
+		this.#pull();
+		if (!this.#merged || !this.#owner) return;
+		const now = this.#host.session.serverTime();
+		const own = new Map(this.list.map((w) => [w.data.key, w.data]));
+		const writes = this.#merged.writes.flatMap((data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data));
+		const added = [];
+		for (const [i, write] of this.list.entries()) {
+			const { data } = write;
+			if (write.storage !== "new" || data.local && !this.user || writes.length >= MAX_SAVED) continue;
+			data.device = this.#host.device.id;
+			const next = this.list.find((w, j) => j > i && w.storage === "saved");
+			const at = next ? writes.indexOf(next.data) : -1;
+			if (!writes.includes(data)) writes.splice(at < 0 ? writes.length : at, 0, data);
+			added.push(write);
+		}
+		const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-500);
+		if (!this.#saved.write(this.#owner, {
+			writes,
+			notes
+		})) return;
+		for (const write of added) write.storage = "saved";
+		this.#merged = this.#saved.read(this.#owner);
+	}
+};
+function adopt(data) {
+	return {
+		data: {
+			...data,
+			params: { ...data.params }
+		},
+		callers: [],
+		failures: data.tried ? 1 : 0,
+		unreadable: 0,
+		storage: "saved",
+		adopted: true,
+		firstId: idOf(data)
+	};
+}
+function remember(map, key, value) {
+	map.delete(key);
+	trim(map.set(key, value));
+}
+function trim(keys) {
+	if (keys.size > MAX_REMEMBERED) keys.delete(keys.keys().next().value);
+}
 // src/tickets.ts
 var Tickets = class {
 	#client;
 	#known = /* @__PURE__ */ new Map();
 	#clock = 0;
+	#wantsAll = false;
 	constructor(client) {
 		this.#client = client;
 	}
-	async queue(how) {
-		const asked = this.#clock;
-		const ticket = await once(this.#client.session, "queue.join", how, {});
-		if (this.#known.get(ticket.pool)?.ticket.id === ticket.id) this.take(ticket, asked);
-		else this.take(ticket);
+	get open() {
+		return [...this.#known.values()].map(({ ticket }) => ticket).filter((ticket) => ticket.state !== "ended");
+	}
+	async queue(how, signal) {
+		const askedAt = this.#clock;
+		const ticket = await this.#client.write("queue.join", how, { signal });
+		const isNew = ticket.id > (this.#known.get(ticket.pool)?.ticket.id ?? 0);
+		this.apply(ticket, isNew ? this.#clock : askedAt);
 		return ticket;
 	}
-	async mine() {
-		const asked = this.#clock;
-		const mine = await once(this.#client.session, "lobby.mine", {}, {});
-		for (const ticket of mine.tickets ?? []) this.take(ticket, asked);
-		for (const ticket of this.#open()) if (!mine.tickets?.some((t) => t.pool === ticket.pool)) this.take({
-			...ticket,
-			state: "ended"
-		}, asked);
+	mine() {
+		this.#wantsAll = true;
+		return this.#load();
+	}
+	async #load() {
+		const { session } = this.#client;
+		const askedAt = this.#clock;
+		const mine = await request(session, "lobby.mine", {});
+		const { tickets = [], ended = [] } = mine;
+		for (const ticket of this.open) {
+			if (tickets.some(({ pool, id }) => pool === ticket.pool && id === ticket.id)) continue;
+			const reason = ticket.until <= session.serverTime() ? "expired" : "gone";
+			const last = ended.find(({ pool, id }) => pool === ticket.pool && id === ticket.id);
+			this.#set({
+				...ticket,
+				state: "ended",
+				reason,
+				...last
+			}, askedAt, askedAt);
+		}
+		for (const ticket of tickets) this.apply(ticket, askedAt);
 		return mine;
 	}
-	#open() {
-		return [...this.#known.values()].map((k) => k.ticket).filter((ticket) => ticket.state !== "ended");
+	apply(ticket, askedAt = this.#clock) {
+		this.#set(ticket, askedAt, ++this.#clock);
 	}
-	take(ticket, asked = this.#clock) {
+	#set(ticket, askedAt, at) {
 		const known = this.#known.get(ticket.pool);
-		if (known && known.at > asked) return;
+		if (known && known.at > askedAt) return;
 		this.#known.set(ticket.pool, {
 			ticket,
-			at: ++this.#clock
+			at
 		});
 		if (JSON.stringify(known?.ticket) !== JSON.stringify(ticket)) this.#client.emit("ticket", ticket);
 	}
 	connected() {
-		if (this.#open().length) this.mine().catch((error) => this.#client.error(error));
+		if (this.#wantsAll || this.open.length) this.#load().catch((error) => error.code && this.#client.error(error));
 	}
 	clear() {
 		this.#known.clear();
@@ -1402,44 +4196,57 @@ var Lobbies = class {
 		this.#client = client;
 		this.#tickets = new Tickets(client);
 	}
-	async create({ client_id, signal, ...how }) {
-		return this.#hold(await once(this.#client.session, "room.create", how, {
-			client_id,
-			signal
+	async create({ signal, ...how }) {
+		return this.#hold(await this.#client.write("room.create", how, {
+			signal,
+			local: true
 		}));
 	}
 	async join(to) {
 		const { client_id, signal, onPlace, ...how } = typeof to === "string" ? { room: to } : to;
-		const { session } = this.#client;
-		let state = await once(session, "room.join", how, {
-			client_id,
-			signal
+		const client = this.#client;
+		const local = !this.get(how.room);
+		let state = await client.write("room.join", {
+			...how,
+			client_id
+		}, {
+			signal,
+			local
 		});
+		const { user } = this.#muster;
 		try {
 			while (state.place || state.asking) {
+				const { room, asking } = state;
 				onPlace?.(state.place ?? 0);
 				await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
-				const look = state.asking ? once(session, "room.get", { room: state.room }, { signal }) : void 0;
-				state = await (look ?? once(session, "room.join", how, { signal }));
-				if (look && !state.asking && !state.role) throw new MusterError({
+				if (user !== this.#muster.user) throw new MusterError({
+					name: "CLOSED",
+					message: "the user has changed"
+				});
+				if (asking) state = await request(client.session, "room.get", { room }, signal);
+				else state = await client.write("room.join", how, {
+					signal,
+					local
+				});
+				if (asking && !state.asking && !state.role) throw new MusterError({
 					name: "DECLINED",
 					message: "the host declined the request to join"
 				});
 			}
 		} catch (error) {
-			if (signal?.aborted) once(session, "room.quit", { room: state.room }, {}).catch(() => {});
+			if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {});
 			throw error;
 		}
 		return this.#hold(state);
 	}
 	async attach(room) {
-		return this.#hold(await once(this.#client.session, "room.get", { room }, {}));
+		return this.#hold(await request(this.#client.session, "room.get", { room }));
 	}
 	mine() {
 		return this.#tickets.mine();
 	}
 	list(query) {
-		return once(this.#client.session, "lobby.list", query, {});
+		return request(this.#client.session, "lobby.list", query);
 	}
 	watch(query, show) {
 		const watch = String(++this.#listed);
@@ -1462,23 +4269,25 @@ var Lobbies = class {
 		conn.call("lobby.list", {
 			...list.query,
 			watch
-		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.wishes.amiss(conn, error, () => this.#ask(conn, watch)));
+		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.retry(conn, error, () => this.#ask(conn, watch)));
 	}
-	queue(how) {
-		return this.#tickets.queue(how);
+	queue({ signal, ...how }) {
+		return this.#tickets.queue(how, signal);
 	}
 	async unqueue(pool) {
-		await once(this.#client.session, "queue.leave", { pool }, {});
+		await this.#client.write("queue.leave", { pool });
+	}
+	get tickets() {
+		return this.#tickets.open;
 	}
 	#hold(state) {
 		if (!state.lobby) throw new TypeError(`${state.room} is not a lobby`);
-		const forget = () => this.forget(state.room);
-		const lobby = this.#lobbies.get(state.room) ?? new Lobby(this.#muster, this.#client, state, forget);
+		const known = this.get(state.room);
+		const lobby = known ?? new Lobby(this.#muster, this.#client, state, () => this.forget(state.room));
 		this.#lobbies.set(lobby.id, lobby);
-		const { wishes } = this.#client;
-		const { position, params } = wishes.room(lobby.id) ?? wishes.enter(lobby.id, {});
-		if (params.subscribe_only && lobby.me) wishes.enter(lobby.id, { info: params.info });
-		if (position && position.offset > (lobby.state.head ?? 0)) lobby.refresh();
+		const { position, params } = this.#client.subscriptions.room(lobby.id) ?? this.#muster.enter(lobby.id);
+		if (params.subscribe_only && lobby.me) this.#muster.enter(lobby.id, { info: params.info });
+		if (known || position && position.offset > (state.head ?? 0)) lobby.refresh();
 		return lobby;
 	}
 	get(id = "") {
@@ -1486,7 +4295,11 @@ var Lobbies = class {
 	}
 	forget(id) {
 		this.#lobbies.delete(id);
-		this.#client.wishes.leave(id);
+		this.#client.subscriptions.leave(id);
+		this.#client.emit("stale", {
+			what: "state",
+			room: id
+		});
 	}
 	clear() {
 		for (const lobby of this.#lobbies.values()) lobby.detach();
@@ -1494,19 +4307,46 @@ var Lobbies = class {
 	}
 	connected(conn) {
 		for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+		for (const lobby of this.#lobbies.values()) lobby.resume();
 		this.#tickets.connected();
 	}
-	page({ room, epoch }) {
-		const lobby = this.get(room);
-		if (lobby && lobby.state.epoch !== epoch) lobby.refresh();
-	}
 	push({ messages = [], cast = [], lobbies, ticket }) {
-		for (const entry of messages) this.get(entry.room)?.take(entry, true);
+		for (const entry of messages) this.get(entry.room)?.apply(entry, true);
 		for (const one of cast) this.get(one.room)?.emit("cast", one);
 		if (lobbies) this.#lists.get(lobbies.watch ?? "")?.show(lobbies);
-		if (ticket) this.#tickets.take(ticket);
+		if (ticket) this.#tickets.apply(ticket);
 	}
 };
+// src/occupants.ts
+const SPREAD_MS = 2;
+function applyPage(room, { mode, ver, occupants = [], more }) {
+	const { unseen } = room;
+	if (!unseen || mode !== "merged" || !ver || compare(ver, room.ver) < 0) return void 0;
+	for (const { user } of occupants) unseen.delete(user);
+	const gone = more ? [] : [...unseen].filter((user) => room.occupants.has(user));
+	if (!more) room.unseen = void 0;
+	return room.merge(difference(room.occupants, occupants, gone));
+}
+function loadOccupants(host, room) {
+	const { unseen, id } = room;
+	const current = () => room.unseen === unseen && host.subscriptions.room(id) === room;
+	const load = (after) => {
+		const { conn } = host.session;
+		if (!conn || !current()) return;
+		const apply = (page) => {
+			const change = current() && applyPage(room, page);
+			if (!change) return void setTimeout(load, backoff(3), after);
+			host.subscriptions.report(room, change);
+			load(page.occupants?.at(-1)?.user ?? after);
+		};
+		conn.call("room.window", {
+			room: id,
+			after
+		}).then(apply, (error) => host.retry(conn, error, () => load(after)));
+	};
+	if (unseen?.size) setTimeout(load, Math.random() * unseen.size * SPREAD_MS, "");
+	else if (unseen) load("");
+}
 // src/outbox.ts
 const ACK = {
 	ms: 1e3,
@@ -1582,6 +4422,12 @@ var Outbox = class {
 		this.#fresh = 0;
 		clearTimeout(this.#timer);
 		clearTimeout(this.#again);
+	}
+	discard() {
+		this.#queue = [];
+		this.#given.offset = this.#done;
+		this.#any = true;
+		this.#era++;
 	}
 	forget() {
 		this.#given = {
@@ -1681,6 +4527,7 @@ var Outbox = class {
 			for (let next = this.#queue[0]; next && !this.#stopped; next = this.#queue[0]) {
 				const { era, delivery } = next;
 				await this.#handle(delivery);
+				if (next !== this.#queue[0]) continue;
 				this.#queue.shift();
 				this.#tries = 0;
 				await this.#save(delivery.position);
@@ -1714,254 +4561,6 @@ var Outbox = class {
 		this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
 	}
 };
-// src/conn.ts
-const ANSWER_MS = 1e4;
-const UNREADABLE = [
-	1007,
-	1009,
-	4001,
-	4002
-];
-const TOO_FAST = 4008;
-const BAD_REQUEST$1 = 107;
-const RATE_LIMITED = 111;
-const WISHES$1 = [
-	"watch",
-	"room.enter",
-	"room.leave",
-	"history"
-];
-const WHOLE = ["room.enter", "lobby.list"];
-const PING_MS = 1e3;
-const ALIVE_MS = 2e3;
-const SETTERS = [
-	"status",
-	"claim",
-	"claim.end",
-	"audience",
-	"watch",
-	"room.enter",
-	"room.leave",
-	"contact",
-	"block",
-	"notify_when",
-	"device",
-	"conversation"
-];
-function subjectOf(method, params) {
-	const { user, room, id } = params ?? {};
-	return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
-}
-var HeldBack = class extends MusterError {};
-var Conn = class {
-	#ws;
-	#on;
-	#pace;
-	#calls = /* @__PURE__ */ new Map();
-	#id = 0;
-	#pings = 0;
-	#heard = 0;
-	#spoke = 0;
-	#dog;
-	#doubted = false;
-	asked = /* @__PURE__ */ new Set();
-	unasked = /* @__PURE__ */ new Set();
-	entered = /* @__PURE__ */ new Map();
-	inactive = false;
-	inputAt = 0;
-	followed = false;
-	openedAt = 0;
-	parting = null;
-	constructor(ws, pace, on) {
-		this.#ws = ws;
-		this.#pace = pace;
-		this.#on = on;
-		ws.onopen = () => {
-			this.#hear();
-			on.open(this);
-		};
-		ws.onmessage = (e) => this.#frame(e.data);
-		ws.onclose = (e) => this.end(e.code, e.reason);
-		ws.onerror = () => {};
-		this.#hear();
-	}
-	expectPings(ms) {
-		this.#pings = ms || 2e4;
-		this.#hear();
-	}
-	#hear() {
-		this.#heard = Date.now();
-		this.#doubted = false;
-		this.#wait(this.#pings ? this.#pings + PING_MS : ANSWER_MS, () => this.#doubt());
-	}
-	#wait(ms, then) {
-		clearTimeout(this.#dog);
-		this.#dog = setTimeout(then, ms);
-	}
-	check() {
-		if (this.#ws.readyState === 0 || this.#pings) this.#doubt();
-	}
-	#doubt() {
-		if (this.#doubted) return;
-		this.#doubted = true;
-		const silent = () => this.end(4012, "the server stopped responding");
-		const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
-		if (left <= 0) return silent();
-		this.#wait(Math.min(left, ALIVE_MS), silent);
-		if (this.#pings) this.call("ping", {}).catch(() => {});
-	}
-	forget(user) {
-		if (this.asked.delete(user)) this.unasked.add(user);
-	}
-	send(command) {
-		const text = encode(command);
-		const why = fault(text, Object.keys(command).join());
-		if (why) this.#on.stray(why);
-		else this.#write(text);
-	}
-	offer(command) {
-		if (this.#pace.slip()) this.send(command);
-	}
-	#write(text) {
-		this.#spoke = Date.now();
-		if (this.#ws.readyState === 1) this.#ws.send(text);
-	}
-	call(method, params, onPart) {
-		const id = ++this.#id;
-		const text = encode({
-			id,
-			[method]: params
-		});
-		const why = fault(text, method);
-		if (why) return Promise.reject(why);
-		const subject = subjectOf(method, params);
-		return new Promise((resolve, reject) => {
-			this.#calls.set(id, {
-				method,
-				text,
-				subject,
-				resolve,
-				reject,
-				onPart
-			});
-			if (method === "connect") this.#ask(id);
-			else this.#queue(id, method);
-		});
-	}
-	#queue(id, method) {
-		this.#pace.run(() => this.#ask(id), WISHES$1.includes(method));
-	}
-	#repeat(first, subject, ms) {
-		this.#pace.pause(ms);
-		for (const [old, call] of [...this.#calls]) {
-			if (old < first || call.subject !== subject) continue;
-			const id = ++this.#id;
-			this.#settle(old, () => this.#calls.set(id, {
-				...call,
-				text: encode({
-					...JSON.parse(call.text),
-					id
-				})
-			}));
-			this.#queue(id, call.method);
-		}
-	}
-	#ask(id) {
-		const call = this.#calls.get(id);
-		if (!call) return false;
-		const late = new MusterError({
-			name: "TIMEOUT",
-			message: `${call.method} timed out`,
-			retryable: true
-		});
-		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
-		call.sent = true;
-		this.#write(call.text);
-		return true;
-	}
-	handOver(all = false) {
-		const held = new HeldBack({
-			name: "DISCONNECTED",
-			message: "the connection was lost",
-			retryable: true
-		});
-		for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
-	}
-	end(code, reason = "") {
-		this.handOver(code === TOO_FAST);
-		this.discard(void 0, UNREADABLE.includes(code) ? `connection closed with code ${code} ${reason}` : "");
-		this.#on.lost(this, code, reason);
-	}
-	discard(code, unreadable = "") {
-		clearTimeout(this.#dog);
-		const ws = this.#ws;
-		ws.onopen = ws.onmessage = ws.onclose = null;
-		try {
-			ws.close(code);
-		} catch (error) {
-			if (code !== 1001) throw error;
-		}
-		const [name, message] = unreadable ? ["UNREADABLE", unreadable] : ["DISCONNECTED", "the connection was lost before the server replied"];
-		const gone = new MusterError({
-			name,
-			message,
-			retryable: true
-		});
-		for (const id of [...this.#calls.keys()]) this.#settle(id, (c) => c.reject(gone));
-	}
-	#settle(id, how) {
-		const call = this.#calls.get(id);
-		if (!call) return;
-		clearTimeout(call.timer);
-		this.#calls.delete(id);
-		how(call);
-	}
-	#frame(data) {
-		this.#hear();
-		for (const m of decode(data)) try {
-			this.#message(m);
-		} catch (error) {
-			this.#on.stray(new MusterError({
-				name: "BAD_MESSAGE",
-				message: `invalid message from the server: ${error.message}`
-			}));
-		}
-		if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
-		this.#pace.go();
-	}
-	#message(m) {
-		if (m.id) this.#answer(m.id, m);
-		else if (m.push) this.#on.push(this, m.push);
-		else if (m.error) this.#on.stray(new MusterError(m.error));
-		else if (!Object.keys(m).length) this.send(this.#on.pong(this));
-	}
-	#answer(id, m) {
-		const call = this.#calls.get(id);
-		if (!call) return;
-		const { error } = m;
-		if (error?.code === RATE_LIMITED && this.openedAt) {
-			call.sent = false;
-			const ms = error.retry_after_ms ?? 1e3;
-			if (call.subject) return this.#repeat(id, call.subject, ms);
-			clearTimeout(call.timer);
-			call.timer = setTimeout(() => this.#queue(id, call.method), ms);
-			return;
-		}
-		if (error?.code === BAD_REQUEST$1 && call.method === "connect") {
-			this.#settle(id, (c) => c.reject(new MusterError(error)));
-			this.parting = {
-				code: error.code,
-				reason: error.message ?? "",
-				reconnect: false
-			};
-			return this.end(error.code);
-		}
-		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
-		const body = m[call.method] ?? {};
-		call.onPart?.(body);
-		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
-	}
-};
 // src/stream.ts
 const FRAME = {
 	lines: 64,
@@ -1989,8 +4588,7 @@ var Stream = class {
 	constructor(url, token) {
 		this.#url = url;
 		this.#token = token;
-		const broken = () => this.#end(1006);
-		this.#listen().then(broken, broken);
+		this.#listen().then((reason) => this.#end(1006, reason), (error) => this.#end(1006, error?.cause?.message || error?.message));
 	}
 	send(line) {
 		this.#lines.push(line);
@@ -2014,7 +4612,7 @@ var Stream = class {
 			cache: "no-store",
 			signal: this.#over.signal
 		});
-		if (!response.ok || !response.body) return;
+		if (!response.ok || !response.body) return `HTTP ${response.status}`;
 		const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
 		let rest = "";
 		for (let part = await reader.read(); !part.done; part = await reader.read()) {
@@ -2022,6 +4620,7 @@ var Stream = class {
 			rest = events.pop() ?? "";
 			for (const event of events) this.#take(event);
 		}
+		return this.#key ? "" : `HTTP ${response.status}`;
 	}
 	#take(event) {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
@@ -2277,412 +4876,41 @@ async function activeWorker(worker) {
 	}
 	return registration;
 }
-// src/receipts.ts
-const ACK_MS = 1e3;
-const ACK_ROOMS = 100;
-var Receipts = class {
-	#conn;
-	#changed;
-	#rooms = /* @__PURE__ */ new Map();
-	#owed = /* @__PURE__ */ new Map();
-	#timer;
-	constructor(conn, changed) {
-		this.#conn = conn;
-		this.#changed = changed;
+// src/reading.ts
+const IDLE_MS = 6e4;
+const POLL_MS = 500;
+var AutoReader = class {
+	#client;
+	#chat;
+	#checks = /* @__PURE__ */ new Set();
+	constructor(client, chat) {
+		this.#client = client;
+		this.#chat = chat;
 	}
-	get(room) {
-		return this.#rooms.get(room)?.ticks;
-	}
-	stands({ room, epoch, ticks, head = 0, acked = 0 }) {
-		if (!epoch) return;
-		if (!ticks) return void this.#rooms.delete(room);
-		if (this.#rooms.get(room)?.epoch !== epoch) this.#rooms.set(room, {
-			epoch,
-			ticks: {
-				delivered: 0,
-				read: 0
-			}
-		});
-		this.push({
-			...ticks,
-			room
-		});
-		if (head > acked) this.got(room, head);
-	}
-	push({ room = "", delivered = 0, read = 0 }) {
-		const known = this.#rooms.get(room);
-		if (!known || delivered <= known.ticks.delivered && read <= known.ticks.read) return;
-		known.ticks = {
-			delivered: Math.max(delivered, known.ticks.delivered),
-			read: Math.max(read, known.ticks.read)
+	add(place, { idleMs = IDLE_MS, when }) {
+		const { input } = this.#client;
+		let done = "";
+		const check = () => {
+			const room = this.#chat.roomOf(place);
+			const log = this.#chat.logs.get(room);
+			const last = log?.view?.window.last;
+			if (!log || last === void 0 || this.#client.hidden || input.isAway || input.idleMs >= idleMs) return;
+			const offset = Math.min(last, this.#chat.conversations.get(room)?.head ?? last);
+			const position = `${this.#client.writes.user} ${room} ${log.epoch} ${offset}`;
+			if (position === done || when?.() === false) return;
+			done = position;
+			this.#chat.conversations.read(room, offset, log.epoch);
 		};
-		this.#changed(room, known.ticks);
-	}
-	got(room, offset) {
-		if (!this.#rooms.has(room)) return;
-		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
-		this.#timer ??= setTimeout(() => this.#ack(), 0);
-	}
-	#ack() {
-		const conn = this.#conn();
-		const rooms = [...this.#owed].slice(0, ACK_ROOMS).map(([room, offset]) => ({
-			room,
-			offset
-		}));
-		this.#timer = conn && rooms.length ? setTimeout(() => this.#ack(), ACK_MS) : void 0;
-		if (!conn || !rooms.length) return;
-		for (const { room } of rooms) this.#owed.delete(room);
-		conn.call("ack", { rooms }).catch(({ retryable }) => {
-			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
-		});
-	}
-	end() {
-		clearTimeout(this.#timer);
-		this.#timer = void 0;
-		this.#owed.clear();
-	}
-	clear() {
-		this.end();
-		this.#rooms.clear();
-	}
-};
-// src/sending.ts
-const KEY = "unsent";
-const STORED = 500;
-const FAILED = 50;
-const ORPHAN_MS = 2e4;
-const NEW_ID_MS = {
-	old: 432e5,
-	ahead: 3e5
-};
-const queueOf = ({ room, user }) => user ? `\n${user}` : room;
-var Sending = class {
-	#session;
-	#store;
-	#on;
-	#queues = /* @__PURE__ */ new Map();
-	#running = /* @__PURE__ */ new Set();
-	#user = "";
-	#timer;
-	constructor(session, store, on) {
-		this.#session = session;
-		this.#store = store;
-		this.#on = on;
-	}
-	send(params, named = "") {
-		return new Promise((resolve, reject) => {
-			const at = this.#session.serverTime();
-			const send = JSON.parse(JSON.stringify({
-				...params,
-				client_id: named || messageId(at)
-			}));
-			const before = this.#find(send);
-			if (before?.message.state === "sending") return before.callers.push({
-				resolve,
-				reject
-			});
-			if (before) this.#remove(before);
-			const now = !!this.#session.conn && !this.#queues.has(queueOf(send));
-			const unsent = {
-				user: this.#user,
-				device: this.#on.device(),
-				tried: !!named || now,
-				at,
-				send
-			};
-			this.#add(unsent).callers.push({
-				resolve,
-				reject
-			});
-			if (this.#user) this.#write([...this.#stored(), unsent]);
-			this.#on.show(send);
-			this.#run(queueOf(send));
-		});
-	}
-	cancel(message) {
-		const item = this.#find(message);
-		if (!item) return;
-		this.#remove(item);
-		this.#forget(item);
-		this.#stop(item, new MusterError({
-			name: "CANCELLED",
-			message: "the message was cancelled"
-		}));
-		this.#on.show(message);
-	}
-	after(place, entries = [], last = 0) {
-		const queues = place.user ? [place.room, queueOf(place)] : [place.room];
-		const items = () => queues.flatMap((queue) => this.#queues.get(queue) ?? []);
-		if (!items().length) return [];
-		const there = new Set(entries.map((m) => m.client_id));
-		for (const item of items()) if (item.message.offset !== void 0 && item.message.offset <= last) this.#remove(item);
-		return items().map((i) => i.message).filter((m) => !there.has(m.client_id));
-	}
-	start(user) {
-		this.#user = user;
-		for (const item of this.#all()) if (!item.unsent.user) {
-			item.unsent.user = user;
-			item.message = {
-				...item.message,
-				from: user
-			};
-			this.#write([...this.#stored(), item.unsent]);
-		} else if (item.unsent.user !== user) {
-			this.#remove(item);
-			this.#stop(item, new MusterError({
-				name: "CLOSED",
-				message: "a different user has connected"
-			}));
-			this.#on.show(item.message);
-		}
-		this.#restore(true);
-		clearTimeout(this.#timer);
-		this.#timer = setTimeout(() => this.#restore(false), ORPHAN_MS);
-	}
-	end() {
-		clearTimeout(this.#timer);
-		this.#user = "";
-		const error = new MusterError({
-			name: "CLOSED",
-			message: "the client was closed; the message stays queued for the next connection"
-		});
-		for (const item of this.#all()) for (const { reject } of item.callers.splice(0)) reject(error);
-	}
-	clear() {
-		for (const { message } of this.#all()) this.cancel(message);
-	}
-	#all() {
-		return [...this.#queues.values()].flat();
-	}
-	#find(of) {
-		return this.#queues.get(queueOf(of))?.find((i) => i.message.client_id === of.client_id);
-	}
-	#add(unsent, first = false) {
-		const { send, at, user } = unsent;
-		const { files: _ids, ...content } = send;
-		const item = {
-			unsent,
-			message: {
-				...content,
-				at,
-				from: user,
-				state: "sending"
-			},
-			callers: [],
-			abort: new AbortController()
+		const timer = when && setInterval(check, POLL_MS);
+		this.#checks.add(check);
+		check();
+		return () => {
+			clearInterval(timer);
+			this.#checks.delete(check);
 		};
-		const items = this.#queues.get(queueOf(send)) ?? [];
-		this.#queues.set(queueOf(send), items);
-		if (first) items.unshift(item);
-		else items.push(item);
-		return item;
 	}
-	#remove(item) {
-		const items = this.#queues.get(queueOf(item.message)) ?? [];
-		items.splice(items.indexOf(item), 1);
-		if (!items.length) this.#queues.delete(queueOf(item.message));
-	}
-	#stop(item, error) {
-		item.abort.abort(error);
-		for (const { reject } of item.callers.splice(0)) reject(error);
-	}
-	async #run(queue) {
-		if (!this.#user || this.#running.has(queue)) return;
-		this.#running.add(queue);
-		const next = () => this.#queues.get(queue)?.find((i) => i.message.state === "sending");
-		for (let item; this.#user && (item = next());) await this.#deliver(item);
-		this.#running.delete(queue);
-	}
-	async #deliver(item) {
-		const { signal } = item.abort;
-		try {
-			const reply = await once(this.#session, "send", item.unsent.send, {
-				client_id: () => this.#id(item),
-				signal
-			});
-			this.#settle(item, {
-				state: "sent",
-				offset: reply.offset,
-				at: reply.at
-			});
-			for (const { resolve } of item.callers) resolve(reply);
-		} catch (thrown) {
-			if (signal.aborted || !this.#user) return;
-			const error = asError(thrown);
-			this.#settle(item, {
-				state: "failed",
-				error
-			});
-			if (!item.callers.length) this.#on.error(error);
-			for (const { reject } of item.callers.splice(0)) reject(error);
-		}
-	}
-	#id(item) {
-		const { unsent } = item;
-		if (unsent.tried) return unsent.send.client_id;
-		const before = unsent.send.client_id;
-		const now = this.#session.serverTime();
-		const age = now - messageTime(before);
-		if (age > NEW_ID_MS.old || -age > NEW_ID_MS.ahead) {
-			unsent.send = {
-				...unsent.send,
-				client_id: messageId(now)
-			};
-			item.message = {
-				...item.message,
-				client_id: unsent.send.client_id
-			};
-		}
-		unsent.tried = true;
-		this.#write(this.#stored().map((u) => u.send.client_id === before ? unsent : u));
-		return unsent.send.client_id;
-	}
-	#settle(item, now) {
-		item.message = {
-			...item.message,
-			...now
-		};
-		this.#forget(item);
-		const failed = this.#queues.get(queueOf(item.message))?.filter((i) => i.message.state === "failed") ?? [];
-		if (failed[FAILED]) this.#remove(failed[0]);
-		if (!this.#on.keeps(item.message)) this.#remove(item);
-		this.#on.show(item.message);
-	}
-	#stored() {
-		try {
-			return JSON.parse(this.#store.getItem(KEY) ?? "[]");
-		} catch {
-			return [];
-		}
-	}
-	#write(list) {
-		if (list.length) this.#store.keep(KEY, () => JSON.stringify(list.slice(0, STORED)));
-		else this.#store.removeItem(KEY);
-	}
-	#forget({ unsent }) {
-		this.#write(this.#stored().filter((u) => u.send.client_id !== unsent.send.client_id));
-	}
-	#restore(own) {
-		const device = this.#on.device();
-		const left = this.#stored().filter((u) => u.user === this.#user && (!own || u.device === device) && !this.#find(u.send));
-		for (const unsent of own ? left.reverse() : left) this.#add(unsent, own).unsent.tried ||= !own;
-		for (const [queue, [first]] of [...this.#queues]) {
-			if (first) this.#on.show(first.message);
-			this.#run(queue);
-		}
-	}
-};
-// src/pace.ts
-var Pace = class {
-	#each = 55;
-	#burst = 40;
-	#full = 0;
-	#pause = {
-		from: 0,
-		ms: 0
-	};
-	#slipped = 0;
-	#queue = [];
-	#many = [];
-	#turn = false;
-	#timer;
-	run(send, many) {
-		(many ? this.#many : this.#queue).push(send);
-		this.go();
-	}
-	go() {
-		clearTimeout(this.#timer);
-		while (this.#queue.length || this.#many.length) {
-			const wait = this.#wait();
-			if (wait > 0) {
-				this.#timer = setTimeout(() => this.go(), wait);
-				return;
-			}
-			this.#turn = !this.#turn;
-			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
-			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
-		}
-	}
-	slip() {
-		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
-		this.#slipped = Date.now();
-		this.#full += this.#each;
-		return true;
-	}
-	#wait() {
-		const now = Date.now();
-		const most = this.#burst * this.#each;
-		this.#full = Math.min(Math.max(this.#full, now), now + most);
-		const { from, ms } = this.#pause;
-		return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
-	}
-	pause(ms) {
-		this.#pause = {
-			from: Date.now(),
-			ms
-		};
-		this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
-	}
-	slower() {
-		this.#each = Math.min(this.#each * 2, 1e3);
-		this.#burst = Math.max(Math.floor(this.#burst / 2), 1);
-	}
-};
-// src/token.ts
-const MAX = 8192;
-var Token = class {
-	current = null;
-	#source;
-	#timer;
-	#drops = 0;
-	constructor(source) {
-		this.#source = source;
-	}
-	get refreshable() {
-		return typeof this.#source === "function";
-	}
-	fetch() {
-		const source = this.#source;
-		if (typeof source !== "function") return Promise.resolve(source);
-		let timer;
-		const late = new Promise((_, reject) => {
-			timer = setTimeout(() => reject(new MusterError({
-				name: "TIMEOUT",
-				message: "the token function timed out",
-				retryable: true
-			})), ANSWER_MS);
-		});
-		const asked = (async () => {
-			const token = await source();
-			if (typeof token === "string" && token && token.length <= MAX) return token;
-			throw new MusterError({
-				name: "BAD_TOKEN",
-				message: "the token function returned no token",
-				retryable: true
-			});
-		})();
-		return Promise.race([asked, late]).finally(() => clearTimeout(timer));
-	}
-	renewIn(left, use, failed) {
-		clearTimeout(this.#timer);
-		if (left === void 0 || !this.refreshable) return;
-		const wait = Math.min(2 ** 31 - 1, Math.max(1e3, left - Math.min(6e4, left / 2)));
-		const drops = this.#drops;
-		this.#timer = setTimeout(async () => {
-			try {
-				const token = await this.fetch();
-				if (drops !== this.#drops) return;
-				this.current = token;
-				this.renewIn(await use(token), use, failed);
-			} catch (error) {
-				failed(error);
-				if (drops === this.#drops && left - wait > 2e3) this.renewIn(left - wait, use, failed);
-			}
-		}, wait);
-	}
-	drop() {
-		this.#drops++;
-		clearTimeout(this.#timer);
+	check() {
+		for (const check of [...this.#checks]) check();
 	}
 };
 // src/transports.ts
@@ -2704,6 +4932,9 @@ var Transports = class {
 	get next() {
 		if (!this.#other) return this.#first;
 		return this.#first === "sse" ? "websocket" : "sse";
+	}
+	openStream(url, token) {
+		return new Stream(beside(url, "sse"), token);
 	}
 	failed(answered) {
 		this.#other = this.#auto && !answered && !this.#other && streams();
@@ -2748,1308 +4979,240 @@ var Transports = class {
 		};
 	}
 };
-// src/session.ts
-const PROTOCOL = "muster.v1.json";
-const REFUSED = [101, 4504];
-const EXPIRED = [109, 4013];
-const WISHES = [
-	103,
-	106,
-	107,
-	125,
-	4507,
-	...UNREADABLE
-];
-const STEADY_MS = 1e4;
-var Session = class {
-	#owner;
-	#socket;
-	#url;
-	#token;
-	#transports;
-	#next = null;
-	#timer;
-	#pace = new Pace();
-	#tries = 0;
-	#ends = 0;
-	#refusals = 0;
-	#plain = false;
-	#waiting = [];
-	#clock = null;
-	conn = null;
-	connection = { state: "idle" };
-	transport = "websocket";
-	constructor(owner, token, transport, socket, url) {
-		this.#transports = new Transports(transport);
-		this.#owner = owner;
-		this.#token = new Token(token);
-		this.#socket = socket;
-		this.#url = url;
-	}
-	say(connection) {
-		this.connection = Object.freeze(connection);
-		this.#owner.say(connection);
-	}
-	get begun() {
-		return this.connection.state !== "idle" && this.connection.state !== "closed";
-	}
-	get url() {
-		return this.#url || ownUrl();
-	}
-	begin() {
-		this.#tries = 0;
-		this.say({ state: "connecting" });
-	}
-	async dial() {
-		clearTimeout(this.#timer);
-		if (this.#next || this.connection.state === "closed") return;
-		if (!this.conn && this.connection.state !== "connecting") this.say({ state: "connecting" });
-		const placeholder = this.#next = { discard() {} };
-		try {
-			const token = this.#token.current ?? await this.#token.fetch();
-			if (this.#next !== placeholder) return;
-			this.#token.current = token;
-			const transport = this.#transports.next;
-			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
-			if (this.#next !== placeholder) return;
-			const socket = Socket ? open(Socket, this.url) : new Stream(beside(this.url, "sse"), () => this.#token.current ?? token);
-			this.#next = new Conn(socket, this.#pace, {
-				open: (conn) => this.#open(conn, token, transport),
-				push: (conn, push) => this.#push(conn, push),
-				pong: (conn) => this.#owner.pong(conn),
-				stray: (error) => this.#owner.error(error),
-				lost: (conn, code, reason) => this.#lost(conn, code, reason)
-			});
-		} catch (error) {
-			if (this.#next !== placeholder) return;
-			this.#next = null;
-			if (error instanceof Hopeless) return this.end(error, {
-				state: "closed",
-				reason: error.message
-			});
-			this.#owner.error(error);
-			this.#retry(0, String(asError(error).message), 0);
-		}
-	}
-	redial(ms, needless = () => false) {
-		clearTimeout(this.#timer);
-		this.#timer = setTimeout(() => needless() || this.dial(), ms);
-	}
-	check() {
-		this.#tries = 0;
-		this.conn?.check();
-		if (this.#next instanceof Conn) this.#next.check();
-		if (this.connection.state === "waiting" && !this.connection.ordered) this.dial();
-	}
-	async #open(conn, token, transport) {
-		if (this.conn) this.conn.followed = true;
-		const [wants, take] = this.#owner.declare(conn, this.#plain);
-		try {
-			await conn.call("connect", {
-				token,
-				...wants
-			}, (part) => {
-				if (!conn.openedAt) this.#welcome(conn, part, transport);
-				if (conn === this.conn) take(part);
-			});
-		} catch (thrown) {
-			if (conn.openedAt) return;
-			const error = asError(thrown);
-			this.#owner.doubt(error);
-			if (conn !== this.#next) return;
-			conn.parting ??= {
-				code: error.code,
-				reason: error.message,
-				reconnect: error.retryable,
-				retry_after_ms: error.retryAfterMs
-			};
-			conn.end(error.code, error.message);
-		}
-	}
-	#welcome(conn, reply, transport) {
-		this.transport = transport;
-		const probe = async () => open(this.#socket ?? await nodeSocket(), this.url);
-		this.#transports.worked(transport, probe, () => this.conn && void this.dial());
-		conn.openedAt = Date.now();
-		conn.expectPings(reply.ping_ms);
-		this.conn?.handOver();
-		this.conn?.discard();
-		this.conn = conn;
-		this.#next = null;
-		this.#refusals = 0;
-		this.#plain = false;
-		clearTimeout(this.#timer);
-		const { server_at, exp_at } = reply;
-		this.#clock = server_at ? {
-			server_at,
-			at: performance.now()
-		} : null;
-		const ahead = server_at ? server_at - Date.now() : 0;
-		const left = (at) => at ? at - Date.now() - ahead : void 0;
-		const refresh = async (token) => left((await this.call("refresh", { token })).exp_at);
-		this.#token.renewIn(left(exp_at), refresh, (error) => this.#owner.error(error));
-		this.#owner.welcome(conn, reply);
-		for (const { resolve } of this.#waiting.splice(0)) resolve();
-	}
-	serverTime() {
-		return this.#clock ? this.#clock.server_at + performance.now() - this.#clock.at : Date.now();
-	}
-	#push(conn, push) {
-		this.#owner.push(conn, push);
-		if (push.disconnect) conn.parting = push.disconnect;
-		if (push.session_revoked) conn.parting = {
-			code: 4505,
-			reason: push.session_revoked.reason,
-			reconnect: false
-		};
-		if (push.reconnect) this.redial(push.reconnect.retry_after_ms ?? 0);
-	}
-	#lost(conn, code, reason) {
-		const opening = conn === this.#next;
-		if (opening) this.#next = null;
-		else if (conn === this.conn) {
-			this.conn = null;
-			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
-			this.#owner.lost();
-		} else return;
-		const part = conn.parting;
-		if (opening && this.#transports.failed(!!part?.code)) return void this.dial();
-		if (part) [code, reason] = [part.code || code, part.reason || reason];
-		if (opening && this.#owner.mend(reason)) return this.#retry(code, reason);
-		let what = verdict(code, this.#token.refreshable);
-		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === 4008) this.#pace.slower();
-		this.#plain = opening && !this.#plain && WISHES.includes(code);
-		if (this.#plain) return void this.dial();
-		const refused = REFUSED.includes(code);
-		if (refused || EXPIRED.includes(code)) {
-			this.#token.current = null;
-			if (this.#token.refreshable) what = "retry";
-		}
-		if (refused && what === "retry") this.#unauthorized(code, reason);
-		if (what === "renew" && (this.#next || this.conn)) return;
-		if (what === "renew" && conn.followed) what = "retry";
-		if (what === "renew" && this.#owner.replaced() === "later") return this.say({
-			state: "waiting",
-			code,
-			reason
-		});
-		if (what === "final") return opening && this.conn ? void 0 : this.#final(code, reason);
-		this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
-	}
-	#unauthorized(code, message) {
-		const error = new MusterError({
-			code,
-			name: "UNAUTHORIZED",
-			message,
-			retryable: true
-		});
-		this.#owner.error(error);
-		if (this.#refusals >= 2) for (const { reject } of this.#waiting.splice(0)) reject(error);
-	}
-	#retry(code, reason, retryAfterMs, slower = 1) {
-		const delay = backoff(this.#tries++, retryAfterMs) * slower;
-		this.redial(delay);
-		if (!this.conn && !this.#next) this.say({
-			state: "waiting",
-			code,
-			reason,
-			retry_at: Date.now() + delay,
-			ordered: !!retryAfterMs
-		});
-	}
-	#final(code, reason) {
-		this.end(new MusterError({
-			code,
-			name: "REFUSED",
-			message: reason || `the server closed with code ${code}`
-		}), {
-			state: "closed",
-			code,
-			reason
-		});
-	}
-	end(error, connection, code) {
-		this.#token.current = null;
-		this.#ends++;
-		this.#owner.ended();
-		this.drop(code);
-		for (const { reject } of this.#waiting.splice(0)) reject(error);
-		this.say(connection);
-	}
-	drop(code) {
-		clearTimeout(this.#timer);
-		this.#token.drop();
-		this.#transports.drop();
-		this.#next?.discard(code);
-		this.conn?.discard(code);
-		this.#next = this.conn = null;
-		this.#owner.lost();
-	}
-	up(limit = true) {
-		if (this.conn) return Promise.resolve();
-		if (!this.begun) {
-			const { code, reason } = this.connection;
-			return Promise.reject(new MusterError({
-				code,
-				name: "NOT_CONNECTED",
-				message: reason || "call connect first"
-			}));
-		}
-		return new Promise((resolve, reject) => {
-			let timer;
-			const waiter = {
-				resolve: () => (clearTimeout(timer), resolve()),
-				reject: (error) => (clearTimeout(timer), reject(error))
-			};
-			const late = () => {
-				this.#waiting = this.#waiting.filter((w) => w !== waiter);
-				reject(new MusterError({
-					name: "NOT_CONNECTED",
-					message: "no connection to the server",
-					retryable: true
-				}));
-			};
-			if (limit) timer = setTimeout(late, ANSWER_MS);
-			this.#waiting.push(waiter);
-		});
-	}
-	async call(method, params, onPart) {
-		while (!this.conn) await this.up();
-		const ends = this.#ends;
-		try {
-			return await this.conn.call(method, params, onPart);
-		} catch (error) {
-			if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
-			throw error;
-		}
-	}
-};
-var Hopeless = class extends MusterError {};
-function open(Socket, url) {
-	try {
-		const socket = new Socket(url, [PROTOCOL]);
-		if (globalThis.navigator?.product === "ReactNative") {
-			const close = socket.close.bind(socket);
-			socket.close = (code = 1001) => close(code);
-		}
-		return socket;
-	} catch (error) {
-		const { name, message } = asError(error);
-		throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({
-			name: "BAD_URL",
-			message
-		}) : error;
-	}
-}
-async function nodeSocket() {
-	const name = "ws";
-	try {
-		return (await import(
-			/* @vite-ignore */
-			/* webpackIgnore: true */
-			name
-)).WebSocket;
-	} catch {
-		throw new Hopeless({
-			name: "NO_WEBSOCKET",
-			message: "WebSocket is not available: install the ws package or set options.WebSocket"
-		});
-	}
-}
-function ownUrl() {
-	if (!globalThis.location) throw new Hopeless({
-		name: "BAD_URL",
-		message: "set options.url outside a browser page"
-	});
-	const { protocol, host } = globalThis.location;
-	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
-}
-// src/storage.ts
-var SafeStore = class {
-	#store;
-	#prefix;
-	#memory = /* @__PURE__ */ new Map();
-	#failed;
-	constructor(store, prefix, failed) {
-		this.#failed = failed;
-		this.#store = this.#try(store);
-		this.#prefix = prefix;
-	}
-	getItem(key) {
-		return this.#memory.get(key) ?? this.#try(() => this.#store?.getItem(this.#prefix + key)) ?? null;
-	}
-	setItem(key, value) {
-		if (this.#try(() => {
-			this.#store?.setItem(this.#prefix + key, value);
-			return !!this.#store;
-		})) return void this.#memory.delete(key);
-		this.removeItem(key);
-		this.#memory.set(key, value);
-	}
-	keep(key, value) {
-		this.#try(() => this.#store?.setItem(this.#prefix + key, value()));
-	}
-	removeItem(key) {
-		this.#memory.delete(key);
-		this.#try(() => this.#store?.removeItem(this.#prefix + key));
-	}
-	#try(what) {
-		try {
-			return what();
-		} catch (error) {
-			const failed = this.#failed;
-			this.#failed = () => {};
-			queueMicrotask(() => failed(error));
-			return;
-		}
-	}
-};
-// src/typing.ts
-const TYPING_MS = 3e3;
-const keyOf = (user = "", room = "") => `${room}\n${user}`;
-var Typists = class {
-	#others = /* @__PURE__ */ new Map();
-	#own = /* @__PURE__ */ new Map();
-	#emit;
-	constructor(emit) {
-		this.#emit = emit;
-	}
-	has(user, room) {
-		return this.#others.has(keyOf(user, room));
-	}
-	news({ user, room, stop }) {
-		const key = keyOf(user, room);
-		if (stop) return this.#own.delete(key);
-		const now = Date.now();
-		if (Math.abs(now - (this.#own.get(key) ?? 0)) < TYPING_MS) return false;
-		this.#own.set(key, now);
-		return true;
-	}
-	push({ user, room = "", kind = "text", stop, ttl_ms = 6e3 }) {
-		if (stop) return this.end(user, room);
-		const key = keyOf(user, room);
-		const was = this.#others.get(key);
-		clearTimeout(was);
-		this.#others.set(key, setTimeout(() => this.end(user, room), ttl_ms));
-		if (!was) this.#emit({
-			user,
-			room,
-			kind,
-			typing: true
-		});
-	}
-	end(user, room = "") {
-		const key = keyOf(user, room);
-		if (!this.#others.has(key)) return;
-		clearTimeout(this.#others.get(key));
-		this.#others.delete(key);
-		this.#emit({
-			user,
-			room,
-			typing: false
-		});
-	}
-	endAll() {
-		for (const key of [...this.#others.keys()]) {
-			const [room, user = ""] = key.split("\n");
-			this.end(user, room);
-		}
-	}
-};
-// src/view.ts
-const STATES = [
-	"online",
-	"away",
-	"dnd",
-	"offline",
-	"invisible",
-	"unknown"
-];
-const visible = (p) => p.state === "online" || p.state === "away" || p.state === "dnd";
-const unknown = (user) => Object.freeze({
-	user,
-	state: "unknown",
-	stale: false
-});
-var View = class {
-	#users = /* @__PURE__ */ new Map();
-	#emit;
-	#tick = 0;
-	follows = false;
-	constructor(emit) {
-		this.#emit = emit;
-	}
-	get mark() {
-		return this.#tick;
-	}
-	ids() {
-		return [...this.#users.keys()];
-	}
-	has(user) {
-		return this.#users.has(user);
-	}
-	named() {
-		return this.ids().filter((user) => !this.#users.get(user)?.contact);
-	}
-	#row(user) {
-		if (this.follows && !this.has(user)) this.#users.set(user, {
-			presence: unknown(user),
-			seen: 0,
-			contact: true
-		});
-		return this.#users.get(user);
-	}
-	#gone(user) {
-		const row = this.#users.get(user);
-		if (!row?.contact) return;
-		const previous = row.presence;
-		this.#users.delete(user);
-		this.#emit(visible(previous) ? "leave" : "update", {
-			user,
-			presence: unknown(user),
-			previous
-		});
-	}
-	get(user) {
-		return this.#users.get(user)?.presence;
-	}
-	add(user) {
-		const row = this.#users.get(user);
-		if (row) row.contact = false;
-		else this.#users.set(user, {
-			presence: unknown(user),
-			seen: 0
-		});
-	}
-	remove(user) {
-		const row = this.#users.get(user);
-		if (row && this.follows && row.presence.state !== "unknown") row.contact = true;
-		else this.#users.delete(user);
-	}
-	push(presences) {
-		for (const p of presences) {
-			if (this.follows && p.state === "unknown" && !p.stale) {
-				this.#gone(p.user);
-				continue;
-			}
-			const row = this.#row(p.user);
-			if (!row) continue;
-			if (p.stale && p.state === "unknown") {
-				if (row.presence.state !== "unknown") this.#put(row, {
-					...row.presence,
-					stale: true,
-					as_of_at: p.as_of_at
-				});
-				continue;
-			}
-			const order = p.ver ? compare(p.ver, row.ver) : 1;
-			const { state, ver, stale } = row.presence;
-			if (order > 0 || state === "unknown" || order === 0 && (!ver || !!p.stale !== stale)) this.#put(row, p);
-		}
-	}
-	snapshot(asked, part, mark, whole = false) {
-		for (const p of part.presences ?? []) {
-			if (this.follows && p.state === "unknown") {
-				this.#gone(p.user);
-				continue;
-			}
-			const row = this.#row(p.user);
-			if (!row) continue;
-			row.seen = ++this.#tick;
-			if (row.presence.state === "unknown" || compare(p.ver, row.ver) >= 0) this.#put(row, p);
-		}
-		for (const user of part.pending ?? []) {
-			const row = this.#row(user);
-			if (!row) continue;
-			row.seen = ++this.#tick;
-			if (row.presence.state !== "unknown") this.#put(row, {
-				...row.presence,
-				stale: true
-			});
-		}
-		if (!part.done) return;
-		for (const user of asked) {
-			const row = this.#users.get(user);
-			if (row && row.seen <= mark) this.#put(row, {
-				user,
-				state: "offline"
-			});
-		}
-		if (whole) {
-			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#gone(user);
-		}
-	}
-	lose(now) {
-		for (const row of this.#users.values()) {
-			const p = row.presence;
-			if (!p.stale && p.state !== "unknown") this.#put(row, {
-				...p,
-				stale: true,
-				as_of_at: now
-			});
-		}
-	}
-	#put(row, p) {
-		const previous = row.presence;
-		const presence = Object.freeze({
-			...p,
-			state: STATES.includes(p.state) ? p.state : "unknown",
-			stale: !!p.stale
-		});
-		row.seen = ++this.#tick;
-		if (p.ver) row.ver = p.ver;
-		if (JSON.stringify(previous) === JSON.stringify(presence)) return;
-		row.presence = presence;
-		const left = presence.state === "offline" ? "leave" : "update";
-		const event = visible(presence) === visible(previous) ? "update" : visible(presence) ? "enter" : left;
-		this.#emit(event, {
-			user: p.user,
-			presence,
-			previous
-		});
-	}
-};
-// src/room.ts
-var Room = class {
-	occupants = /* @__PURE__ */ new Map();
-	count = 0;
-	mode = void 0;
-	unseen = void 0;
-	ver = void 0;
-	messages = [];
-	more = false;
-	position = void 0;
-	id;
-	params;
-	constructor(id, params) {
-		this.id = id;
-		this.params = params;
-	}
-	reset(reply) {
-		this.ver = reply.ver;
-		this.mode = reply.mode;
-		this.count = reply.count ?? reply.occupants?.length ?? 0;
-		const before = this.occupants;
-		this.unseen = this.mode === "merged" && !this.params.enter_only ? new Set(before.keys()) : void 0;
-		if (this.unseen) return {
-			enter: [],
-			update: [],
-			leave: []
-		};
-		this.occupants = new Map((reply.occupants ?? []).map((o) => [o.user, o]));
-		const gone = [...before.keys()].filter((user) => !this.occupants.has(user));
-		return difference(before, [...this.occupants.values()], gone);
-	}
-	page({ mode, ver, occupants = [], more }) {
-		if (!this.unseen || mode !== "merged" || !ver || compare(ver, this.ver) < 0) return void 0;
-		for (const o of occupants) this.unseen.delete(o.user);
-		const gone = more ? [] : [...this.unseen].filter((user) => this.occupants.has(user));
-		if (!more) this.unseen = void 0;
-		return this.#take(difference(this.occupants, occupants, gone));
-	}
-	apply(push) {
-		if (push.ver && compare(push.ver, this.ver) <= 0) return void 0;
-		if (push.all) return this.reset({
-			...push,
-			occupants: push.enter
-		});
-		this.ver = push.ver ?? this.ver;
-		this.mode = push.mode;
-		const change = this.#take({
-			enter: push.enter ?? [],
-			update: push.update ?? [],
-			leave: push.leave ?? []
-		});
-		this.count = push.count ?? (this.mode ? 0 : this.occupants.size);
-		return change;
-	}
-	#take(change) {
-		for (const o of [...change.enter, ...change.update]) {
-			this.occupants.set(o.user, o);
-			this.unseen?.delete(o.user);
-		}
-		for (const o of change.leave) this.occupants.delete(o.user);
-		return change;
-	}
-};
-function difference(before, now, gone) {
-	return {
-		enter: now.filter((o) => !before.has(o.user)),
-		update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),
-		leave: gone.map((user) => ({ user }))
-	};
-}
-// src/wishes.ts
-const BAD_REQUEST = 107;
-const TOO_LARGE = 125;
-const SPREAD_MS = 2;
-const ROOMS = {
-	ids: 50,
-	bytes: 12288
-};
-var Wishes = class {
-	#view;
-	#on;
-	#rooms = /* @__PURE__ */ new Map();
-	#logs = /* @__PURE__ */ new Map();
-	#followed = /* @__PURE__ */ new Set();
-	#left = /* @__PURE__ */ new Set();
-	#syncing = false;
-	constructor(view, on) {
-		this.#view = view;
-		this.#on = on;
-	}
-	watch(users) {
-		for (const user of users) if (typeof user === "string") this.#view.add(user);
-		else this.#on.error(unwatchable(user, { message: "the user ID must be a string" }));
-		this.sync();
-	}
-	enter(id, { after, ...how }) {
-		if (typeof id !== "string") {
-			const message = `cannot enter ${String(id)}: the room ID must be a string`;
-			const error = new MusterError({
-				code: BAD_REQUEST,
-				name: "BAD_REQUEST",
-				message
-			});
-			queueMicrotask(() => this.#on.room({
-				room: id,
-				error
-			}));
-			return new Room(id, { room: id });
-		}
-		const params = JSON.stringify({
-			room: id,
-			...how
-		});
-		const copy = () => JSON.parse(params);
-		const before = this.#rooms.get(id);
-		const room = before ?? new Room(id, copy());
-		if (params !== JSON.stringify(room.params)) room.params = copy();
-		this.#rooms.set(id, room);
-		this.#left.delete(id);
-		if (id.includes(":") && !before) {
-			const log = this.#logs.get(id);
-			if (log && !after) log.turn(room, true);
-			else this.#begin(room, after);
-		}
-		this.sync();
-		return room;
-	}
-	leave(id) {
-		if (this.#rooms.delete(id)) this.#left.add(id);
-		if (this.#followed.has(id)) this.#logs.get(id)?.turn(new Room(id, { room: id }), false);
-		else this.#end(id);
-		this.sync();
-	}
-	#begin(room, after) {
-		this.#end(room.id);
-		const amiss = (conn, error, again) => this.amiss(conn, error, again);
-		const log = new Log(room, after, {
-			...this.#on,
-			amiss
-		});
-		this.#logs.set(room.id, log);
-		return log;
-	}
-	#end(id) {
-		this.#logs.get(id)?.end();
-		this.#logs.delete(id);
-	}
-	room(id) {
-		return this.#rooms.get(id);
-	}
-	declare(conn, plain) {
-		const watch = (plain ? void 0 : portions(this.#view.named())[0]) ?? [];
-		const rooms = (plain ? void 0 : portions([...this.#rooms.values()].map((r) => r.params), ROOMS)[0]) ?? [];
-		conn.asked = new Set(watch);
-		conn.entered = /* @__PURE__ */ new Map();
-		for (const id of this.#left) conn.entered.set(id, void 0);
-		for (const r of rooms) conn.entered.set(r.room, r);
-		return {
-			watch,
-			rooms
-		};
-	}
-	sync() {
-		if (this.#syncing || !this.#on.conn()) return;
-		this.#syncing = true;
-		queueMicrotask(() => {
-			this.#syncing = false;
-			const conn = this.#on.conn();
-			if (!conn) return;
-			this.#syncUsers(conn);
-			this.#syncRooms(conn);
-		});
-	}
-	#syncUsers(conn) {
-		const named = this.#view.named();
-		const wanted = new Set(named);
-		for (const u of [...conn.asked]) if (!wanted.has(u)) conn.forget(u);
-		const ended = (part) => conn === this.#on.conn() && this.#view.snapshot([], part, 0);
-		for (const users of portions(conn.unasked)) conn.call("watch", { remove: users }, ended).catch((e) => this.amiss(conn, e, () => users.forEach((u) => conn.asked.add(u))));
-		conn.unasked.clear();
-		for (const users of portions(named.filter((u) => !conn.asked.has(u)))) this.#ask(conn, users);
-	}
-	#ask(conn, users) {
-		const mark = this.#view.mark;
-		for (const u of users) conn.asked.add(u);
-		const apply = (part) => conn === this.#on.conn() && this.#view.snapshot(users, part, mark);
-		conn.call("watch", { add: users }, apply).catch((e) => {
-			if ([BAD_REQUEST, TOO_LARGE].includes(e.code) && conn === this.#on.conn()) this.#sift(conn, users, e);
-			else this.amiss(conn, e, () => users.forEach((u) => conn.asked.delete(u)));
-		});
-	}
-	#sift(conn, users, error) {
-		const [user, ...others] = users;
-		if (user !== void 0 && !others.length) {
-			conn.asked.delete(user);
-			this.#view.remove(user);
-			return this.#on.error(unwatchable(user, error));
-		}
-		const half = users.length >> 1;
-		this.#ask(conn, users.slice(0, half));
-		this.#ask(conn, users.slice(half));
-	}
-	#syncRooms(conn) {
-		for (const id of [...conn.entered.keys()]) {
-			if (this.#rooms.has(id)) continue;
-			conn.entered.delete(id);
-			conn.call("room.leave", { room: id }).then(() => this.#left.delete(id), (e) => {
-				if (!e.retryable) this.#left.delete(id);
-				else this.amiss(conn, e, () => conn.entered.has(id) || conn.entered.set(id, void 0));
-			});
-		}
-		for (const [id, { params }] of this.#rooms) {
-			if (conn.entered.get(id) === params) continue;
-			conn.entered.set(id, params);
-			conn.call("room.enter", params, (reply) => this.entered(conn, params, {
-				...reply,
-				room: id
-			})).catch((error) => this.entered(conn, params, {
-				room: id,
-				error
-			}));
-		}
-	}
-	amiss(conn, error, undo) {
-		if (conn !== this.#on.conn()) return;
-		if (!error.retryable) return this.#on.error(error);
-		const again = () => {
-			undo();
-			this.sync();
-		};
-		setTimeout(again, backoff(3, error.retryAfterMs));
-	}
-	entered(conn, params, reply) {
-		const room = this.#rooms.get(reply.room);
-		if (!room || room.params !== params || conn !== this.#on.conn()) return;
-		if (reply.error) {
-			const error = reply.error instanceof MusterError ? reply.error : new MusterError(reply.error);
-			if (!error.retryable) {
-				this.leave(room.id);
-				return this.#on.room({
-					room: room.id,
-					error
-				});
-			}
-			return this.amiss(conn, error, () => conn.entered.delete(room.id));
-		}
-		if (!params?.enter_only) this.#logs.get(room.id)?.read(conn);
-		if (!reply.ver) return;
-		this.#on.room({
-			room: room.id,
-			...room.reset(reply),
-			count: room.count
-		});
-		this.#callRoll(room);
-	}
-	push(push) {
-		const room = this.#rooms.get(push.room);
-		const change = room?.apply(push);
-		if (room && change) {
-			this.#on.room({
-				room: room.id,
-				...change,
-				count: room.count
-			});
-			if (push.all) this.#callRoll(room);
-		}
-		if (push.all) this.log(push.room)?.missed();
-	}
-	#callRoll(room) {
-		const { unseen, id } = room;
-		const current = () => room.unseen === unseen && this.#rooms.get(id) === room;
-		const read = (after) => {
-			const conn = this.#on.conn();
-			if (!conn || !current()) return;
-			const take = (page) => {
-				const change = current() && room.page(page);
-				if (!change) return void setTimeout(read, backoff(3), after);
-				this.#on.room({
-					room: id,
-					...change,
-					count: room.count
-				});
-				read(page.occupants?.at(-1)?.user ?? after);
-			};
-			conn.call("room.window", {
-				room: id,
-				after
-			}).then(take, (e) => this.amiss(conn, e, () => read(after)));
-		};
-		if (unseen?.size) setTimeout(read, Math.random() * unseen.size * SPREAD_MS, "");
-		else if (unseen) read("");
-	}
-	log(room = "") {
-		return this.#logs.get(room);
-	}
-	again(room) {
-		this.#on.conn()?.entered.delete(room);
-		this.sync();
-	}
-	stands({ room, epoch, head }) {
-		if (epoch && head) this.#logs.get(room)?.stands(epoch, head);
-	}
-	follow(id, after) {
-		this.#followed.add(id);
-		const room = new Room(id, { room: id });
-		if (!this.#logs.has(id)) this.#begin(room, after).turn(room, false);
-	}
-	unfollow(id) {
-		if (this.#followed.delete(id) && !this.#rooms.has(id)) this.#end(id);
-	}
-	async older(room, read) {
-		return this.#logs.get(room)?.older(read) ?? false;
-	}
-};
-function unwatchable(user, { message }) {
-	return new MusterError({
-		code: BAD_REQUEST,
-		name: "BAD_REQUEST",
-		message: `cannot watch ${String(user)}: ${message}`
-	});
-}
-// src/client.ts
-const DEAF_MS = 6e4;
-var Client = class {
-	#shown;
+// src/fullclient.ts
+const ON_SCREEN = 3;
+const REGISTER_AGAIN_MS = 6e4;
+var FullClient = class extends Client {
+	#facade;
 	#options;
-	#outbox = null;
-	#unlisten = new AbortController();
-	device;
-	session;
-	sending;
-	webPush;
+	#outbox;
+	recentRooms = [];
+	chat;
+	reader;
 	lobbies;
-	input = new Input(() => this.session.conn, () => hidden(this.#options.appState));
-	typists = new Typists((event) => this.emit("typing", event));
-	view = new View((event, detail) => {
-		if (event === "leave") this.typists.end(detail.user);
-		this.emit(event, detail);
-	});
-	receipts = new Receipts(() => this.session.conn, (room, ticks) => this.emit("ticks", {
-		room,
-		...ticks
-	}));
-	wishes = new Wishes(this.view, {
-		conn: () => this.session.conn,
-		room: (event) => {
-			if (event.error) this.lobbies.get(event.room)?.refused(event.error);
-			this.emit("room", event);
-		},
-		message: (entry) => {
-			this.conversations.said(entry, true);
-			this.lobbies.get(entry.room)?.take(entry, false);
-			if (entry.body !== void 0) this.receipts.got(entry.room, entry.offset);
-			if (!blank(entry)) this.emit("message", entry);
-		},
-		page: (page) => {
-			this.receipts.stands(page);
-			this.lobbies.page(page);
-		},
-		unsent: (room, ...of) => this.sending.after({
-			room,
-			user: this.conversations.userOf(room)
-		}, ...of),
-		changed: ({ id, messages }) => {
-			this.emit("messages", {
-				room: id,
-				user: this.conversations.userOf(id),
-				messages
-			});
-			const lobby = this.lobbies.get(id);
-			lobby?.emit("messages", lobby.messages);
-		},
-		error: (error) => this.error(error)
-	});
-	conversations;
-	claims = new Claims({
-		conn: () => this.session.conn,
-		amiss: (conn, error, again) => this.wishes.amiss(conn, error, again)
-	});
-	toldAt = 0;
-	constructor(shown, options) {
-		this.#shown = shown;
-		this.#options = {
-			deviceClass: "web",
-			client: "muster.js",
-			trackActivity: true,
-			...options
-		};
-		this.view.follows = !!options.contacts;
-		const { storage, storagePrefix = "muster." } = options;
-		const store = new SafeStore(() => storage ?? globalThis.sessionStorage, storagePrefix, (error) => this.error(error));
-		this.device = new Device(store, options.deviceId, shown, (named) => {
-			this.#outbox?.move();
-			if (!named) this.claims.clear();
-		});
-		const { token, WebSocket, transport = WebSocket ? "websocket" : "auto", url } = options;
-		this.session = new Session(this, token, transport, WebSocket ?? globalThis.WebSocket, url);
-		this.lobbies = new Lobbies(shown, this);
-		this.sending = new Sending(this.session, store, {
-			device: () => this.device.tab.device,
-			show: (place) => this.#show(place),
-			keeps: (m) => !!this.#entered(m) || m.state === "failed" && !!options.conversations,
-			error: (error) => this.error(error)
-		});
-		this.conversations = new Conversations(!!options.conversations, store, {
-			conn: () => this.session.conn,
-			user: () => shown.user,
-			changed: () => this.emit("conversations", this.conversations.list),
-			stands: (c) => {
-				this.receipts.stands(c);
-				this.wishes.stands(c);
-			},
-			follow: (room, after) => this.wishes.follow(room, after),
-			unfollow: (room) => this.wishes.unfollow(room),
-			error: (error) => this.error(error),
-			amiss: (conn, error, again) => this.wishes.amiss(conn, error, again)
-		});
-		const shared = new SafeStore(() => options.push && globalThis.localStorage, storagePrefix, (error) => this.error(error));
-		this.webPush = new Push(options.push, this.session, shared, {
-			user: () => shown.user,
+	webPush;
+	constructor(facade, options) {
+		super(facade, options, new Transports(options.transport ?? (options.WebSocket ? "websocket" : "auto")));
+		this.#facade = facade;
+		this.#options = options;
+		this.writes = new DurableQueue(this, !!options.storage);
+		this.chat = new Chat(this, this.writes, !!options.conversations);
+		this.reader = new AutoReader(this, this.chat);
+		this.lobbies = new Lobbies(facade, this);
+		this.webPush = new Push(options.push, this.session, this.openStore(() => options.push && globalThis.localStorage), {
+			user: () => facade.user,
 			device: () => this.device.id,
 			changed: (state) => this.emit("push", { state }),
 			tapped: (about) => this.emit("notification", about),
 			error: (error) => this.error(error)
 		});
-		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
+		if (options.outbox) this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(this.store, "outbox"), {
 			ack: () => this.ack(),
 			error: (error) => this.error(error)
 		});
 	}
-	async connect() {
-		if (this.session.begun) return this.session.up(false);
-		this.session.begin();
-		const up = this.session.up(false);
-		up.catch(() => {});
-		this.#listen();
-		const asking = this.device.claim();
-		if (asking !== void 0) await asking;
-		this.device.recall();
-		try {
-			await this.#outbox?.start();
-			if (this.device.tab.renewed) this.#outbox?.move();
-		} catch (error) {
-			const reason = `cannot load the outbox position: ${asError(error).message}`;
-			this.session.end(asError(error), {
-				state: "closed",
-				reason
-			});
-			return up;
-		}
-		this.session.dial();
-		return up;
+	write(method, params, options) {
+		const fields = params;
+		const { logs, conversations } = this.chat;
+		const room = fields.offset || fields.reply_to ? this.chat.roomOf(fields) : "";
+		const epoch = logs.get(room)?.epoch || conversations.get(room)?.epoch;
+		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
+		const files = failed && { files: fields.files ?? failed.file_ids };
+		const result = this.writes.add(method, {
+			...params,
+			...files
+		}, {
+			epoch,
+			...options
+		});
+		if (method === "send" && !fields.due || method === "publish") this.#stopTyping(fields);
+		return result;
 	}
-	bye(forget) {
-		this.ack();
-		this.conversations.end();
-		this.webPush.bye();
-		if (forget) this.session.conn?.send({ device: { forget: true } });
-		this.session.conn?.send({ bye: {} });
-		this.device.keep("");
-		this.claims.clear();
-		this.sending.clear();
-		this.conversations.forget();
-		this.close(1e3);
+	#stopTyping(to) {
+		const room = this.chat.roomOf(to);
+		const user = to.user || this.chat.conversations.get(room)?.user;
+		if (room) this.typing({
+			room,
+			stop: true
+		});
+		if (user) this.typing({
+			user,
+			stop: true
+		});
 	}
-	close(code) {
-		this.session.end(new MusterError({
-			name: "CLOSED",
-			message: "the client was closed"
-		}), { state: "closed" }, code);
+	queueChanged(write) {
+		this.chat.queueChanged(write);
+	}
+	settled(write, reply, error) {
+		const { data } = write;
+		const { method } = data;
+		if (method === "send") this.chat.sendSettled(data, reply, error);
+		if (data.cancelled || method === "read" && this.chat.conversations.readSettled(data, reply, error)) return;
+		const { room } = reply ?? {};
+		if (room && (method === "room.create" || method === "room.join")) this.subscriptions.retryRefused(room);
+		super.settled(write, reply, error);
 	}
 	ack() {
 		const { conn } = this.session;
 		const ack = conn && this.#outbox?.owed();
 		if (ack) conn.send({ ack });
 	}
-	emit(type, detail) {
-		this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+	roomOpened(room, after) {
+		this.recentRooms = [room.id, ...this.recentRooms.filter((id) => id !== room.id)].slice(0, ON_SCREEN);
+		if (room.id.includes(":")) this.chat.logs.open(room, after);
 	}
-	messages(place) {
-		return this.#entered(place)?.messages ?? this.sending.after(place);
+	admitted(room) {
+		if (!room.params.enter_only) this.chat.admitted(room.id);
+		loadOccupants(this, room);
 	}
-	#entered({ room, user }) {
-		return this.wishes.room(user ? this.conversations.roomOf(user) : room);
+	left(id) {
+		this.chat.left(id);
 	}
-	#show(place) {
-		const room = this.#entered(place);
-		if (room) this.wishes.log(room.id)?.show();
-		else if (place.user) this.emit("messages", {
-			room: "",
-			user: place.user,
-			messages: this.messages(place)
-		});
-	}
-	#listen() {
-		this.#unlisten.abort();
-		this.#unlisten = new AbortController();
-		listen({
-			input: this.#options.trackActivity ? () => this.#shown.activity() : void 0,
-			visibility: () => {
-				this.input.visibility();
-				this.webPush.seen();
-			},
-			change: () => this.session.check(),
-			hide: (kept) => {
-				this.device.tab.release();
-				this.conversations.end();
-				this.session.drop(kept ? void 0 : 1001);
-				this.session.say({ state: "idle" });
-			},
-			back: () => {
-				this.#shown.connect().catch(() => {});
-			}
-		}, this.#unlisten.signal, this.#options.appState);
-		this.webPush.listen(this.#unlisten.signal);
-	}
-	declare(conn, plain) {
-		const { watch, rooms } = this.wishes.declare(conn, plain);
-		const { deviceClass, graceMs, client, contacts, conversations } = this.#options;
-		const wants = {
-			...this.device.declare(),
-			...this.input.declare(conn),
-			class: deviceClass,
-			watch,
-			contacts: contacts || void 0,
-			conversations: conversations || void 0,
-			rooms,
-			grace_ms: graceMs,
-			client,
-			outbox: this.#outbox?.declare()
-		};
-		let mark;
-		const take = (part) => {
-			mark ??= this.view.mark;
-			this.view.snapshot(watch, part, mark, true);
-			if (part.outbox) this.#outbox?.take(part.outbox, conn);
-		};
-		return [wants, take];
-	}
-	welcome(conn, reply) {
-		const outbox = this.#outbox;
-		if (outbox && !reply.outbox) this.session.redial(DEAF_MS, () => outbox.hears(conn));
-		if (reply.user !== this.#shown.user) {
-			this.#shown.me = null;
-			this.claims.clear();
-			this.receipts.clear();
-			if (this.#shown.user) this.conversations.clear();
-			this.lobbies.clear();
+	roomChanged(event) {
+		if (event.error) {
+			this.chat.refused(event.room);
+			this.lobbies.get(event.room)?.refused(event.error);
 		}
-		if (!reply.resumed) this.claims.lose();
-		Object.assign(this.#shown, {
-			user: reply.user,
-			node: reply.node ?? "",
-			resumed: !!reply.resumed
-		});
-		this.device.keep(reply.session_id);
-		this.input.declared(conn);
-		this.session.say({ state: "connected" });
-		this.#self(reply.self);
-		for (const r of reply.rooms ?? []) this.wishes.entered(conn, conn.entered.get(r.room), r);
-		this.claims.restore(conn);
-		this.input.catchUp(conn);
-		this.wishes.sync();
-		this.sending.start(reply.user);
-		this.conversations.connected(conn, reply.conversations);
-		this.webPush.confirm();
-		this.lobbies.connected(conn);
+		super.roomChanged(event);
 	}
-	push(conn, push) {
-		if (push.presence) this.view.push(push.presence);
-		this.#self(push.self);
-		if (push.outbox && conn === this.session.conn) this.#outbox?.take(push.outbox, conn);
-		for (const contact of push.contact ?? []) this.emit("contact", contact);
-		for (const t of push.typing ?? []) this.typists.push(t);
-		if (push.room) this.wishes.push(push.room);
-		for (const entry of push.messages ?? []) {
-			this.conversations.said(entry);
-			this.wishes.log(entry.room)?.push(entry);
+	entryDelivered(entry) {
+		this.lobbies.get(entry.room)?.apply(entry, false);
+	}
+	epochSeen(room, epoch) {
+		this.lobbies.get(room)?.checkEpoch(epoch);
+	}
+	chatChanged(room) {
+		const lobby = this.lobbies.get(room);
+		lobby?.emit("messages", lobby.messages);
+		this.reader.check();
+	}
+	async dial() {
+		try {
+			await this.#outbox?.start();
+			if (this.device.tab.renewed) this.#outbox?.move();
+		} catch (error) {
+			const reason = `cannot load the outbox position: ${asError(error).message}`;
+			return this.session.end(asError(error), {
+				state: "closed",
+				reason
+			});
 		}
-		for (const c of push.conversations ?? []) this.conversations.push(c);
-		for (const room of push.missed ?? []) this.wishes.log(room)?.missed();
-		for (const ticks of push.ticks ?? []) this.receipts.push(ticks);
-		for (const own of push.reacted ?? []) this.wishes.log(own.room)?.reacted(own);
-		for (const piece of push.append ?? []) this.wishes.log(piece.room)?.piece(piece);
-		for (const room of push.expelled ?? []) this.wishes.again(room);
-		for (const cast of push.cast ?? []) this.emit("cast", cast);
-		this.lobbies.push(push);
+		return super.dial();
 	}
-	#self(self) {
-		if (!self) return;
-		this.claims.see(self.claims);
-		const ver = this.#shown.me?.presence?.ver;
-		if (ver && self.presence?.ver && compare(self.presence.ver, ver) < 0) return;
-		this.#shown.me = self;
-		this.toldAt = Date.now();
-		this.emit("self", self);
+	dialing(token) {
+		this.writes.expect(token);
 	}
-	pong(conn) {
-		const ack = conn === this.session.conn && this.#outbox?.owed();
-		return ack ? { ack } : {};
+	bye(forget) {
+		this.ack();
+		this.webPush.bye();
+		super.bye(forget);
 	}
-	lost() {
-		this.typists.endAll();
-		this.view.lose(Date.now());
+	forgetUser() {
+		this.#outbox?.discard();
+		this.lobbies.clear();
+		this.chat.clear();
+		super.forgetUser();
 	}
-	doubt({ message }) {
-		this.claims.lose();
-		this.device.refused(message);
+	deviceChanged(named) {
+		this.#outbox?.move();
+		super.deviceChanged(named);
+	}
+	listen(signal) {
+		super.listen(signal);
+		this.webPush.listen(signal);
+	}
+	visibilityChanged() {
+		super.visibilityChanged();
+		this.webPush.seen();
+		this.reader.check();
 	}
 	mend(reason) {
 		const field = /^connect\.(\w+)/.exec(reason)?.[1];
+		const { deviceId } = this.#options;
 		if (field === "outbox" && this.#outbox) this.#outbox.forget();
-		else if (!this.device.mend(field)) return false;
+		else if (field === "session_id" && this.#facade.sessionId) this.device.keep("");
+		else if (field === "device_id" && this.device.id !== deviceId) this.device.become(deviceId || void 0);
+		else return false;
 		this.error(new MusterError({
 			name: "SPOILED",
 			message: `discarded invalid saved data: ${reason}`
 		}));
 		return true;
 	}
-	replaced() {
-		return this.device.replaced();
-	}
-	ended() {
-		this.#unlisten.abort();
+	ended(code) {
+		super.ended(code);
 		this.#outbox?.stop();
-		this.sending.end();
-		this.receipts.end();
-		this.conversations.end();
-		this.device.tab.release();
+		this.chat.receipts.end();
+		this.chat.conversations.stop();
+		this.chat.logs.wake();
 	}
-	say(connection) {
-		this.emit("state", connection);
+	declare(conn, plain) {
+		const [fields, apply] = super.declare(conn, plain);
+		return [{
+			...fields,
+			conversations: this.#options.conversations || void 0,
+			outbox: this.#outbox?.declare()
+		}, (part) => {
+			apply(part);
+			if (part.outbox) this.#outbox?.take(part.outbox, conn);
+		}];
 	}
-	error(error) {
-		this.emit("error", asError(error));
+	welcome(conn, reply) {
+		const outbox = this.#outbox;
+		if (outbox && !reply.outbox) this.session.redial(REGISTER_AGAIN_MS, () => outbox.hears(conn));
+		if (this.#facade.user && reply.user !== this.#facade.user) this.chat.logs.clear(true);
+		super.welcome(conn, reply);
+		this.chat.conversations.load(conn, reply.conversations);
+		this.chat.logs.resume();
+		this.chat.invalidate({ what: "contacts" });
+		this.chat.invalidate({ what: "scheduled" });
+		this.webPush.confirm();
+		this.lobbies.connected(conn);
+	}
+	refreshed(conn, denied) {
+		const { restricted } = conn;
+		super.refreshed(conn, denied);
+		if (denied.includes("conversations")) this.chat.conversations.clear();
+		else if (restricted) this.chat.conversations.load(conn);
+		if (restricted && !denied.includes("lobby.list")) this.lobbies.connected(conn);
+		if (restricted) this.chat.logs.retryEntered();
+	}
+	push(conn, push) {
+		const room = push.room?.all ? this.subscriptions.room(push.room.room) : void 0;
+		const listing = room?.unseen;
+		super.push(conn, push);
+		if (room && room.unseen !== listing) loadOccupants(this, room);
+		if (conn !== this.session.conn && conn.openedAt) return;
+		if (push.outbox && conn === this.session.conn) this.#outbox?.take(push.outbox, conn);
+		for (const { from } of push.outbox?.entries ?? []) if (from) this.typists.end(from);
+		for (const contact of push.contact ?? []) this.emit("contact", contact);
+		if (push.contact) this.chat.invalidate({ what: "contacts" });
+		this.chat.push(push);
+		this.lobbies.push(push);
+	}
+	pong(conn) {
+		this.writes.pump();
+		const ack = conn === this.session.conn && this.#outbox?.owed();
+		return ack ? { ack } : {};
 	}
 };
-// src/growing.ts
-const PIECE = 8192;
-async function grow(session, of, pieces) {
-	let [at, unsent, busy, failed] = [
-		0,
-		"",
-		false,
-		false
-	];
-	const next = () => unsent.slice(0, PIECE).replace(/[\ud800-\udbff]$/, "");
-	const drain = async () => {
-		busy = true;
-		for (let text = next(); text; text = next()) {
-			unsent = unsent.slice(text.length);
-			await once(session, "append", {
-				...of,
-				at,
-				text
-			}, {});
-			at += bytes(text);
-		}
-		busy = false;
-	};
-	let sending = Promise.resolve();
-	try {
-		for await (const piece of pieces) {
-			if (failed) break;
-			unsent += piece;
-			if (busy) continue;
-			sending = drain();
-			sending.catch(() => {
-				failed = true;
-			});
-		}
-	} finally {
-		await sending;
-		await once(session, "append", {
-			...of,
-			at,
-			end: true
-		}, {});
-	}
-}
-// src/relations.ts
-const BLOCK = {
-	ids: 100,
-	bytes: 32768
-};
-async function listContacts(muster) {
-	const all = [];
-	for (;;) {
-		const last = all.at(-1);
-		const { contacts = [], more } = await muster.call("contacts", last ? { after: last.user } : {});
-		all.push(...contacts);
-		if (!more || !contacts.length) return all;
-	}
-}
-async function setBlocks(muster, change, users) {
-	let over;
-	for (const part of portions(users.flat(), BLOCK)) try {
-		await muster.call("block", { [change]: part });
-	} catch (thrown) {
-		const error = asError(thrown);
-		if (!error.users) throw error;
-		error.users.unshift(...over?.users ?? []);
-		over = error;
-	}
-	if (over) throw over;
-}
-// src/muster.ts
-const place = (of) => typeof of === "string" ? { room: of } : {
-	room: "",
-	user: of.user
-};
-const FOREVER_MS = 864e13;
-var Muster = class extends Target {
+// src/presence.ts
+var PresenceClient = class extends Target {
 	#client;
 	me = null;
 	user = "";
 	node = "";
 	sessionId = "";
 	resumed = false;
-	latencyMs = void 0;
-	commands;
-	constructor(options) {
+	constructor(options, create) {
 		super();
-		this.#client = new Client(this, options);
-		this.commands = bindCommands(this.#client.session);
+		this.#client = create?.(this) ?? new Client(this, options);
 	}
 	get connection() {
 		return this.#client.session.connection;
 	}
 	get connected() {
 		return this.#client.session.conn !== null;
-	}
-	get transport() {
-		return this.#client.session.transport;
-	}
-	get push() {
-		return this.#client.webPush;
-	}
-	get lobbies() {
-		return this.#client.lobbies;
 	}
 	get deviceId() {
 		return this.#client.device.id;
@@ -4064,14 +5227,14 @@ var Muster = class extends Target {
 		this.#client.close();
 	}
 	watch(...users) {
-		this.#client.wishes.watch(users.flat());
+		this.#client.subscriptions.watch(users.flat());
 	}
 	unwatch(...users) {
 		for (const u of users.flat()) {
 			this.#client.view.remove(u);
 			this.#client.session.conn?.forget(u);
 		}
-		this.#client.wishes.sync();
+		this.#client.subscriptions.sync();
 	}
 	get watched() {
 		return this.#client.view.ids();
@@ -4088,24 +5251,16 @@ var Muster = class extends Target {
 		await this.call("query", { users }, (part) => answer.snapshot(users, part, 0));
 		return new Map(users.map((u) => [u, answer.get(u)]));
 	}
-	async setStatus(status) {
+	setStatus(status) {
 		this.#client.input.note();
-		const reply = await this.call("status", status);
-		if (status.state === "invisible") return reply;
-		if (status.ttl_ms) this.#client.claims.hold({
-			...status,
-			id: "manual",
-			source: "manual",
-			state: status.state || "online"
-		});
-		else this.#client.claims.drop("manual");
-		return reply;
+		return this.#client.writes.add("status", status);
 	}
 	setInvisible(on = true) {
 		if (on) return this.setStatus({ state: "invisible" });
-		const { id, source, priority, activity, ttl_ms, ...says } = this.manualStatus;
-		const status = says;
-		if (ttl_ms) status.ttl_ms = Math.max(ttl_ms - (Date.now() - this.#client.toldAt), MIN_TTL_MS);
+		const { writes, selfAt } = this.#client;
+		const queued = writes.list.filter((w) => w.data.method === "status" && w.data.params.state !== "invisible").pop();
+		const { id, source, priority, activity, client_id, ...status } = queued?.data.params ?? this.manualStatus;
+		if (status.ttl_ms && !queued) status.ttl_ms = Math.max(status.ttl_ms - (Date.now() - selfAt), MIN_TTL_MS);
 		return this.setStatus(status);
 	}
 	get manualStatus() {
@@ -4115,47 +5270,145 @@ var Muster = class extends Target {
 			state: claim?.state === "away" || claim?.state === "dnd" ? claim.state : "online"
 		};
 	}
-	async setClaim(claim) {
-		const reply = await this.call("claim", claim);
-		this.#client.claims.hold(claim);
-		return reply;
+	setClaim(claim) {
+		return this.#client.writes.add("claim", claim);
 	}
-	async endClaim(id) {
-		try {
-			return await this.call("claim.end", { id });
-		} finally {
-			this.#client.claims.drop(id);
-		}
+	endClaim(id) {
+		return this.#client.writes.add("claim.end", { id });
 	}
 	setAudience(audience) {
-		return this.call("audience", audience);
+		return this.#client.writes.add("audience", audience);
 	}
 	activity() {
 		this.#client.input.activity();
 	}
-	away() {
-		this.#client.input.away();
-		return this.call("activity", { away: true });
+	async away() {
+		const { input, session } = this.#client;
+		input.away();
+		if (!session.conn) await session.up();
+		return input.isAway ? this.call("activity", { away: true }) : {};
 	}
-	typing({ stop = false, ...target }) {
-		if (!stop) this.#client.input.note();
-		if (!this.#client.typists.news({
-			...target,
-			stop
-		})) return;
-		this.#client.session.conn?.offer({ typing: stop ? {
-			...target,
-			stop
-		} : target });
+	typing(typing) {
+		this.#client.typing(typing);
 	}
 	enter(id, how = {}) {
-		return this.#client.wishes.enter(id, how);
+		return this.#client.subscriptions.enter(id, how);
 	}
 	leave(id) {
-		this.#client.wishes.leave(id);
+		this.#client.subscriptions.leave(id);
 	}
 	room(id) {
-		return this.#client.wishes.room(id);
+		return this.#client.subscriptions.room(id);
+	}
+	call(method, params, onPart) {
+		return this.#client.session.call(method, params, onPart);
+	}
+};
+// src/relations.ts
+const BLOCK = {
+	ids: 100,
+	bytes: 32768
+};
+async function listContacts(muster) {
+	const all = [];
+	for (;;) {
+		const last = all.at(-1);
+		const { contacts = [], more } = await muster.call("contacts", last ? { after: last.user } : {});
+		all.push(...contacts);
+		if (!more || !contacts.length) return all;
+	}
+}
+async function setBlocks(writes, change, users) {
+	const parts = portions(users, BLOCK).map((part) => writes.add("block", { [change]: part }));
+	let over;
+	for (const result of await Promise.allSettled(parts)) {
+		if (result.status === "fulfilled") continue;
+		const error = asError(result.reason);
+		if (!error.users) throw error;
+		error.users.unshift(...over?.users ?? []);
+		over = error;
+	}
+	if (over) throw over;
+}
+// src/streaming.ts
+const CHUNK = 8192;
+async function appendAll(client, message, chunks) {
+	let [at, unsent, busy, failed] = [
+		0,
+		"",
+		false,
+		false
+	];
+	const next = () => unsent.slice(0, CHUNK).replace(/[\ud800-\udbff]$/, "");
+	const drain = async () => {
+		busy = true;
+		for (let text = next(); text; text = next()) {
+			unsent = unsent.slice(text.length);
+			await client.write("append", {
+				...message,
+				at,
+				text
+			});
+			at += bytes(text);
+		}
+		busy = false;
+	};
+	let sending = Promise.resolve();
+	try {
+		for await (const chunk of chunks) {
+			if (failed) break;
+			unsent += chunk;
+			if (busy) continue;
+			sending = drain();
+			sending.catch(() => {
+				failed = true;
+			});
+		}
+	} finally {
+		await sending;
+		await client.write("append", {
+			...message,
+			at,
+			end: true
+		});
+	}
+}
+// src/muster.ts
+const place = (of) => typeof of === "string" ? { room: of } : {
+	room: "",
+	user: of.user
+};
+const FOREVER_MS = 864e13;
+var Muster = class extends PresenceClient {
+	#client;
+	latencyMs = void 0;
+	commands;
+	constructor(options) {
+		let client;
+		super(options, (facade) => client = new FullClient(facade, options));
+		this.#client = client;
+		this.commands = bindCommands(this.#client);
+	}
+	get transport() {
+		return this.#client.session.transport;
+	}
+	get push() {
+		return this.#client.webPush;
+	}
+	get lobbies() {
+		return this.#client.lobbies;
+	}
+	activity() {
+		super.activity();
+		this.#client.reader.check();
+	}
+	enter(id, how = {}) {
+		const room = super.enter(id, how);
+		if (typeof id === "string") this.#client.roomOpened(room, how.after);
+		return room;
+	}
+	room(id) {
+		return super.room(id);
 	}
 	window(room, how = {}) {
 		return this.call("room.window", {
@@ -4163,63 +5416,57 @@ var Muster = class extends Target {
 			...how
 		});
 	}
-	publish(user, body, { client_id, signal, ...how } = {}) {
+	publish(user, body, { signal, ...how } = {}) {
 		if (how.class !== "presence") this.#client.input.note();
-		return once(this.#client.session, "publish", {
+		return this.#client.write("publish", {
 			user,
 			body,
 			...how
-		}, {
-			client_id,
-			signal
-		});
+		}, { signal });
 	}
-	createRoom({ client_id, signal, ...how }) {
-		return once(this.#client.session, "room.create", how, {
-			client_id,
-			signal
-		});
+	createRoom({ signal, ...how }) {
+		return this.#client.write("room.create", how, { signal });
 	}
 	change(method, params) {
-		return once(this.#client.session, method, params, {});
+		return this.#client.write(method, params);
 	}
-	send(to, body, { client_id, ...how } = {}) {
+	send(to, body, { signal, ...how } = {}) {
 		this.#client.input.note();
-		const message = {
+		return this.#client.write("send", {
 			...place(to),
 			body,
 			...how
-		};
-		if (how.due) return once(this.#client.session, "send", message, { client_id });
-		return this.#client.sending.send(message, client_id);
+		}, { signal });
 	}
 	messages(of) {
-		return this.#client.messages(place(of));
+		return this.#client.chat.messages(place(of));
 	}
 	cancel(message) {
-		this.#client.sending.cancel(message);
+		const { writes, chat } = this.#client;
+		chat.dropFailed(message.client_id);
+		for (const write of writes.findMessages(message.client_id)) writes.cancel(write);
 	}
 	edit({ room, offset = 0 }, body, how = {}) {
 		this.#client.input.note();
-		return once(this.#client.session, "edit", {
+		return this.#client.write("edit", {
 			room,
 			offset,
 			body,
 			...how
-		}, {});
+		});
 	}
 	delete({ room, offset = 0 }) {
-		return once(this.#client.session, "delete", {
+		return this.#client.write("delete", {
 			room,
 			offset
-		}, {});
+		});
 	}
 	async stream(to, body, pieces, how = {}) {
 		const sent = await this.send(to, body, {
 			...how,
 			open: true
 		});
-		await grow(this.#client.session, {
+		await appendAll(this.#client, {
 			...place(to),
 			offset: sent.offset ?? 0
 		}, pieces);
@@ -4227,15 +5474,15 @@ var Muster = class extends Target {
 	}
 	react({ room, offset = 0 }, key, on = true) {
 		this.#client.input.note();
-		return once(this.#client.session, "react", {
+		return this.#client.write("react", {
 			room,
 			offset,
 			key,
 			end: !on
-		}, {});
+		});
 	}
 	ticks(room) {
-		return this.#client.receipts.get(room);
+		return this.#client.chat.receipts.get(room);
 	}
 	cast(to, body, how = {}) {
 		const refused = (error) => error.retryable || this.#client.error(error);
@@ -4245,8 +5492,18 @@ var Muster = class extends Target {
 			...how
 		}).catch(refused);
 	}
-	older(room) {
-		return this.#client.wishes.older(room, (how) => this.history(room, how));
+	async older(room) {
+		const window = this.#client.chat.logs.get(room)?.view?.window;
+		await window?.older();
+		return !!window?.more;
+	}
+	async newer(room) {
+		const log = this.#client.chat.logs.get(room);
+		await log?.view?.window.newer(() => log.hasNewer);
+		return !!log?.hasNewer;
+	}
+	jump(room, to) {
+		return this.#client.chat.jump(room, to);
 	}
 	history(of, how = {}) {
 		return this.call("history", {
@@ -4269,31 +5526,35 @@ var Muster = class extends Target {
 		return all;
 	}
 	get conversations() {
-		return this.#client.conversations.list;
+		return this.#client.chat.conversations.list;
 	}
 	read(room, offset = this.room(room)?.position?.offset) {
-		this.#client.conversations.read(room, offset);
+		const { conversations, logs } = this.#client.chat;
+		conversations.read(room, offset, logs.get(room)?.epoch || void 0);
+	}
+	readWhileVisible(of, options = {}) {
+		return this.#client.reader.add(place(of), options);
 	}
 	mute(room, until = FOREVER_MS) {
-		return this.call("conversation", {
+		return this.#client.write("conversation", {
 			room,
 			muted_until: until
 		});
 	}
 	hide(room, on = true) {
-		return this.call("conversation", {
+		return this.#client.write("conversation", {
 			room,
 			hidden: on
 		});
 	}
 	mark(room, on = true) {
-		return this.call("conversation", {
+		return this.#client.write("conversation", {
 			room,
 			marked: on
 		});
 	}
 	async contact(user, action) {
-		return (await this.call("contact", {
+		return (await this.#client.write("contact", {
 			user,
 			action
 		})).contact ?? { user };
@@ -4302,32 +5563,32 @@ var Muster = class extends Target {
 		return listContacts(this);
 	}
 	block(...users) {
-		return setBlocks(this, "add", users);
+		return setBlocks(this.#client.writes, "add", users.flat());
 	}
 	unblock(...users) {
-		return setBlocks(this, "remove", users);
+		return setBlocks(this.#client.writes, "remove", users.flat());
 	}
 	notifyWhen(user, ttl_ms) {
-		return this.call("notify_when", {
+		return this.#client.write("notify_when", {
 			user,
 			ttl_ms
 		});
 	}
 	endNotifyWhen(user) {
-		return this.call("notify_when", {
+		return this.#client.write("notify_when", {
 			user,
 			end: true
 		});
 	}
 	registerPush(provider, token) {
-		return this.call("device", {
+		return this.#client.write("device", {
 			provider,
 			token
 		});
 	}
 	forgetDevice() {
 		this.#client.ack();
-		return this.call("device", { forget: true });
+		return this.#client.write("device", { forget: true });
 	}
 	async ping() {
 		const start = performance.now();
@@ -4336,14 +5597,12 @@ var Muster = class extends Target {
 		this.#client.emit("latency", { ms: this.latencyMs });
 		return this.latencyMs;
 	}
-	call(method, params, onPart) {
-		return this.#client.session.call(method, params, onPart);
-	}
 };
 exports.Lobby = Lobby;
 exports.Muster = Muster;
 exports.MusterError = MusterError;
 exports.Outbox = Outbox;
+exports.PresenceClient = PresenceClient;
 exports.Room = Room;
 exports.View = View;
 exports.applied = applied;

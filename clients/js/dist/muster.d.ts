@@ -18,6 +18,7 @@ export { compare, decode, portions };
 export { Lobby };
 export { Muster };
 export { Outbox, positionIn };
+export { PresenceClient };
 export { backoff, verdict };
 export { Room };
 export { applied };
@@ -25,13 +26,15 @@ export { messageId };
 export { View };
 export type { Commands };
 export type { Conversation };
-export type { MusterEvent, MusterEvents };
+export type { MusterEvent, MusterEvents, PresenceEvents, Stale };
 export type { Lobbies, LobbyQuery };
 export type { LobbyEvents };
 export type { CreateOptions, JoinOptions, MusterOptions, OnceOptions, PublishOptions, SendOptions };
+export type { PresenceOptions };
 export type { Delivery, Position, PositionStore };
 export type { Notified, Push, PushOptions, PushState };
-export type { Message };
+export type { ReadOptions };
+export type { Entry, Message };
 export type { Connection };
 export type { Transport };
 export type { Contact, Presence, PresenceChange };
@@ -66,14 +69,14 @@ declare function portions<T>(ids: Iterable<T>, limit?: {
     bytes: number;
 }): T[][];
 /** Maps each event of {@link Lobby} to the type of its `detail`. */
-interface LobbyEvents {
+interface LobbyEvents<Body = unknown> {
     /** {@link Lobby#state} changed. `entry` is the log entry that changed it, and is absent for a new snapshot. */
     change: {
         state: wire.RoomState;
         entry?: wire.RoomMessage | undefined;
     };
     /** {@link Lobby#messages} changed. */
-    messages: readonly Message[];
+    messages: readonly Message<Body>[];
     cast: wire.CastPush;
     /** A game started, or was already running when the user joined. Carries its address and the user's join token. */
     launch: Answer<"lobby.token">;
@@ -91,7 +94,7 @@ type Without<M extends Repeatable, K extends string = never> = Omit<Params<M>, "
  * A lobby that stays up to date across reconnects and failovers. Get one from {@link Muster#lobbies}. Its commands are
  * sent in order and retried idempotently until the server replies.
  */
-declare class Lobby extends Target<LobbyEvents> {
+declare class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     #private;
     readonly id: string;
     /** The lobby's complete state. Every change replaces the object. */
@@ -109,9 +112,9 @@ declare class Lobby extends Target<LobbyEvents> {
     /** This user's seat. A game server has none. */
     get me(): wire.Seat | undefined;
     /** The lobby's chat: {@link Muster#messages} without the entries about seats. */
-    get messages(): readonly Message[];
+    get messages(): readonly Message<Body>[];
     /** Resolves as soon as the condition is true. Rejects with LEFT if the user leaves the lobby first. */
-    until(holds: (lobby: Lobby) => unknown): Promise<void>;
+    until(holds: (lobby: Lobby<Body>) => unknown): Promise<void>;
     /** Moves to a seat of another type, such as a team or `spectator`. The owner can pass a list of atomic moves. */
     move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void>;
     /** Applies JSON merge patches to the user's seat data. Everyone sees `public`, and only this user sees `self`. */
@@ -125,7 +128,7 @@ declare class Lobby extends Target<LobbyEvents> {
     quit(): Promise<void>;
     /** Unsubscribes from the lobby. The user keeps the seat until its grace period ends. */
     detach(): void;
-    send(body: unknown, how?: SendOptions): Promise<wire.SendReply>;
+    send(body: Body, how?: SendOptions): Promise<wire.SendReply>;
     /** Like {@link Muster#cast}, but reports no error for casts that are in flight when the user leaves. */
     cast(body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
     /** Allows users to join, and sends an invite to their outboxes. */
@@ -149,42 +152,193 @@ declare class Lobby extends Target<LobbyEvents> {
      */
     serve(what?: Without<"lobby.server">): Promise<void>;
 }
-/** A connection to Muster for one user on one device. See {@link MusterEvents} for its events. */
-declare class Muster extends Target<MusterEvents> {
+/**
+ * A connection to Muster for one user on one device. See {@link MusterEvents} for its events. `Body` is the type of
+ * your messages.
+ *
+ * Every method that changes something adds to one queue, so you don't have to await it to keep the order. The client
+ * retries a change until the server has applied or rejected it. The `storage` option decides how long the queue lasts.
+ */
+declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     #private;
+    /** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
+    latencyMs: number | undefined;
+    /**
+     * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Those that change something are
+     * queued, and you can cancel them with a `signal`.
+     */
+    readonly commands: Commands;
+    constructor(options: MusterOptions);
+    /** The transport in use. */
+    get transport(): Transport;
+    /** Web Push notifications in this browser. Requires the `push` option. */
+    get push(): Push;
+    /** Lobbies, parties and matchmaking. */
+    get lobbies(): Lobbies<Body>;
+    /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+    activity(): void;
+    /**
+     * Enters a room, or only subscribes to it. Occupants arrive as `room` events, and the messages of a persistent room
+     * as `messages` events. Call it again to change the options, or to have the room load before others. If the user has
+     * no access, a `room` event has the error, and the client keeps trying until you leave the room.
+     */
+    enter(id: string, how?: RoomOptions): Room<Body>;
+    /** Returns an entered room, or undefined. It is also undefined while the user has no access. */
+    room(id: string): Room<Body> | undefined;
+    /**
+     * Fetches a page of a room's occupants, sorted by user, without entering. While `more` is true, pass the last user as
+     * `after`.
+     */
+    window(room: string, how?: Omit<wire.RoomWindow, "room">): Promise<wire.RoomWindowReply>;
+    /**
+     * Sends a message, any JSON of up to 16 KiB, to a user's outbox. Resolves once it is stored durably, and retries
+     * idempotently across reconnects until then.
+     *
+     * Rejects on a permanent error, on OUTBOX_FULL, when the client closes, or when the signal aborts. The message may
+     * still have been stored. To retry safely, pass the error's `clientId` as `client_id`.
+     */
+    publish(user: string, body: unknown, { signal, ...how }?: PublishOptions): Promise<wire.PublishReply>;
+    /** Creates a persistent room with this user as its owner. */
+    createRoom({ signal, ...how }: CreateOptions): Promise<wire.RoomState>;
+    /** Changes a persistent room's members, settings or document. Retries idempotently until the server replies. */
+    change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>>;
+    /**
+     * Sends a message, any JSON of up to 16 KiB, to a persistent room or directly to a user. It appears in the room's
+     * message list immediately. Resolves once it is stored, and rejects if the server rejects it.
+     *
+     * Messages are sent in order and without duplicates. In a browser, unsent messages survive reconnects and page
+     * reloads. They survive closing the tab only with `storage: localStorage`.
+     */
+    send(to: string | {
+        user: string;
+    }, body: Body, { signal, ...how }?: SendOptions): Promise<wire.SendReply>;
+    /**
+     * Returns the messages to display for a room: {@link Room#messages} if you entered it, and otherwise only this user's
+     * unsent messages. Passing a `user` requires the `conversations` option.
+     */
+    messages(of: string | {
+        user: string;
+    }): readonly Message<Body>[];
+    /**
+     * Discards a message that is still unsent or has failed. If it turns out that the server has already stored it, the
+     * client deletes it.
+     */
+    cancel(message: Pick<Message, "room" | "user" | "client_id">): void;
+    /** Replaces the body of one of this user's messages. */
+    edit({ room, offset }: Pick<Message, "room" | "offset">, body: Body, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
+    /** Deletes a message. Its author and the room's moderators can do this. */
+    delete({ room, offset }: Pick<Message, "room" | "offset">): Promise<wire.SendReply>;
+    /** Streams a message, such as an AI response, by appending each chunk to its `text`. Resolves when it has ended. */
+    stream(to: string | {
+        user: string;
+    }, body: Body, pieces: AsyncIterable<string> | Iterable<string>, how?: SendOptions): Promise<wire.SendReply>;
+    /** Adds a reaction, such as an emoji, to a message. Pass `false` to remove it. */
+    react({ room, offset }: Pick<Message, "room" | "offset">, key: string, on?: boolean): Promise<wire.Reacted>;
+    /** Returns the receipts of an entered room or a conversation, or undefined if the room has no receipts. */
+    ticks(room: string): Ticks | undefined;
+    /**
+     * Sends transient data, such as a cursor position, to a room's current occupants. It is not stored, and it is dropped
+     * while the client is disconnected.
+     */
+    cast(to: string | {
+        user: string;
+    }, body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
+    /** Loads one page of older messages into an entered room. Resolves to whether even older ones exist. */
+    older(room: string): Promise<boolean>;
+    /** Loads one page of newer messages after a {@link Muster#jump}. Resolves to whether even newer ones exist. */
+    newer(room: string): Promise<boolean>;
+    /**
+     * Loads the messages around an offset, around the first unread message, or the latest messages into an entered room.
+     * Resolves to the offset of the message to scroll to, or to undefined if you should scroll to the end. Continue with
+     * {@link Muster#older} and {@link Muster#newer}.
+     */
+    jump(room: string, to: number | "unread" | "latest"): Promise<number | undefined>;
+    /**
+     * Fetches a page of a persistent room's history: the latest entries, or those after or before an offset. An entered
+     * room receives its messages automatically.
+     */
+    history(of: string | {
+        user: string;
+    }, how?: Omit<wire.History, "room" | "user">): Promise<wire.HistoryReply>;
+    /** Fetches all pages of the user's scheduled messages, earliest first. Pass a room to get only its messages. */
+    scheduled(room?: string): Promise<wire.ScheduledMessage[]>;
+    /**
+     * The user's persistent rooms, most recently active first. Requires the `conversations` option. Every change creates
+     * a new array, in which unchanged conversations keep their object identity.
+     */
+    get conversations(): readonly Conversation[];
+    /**
+     * Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client
+     * sends at most one frame per second for a room.
+     *
+     * Muster sends no push for a message that has been read, so prefer {@link Muster#readWhileVisible}.
+     */
+    read(room: string, offset?: number | undefined): void;
+    /**
+     * Marks the loaded messages of an entered room as read, now and as more arrive, but only while the page is visible
+     * and the user is active. Call it when you show the conversation. Returns a function to call when you hide it.
+     */
+    readWhileVisible(of: string | {
+        user: string;
+    }, options?: ReadOptions): () => void;
+    /** Mutes a conversation on all devices until a time in Unix milliseconds, by default forever. Pass 0 to unmute. */
+    mute(room: string, until?: number): Promise<wire.Empty>;
+    /**
+     * Sets a conversation's `hidden` flag on all devices. It stays in {@link Muster#conversations}, so filter it out when
+     * you render.
+     */
+    hide(room: string, on?: boolean): Promise<wire.Empty>;
+    /** Marks a conversation as unread until the user reads it. */
+    mark(room: string, on?: boolean): Promise<wire.Empty>;
+    /**
+     * Performs one step of the contact handshake, and resolves to the resulting relationship.
+     *
+     * `subscribe` asks to see the other user, and `unsubscribe` stops seeing them. `approve` lets them see this user,
+     * even before they ask, and `deny` rejects or revokes that. `remove` ends both directions and deletes the contact.
+     */
+    contact(user: string, action: wire.Contact["action"]): Promise<wire.ContactRow>;
+    /**
+     * Lists all contacts, pending requests and blocks, sorted by user ID. Call it again after each `stale` event
+     * for `contacts`.
+     */
+    contacts(): Promise<wire.ContactRow[]>;
+    /**
+     * Blocks users. A block hides both sides from each other, overrides all privacy rules, and is not revealed to the
+     * blocked user. At the limit, the error's `users` lists those who could not be blocked.
+     */
+    block(...users: (string | string[])[]): Promise<void>;
+    unblock(...users: (string | string[])[]): Promise<void>;
+    /** Requests one outbox entry of type `notify_when` when a user next comes online. `ttl_ms` defaults to 7 days. */
+    notifyWhen(user: string, ttl_ms?: number): Promise<wire.Empty>;
+    endNotifyWhen(user: string): Promise<wire.Empty>;
+    /**
+     * Registers this device's push token with a provider: `fcm`, `apns`, `webpush` or your own. Pass empty strings to
+     * unregister.
+     */
+    registerPush(provider: string, token: string): Promise<wire.Empty>;
+    /** Unregisters this device from push, and from the outbox until it connects again. */
+    forgetDevice(): Promise<wire.Empty>;
+    /** Measures the round-trip time to the server in milliseconds. */
+    ping(): Promise<number>;
     /** The user's own presence, including their claims and whether they are invisible. */
     me: wire.Self | null;
     user: string;
     node: string;
     sessionId: string;
     resumed: boolean;
-    /** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
-    latencyMs: number | undefined;
-    /**
-     * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Prefer the method of Muster where
-     * there is one: for example, only {@link Muster#setClaim} restores a claim after a reconnect.
-     */
-    readonly commands: Commands;
-    constructor(options: MusterOptions);
     /** The current connection state. */
     get connection(): Connection;
     get connected(): boolean;
-    /** The transport in use. */
-    get transport(): Transport;
-    /** Web Push notifications in this browser. Requires the `push` option. */
-    get push(): Push;
-    /** Lobbies, parties and matchmaking. */
-    get lobbies(): Lobbies;
     get deviceId(): string;
     /**
      * Connects, and reconnects automatically from then on. Resolves on the first connection. Rejects if the server
-     * refuses the connection permanently. Also rejects after three rejected tokens in a row, but keeps retrying with new
-     * tokens.
+     * refuses the connection permanently. Also rejects, but keeps retrying, after three rejected tokens in a row or if
+     * `url` leads to something other than Muster. While it waits, `connection.reason` explains why.
      */
     connect(): Promise<void>;
     /**
-     * Signs out and discards unsent messages. The device goes offline immediately. With `forget`, it also unregisters the
-     * device: see {@link Muster#forgetDevice}.
+     * Signs out, and discards the user's queued changes and everything that the client has loaded. The device goes
+     * offline immediately. With `forget`, it also unregisters the device: see {@link Muster#forgetDevice}.
      */
     bye({ forget }?: {
         forget?: boolean | undefined;
@@ -220,142 +374,17 @@ declare class Muster extends Target<MusterEvents> {
     endClaim(id: string): Promise<wire.Empty>;
     /** Sets the user's privacy rules. See Audience in docs/reference/protocol.md. */
     setAudience(audience: wire.Audience): Promise<wire.Empty>;
-    /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
-    activity(): void;
     /** Marks this device as away until the next input. */
     away(): Promise<wire.Empty>;
     /**
      * Reports that the user is typing in a room or to another user. Two users must watch each other to see it. Call it
      * for every keystroke: the client sends at most one frame every 3 s.
      */
-    typing({ stop, ...target }: wire.Typing): void;
-    /**
-     * Enters a room, or only subscribes to it. Occupants arrive as `room` events. Call it again to change the options.
-     */
-    enter(id: string, how?: RoomOptions): Room;
+    typing(typing: wire.Typing): void;
     leave(id: string): void;
-    /** Returns an entered room, or undefined. */
-    room(id: string): Room | undefined;
     /**
-     * Fetches a page of a room's occupants, sorted by user, without entering. While `more` is true, pass the last user as
-     * `after`.
-     */
-    window(room: string, how?: Omit<wire.RoomWindow, "room">): Promise<wire.RoomWindowReply>;
-    /**
-     * Sends a message, any JSON of up to 16 KiB, to a user's outbox. Resolves once it is stored durably, and retries
-     * idempotently across reconnects until then.
-     *
-     * Rejects on a permanent error, on OUTBOX_FULL, when the client closes, or when the signal aborts. The message may
-     * still have been stored. To retry safely, pass the error's `clientId` as `client_id`.
-     */
-    publish(user: string, body: unknown, { client_id, signal, ...how }?: PublishOptions): Promise<wire.PublishReply>;
-    /** Creates a persistent room with this user as its owner. */
-    createRoom({ client_id, signal, ...how }: CreateOptions): Promise<wire.RoomState>;
-    /** Changes a persistent room's members, settings or document. Retries idempotently until the server replies. */
-    change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>>;
-    /**
-     * Sends a message, any JSON of up to 16 KiB, to a persistent room or directly to a user. It appears in the room's
-     * message list immediately. Resolves once it is stored, and rejects if the server rejects it.
-     *
-     * Messages are sent in order and without duplicates. In a browser, unsent messages survive reconnects and page
-     * reloads. They survive closing the tab only with `storage: localStorage`.
-     */
-    send(to: string | {
-        user: string;
-    }, body: unknown, { client_id, ...how }?: SendOptions): Promise<wire.SendReply>;
-    /**
-     * Returns the messages to display for a room: {@link Room#messages} if you entered it, and otherwise only this user's
-     * unsent messages. Passing a `user` requires the `conversations` option.
-     */
-    messages(of: string | {
-        user: string;
-    }): readonly Message[];
-    /** Discards a message that is still unsent or has failed. An attempt that is already in flight may still succeed. */
-    cancel(message: Pick<Message, "room" | "user" | "client_id">): void;
-    /** Replaces the body of one of this user's messages. */
-    edit({ room, offset }: Pick<Message, "room" | "offset">, body: unknown, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
-    /** Deletes a message. Its author and the room's moderators can do this. */
-    delete({ room, offset }: Pick<Message, "room" | "offset">): Promise<wire.SendReply>;
-    /** Streams a message, such as an AI response, by appending each chunk to its `text`. Resolves when it has ended. */
-    stream(to: string | {
-        user: string;
-    }, body: unknown, pieces: AsyncIterable<string> | Iterable<string>, how?: SendOptions): Promise<wire.SendReply>;
-    /** Adds a reaction, such as an emoji, to a message. Pass `false` to remove it. */
-    react({ room, offset }: Pick<Message, "room" | "offset">, key: string, on?: boolean): Promise<wire.Reacted>;
-    /** Returns the receipts of an entered room or a conversation, or undefined if the room has no receipts. */
-    ticks(room: string): Ticks | undefined;
-    /**
-     * Sends transient data, such as a cursor position, to a room's current occupants. It is not stored, and it is dropped
-     * while the client is disconnected.
-     */
-    cast(to: string | {
-        user: string;
-    }, body: unknown, how?: Pick<wire.Cast, "key" | "to">): void;
-    /** Loads one page of older messages into an entered room. Resolves to whether even older ones exist. */
-    older(room: string): Promise<boolean>;
-    /**
-     * Fetches a page of a persistent room's history: the latest entries, or those after or before an offset. An entered
-     * room receives its messages automatically.
-     */
-    history(of: string | {
-        user: string;
-    }, how?: Omit<wire.History, "room" | "user">): Promise<wire.HistoryReply>;
-    /** Fetches all pages of the user's scheduled messages, earliest first. Pass a room to get only its messages. */
-    scheduled(room?: string): Promise<wire.ScheduledMessage[]>;
-    /**
-     * The user's persistent rooms, most recently active first. Requires the `conversations` option. Every change creates
-     * a new array, in which unchanged conversations keep their object identity.
-     */
-    get conversations(): readonly Conversation[];
-    /**
-     * Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client
-     * sends at most one frame per second and retries after a reconnect.
-     *
-     * Call it only while the user is looking at the page. Muster sends no push for a message that has been read.
-     */
-    read(room: string, offset?: number | undefined): void;
-    /** Mutes a conversation on all devices until a time in Unix milliseconds, by default forever. Pass 0 to unmute. */
-    mute(room: string, until?: number): Promise<wire.Empty>;
-    /**
-     * Sets a conversation's `hidden` flag on all devices. It stays in {@link Muster#conversations}, so filter it out when
-     * you render.
-     */
-    hide(room: string, on?: boolean): Promise<wire.Empty>;
-    /** Marks a conversation as unread until the user reads it. */
-    mark(room: string, on?: boolean): Promise<wire.Empty>;
-    /**
-     * Performs one step of the contact handshake, and resolves to the resulting relationship.
-     *
-     * `subscribe` asks to see the other user, and `unsubscribe` stops seeing them. `approve` lets them see this user,
-     * even before they ask, and `deny` rejects or revokes that. `remove` ends both directions and deletes the contact.
-     */
-    contact(user: string, action: wire.Contact["action"]): Promise<wire.ContactRow>;
-    /**
-     * Lists all contacts, pending requests and blocks, sorted by user ID. `contact` events report changes only while the
-     * client is connected, so call this again after each reconnect.
-     */
-    contacts(): Promise<wire.ContactRow[]>;
-    /**
-     * Blocks users. A block hides both sides from each other, overrides all privacy rules, and is not revealed to the
-     * blocked user. At the limit, the error's `users` lists those who could not be blocked.
-     */
-    block(...users: (string | string[])[]): Promise<void>;
-    unblock(...users: (string | string[])[]): Promise<void>;
-    /** Requests one outbox entry of type `notify_when` when a user next comes online. `ttl_ms` defaults to 7 days. */
-    notifyWhen(user: string, ttl_ms?: number): Promise<wire.Empty>;
-    endNotifyWhen(user: string): Promise<wire.Empty>;
-    /**
-     * Registers this device's push token with a provider: `fcm`, `apns`, `webpush` or your own. Pass empty strings to
-     * unregister.
-     */
-    registerPush(provider: string, token: string): Promise<wire.Empty>;
-    /** Unregisters this device from push, and from the outbox until it connects again. */
-    forgetDevice(): Promise<wire.Empty>;
-    /** Measures the round-trip time to the server in milliseconds. */
-    ping(): Promise<number>;
-    /**
-     * Sends any protocol command, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with a
-     * {@link MusterError}.
+     * Sends any protocol command once, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with
+     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes.
      */
     call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
 }
@@ -416,6 +445,87 @@ declare class Outbox {
     /** Queues the new items of an outbox push. */
     take({ epoch, reset, gap, entries }: Partial<wire.OutboxPush>, conn?: unknown): void;
 }
+/** A client for presence, typing indicators and the occupants of rooms. {@link Muster} adds all other features. */
+declare class PresenceClient<Events = PresenceEvents> extends Target<Events> {
+    #private;
+    /** The user's own presence, including their claims and whether they are invisible. */
+    me: wire.Self | null;
+    user: string;
+    node: string;
+    sessionId: string;
+    resumed: boolean;
+    constructor(options: PresenceOptions);
+    /** The current connection state. */
+    get connection(): Connection;
+    get connected(): boolean;
+    get deviceId(): string;
+    /**
+     * Connects, and reconnects automatically from then on. Resolves on the first connection. Rejects if the server
+     * refuses the connection permanently. Also rejects, but keeps retrying, after three rejected tokens in a row or if
+     * `url` leads to something other than Muster. While it waits, `connection.reason` explains why.
+     */
+    connect(): Promise<void>;
+    /**
+     * Signs out, and discards the user's queued changes and everything that the client has loaded. The device goes
+     * offline immediately. With `forget`, it also unregisters the device: see {@link Muster#forgetDevice}.
+     */
+    bye({ forget }?: {
+        forget?: boolean | undefined;
+    }): void;
+    /** Disconnects without signing out. The session can resume during its grace period. */
+    close(): void;
+    /** Watches users. Their presence arrives as events, and {@link Muster#presence} returns it. */
+    watch(...users: (string | string[])[]): void;
+    unwatch(...users: (string | string[])[]): void;
+    get watched(): string[];
+    /** Returns a watched user's presence, or undefined if the user is not watched. */
+    presence(user: string): Presence | undefined;
+    /** Returns whether a user is typing to this user, or in the given room. */
+    isTyping(user: string, room?: string): boolean;
+    /** Fetches the presence of up to 1,000 users once, without watching them. */
+    query(users: string[]): Promise<Map<string, Presence>>;
+    /**
+     * Sets the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
+     * everyone else. A status with a `ttl_ms` of up to 5 minutes ends with the session. Any other outlives it.
+     */
+    setStatus(status: wire.Status): Promise<wire.Empty>;
+    /** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
+    setInvisible(on?: boolean): Promise<wire.Empty>;
+    /** The status last set with {@link Muster#setStatus} on any device. Its state is `online` if none is set. */
+    get manualStatus(): Partial<wire.Claim> & {
+        state: "online" | "away" | "dnd";
+    };
+    /**
+     * Sets a status from one of several sources, such as a call or a game. A claim that lasts up to 5 minutes ends with
+     * the session, and a longer one outlives it. See Claim in docs/reference/protocol.md.
+     */
+    setClaim(claim: wire.Claim): Promise<wire.Empty>;
+    endClaim(id: string): Promise<wire.Empty>;
+    /** Sets the user's privacy rules. See Audience in docs/reference/protocol.md. */
+    setAudience(audience: wire.Audience): Promise<wire.Empty>;
+    /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
+    activity(): void;
+    /** Marks this device as away until the next input. */
+    away(): Promise<wire.Empty>;
+    /**
+     * Reports that the user is typing in a room or to another user. Two users must watch each other to see it. Call it
+     * for every keystroke: the client sends at most one frame every 3 s.
+     */
+    typing(typing: wire.Typing): void;
+    /**
+     * Enters a room, or only subscribes to it. Occupants arrive as `room` events. Call it again to change the options.
+     * If the user has no access, a `room` event has the error, and the client keeps trying until you leave the room.
+     */
+    enter(id: string, how?: RoomOptions): Room;
+    leave(id: string): void;
+    /** Returns an entered room, or undefined. It is also undefined while the user has no access. */
+    room(id: string): Room | undefined;
+    /**
+     * Sends any protocol command once, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with
+     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes.
+     */
+    call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
+}
 /**
  * Returns the delay before attempt `n`, counted from 0: a random time of up to 200 ms · 2^n, capped at 20 s, and at
  * least `retryAfterMs`.
@@ -433,8 +543,7 @@ interface RoomChange {
     leave: wire.RoomLeft[];
 }
 /** An entered room, with its occupants and, if it is persistent, its messages. See {@link Muster#enter}. */
-declare class Room {
-    #private;
+declare class Room<Body = unknown> {
     /**
      * The occupants by user ID. In `merged` mode, the map fills automatically, one page at a time. In `counted` mode, it
      * is empty: use {@link Muster#window}.
@@ -444,10 +553,12 @@ declare class Room {
     /** How a persistent room reports its occupants, which depends on its size. */
     mode: wire.RoomPush["mode"];
     ver: number[] | undefined;
-    /** The latest log entries in order, followed by this user's unsent messages. Every change creates a new array. */
-    messages: readonly Message[];
+    /** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */
+    messages: readonly Message<Body>[];
     /** Whether older messages exist. Load them with {@link Muster#older}. */
     more: boolean;
+    /** Whether `messages` ends before the latest entry after a jump. Load more with {@link Muster#newer}. */
+    newer: boolean;
     /** The position of the last entry received. Pass it to {@link Muster#enter} as `after` to resume from there. */
     position: Position | undefined;
     id: string;
@@ -822,8 +933,19 @@ interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" 
     /** The last message, without its body. Display its `preview`. */
     readonly last?: Readonly<wire.RoomMessage> | undefined;
 }
+/** The `detail` of the `stale` event: which of the data that you have fetched yourself you should fetch again. */
+interface Stale {
+    /** `state` is the reply to `room.get`. */
+    what: "contacts" | "scheduled" | "pins" | "members" | "state";
+    /** The room that has changed. For `contacts` and `scheduled`, it can be absent. */
+    room?: string | undefined;
+    /** For `pins`, if only this message has changed. You can ignore the event unless it is pinned. */
+    offset?: number;
+}
+/** The events of {@link PresenceClient}. */
+type PresenceEvents = Pick<MusterEvents, "state" | "enter" | "update" | "leave" | "self" | "typing" | "room" | "error">;
 /** Maps each event of {@link Muster} to the type of its `detail`. */
-interface MusterEvents {
+interface MusterEvents<Body = unknown> {
     /** The connection state changed. */
     state: Connection;
     /** A watched user came online. */
@@ -836,14 +958,15 @@ interface MusterEvents {
     self: wire.Self;
     typing: TypingEvent;
     /**
-     * The occupants of an entered room changed. If `error` is set, access was denied and the client has left the room.
+     * The occupants of an entered room changed. If `error` is set, the user has no access. A later event without an error
+     * means that the client has entered the room after all.
      */
     room: RoomEvent;
     /**
      * A log entry arrived in an entered room, or with the `conversations` option in any of the user's rooms. Each entry
      * arrives once and in order, including entries sent while the client was disconnected.
      */
-    message: wire.RoomMessage;
+    message: Entry<Body>;
     /**
      * A room's message list changed: see {@link Muster#messages}. In a direct room, `user` is the other user, and `room`
      * is empty until the room exists.
@@ -851,13 +974,15 @@ interface MusterEvents {
     messages: {
         room: string;
         user?: string | undefined;
-        messages: readonly Message[];
+        messages: readonly Message<Body>[];
     };
     /** The conversation list changed: see {@link Muster#conversations}. */
     conversations: readonly Conversation[];
+    /** Data that the client does not keep may have changed. It also fires after connecting and after entering a room. */
+    stale: Stale;
     /** Another user sent a cast to an entered room: see {@link Muster#cast}. */
     cast: wire.CastPush;
-    /** A room's delivery or read receipts advanced. */
+    /** A room's delivery or read receipts changed. */
     ticks: Ticks & {
         room: string;
     };
@@ -906,18 +1031,18 @@ declare const Target: new <M>() => Target<M>;
 /** Selects the lobbies to list. See LobbyList in docs/reference/protocol.md. */
 type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
 /** Creates, finds and joins lobbies, and tracks the lobbies that this client is in. */
-declare class Lobbies {
+declare class Lobbies<Body = unknown> {
     #private;
     /** Creates a lobby and takes its first seat. The kind's defaults or `settings.lobby` must define its seats. */
-    create({ client_id, signal, ...how }: CreateOptions): Promise<Lobby>;
+    create({ signal, ...how }: CreateOptions): Promise<Lobby<Body>>;
     /**
      * Takes a seat in a lobby, or returns to the user's existing seat. Select the lobby by ID (also for an invite),
      * `code`, `friend` or `quick`. With `wait`, or if the host must approve, resolves once the user is seated. Abort
-     * `signal` to stop waiting.
+     * `signal` to stop waiting, and to give up the seat if the server has already assigned it.
      */
-    join(to: string | JoinOptions): Promise<Lobby>;
+    join(to: string | JoinOptions): Promise<Lobby<Body>>;
     /** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */
-    attach(room: string): Promise<Lobby>;
+    attach(room: string): Promise<Lobby<Body>>;
     /** Lists the user's seats in lobbies that belong to a group, and their tickets. Call it at startup to rejoin. */
     mine(): Promise<wire.LobbyMineReply>;
     /** Fetches one page of the listed lobbies of a kind. */
@@ -925,11 +1050,15 @@ declare class Lobbies {
     /** Calls `show` with the first page now and whenever it changes. Returns a function that stops watching. */
     watch(query: LobbyQuery, show: (page: wire.LobbyPage) => void): () => void;
     /** Starts matchmaking, alone or with a `party`. Every queued user receives `ticket` events. */
-    queue(how: wire.QueueJoin): Promise<wire.Ticket>;
+    queue({ signal, ...how }: wire.QueueJoin & {
+        signal?: AbortSignal;
+    }): Promise<wire.Ticket>;
     /** Cancels matchmaking, or declines a match. */
     unqueue(pool: string): Promise<void>;
+    /** The user's tickets that have not ended. Call {@link Lobbies#mine} once to include those from before the start. */
+    get tickets(): readonly wire.Ticket[];
     /** Returns a lobby that this client is in, or undefined. */
-    get(id?: string): Lobby | undefined;
+    get(id?: string): Lobby<Body> | undefined;
 }
 /** Options for `new Muster`. */
 interface MusterOptions {
@@ -971,9 +1100,12 @@ interface MusterOptions {
     /** React Native's `AppState`, which tells the client when the app is in the background. */
     appState?: AppState;
     /**
-     * Where the client saves its device ID, session and unsent messages. Default: `sessionStorage`, which is cleared when
-     * the tab closes. Use `localStorage` to keep unsent messages longer. If the storage fails, the client falls back to
-     * memory and emits one `error` event.
+     * Where the client saves its device ID, its session, and each user's unsent messages and other queued changes.
+     *
+     * - `sessionStorage` (the default) keeps them across reloads. **They are lost when the tab closes.**
+     * - With `localStorage`, another open tab or the next one sends them. They stay on the disk until then.
+     *
+     * If the storage fails, the client falls back to memory and emits one `error` event.
      */
     storage?: Store;
     /** The prefix of the client's storage keys. Default: "muster." */
@@ -986,10 +1118,13 @@ interface MusterOptions {
      */
     transport?: Transport | "auto";
 }
+/** Options for `new PresenceClient`. */
+type PresenceOptions = Omit<MusterOptions, "outbox" | "conversations" | "push" | "transport">;
 /** Options for a request that the client retries idempotently. */
 interface OnceOptions {
     /** The idempotency key. Set it to retry an earlier request. Default: a new ID. */
     client_id?: string;
+    /** Cancels the request. See "Cancel a change" in docs/reference/javascript.md. */
     signal?: AbortSignal;
 }
 /** Options for {@link Muster#publish}. See Publish in docs/reference/protocol.md. */
@@ -999,6 +1134,8 @@ interface PublishOptions extends Omit<wire.Publish, "user" | "body" | "client_id
 interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | "client_id"> {
     /** The idempotency key, a UUIDv7 or ULID. Sending the same ID twice stores one message. Default: a new ID. */
     client_id?: string;
+    /** Cancels the message, like {@link Muster#cancel}. */
+    signal?: AbortSignal;
 }
 /** Options for creating a room or lobby. See RoomCreate in docs/reference/protocol.md. */
 interface CreateOptions extends Omit<wire.RoomCreate, "room" | "client_id">, OnceOptions {
@@ -1058,19 +1195,33 @@ declare class Push {
     /** Stops pushes to this browser. Works without a connection. */
     unsubscribe(): Promise<void>;
 }
+/** Options for {@link Muster#readWhileVisible}. */
+interface ReadOptions {
+    /** How long after their last input the user counts as active, in milliseconds. Default: 60,000. */
+    idleMs?: number;
+    /** An additional condition, such as that the list is scrolled to its end. It is checked twice per second. */
+    when?: () => boolean;
+}
+/** A log entry whose `body` has your type. Any client can send any JSON, so check bodies that you don't trust. */
+interface Entry<Body = unknown> extends Omit<wire.RoomMessage, "body"> {
+    /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
+    body?: Body;
+}
 /** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
-interface Message extends Omit<wire.RoomMessage, "offset"> {
+interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
     /** The position in the log, once the message is stored. */
     offset?: number;
     /** The recipient of a direct message. `room` is empty until the message is in the log. */
     user?: string;
+    /** The IDs of the attachments, until the message is in the log and has `files`. */
+    file_ids?: string[];
     state: "sending" | "sent" | "failed";
     /** Why sending failed. */
     error?: MusterError;
 }
 /**
- * The connection state. While `waiting`, the client retries at `retry_at`. Once `closed`, it does not reconnect, and
- * `code` and `reason` explain why unless you called {@link Muster#close} or {@link Muster#bye}.
+ * The connection state. While `waiting`, the client retries at `retry_at`. Once `closed`, it does not reconnect.
+ * `reason` explains the last failure, unless you called {@link Muster#close} or {@link Muster#bye}.
  */
 interface Connection {
     state: "idle" | "connecting" | "connected" | "waiting" | "closed";
@@ -3425,7 +3576,7 @@ export interface Push {
     scheduled?: string[];
 }
 }
-/** The `detail` of the `room` event: a change of occupants, or the error that removed the client from the room. */
+/** The `detail` of the `room` event: a change of occupants, or the error that keeps the client out of the room. */
 type RoomEvent = (RoomChange & {
     room: string;
     count: number;

@@ -67,13 +67,13 @@ function listen(target, types, take) {
 	for (const type of types) target.addEventListener(type, listener);
 	return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
-function part(event, empty, read) {
+function part(events, empty, read) {
 	return {
-		key: event,
+		key: events[0],
 		empty,
 		begin({ muster }, show) {
 			show(read(muster));
-			return { end: listen(muster, [event], () => show(read(muster))) };
+			return { end: listen(muster, events, () => show(read(muster))) };
 		}
 	};
 }
@@ -94,9 +94,9 @@ const connected = {
 		return all(() => muster.close());
 	}
 };
-const connection = part("state", { state: "idle" }, (muster) => muster.connection);
-const self = part("self", void 0, (muster) => muster.me ?? void 0);
-const conversations = part("conversations", NONE, (muster) => muster.conversations);
+const connection = part(["state"], { state: "idle" }, (muster) => muster.connection);
+const self = part(["self", "state"], void 0, (muster) => muster.me ?? void 0);
+const conversations = part(["conversations"], NONE, (muster) => muster.conversations);
 function presence(user) {
 	return {
 		key: userKey(user),
@@ -135,18 +135,26 @@ function room(id, wish = {}) {
 					error
 				});
 			};
-			const seated = () => !!muster.lobbies.get(id);
+			const seated = () => !!muster.lobbies?.get(id);
+			let wanted = [];
+			const want = (wishes) => {
+				wanted = wishes;
+				const unseen = !seated() && wishes.every((one) => one.subscribe_only);
+				const info = wishes.filter((one) => one.info !== void 0).pop()?.info;
+				muster.enter(id, {
+					subscribe_only: unseen || void 0,
+					info
+				});
+			};
+			const enterAgain = ({ room, what }) => {
+				if (room !== id || what !== "state" || muster.room(id)) return;
+				want(wanted);
+				look();
+			};
 			look();
 			return {
-				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), () => seated() || muster.leave(id)),
-				want(wishes) {
-					const unseen = !seated() && wishes.every((one) => one.subscribe_only);
-					const info = wishes.filter((one) => one.info !== void 0).pop()?.info;
-					muster.enter(id, {
-						subscribe_only: unseen || void 0,
-						info
-					});
-				}
+				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
+				want
 			};
 		}
 	};
@@ -176,6 +184,7 @@ function conversation(of) {
 		room: id,
 		messages: NONE,
 		more: false,
+		newer: false,
 		ticks: void 0,
 		error: void 0
 	};
@@ -189,13 +198,15 @@ function conversation(of) {
 			let at;
 			let leave = nothing;
 			const look = () => {
-				const [more, ticks] = [!!muster.room(at ?? "")?.more, muster.ticks(at ?? "")];
+				const { more = false, newer = false } = muster.room(at ?? "") ?? {};
+				const { error } = hub.value(room(at));
 				show({
 					room: at,
 					messages: muster.messages(of),
 					more,
-					ticks,
-					error: hub.value(room(at)).error
+					newer,
+					ticks: muster.ticks(at ?? ""),
+					error
 				});
 			};
 			const find = () => {
@@ -208,8 +219,12 @@ function conversation(of) {
 			};
 			find();
 			look();
-			return all(listen(muster, ["conversations"], find), listen(muster, ["messages", "ticks"], (about) => {
-				if (about.room === at || user && about.user === user) look();
+			return all(listen(muster, ["conversations"], find), listen(muster, [
+				"messages",
+				"ticks",
+				"stale"
+			], (about) => {
+				if (at && about.room === at || user && about.user === user) look();
 			}), () => leave());
 		}
 	};
@@ -239,13 +254,20 @@ function lobby(to) {
 				look();
 				for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
 			};
-			const join = (way) => muster.lobbies.join({
-				...way,
-				signal: gone.signal,
-				onPlace: (place) => show({
+			const cancel = new AbortController();
+			let waitlisted = false;
+			const onPlace = (place) => {
+				waitlisted = true;
+				if (gone.signal.aborted) cancel.abort();
+				show({
 					...empty,
 					place
-				})
+				});
+			};
+			const join = (way) => muster.lobbies.join({
+				...way,
+				signal: cancel.signal,
+				onPlace
 			}).then(follow, (error) => show({
 				...empty,
 				error
@@ -253,7 +275,10 @@ function lobby(to) {
 			const known = isLobby(how) ? how : muster.lobbies.get(how.room);
 			if (known) follow(known);
 			else join(how);
-			return all(() => gone.abort());
+			return all(() => {
+				gone.abort();
+				if (waitlisted || !muster.connected) cancel.abort();
+			});
 		}
 	};
 }
@@ -299,6 +324,29 @@ function useTyping(where) {
 }
 function useConversation(of) {
 	return useSource(conversation(of));
+}
+function useReadWhileVisible(of, options = {}) {
+	const muster = useMuster();
+	const latest = (0, react.useRef)(options.when);
+	(0, react.useEffect)(() => {
+		latest.current = options.when;
+	});
+	const [room, user] = typeof of === "string" ? [of] : [void 0, of?.user];
+	const [idleMs, conditional] = [options.idleMs, !!options.when];
+	(0, react.useEffect)(() => {
+		const target = user ? { user } : room;
+		const when = conditional ? () => latest.current?.() ?? true : void 0;
+		return target ? muster.readWhileVisible(target, {
+			idleMs,
+			when
+		}) : void 0;
+	}, [
+		muster,
+		room,
+		user,
+		idleMs,
+		conditional
+	]);
 }
 function useConversations() {
 	return useSource(conversations);
@@ -359,6 +407,7 @@ exports.useLobby = useLobby;
 exports.useMuster = useMuster;
 exports.usePresence = usePresence;
 exports.usePresences = usePresences;
+exports.useReadWhileVisible = useReadWhileVisible;
 exports.useRoom = useRoom;
 exports.useSelf = useSelf;
 exports.useTyping = useTyping;

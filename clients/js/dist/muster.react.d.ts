@@ -1,16 +1,19 @@
-import type { Connection, Conversation, JoinOptions, Lobby, LobbyEvents, LobbyQuery, Message, Muster, MusterError, MusterEvents, Presence, Ticks, wire } from "./muster.js";
+import type { Connection, Conversation, JoinOptions, Lobby, LobbyEvents, LobbyQuery, Message, Muster, MusterError, MusterEvents, Presence, ReadOptions, Ticks, wire } from "./muster.js";
 /**
  * React hooks for Muster. See docs/reference/react.md. Hooks read state. To perform an action, call the client that
  * {@link useMuster} returns. Arguments are compared by value, so you don't need `useMemo`.
  */
 import { type ReactElement, type ReactNode } from "react";
-/** Provides a client to the hooks below it, and keeps the client connected while mounted. */
+/**
+ * Provides a client to the hooks below it, and keeps the client connected while mounted. With the client of
+ * `muster-client/presence`, you can use all hooks except those for conversations and lobbies.
+ */
 export declare function MusterProvider({ client, children }: {
-    client: Muster;
+    client: Pick<Muster, "connect" | "watch">;
     children?: ReactNode;
 }): ReactElement;
 /** Returns the client of the nearest {@link MusterProvider}. */
-export declare function useMuster(): Muster;
+export declare function useMuster<Body = unknown>(): Muster<Body>;
 /** Returns the connection state. */
 export declare function useConnection(): Connection;
 /** Returns the user's own presence, or undefined until connected. */
@@ -31,9 +34,13 @@ export declare function useTyping(where: {
     user: string;
 } | undefined): readonly string[];
 /** Enters a persistent room and returns its messages. Passing a `user` requires the `conversations` option. */
-export declare function useConversation(of: string | {
+export declare function useConversation<Body = unknown>(of: string | {
     user: string;
-} | undefined): ConversationView;
+} | undefined): ConversationView<Body>;
+/** Marks the messages of {@link useConversation} as read while the page is visible and the user is active. */
+export declare function useReadWhileVisible(of: string | {
+    user: string;
+} | undefined, options?: ReadOptions): void;
 /** Returns the user's conversations, most recently active first. Requires the `conversations` option. */
 export declare function useConversations(): readonly Conversation[];
 /**
@@ -44,27 +51,29 @@ export declare function useLobby(to: Lobby | string | Omit<JoinOptions, "signal"
 /** Returns the first page of a lobby list and keeps it up to date. It is undefined until loaded. */
 export declare function useLobbies(query: LobbyQuery | undefined): wire.LobbyPage | undefined;
 /** Calls a handler with the `detail` of each event of the client or a lobby. It does not cause a render. */
-export declare function useEvent<K extends keyof MusterEvents>(of: Muster, type: K, take: (e: MusterEvents[K]) => void): void;
-export declare function useEvent<K extends keyof LobbyEvents>(of: Lobby | undefined, type: K, take: (e: LobbyEvents[K]) => void): void;
+export declare function useEvent<K extends keyof MusterEvents, Body = unknown>(of: Muster<Body>, type: K, take: (e: MusterEvents<Body>[K]) => void): void;
+export declare function useEvent<K extends keyof LobbyEvents, Body = unknown>(of: Lobby<Body> | undefined, type: K, take: (e: LobbyEvents<Body>[K]) => void): void;
 /** The occupants of a room. */
 export interface RoomView {
     /** The users in the room. A large room may report only `count`, depending on `mode`. */
     readonly occupants: readonly wire.Occupant[];
     readonly count: number;
     readonly mode: wire.RoomPush["mode"];
-    /** Why the user could not enter the room. */
+    /** Why the user cannot enter the room. It clears when they get access. */
     readonly error: MusterError | undefined;
 }
 /** The messages of a persistent room. */
-export interface ConversationView {
+export interface ConversationView<Body = unknown> {
     /** The room ID. A direct room has none until its first message. */
     readonly room: string | undefined;
     /** The messages in order, followed by this user's unsent messages. */
-    readonly messages: readonly Message[];
+    readonly messages: readonly Message<Body>[];
     /** Whether older messages exist. Load them with `muster.older(room)`. */
     readonly more: boolean;
+    /** Whether newer messages exist after a `muster.jump(room, to)`. Load them with `muster.newer(room)`. */
+    readonly newer: boolean;
     readonly ticks: Ticks | undefined;
-    /** Why the user could not enter the room. */
+    /** Why the user cannot enter the room. It clears when they get access. */
     readonly error: MusterError | undefined;
 }
 /** A lobby's state, with the fields of {@link Lobby}. Until the user is seated, it describes the attempt to join. */

@@ -70,14 +70,14 @@ function listen(target, types, take) {
 	for (const type of types) target.addEventListener(type, listener);
 	return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
-/** A part of the client that is there anyway, and that an event tells of. */
-function part(event, empty, read) {
+/** A part of the client that is there anyway, and that events report. */
+function part(events, empty, read) {
 	return {
-		key: event,
+		key: events[0],
 		empty,
 		begin({ muster }, show) {
 			show(read(muster));
-			return { end: listen(muster, [event], () => show(read(muster))) };
+			return { end: listen(muster, events, () => show(read(muster))) };
 		}
 	};
 }
@@ -99,9 +99,9 @@ const connected = {
 		return all(() => muster.close());
 	}
 };
-const connection = part("state", { state: "idle" }, (muster) => muster.connection);
-const self = part("self", void 0, (muster) => muster.me ?? void 0);
-const conversations = part("conversations", NONE, (muster) => muster.conversations);
+const connection = part(["state"], { state: "idle" }, (muster) => muster.connection);
+const self = part(["self", "state"], void 0, (muster) => muster.me ?? void 0);
+const conversations = part(["conversations"], NONE, (muster) => muster.conversations);
 /** The hub shows its changes. */
 function presence(user) {
 	return {
@@ -141,18 +141,26 @@ function room(id, wish = {}) {
 					error
 				});
 			};
-			const seated = () => !!muster.lobbies.get(id);
+			const seated = () => !!muster.lobbies?.get(id);
+			let wanted = [];
+			const want = (wishes) => {
+				wanted = wishes;
+				const unseen = !seated() && wishes.every((one) => one.subscribe_only);
+				const info = wishes.filter((one) => one.info !== void 0).pop()?.info;
+				muster.enter(id, {
+					subscribe_only: unseen || void 0,
+					info
+				});
+			};
+			const enterAgain = ({ room, what }) => {
+				if (room !== id || what !== "state" || muster.room(id)) return;
+				want(wanted);
+				look();
+			};
 			look();
 			return {
-				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), () => seated() || muster.leave(id)),
-				want(wishes) {
-					const unseen = !seated() && wishes.every((one) => one.subscribe_only);
-					const info = wishes.filter((one) => one.info !== void 0).pop()?.info;
-					muster.enter(id, {
-						subscribe_only: unseen || void 0,
-						info
-					});
-				}
+				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
+				want
 			};
 		}
 	};
@@ -182,6 +190,7 @@ function conversation(of) {
 		room: id,
 		messages: NONE,
 		more: false,
+		newer: false,
 		ticks: void 0,
 		error: void 0
 	};
@@ -195,13 +204,15 @@ function conversation(of) {
 			let at;
 			let leave = nothing;
 			const look = () => {
-				const [more, ticks] = [!!muster.room(at ?? "")?.more, muster.ticks(at ?? "")];
+				const { more = false, newer = false } = muster.room(at ?? "") ?? {};
+				const { error } = hub.value(room(at));
 				show({
 					room: at,
 					messages: muster.messages(of),
 					more,
-					ticks,
-					error: hub.value(room(at)).error
+					newer,
+					ticks: muster.ticks(at ?? ""),
+					error
 				});
 			};
 			const find = () => {
@@ -214,8 +225,12 @@ function conversation(of) {
 			};
 			find();
 			look();
-			return all(listen(muster, ["conversations"], find), listen(muster, ["messages", "ticks"], (about) => {
-				if (about.room === at || user && about.user === user) look();
+			return all(listen(muster, ["conversations"], find), listen(muster, [
+				"messages",
+				"ticks",
+				"stale"
+			], (about) => {
+				if (at && about.room === at || user && about.user === user) look();
 			}), () => leave());
 		}
 	};
@@ -246,13 +261,20 @@ function lobby(to) {
 				look();
 				for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
 			};
-			const join = (way) => muster.lobbies.join({
-				...way,
-				signal: gone.signal,
-				onPlace: (place) => show({
+			const cancel = new AbortController();
+			let waitlisted = false;
+			const onPlace = (place) => {
+				waitlisted = true;
+				if (gone.signal.aborted) cancel.abort();
+				show({
 					...empty,
 					place
-				})
+				});
+			};
+			const join = (way) => muster.lobbies.join({
+				...way,
+				signal: cancel.signal,
+				onPlace
 			}).then(follow, (error) => show({
 				...empty,
 				error
@@ -260,7 +282,10 @@ function lobby(to) {
 			const known = isLobby(how) ? how : muster.lobbies.get(how.room);
 			if (known) follow(known);
 			else join(how);
-			return all(() => gone.abort());
+			return all(() => {
+				gone.abort();
+				if (waitlisted || !muster.connected) cancel.abort();
+			});
 		}
 	};
 }
@@ -278,7 +303,10 @@ function lobbies(query) {
 * {@link useMuster} returns. Arguments are compared by value, so you don't need `useMemo`.
 */
 const Context = createContext(void 0);
-/** Provides a client to the hooks below it, and keeps the client connected while mounted. */
+/**
+* Provides a client to the hooks below it, and keeps the client connected while mounted. With the client of
+* `muster-client/presence`, you can use all hooks except those for conversations and lobbies.
+*/
 function MusterProvider({ client, children }) {
 	return createElement(Context.Provider, { value: client }, createElement(Connect), children);
 }
@@ -323,6 +351,30 @@ function useTyping(where) {
 /** Enters a persistent room and returns its messages. Passing a `user` requires the `conversations` option. */
 function useConversation(of) {
 	return useSource(conversation(of));
+}
+/** Marks the messages of {@link useConversation} as read while the page is visible and the user is active. */
+function useReadWhileVisible(of, options = {}) {
+	const muster = useMuster();
+	const latest = useRef(options.when);
+	useEffect(() => {
+		latest.current = options.when;
+	});
+	const [room, user] = typeof of === "string" ? [of] : [void 0, of?.user];
+	const [idleMs, conditional] = [options.idleMs, !!options.when];
+	useEffect(() => {
+		const target = user ? { user } : room;
+		const when = conditional ? () => latest.current?.() ?? true : void 0;
+		return target ? muster.readWhileVisible(target, {
+			idleMs,
+			when
+		}) : void 0;
+	}, [
+		muster,
+		room,
+		user,
+		idleMs,
+		conditional
+	]);
 }
 /** Returns the user's conversations, most recently active first. Requires the `conversations` option. */
 function useConversations() {
@@ -380,4 +432,4 @@ function store(hub, wanted) {
 		atFirst: () => empty
 	};
 }
-export { MusterProvider, useConnection, useConversation, useConversations, useEvent, useLobbies, useLobby, useMuster, usePresence, usePresences, useRoom, useSelf, useTyping };
+export { MusterProvider, useConnection, useConversation, useConversations, useEvent, useLobbies, useLobby, useMuster, usePresence, usePresences, useReadWhileVisible, useRoom, useSelf, useTyping };

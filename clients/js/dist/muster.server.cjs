@@ -136,16 +136,7 @@ function newId() {
 	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
 }
 function messageId(ms) {
-	const random = newId();
-	const variant = (parseInt(random.slice(0, 1), 16) & 3 | 8).toString(16);
-	const hex = `${Math.floor(ms).toString(16).padStart(12, "0")}7${random.slice(1, 4)}${variant}${random.slice(4, 19)}`;
-	return [
-		hex.slice(0, 8),
-		hex.slice(8, 12),
-		hex.slice(12, 16),
-		hex.slice(16, 20),
-		hex.slice(20)
-	].join("-");
+	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
 // src/server/call.ts
 var ApiError = class extends Error {

@@ -11,27 +11,28 @@ import { client, connected, until } from "./harness.js";
 
 const window = new Window();
 const { document } = window;
-Object.assign(globalThis, { window, document });
+const input = new EventTarget(); // receives what a browser dispatches on the window
+Object.assign(globalThis, { window, document, addEventListener: input.addEventListener.bind(input) });
 globalThis.navigator ??= window.navigator;
 const { createRoot } = await import("react-dom/client"); // needs the window
 
-/** Compiles the example, with its one-minute idle timeout replaced by idleMs. */
+/** Compiles the example, with another idle timeout. */
 async function compileChat(idleMs) {
   const page = readFileSync(new URL("../../../docs/reference/react.md", import.meta.url), "utf8");
   const source = page.match(/(?<=^```tsx\n).*?(?=^```$)/gms).find((block) => block.includes("function Chat("));
-  assert.ok(source.includes("60_000"));
+  assert.ok(source.includes("useReadWhileVisible(room)"));
   const locate = (id) => import.meta.resolve(id === "muster-client/react" ? "../dist/muster.react.js" : id);
   const example = {
     name: "example",
     resolveId: (id) => (id === "chat.tsx" ? id : { id: locate(id), external: true }),
-    load: () => source.replace("60_000", idleMs),
+    load: () => source.replace("useReadWhileVisible(room)", `useReadWhileVisible(room, { idleMs: ${idleMs} })`),
   };
   const { output } = await (await rolldown({ input: "chat.tsx", tsconfig: false, plugins: [example] })).generate({});
   return (await import(`data:text/javascript;base64,${Buffer.from(output[0].code).toString("base64")}`)).Chat;
 }
 
 function setHidden(hidden) {
-  Object.defineProperty(document, "hidden", { configurable: true, value: hidden });
+  Object.defineProperty(document, "visibilityState", { configurable: true, value: hidden ? "hidden" : "visible" });
   document.dispatchEvent(new window.Event("visibilitychange"));
 }
 
@@ -87,6 +88,6 @@ test("the example leaves messages unread while the user is idle", async (t) => {
   await pause(600);
   await chat.receive("hello");
   assert.equal(chat.unread(), 1);
-  const moveMouse = () => document.dispatchEvent(new window.Event("pointermove"));
+  const moveMouse = () => input.dispatchEvent(new Event("pointermove"));
   await until(() => moveMouse() && chat.unread(), 0);
 });

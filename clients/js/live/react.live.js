@@ -144,6 +144,23 @@ test("who may not be in a room is told why", async (t) => {
   for (const name of ["room", "chat", "lobby"]) await page.says(name, "UNKNOWN_TARGET");
 });
 
+test("a conversation opens by itself when the user gets access, and is read while it is shown", async (t) => {
+  const [ann, bob] = [client(t, "a11"), await connected(t, "b11")];
+  const { room } = await bob.createRoom({ kind: "team" });
+  const { offset } = await bob.send(room, "hi");
+  const page = await mount(t, ann, {
+    chat: function Chat() {
+      const { error, messages } = useConversation(room);
+      hooks.useReadWhileVisible(room);
+      return error?.name ?? bodies(messages);
+    },
+  });
+  await page.says("chat", "UNKNOWN_TARGET");
+  await bob.change("room.add", { room, users: ["a11"] });
+  await page.says("chat", "hi:sent");
+  await until(() => ann.sent("read").some((read) => read.offset > offset));
+});
+
 test("two users talk before they have a room, and over a lost connection", async (t) => {
   const [ann, bob] = [client(t, "a5", { conversations: true }), await connected(t, "b5")];
   const heard = [];

@@ -1,65 +1,61 @@
-import type { Conn } from "./conn.js";
-import type { MusterError } from "./error.js";
 import type * as wire from "./wire.js";
+import type { WriteData, WriteQueue } from "./writes.js";
 
-const SESSION_TTL_MS = 300_000; // a claim of a longer life belongs to the user, not to the session
+const SESSION_TTL_MS = 300_000; // a claim that lasts longer belongs to the user, not to the session
+/** @internal */
 export const MIN_TTL_MS = 10_000;
 
-interface Kept {
-  claim: wire.Claim;
-  until: number; // 0: as long as the session
-  lost: boolean;
+/** @internal Returns whether a claim ends with the session that sets it. */
+export const endsWithSession = ({ ttl_ms = 0 }: { ttl_ms?: number }): boolean => ttl_ms <= SESSION_TTL_MS;
+
+/** Returns the ID of the claim that a write sets or ends. Becoming invisible leaves the manual status as it is. */
+function claimOf({ method, params }: WriteData): string | undefined {
+  if (method === "status") return params.state === "invisible" ? undefined : "manual";
+  return method.startsWith("claim") ? params.id : undefined;
 }
 
-/** @internal The claims that belong to the session, to be set again if another session has to begin. */
+/** @internal The status claims that end with the session. The client sets them again in a new session. */
 export class Claims {
-  #kept = new Map<string, Kept>();
-  #on: { conn(): Conn | null; amiss(conn: Conn, error: MusterError, again: () => void): void };
+  #held = new Map<string, { claim: wire.Claim; until: number; lost?: boolean }>(); // `until` is 0 without a limit
 
-  constructor(on: { conn(): Conn | null; amiss(conn: Conn, error: MusterError, again: () => void): void }) {
-    this.#on = on;
-  }
-
-  hold(claim: wire.Claim): void {
-    this.#kept.delete(claim.id);
-    const ttl = claim.ttl_ms || 0;
-    if (ttl <= SESSION_TTL_MS) this.#kept.set(claim.id, { claim, until: ttl ? Date.now() + ttl : 0, lost: false });
-  }
-  drop(id: string): void {
-    this.#kept.delete(id);
+  /** Tracks the effect of a finished write. An ended claim is forgotten even if the server did not know it. */
+  track(write: WriteData, succeeded: boolean): void {
+    const { method, params } = write;
+    const id = claimOf(write);
+    if (id === undefined || (!succeeded && method !== "claim.end")) return;
+    this.#held.delete(id);
+    const { ttl_ms } = params;
+    if (!endsWithSession(params) || (method !== "claim" && !ttl_ms)) return;
+    const manual = method === "status" && { id, source: "manual", state: params.state || "online" };
+    const claim = { ...params, ...manual, client_id: undefined } as wire.Claim;
+    this.#held.set(id, { claim, until: ttl_ms ? Date.now() + ttl_ms : 0 });
   }
   clear(): void {
-    this.#kept.clear();
+    this.#held.clear();
   }
 
-  /** The session has begun anew, without its claims: they are lost until the server has taken them again. */
+  /** Notes that a new session may have begun without the claims. */
   lose(): void {
-    for (const kept of this.#kept.values()) kept.lost = true;
+    for (const held of this.#held.values()) held.lost = true;
   }
-  /** Takes the list of those in force. */
-  see(claims: wire.Claim[] | undefined): void {
-    for (const [id, kept] of this.#kept) {
-      if (claims?.some((c) => c.id === id)) kept.lost = false; // if another device has set it, that is newer
-      else if (!kept.lost) this.#kept.delete(id); // it was ended elsewhere
+  /** Compares the claims with those that the server has. */
+  compare(active: wire.Claim[] | undefined): void {
+    for (const [id, held] of this.#held) {
+      if (active?.some((c) => c.id === id)) held.lost = false; // if another device has set it, that is newer
+      else if (!held.lost) this.#held.delete(id); // it was ended elsewhere
     }
   }
-
-  /** Sets again those that are lost. */
-  restore(conn: Conn): void {
-    for (const id of this.#kept.keys()) this.#restore(conn, id);
-  }
-  #restore(conn: Conn, id: string): void {
-    const kept = this.#kept.get(id);
-    if (!kept?.lost || conn !== this.#on.conn()) return;
-    const ttl_ms = kept.until ? kept.until - Date.now() : undefined;
-    if (ttl_ms !== undefined && ttl_ms < MIN_TTL_MS) return this.drop(id);
-    const again = { ...kept.claim, ttl_ms };
-    conn.call("claim", again).then(
-      () => this.hold(again),
-      (error) => {
-        if (!error.retryable) this.drop(id);
-        this.#on.amiss(conn, error, () => this.#restore(conn, id));
-      },
-    );
+  /** Sets the lost claims again, unless a queued write replaces them. */
+  restore(writes: WriteQueue, failed: (error: unknown) => void): void {
+    for (const [id, { claim, until, lost }] of this.#held) {
+      if (!lost || writes.list.some((write) => claimOf(write.data) === id)) continue;
+      const ttl_ms = until ? until - Date.now() : undefined;
+      if (ttl_ms !== undefined && ttl_ms < MIN_TTL_MS) this.#held.delete(id);
+      else {
+        writes.add("claim", { ...claim, ttl_ms }).catch((error) => {
+          if (error.name !== "CLOSED" && this.#held.delete(id)) failed(error);
+        });
+      }
+    }
   }
 }

@@ -1,316 +1,245 @@
 import { Claims } from "./claims.js";
 import type { Conn } from "./conn.js";
-import { Conversations } from "./conversations.js";
 import { Device } from "./device.js";
 import { MusterError, asError } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import { compare } from "./frame.js";
-import type { Chat, Host } from "./host.js";
 import { Input } from "./input.js";
-import { Lobbies } from "./lobbies.js";
-import { blank } from "./log.js";
-import type { MusterOptions } from "./options.js";
-import { Outbox, positionIn } from "./outbox.js";
+import type { PresenceOptions } from "./options.js";
 import { hidden, listen } from "./page.js";
-import { Push } from "./push.js";
-import { Receipts } from "./receipts.js";
-import type { Room } from "./room.js";
-import { type Message, type Place, Sending } from "./sending.js";
+import { backoff } from "./retry.js";
 import { type Connection, type Owner, Session } from "./session.js";
-import { SafeStore } from "./storage.js";
+import { SafeStore, type Store } from "./storage.js";
+import { type RoomEvent, type SubscriptionHost, Subscriptions } from "./subscriptions.js";
+import type { Transports } from "./transports.js";
 import { Typists } from "./typing.js";
 import { View } from "./view.js";
 import type * as wire from "./wire.js";
-import { Wishes } from "./wishes.js";
+import { type Write, type WriteHost, WriteQueue } from "./writes.js";
 
-const DEAF_MS = 60_000; // until a device asks again that the server had no room to register
+const PERMISSION_DENIED = 103;
 
-/** @internal The members of the public {@link Muster} object that the client updates or calls. */
-export interface Facade extends Chat, EventTarget {
+/** @internal The members of the public object that the client updates or calls. */
+export interface Facade extends EventTarget {
   me: wire.Self | null;
+  user: string;
   sessionId: string;
   connect(): Promise<void>;
   activity(): void;
 }
 
-/** @internal The parts behind a {@link Muster}: it joins them, and tells each what happens to the connection. */
-export class Client implements Owner, Host {
-  #shown: Facade;
-  #options: MusterOptions;
-  #outbox: Outbox | null = null;
+/** @internal The fields of `connect` other than the token, and a function that applies each part of its reply. */
+export type Declaration = [Omit<wire.Connect, "token">, (part: wire.ConnectReply) => void];
+
+/**
+ * @internal
+ * Joins the parts that presence needs, and passes the connection's events to them. `FullClient` adds the other
+ * features. This file must not import those, because the presence entry point has a size limit.
+ */
+export class Client implements Owner, SubscriptionHost, WriteHost {
+  #facade: Facade;
+  #options: PresenceOptions;
   #unlisten = new AbortController();
+  store: SafeStore;
   device: Device;
   session: Session;
-  sending: Sending;
-  webPush: Push;
-  lobbies: Lobbies;
-  input = new Input(() => this.session.conn, () => hidden(this.#options.appState));
+  writes = new WriteQueue(this);
+  claims = new Claims();
+  subscriptions = new Subscriptions(this);
+  input = new Input(() => this.session.conn, () => this.hidden);
   typists = new Typists((event) => this.emit("typing", event));
   view = new View((event, detail) => {
     if (event === "leave") this.typists.end(detail.user);
     this.emit(event, detail);
   });
-  receipts = new Receipts(
-    () => this.session.conn,
-    (room, ticks) => this.emit("ticks", { room, ...ticks }),
-  );
-  wishes = new Wishes(this.view, {
-    conn: () => this.session.conn,
-    room: (event) => {
-      if (event.error) this.lobbies.get(event.room)?.refused(event.error);
-      this.emit("room", event);
-    },
-    message: (entry) => {
-      this.conversations.said(entry, true);
-      this.lobbies.get(entry.room)?.take(entry, false);
-      if (entry.body !== undefined) this.receipts.got(entry.room, entry.offset);
-      if (!blank(entry)) this.emit("message", entry);
-    },
-    page: (page) => {
-      this.receipts.stands(page);
-      this.lobbies.page(page);
-    },
-    unsent: (room, ...of) => this.sending.after({ room, user: this.conversations.userOf(room) }, ...of),
-    changed: ({ id, messages }) => {
-      this.emit("messages", { room: id, user: this.conversations.userOf(id), messages });
-      const lobby = this.lobbies.get(id);
-      lobby?.emit("messages", lobby.messages);
-    },
-    error: (error) => this.error(error),
-  });
-  conversations: Conversations;
-  claims = new Claims({
-    conn: () => this.session.conn,
-    amiss: (conn, error, again) => this.wishes.amiss(conn, error, again),
-  });
-  /** When the own view came: its claims' ttl_ms count from then. */
-  toldAt = 0;
+  /** When the user's own presence arrived. The `ttl_ms` of its claims count from then. */
+  selfAt = 0;
 
-  constructor(shown: Facade, options: MusterOptions) {
-    this.#shown = shown;
-    this.#options = { deviceClass: "web", client: "muster.js", trackActivity: true, ...options };
+  constructor(facade: Facade, options: PresenceOptions, transports?: Transports) {
+    this.#facade = facade;
+    this.#options = options;
     this.view.follows = !!options.contacts;
-    const { storage, storagePrefix = "muster." } = options;
-    const store = new SafeStore(
-      () => storage ?? globalThis.sessionStorage,
-      storagePrefix,
-      (error) => this.error(error),
-    );
-    this.device = new Device(store, options.deviceId, shown, (named) => {
-      this.#outbox?.move();
-      if (!named) this.claims.clear(); // they stay with the session, which goes on in a copy of this tab
-    });
-    const { token, WebSocket, transport = WebSocket ? "websocket" : "auto", url } = options;
-    this.session = new Session(this, token, transport, WebSocket ?? globalThis.WebSocket, url);
-    this.lobbies = new Lobbies(shown, this);
-    this.sending = new Sending(this.session, store, {
-      device: () => this.device.tab.device,
-      show: (place) => this.#show(place),
-      keeps: (m) => !!this.#entered(m) || (m.state === "failed" && !!options.conversations),
-      error: (error) => this.error(error),
-    });
-    this.conversations = new Conversations(!!options.conversations, store, {
-      conn: () => this.session.conn,
-      user: () => shown.user,
-      changed: () => this.emit("conversations", this.conversations.list),
-      stands: (c) => {
-        this.receipts.stands(c);
-        this.wishes.stands(c);
-      },
-      follow: (room, after) => this.wishes.follow(room, after),
-      unfollow: (room) => this.wishes.unfollow(room),
-      error: (error) => this.error(error),
-      amiss: (conn, error, again) => this.wishes.amiss(conn, error, again),
-    });
-    const shared = new SafeStore(
-      () => options.push && globalThis.localStorage,
-      storagePrefix,
-      (error) => this.error(error),
-    );
-    this.webPush = new Push(options.push, this.session, shared, {
-      user: () => shown.user,
-      device: () => this.device.id,
-      changed: (state) => this.emit("push", { state }),
-      tapped: (about) => this.emit("notification", about),
-      error: (error) => this.error(error),
-    });
-    if (options.outbox) {
-      this.#outbox = new Outbox(options.outbox.handle, options.outbox.position ?? positionIn(store, "outbox"), {
-        ack: () => this.ack(),
-        error: (error) => this.error(error),
-      });
-    }
+    this.store = this.openStore(() => options.storage ?? globalThis.sessionStorage);
+    this.device = new Device(this.store, options.deviceId, facade, (named) => this.deviceChanged(named));
+    this.session = new Session(this, options.token, options.WebSocket ?? globalThis.WebSocket, options.url, transports);
+  }
+  protected openStore(store: () => Store | undefined): SafeStore {
+    return new SafeStore(store, this.#options.storagePrefix ?? "muster.", (error) => this.error(error));
+  }
+  protected deviceChanged(named: boolean): void {
+    if (!named) this.claims.clear(); // they stay with the session, which goes on in a copy of this tab
+  }
+  get hidden(): boolean {
+    return hidden(this.#options.appState);
   }
 
   async connect(): Promise<void> {
     if (this.session.begun) return this.session.up(false);
     this.session.begin();
     const up = this.session.up(false);
-    up.catch(() => {}); // it may be closed before this returns
-    this.#listen();
+    up.catch(() => {}); // the client may close before this returns
+    this.#unlisten.abort();
+    this.#unlisten = new AbortController();
+    this.listen(this.#unlisten.signal);
     const asking = this.device.claim();
     if (asking !== undefined) await asking;
     this.device.recall();
-    try {
-      await this.#outbox?.start();
-      if (this.device.tab.renewed) this.#outbox?.move();
-    } catch (error) {
-      const reason = `cannot load the outbox position: ${asError(error).message}`;
-      this.session.end(asError(error), { state: "closed", reason });
-      return up;
-    }
-    void this.session.dial();
+    void this.dial();
     return up;
   }
+  protected dial(): Promise<void> {
+    return this.session.dial();
+  }
   bye(forget: boolean): void {
-    this.ack();
-    this.conversations.end();
-    this.webPush.bye();
+    this.writes.flush();
     if (forget) this.session.conn?.send({ device: { forget: true } });
     this.session.conn?.send({ bye: {} });
     this.device.keep("");
-    this.claims.clear();
-    this.sending.clear();
-    this.conversations.forget();
+    this.writes.clear(true);
+    this.forgetUser();
     this.close(1000);
   }
   close(code?: number): void {
+    this.writes.flush();
     this.session.end(new MusterError({ name: "CLOSED", message: "the client was closed" }), { state: "closed" }, code);
   }
-  /** Says how far the outbox is done with. */
-  ack(): void {
-    const { conn } = this.session;
-    const ack = conn && this.#outbox?.owed(); // without a connection connect will say it
-    if (ack) conn.send({ ack });
-  }
-  emit<K extends keyof MusterEvents>(type: K, detail: MusterEvents[K]): void {
-    this.#shown.dispatchEvent(new CustomEvent(type, { detail }));
+  /** Discards everything that the server has told the current user. What the application wants stays. */
+  protected forgetUser(): void {
+    this.#facade.me = null;
+    this.claims.clear();
+    this.view.clear();
+    this.subscriptions.clear();
   }
 
-  messages(place: Place): readonly Message[] {
-    return this.#entered(place)?.messages ?? this.sending.after(place);
-  }
-  #entered({ room, user }: Place): Room | undefined {
-    return this.wishes.room(user ? this.conversations.roomOf(user) : room);
-  }
-  /** Shows what this user has written. Two users have no room before the first message is stored. */
-  #show(place: Place): void {
-    const room = this.#entered(place);
-    if (room) this.wishes.log(room.id)?.show();
-    else if (place.user) this.emit("messages", { room: "", user: place.user, messages: this.messages(place) });
+  typing({ stop, ...target }: wire.Typing): void {
+    if (!stop) this.input.note();
+    const typing = { ...target, stop: stop || undefined };
+    if (this.typists.news(typing)) this.session.conn?.offer({ typing });
   }
 
-  #listen(): void {
-    this.#unlisten.abort();
-    this.#unlisten = new AbortController();
+  protected listen(signal: AbortSignal): void {
     const reader = {
-      input: this.#options.trackActivity ? () => this.#shown.activity() : undefined,
-      visibility: () => {
-        this.input.visibility();
-        this.webPush.seen();
-      },
+      input: this.#options.trackActivity === false ? undefined : () => this.#facade.activity(),
+      visibility: () => this.visibilityChanged(),
       change: () => this.session.check(),
       hide: (kept: boolean) => {
-        this.device.tab.release();
-        this.conversations.end();
+        this.device.release();
+        this.writes.flush();
         this.session.drop(kept ? undefined : 1001);
         this.session.say({ state: "idle" });
       },
       back: () => {
-        this.#shown.connect().catch(() => {});
+        this.#facade.connect().catch(() => {});
       },
     };
-    listen(reader, this.#unlisten.signal, this.#options.appState);
-    this.webPush.listen(this.#unlisten.signal);
+    listen(reader, signal, this.#options.appState);
+  }
+  protected visibilityChanged(): void {
+    this.input.visibility();
   }
 
-  // What the session calls: see Owner.
+  emit<K extends keyof MusterEvents>(type: K, detail: MusterEvents[K]): void {
+    this.#facade.dispatchEvent(new CustomEvent(type, { detail }));
+  }
+  error(error: unknown): void {
+    this.emit("error", asError(error));
+  }
+  roomChanged(event: RoomEvent): void {
+    this.emit("room", event);
+  }
+  /** Handles a failed request for a subscription: calls `again` after a backoff, or reports a final error. */
+  retry(conn: Conn, error: MusterError, again: () => void): void {
+    if (conn !== this.session.conn) return; // the next connection requests everything again
+    if (error.code === PERMISSION_DENIED) conn.restricted = true;
+    if (error.retryable) setTimeout(() => conn === this.session.conn && again(), backoff(3, error.retryAfterMs));
+    else this.error(error);
+  }
+  settled({ data, callers }: Write, _reply: object | undefined, error?: MusterError): void {
+    this.claims.track(data, !error);
+    if (error && !callers.length) this.error(error);
+  }
 
-  declare(conn: Conn, plain: boolean): [Omit<wire.Connect, "token">, (part: wire.ConnectReply) => void] {
-    const { watch, rooms } = this.wishes.declare(conn, plain);
-    const { deviceClass, graceMs, client, contacts, conversations } = this.#options;
-    const wants = {
+  // The session calls the methods below. See Owner.
+
+  declare(conn: Conn, plain: boolean): Declaration {
+    const { watch, rooms } = this.subscriptions.declare(conn, plain);
+    const { deviceClass = "web", client = "muster.js", graceMs, contacts } = this.#options;
+    const fields = {
       ...this.device.declare(),
       ...this.input.declare(conn),
       class: deviceClass,
       watch,
       contacts: contacts || undefined,
-      conversations: conversations || undefined,
       rooms,
       grace_ms: graceMs,
       client,
-      outbox: this.#outbox?.declare(),
+      resends: false,
     };
     let mark: number | undefined;
-    const take = (part: wire.ConnectReply) => {
-      mark ??= this.view.mark; // what the socket before said is older than the answer, or comes again
+    const apply = (part: wire.ConnectReply) => {
+      mark ??= this.view.mark; // what the previous socket pushed is older than the reply, or is pushed again
       this.view.snapshot(watch, part, mark, true);
-      if (part.outbox) this.#outbox?.take(part.outbox, conn);
     };
-    return [wants, take];
+    return [fields, apply];
   }
 
-  welcome(conn: Conn, reply: wire.ConnectReply): void {
-    const outbox = this.#outbox;
-    if (outbox && !reply.outbox) this.session.redial(DEAF_MS, () => outbox.hears(conn));
-    if (reply.user !== this.#shown.user) {
-      this.#shown.me = null;
-      this.claims.clear();
-      this.receipts.clear();
-      if (this.#shown.user) this.conversations.clear();
-      this.lobbies.clear();
+  welcome(conn: Conn, { user, node = "", resumed = false, session_id, self, rooms = [] }: wire.ConnectReply): void {
+    if (this.writes.user && user !== this.writes.user) {
+      this.writes.clear(false);
+      this.forgetUser();
     }
-    if (!reply.resumed) this.claims.lose();
-    Object.assign(this.#shown, { user: reply.user, node: reply.node ?? "", resumed: !!reply.resumed });
-    this.device.keep(reply.session_id);
+    if (!resumed) this.claims.lose();
+    Object.assign(this.#facade, { user, node, resumed });
+    this.device.keep(session_id);
     this.input.declared(conn);
+    this.writes.start(user);
     this.session.say({ state: "connected" });
-    this.#self(reply.self);
-    for (const r of reply.rooms ?? []) this.wishes.entered(conn, conn.entered.get(r.room), r);
-    this.claims.restore(conn);
+    this.#applySelf(self);
+    for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
+    this.claims.restore(this.writes, (error) => this.error(error));
     this.input.catchUp(conn);
-    this.wishes.sync();
-    this.sending.start(reply.user);
-    void this.conversations.connected(conn, reply.conversations);
-    this.webPush.confirm();
-    this.lobbies.connected(conn);
+    this.subscriptions.retryRefused();
+    this.subscriptions.sync();
   }
 
-  push(conn: Conn, push: wire.Push): void {
-    if (push.presence) this.view.push(push.presence);
-    this.#self(push.self);
-    if (push.outbox && conn === this.session.conn) this.#outbox?.take(push.outbox, conn);
-    for (const contact of push.contact ?? []) this.emit("contact", contact);
-    for (const t of push.typing ?? []) this.typists.push(t);
-    if (push.room) this.wishes.push(push.room);
-    for (const entry of push.messages ?? []) {
-      this.conversations.said(entry);
-      this.wishes.log(entry.room)?.push(entry);
+  refreshed(conn: Conn, denied: string[]): void {
+    const { restricted } = conn;
+    conn.restricted = denied.length > 0;
+    this.subscriptions.retryRefused();
+    if (denied.includes("watch")) this.view.clear();
+    else if (restricted) {
+      conn.asked.clear();
+      this.subscriptions.sync();
+      if (this.view.follows) this.#watchContacts(conn);
     }
-    for (const c of push.conversations ?? []) this.conversations.push(c);
-    for (const room of push.missed ?? []) this.wishes.log(room)?.missed();
-    for (const ticks of push.ticks ?? []) this.receipts.push(ticks);
-    for (const own of push.reacted ?? []) this.wishes.log(own.room)?.reacted(own);
-    for (const piece of push.append ?? []) this.wishes.log(piece.room)?.piece(piece);
-    for (const room of push.expelled ?? []) this.wishes.again(room);
-    for (const cast of push.cast ?? []) this.emit("cast", cast);
-    this.lobbies.push(push);
+  }
+  #watchContacts(conn: Conn): void {
+    this.subscriptions
+      .requestWatch(conn, { contacts: true })
+      .catch((error) => this.retry(conn, error, () => this.#watchContacts(conn)));
   }
 
-  #self(self: wire.Self | undefined): void {
+  push(_conn: Conn, push: wire.Push): void {
+    if (push.presence) this.view.push(push.presence);
+    this.#applySelf(push.self);
+    for (const typing of push.typing ?? []) this.typists.push(typing);
+    const room = push.room && this.subscriptions.room(push.room.room);
+    const change = push.room && room?.apply(push.room);
+    if (room && change) this.subscriptions.report(room, change);
+    for (const id of push.expelled ?? []) this.subscriptions.reenter(id);
+  }
+  #applySelf(self: wire.Self | undefined): void {
     if (!self) return;
-    this.claims.see(self.claims);
-    const ver = this.#shown.me?.presence?.ver;
+    const ver = this.#facade.me?.presence?.ver;
+    this.claims.compare(self.claims);
     if (ver && self.presence?.ver && compare(self.presence.ver, ver) < 0) return;
-    this.#shown.me = self;
-    this.toldAt = Date.now();
+    this.#facade.me = self;
+    this.selfAt = Date.now();
     this.emit("self", self);
   }
 
-  /** Answers a ping: with an ack if one is due, as any frame will do. */
-  pong(conn: Conn): wire.Command {
-    const ack = conn === this.session.conn && this.#outbox?.owed();
-    return ack ? { ack } : {};
+  pong(_conn: Conn): wire.Command {
+    return {};
   }
   lost(): void {
     this.typists.endAll();
@@ -320,28 +249,16 @@ export class Client implements Owner, Host {
     this.claims.lose();
     this.device.refused(message);
   }
-  mend(reason: string): boolean {
-    const field = /^connect\.(\w+)/.exec(reason)?.[1];
-    if (field === "outbox" && this.#outbox) this.#outbox.forget();
-    else if (!this.device.mend(field)) return false;
-    this.error(new MusterError({ name: "SPOILED", message: `discarded invalid saved data: ${reason}` }));
-    return true;
-  }
   replaced(): "now" | "later" {
     return this.device.replaced();
   }
-  ended(): void {
+  ended(code?: number): void {
     this.#unlisten.abort();
-    this.#outbox?.stop();
-    this.sending.end();
-    this.receipts.end();
-    this.conversations.end();
-    this.device.tab.release();
+    this.writes.stop(code);
+    this.subscriptions.stop();
+    this.device.release();
   }
   say(connection: Connection): void {
     this.emit("state", connection);
-  }
-  error(error: unknown): void {
-    this.emit("error", asError(error));
   }
 }

@@ -33,7 +33,17 @@ export interface Listener {
   lost(conn: Conn, code: number, reason: string): void;
 }
 
-interface Call {
+/** @internal */
+export interface CallOptions {
+  /** The command is one of many, such as entering 100 rooms, and must not hold up what the user is waiting for. */
+  background?: boolean;
+  /** Asked whenever the rate limiter releases the command. If it returns false, the command is dropped. */
+  wanted?: () => boolean;
+  /** Fields to send beside `id`. */
+  envelope?: { epoch?: string | undefined; cancel?: boolean | undefined };
+}
+
+interface Call extends CallOptions {
   method: Method;
   text: string;
   subject: string;
@@ -52,22 +62,17 @@ export const UNREADABLE = [1007, 1009, 4001, 4002];
 export const TOO_FAST = 4008;
 const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
-// there may be many, and they do not hold up what the user does
-const WISHES: Method[] = ["watch", "room.enter", "room.leave", "history"];
 // answers that pushes build on: onPart has them at once, a promise only after the rest of their frame
 const WHOLE: Method[] = ["room.enter", "lobby.list"];
 const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // for any answer, once the server is doubted
 
-const SETTERS: Method[] = [
-  "status", "claim", "claim.end", "audience", "watch", "room.enter", "room.leave", "contact", "block", "notify_when",
-  "device", "conversation",
-];
+const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
 
 /** What a command sets, so that the last one about it counts; "": nothing. */
 function subjectOf(method: Method, params: object | undefined): string {
   const { user, room, id } = (params ?? {}) as Record<string, unknown>;
-  return SETTERS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+  return SETTERS.test(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
 
 /** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
@@ -94,6 +99,12 @@ export class Conn {
   followed = false; // a newer socket of this client has asked for the session
   openedAt = 0; // when the connect reply came
   parting: Parting | null = null;
+  /** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
+  cause = "";
+  /** The protocol revision of the server. It is 0 for servers that predate the field. */
+  revision = 0;
+  /** The token has been denied a subscription on this socket, so a new token may restore it. */
+  restricted = false;
 
   constructor(ws: Socket, pace: Pace, on: Listener) {
     this.#ws = ws;
@@ -106,7 +117,9 @@ export class Conn {
     ws.onmessage = (e: MessageEvent) => this.#frame(e.data);
     ws.onclose = (e: CloseEvent) => this.end(e.code, e.reason);
     // a close follows. Never unset: an error that nobody takes ends a program with the package ws
-    ws.onerror = () => {};
+    ws.onerror = (e?: ErrorEvent) => {
+      this.cause ||= e?.message || e?.error?.code || "";
+    };
     this.#hear();
   }
 
@@ -165,20 +178,29 @@ export class Conn {
    * Sends a command. With onPart the answer may come in parts, each given to it, the
    * last one marked done; otherwise the promise has the one reply.
    */
-  call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
+  call<M extends Method>(
+    method: M,
+    params: Params<M>,
+    onPart?: (part: Answer<M>) => void,
+    options?: CallOptions,
+  ): Promise<Answer<M>> {
     const id = ++this.#id;
-    const text = encode({ id, [method]: params });
+    const text = encode({ id, [method]: params, ...options?.envelope });
     const why = fault(text, method);
     if (why) return Promise.reject(why);
     const subject = subjectOf(method, params);
     return new Promise((resolve, reject) => {
-      this.#calls.set(id, { method, text, subject, resolve: resolve as Call["resolve"], reject, onPart });
+      // Commands about one subject wait in one lane, so that they stay in order.
+      const earlier = subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject);
+      const background = (earlier || options)?.background;
+      const call = { ...options, background, method, text, subject, resolve, reject, onPart } as Call;
+      this.#calls.set(id, call);
       if (method === "connect") this.#ask(id); // for which the server waits 5 s
-      else this.#queue(id, method);
+      else this.#queue(id, call);
     });
   }
-  #queue(id: number, method: Method): void {
-    this.#pace.run(() => this.#ask(id), WISHES.includes(method));
+  #queue(id: number, { background = false }: Call): void {
+    this.#pace.run(() => this.#ask(id), background);
   }
   /** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
   #repeat(first: number, subject: string, ms: number): void {
@@ -187,12 +209,15 @@ export class Conn {
       if (old < first || call.subject !== subject) continue;
       const id = ++this.#id; // an answer to the old one counts for nothing
       this.#settle(old, () => this.#calls.set(id, { ...call, text: encode({ ...JSON.parse(call.text), id }) }));
-      this.#queue(id, call.method);
+      this.#queue(id, call);
     }
   }
   #ask(id: number): boolean {
     const call = this.#calls.get(id);
-    if (!call) return false;
+    if (!call || call.wanted?.() === false) {
+      this.#calls.delete(id);
+      return false;
+    }
     const late = new MusterError({ name: "TIMEOUT", message: `${call.method} timed out`, retryable: true });
     call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
     call.sent = true;
@@ -228,9 +253,10 @@ export class Conn {
     }
     const [name, message] = unreadable
       ? ["UNREADABLE", unreadable]
-      : ["DISCONNECTED", "the connection was lost before the server replied"];
-    const gone = new MusterError({ name, message, retryable: true });
-    for (const id of [...this.#calls.keys()]) this.#settle(id, (c) => c.reject(gone));
+      : ["DISCONNECTED", "the connection was lost"];
+    for (const id of [...this.#calls.keys()]) {
+      this.#settle(id, (c) => c.reject(new MusterError({ name, message, retryable: true })));
+    }
   }
 
   #settle(id: number, how: (call: Call) => void): void {
@@ -275,9 +301,10 @@ export class Conn {
       const ms = error.retry_after_ms ?? 1_000;
       if (call.subject) return this.#repeat(id, call.subject, ms);
       clearTimeout(call.timer);
-      call.timer = setTimeout(() => this.#queue(id, call.method), ms);
+      call.timer = setTimeout(() => this.#queue(id, call), ms);
       return;
     }
+    if (error && call.method === "connect") this.cause = error.message; // the close that follows has only a name
     if (error?.code === BAD_REQUEST && call.method === "connect") { // the close that follows would say to come back
       this.#settle(id, (c) => c.reject(new MusterError(error)));
       this.parting = { code: error.code, reason: error.message ?? "", reconnect: false };

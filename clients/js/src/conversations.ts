@@ -1,13 +1,17 @@
 import type { Conn } from "./conn.js";
-import { type MusterError, asError } from "./error.js";
-import { UNKNOWN_TARGET, isMessage } from "./log.js";
-import type { Position } from "./outbox.js";
+import type { DurableQueue } from "./durable.js";
+import { isMessage, outdatedBy, withFields } from "./entries.js";
+import type { MusterError } from "./error.js";
+import type { Logs } from "./logs.js";
+import type { Session } from "./session.js";
 import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
+import type { WriteData } from "./writes.js";
 
-const READ_MS = 1_000; // between two frames that say how far a room was read
-const KEY = "read";
-const STORED = 200; // rooms
+const UNKNOWN_TARGET = 102;
+const REFETCH_MS = 1_000; // between two requests for stale conversations
+const MAX_MENTIONS = 100; // the server counts no more of one kind
+const LEGACY_KEY = "read"; // where earlier releases saved read positions
 
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 export interface Conversation
@@ -21,297 +25,309 @@ export interface Conversation
   readonly last?: Readonly<wire.RoomMessage> | undefined;
 }
 
-/** @internal Whom {@link Conversations} serve. */
-export interface ConversationReader {
-  conn(): Conn | null;
-  user(): string;
+/** @internal */
+export interface ConversationHost {
+  readonly session: Session;
+  readonly store: SafeStore;
+  readonly writes: DurableQueue;
+  readonly logs: Logs;
+  /** The server has described a conversation, or said that it is gone. */
+  described(c: wire.Conversation): void;
   changed(): void;
-  /** A room stands so: something may have been missed there. */
-  stands(c: wire.Conversation): void;
-  /** The user belongs to a room: the application is told what is said there after a position. */
-  follow(room: string, after: Position): void;
-  unfollow(room: string): void;
+  retry(conn: Conn, error: MusterError, again: () => void): void;
   error(error: unknown): void;
-  /** A part of the list did not come. */
-  amiss(conn: Conn, error: MusterError, again: () => void): void;
 }
 
-/** A room that was told of. The numbers are moments of a clock that counts what is told. */
+/** What the client knows about one room. Times are values of a counter, which orders pushes against requests. */
 interface Row {
-  shown?: Conversation; // while the user belongs to it
-  told: number; // when it was last heard of
-  kept: number; // when the user's other devices, or this one, last changed how it is kept
-  reported?: boolean; // this client has sent a `read` for it
+  /** Absent until the room is listed, and after the user has left it. */
+  shown?: Conversation;
+  settings?: wire.ConversationSettings;
+  settingsAt: number;
+  /** When the server last confirmed the conversation, or that it is gone. */
+  confirmedAt: number;
+  /** The highest offset that was pushed and could not be counted. */
+  uncounted?: number;
+  /** The lowest offset that the user can read. */
+  first?: number;
+  /** The server has rejected the read position that is shown. */
+  readRejected?: boolean;
+  /** This client has sent a `read` for the room. */
+  reported?: boolean;
 }
+
+const withDefaults = ({ muted_until = 0, hidden = false, marked = false }: wire.ConversationSettings = {}) =>
+  ({ muted_until, hidden, marked });
 
 /**
  * @internal
- * The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes and
- * answers do not fit together the room is asked how it stands, by saying how far the user has read it.
+ * The user's conversation list. It is loaded on each connection, and then updated from pushes. Where pushes and replies
+ * don't fit together, the conversation is fetched again.
  */
 export class Conversations {
-  #lists: boolean;
-  #store: SafeStore;
-  #on: ConversationReader;
+  #host: ConversationHost;
+  #enabled: boolean;
   #rows = new Map<string, Row>();
   #list: readonly Conversation[] | undefined = Object.freeze([]);
-  #telling = false;
+  #notifying = false;
   #clock = 0;
-  #began = 0; // when the list was last asked for
-  #moved = new Set<string>(); // heard of since, before they were listed: they may be on no page
-  // until the first list is complete: the last offset in a room before what was heard there
-  #early: Map<string, number> | undefined = new Map();
-  #before: Record<string, [epoch: string, offset: number]> = {}; // how far pages before this one have read, until then
-  #owed = new Map<string, { offset: number; opened: boolean }>(); // what to say of reading, by room
-  #timer: ReturnType<typeof setTimeout> | undefined; // until more may be said
+  #loadAt = 0; // when the latest load of the list began
+  #moved = new Set<string>(); // rooms with new entries since then, which may have moved to a loaded page
+  #early: Map<string, number> | undefined = new Map(); // until the first list is complete: the offset before any push
+  #legacyReads: Record<string, [epoch: string, offset: number]> = {};
+  #stale = new Set<string>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** @param lists false: only {@link Conversations#read} is used */
-  constructor(lists: boolean, store: SafeStore, on: ConversationReader) {
-    this.#lists = lists;
-    this.#store = store;
-    this.#on = on;
+  /** @param enabled If false, there is no list, and only {@link Conversations#read} is used. */
+  constructor(enabled: boolean, host: ConversationHost) {
+    this.#enabled = enabled;
+    this.#host = host;
   }
 
-  /** The latest first. Each change makes another list. */
+  /** The most recently active first. Every change creates a new array. */
   get list(): readonly Conversation[] {
     this.#list ??= Object.freeze(
       [...this.#rows.values()].flatMap((r) => r.shown ?? []).sort((a, b) => b.at - a.at || (a.room < b.room ? -1 : 1)),
     );
     return this.#list;
   }
-  /** The other user of a room of two. */
-  userOf(room: string): string | undefined {
-    return this.#rows.get(room)?.shown?.user;
+  get(room: string): Conversation | undefined {
+    return this.#rows.get(room)?.shown;
   }
-  /** The room that this user has with another; "": none is known. */
+  /** Returns the ID of the direct room with a user, or "" if none is known. */
   roomOf(user: string): string {
     return this.list.find((c) => c.user === user)?.room ?? "";
   }
+  #row(room: string): Row {
+    const row = this.#rows.get(room) ?? { settingsAt: 0, confirmedAt: 0 };
+    this.#rows.set(room, row);
+    return row;
+  }
+  #show(row: Row, c: Conversation): void {
+    const expired = c.last && c.last.offset < (row.first ?? 0);
+    row.shown = Object.freeze({ ...c, ...withDefaults(row.settings), last: expired ? undefined : c.last });
+    this.#changed();
+  }
   #changed(): void {
     this.#list = undefined;
-    if (this.#telling) return;
-    this.#telling = true;
+    if (this.#notifying || !this.#enabled) return;
+    this.#notifying = true;
     queueMicrotask(() => {
-      this.#telling = false;
-      this.#on.changed();
+      this.#notifying = false;
+      this.#host.changed();
     });
   }
-  #show(row: Row, now: Conversation): void {
-    row.shown = Object.freeze(now);
-    this.#rows.set(now.room, row);
-    this.#changed();
-  }
-  /** The user signs out. */
-  forget(): void {
-    this.clear();
-    this.#store.removeItem(KEY);
-  }
-  /** Another user is connected. */
-  clear(): void {
-    for (const room of this.#rows.keys()) this.#drop(room);
-    this.#early = new Map();
-    this.#owed = new Map();
-  }
-  /** The user does not belong to a room any more. */
-  #drop(room: string): void {
+  #remove(room: string): void {
+    if (this.get(room)) this.#host.described({ room, gone: true });
     this.#rows.delete(room);
-    this.#owed.delete(room);
-    this.#on.unfollow(room);
+    this.#stale.delete(room);
+    this.#host.logs.unfollow(room);
     this.#changed();
   }
-  /** The connection is about to end: says what is owed. */
-  end(): void {
-    this.#rest();
-    this.#tell();
-    this.#rest();
+  /** Discards the list, and ignores the pages in flight. */
+  clear(): void {
+    for (const room of [...this.#rows.keys()]) this.#remove(room);
+    this.#loadAt = ++this.#clock;
+    this.#early = new Map();
+    this.#legacyReads = {};
   }
-  #rest(): void {
+  /** Stops the timer of a closed client. */
+  stop(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
   }
 
-  /** Takes the list that a connect has brought, and asks for what is missing of it. */
-  async connected(conn: Conn, page?: wire.ConversationsReply): Promise<void> {
-    this.#began = ++this.#clock;
+  // Loading.
+
+  /** Loads the whole list. `page` is its first page, if the reply to `connect` had it. */
+  async load(conn: Conn, page?: wire.ConversationsReply): Promise<void> {
+    const began = (this.#loadAt = ++this.#clock);
+    const current = () => began === this.#loadAt && conn === this.#host.session.conn;
+    const fetchPage = async (before?: number) => {
+      const askedAt = this.#clock;
+      const reply = await conn.call("conversations", { before });
+      return current() ? this.#applyPage(reply, askedAt) : 0;
+    };
+    const unlisted = () => [...this.#moved].filter((room) => this.#row(room).confirmedAt < began).join();
     this.#moved.clear();
-    if (this.#early) this.#before = this.#stored();
-    if (!this.#lists) for (const [room, [, offset]] of Object.entries(this.#before)) this.#owe(room, offset, true);
+    this.#stale.clear();
+    this.#takeLegacyReads();
+    if (!this.#enabled) return;
     try {
-      let more = this.#lists && this.#page(this.#began, page ?? (await conn.call("conversations", {})), conn);
-      while (more) more = this.#page(this.#clock, await conn.call("conversations", { before: more }), conn);
-      if (this.#moved.size) await this.#findMoved(conn);
+      let before = page ? this.#applyPage(page, began) : await fetchPage();
+      while (before) before = await fetchPage(before);
+      // Start at the top again until the rooms that have moved there are listed, or no more of them turn up.
+      for (let last = ""; current() && unlisted() && unlisted() !== last; ) {
+        last = unlisted();
+        do before = await fetchPage(before || undefined);
+        while (before && unlisted());
+        before = 0;
+      }
     } catch (error) {
-      return this.#on.amiss(conn, error as MusterError, () => void this.connected(conn));
+      return this.#host.retry(conn, error as MusterError, () => void this.load(conn));
     }
-    if (conn !== this.#on.conn()) return;
-    for (const [room, { told }] of this.#rows) if (told < this.#began) this.#drop(room);
+    if (!current()) return;
+    for (const [room, { confirmedAt }] of [...this.#rows]) if (confirmedAt < began) this.#remove(room);
     this.#early = undefined;
-    this.#before = {};
-    if (this.#lists) this.#changed();
-    this.#tell();
+    this.#legacyReads = {};
+    this.#changed();
+    this.#refetchStale();
   }
-  /** Reads the list from its top again, until it has the rooms that moved there or no more of them turn up. */
-  async #findMoved(conn: Conn): Promise<void> {
-    const lacking = () => [...this.#moved].filter((room) => (this.#rows.get(room)?.told ?? 0) < this.#began).join();
-    for (let lacked = ""; lacking() && lacking() !== lacked && conn === this.#on.conn(); ) {
-      lacked = lacking();
-      let before: number | undefined;
-      do before = this.#page(this.#clock, await conn.call("conversations", { before }), conn);
-      while (before && lacking());
-    }
-  }
-  /**
-   * Takes a part of the list that was asked for at a moment. Returns before which time the next one begins, 0 if there
-   * is none.
-   */
-  #page(asked: number, { conversations = [], more = false }: wire.ConversationsReply, conn: Conn): number {
-    if (conn !== this.#on.conn()) return 0;
+  /** Applies a page of the list, and returns the value of `before` for the next one, or 0 after the last. */
+  #applyPage({ conversations = [], more }: wire.ConversationsReply, askedAt: number): number {
     for (const c of conversations) {
-      const row = this.#rows.get(c.room);
-      const since = !!row && row.told > asked;
-      if (since && !row.shown) continue; // the user has left it
-      this.#stands(c, !since, row && row.kept > asked ? undefined : (c.settings ?? {}));
+      const row = this.#row(c.room);
+      if (row.confirmedAt > askedAt && !row.shown) continue; // the user has left it since
+      if (row.settingsAt <= askedAt) row.settings = c.settings;
+      this.#apply(row, c);
     }
     return more ? (conversations.at(-1)?.at ?? 0) : 0;
   }
+  /** Fetches a conversation again, at most once per second. */
+  #invalidate(room: string): void {
+    this.#stale.add(room);
+    this.#refetchStale();
+  }
+  #refetchStale(): void {
+    const { conn } = this.#host.session;
+    if (!conn || this.#timer || !this.#stale.size) return;
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      this.#refetchStale();
+    }, REFETCH_MS);
+    for (const room of this.#stale) {
+      conn.call("read", { room, offset: 0 }, undefined, { background: true }).then( // which changes nothing
+        (c) => conn === this.#host.session.conn && this.#update(c),
+        (error) => error.retryable && this.get(room) && this.#invalidate(room),
+      );
+    }
+    this.#stale.clear();
+  }
 
-  /** Takes what the server tells of a conversation. */
+  // Changes.
+
   push(c: wire.Conversation): void {
-    if (!this.#lists) return this.#on.stands(c);
-    const row = this.#rows.get(c.room) ?? { told: 0, kept: 0 };
-    if (c.gone) {
-      this.#drop(c.room);
-      return void this.#rows.set(c.room, { told: ++this.#clock, kept: 0 }); // a page of the list may be older
-    }
-    if (c.settings) {
-      row.kept = ++this.#clock;
-      this.#rows.set(c.room, row);
-      if (row.shown) this.#show(row, { ...row.shown, ...kept(c.settings) });
-    }
-    if (c.epoch) this.#stands(c, !row.shown, c.settings);
+    if (!this.#enabled) return this.#host.described(c);
+    if (c.gone) this.#remove(c.room);
+    const row = this.#row(c.room);
+    if (c.gone) row.confirmedAt = ++this.#clock; // a page in flight may still list it
+    if (c.settings) [row.settings, row.settingsAt] = [c.settings, ++this.#clock];
+    if (c.epoch) this.#apply(row, c);
+    else if (row.shown) this.#show(row, row.shown);
   }
-  /**
-   * Takes how a room stands. Sure: nothing was pushed of it since the question that this answers, which said that it
-   * was read up to an offset.
-   */
-  #stands(c: wire.Conversation, sure: boolean, settings?: wire.ConversationSettings, said = 0): void {
+  /** Applies a reply about a conversation, unless the user has left it since. */
+  #update(c: wire.Conversation): void {
+    if (c.epoch && this.get(c.room)) this.#apply(this.#row(c.room), c);
+  }
+  /** Applies the server's description of a conversation, which may be older than what is shown. */
+  #apply(row: Row, c: wire.Conversation): void {
     const { room, user, last, epoch = "", head = 0, at = 0, read = 0, unread = 0, mentions = 0 } = c;
-    const row = this.#rows.get(room) ?? { told: 0, kept: 0 };
-    const { shown } = row;
-    const now = { room, user, epoch, head, at, last, read, unread, mentions, ...kept(settings ?? shown ?? {}) };
-    row.told = ++this.#clock;
-    if (c.large) this.#on.unfollow(room); // its entries are for those who enter it
-    else {
-      const offset = shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read);
-      this.#on.follow(room, { epoch, offset });
-    }
-    this.#on.stands(c);
-    const [of, offset] = shown ? [shown.epoch, shown.read] : (this.#before[room] ?? ["", 0]);
-    // a restore from a backup may take it back
-    const known = !of || of === epoch ? Math.min(offset, head) : 0;
-    const odd = read < known || (shown?.epoch === epoch && head < shown.head);
-    if (sure ? read < known && said < known : odd) this.#owe(room, Math.max(read, known));
-    if (odd && !sure) return;
-    if (said < known) now.read = Math.max(read, known);
-    if (now.read >= head) now.unread = now.mentions = 0;
-    this.#show(row, now);
+    const { logs, writes } = this.#host;
+    const shown = row.shown?.epoch === epoch ? row.shown : undefined;
+    row.confirmedAt = ++this.#clock;
+    if (c.large) logs.unfollow(room); // only occupants receive its entries
+    else logs.follow(room, { epoch, offset: shown?.head ?? (this.#early ? (this.#early.get(room) ?? head) : read) });
+    this.#host.described(c);
+    if (head < Math.max(shown?.head ?? 0, row.uncounted ?? 0)) this.#invalidate(room);
+    row.uncounted = 0;
+    if (shown && head < shown.head) return this.#show(row, shown);
+    row.first = c.first;
+    // The client may know a later read position: its `read` is still queued, or an older server has lost it.
+    const known = Math.min(head, row.readRejected ? 0 : Math.max(shown?.read ?? 0, this.#savedRead(room, epoch)));
+    row.readRejected = false;
+    if (read < known) writes.read(room, known, epoch);
+    const counts = known >= head ? { unread: 0, mentions: 0 } : { unread, mentions };
+    this.#show(row, { room, user, epoch, head, at, last, read: Math.max(read, known), ...counts, ...withDefaults() });
+  }
+  /** Applies the new lowest readable offset of a room. */
+  trim({ room = "", first }: wire.Trimmed): void {
+    const row = this.#rows.get(room);
+    if (row) row.first = first;
+    if (row?.shown?.last && row.shown.last.offset < (first ?? 0)) this.#show(row, row.shown);
   }
 
-  /** Counts an entry of a room's log: as it is pushed and, as some may be missing then, when it is given in order. */
-  said(entry: wire.RoomMessage, given = false): void {
-    const { room, offset, from, at, count, preview, deleted, edits, mentions = [] } = entry;
-    const row = this.#rows.get(room);
-    const shown = row?.shown;
-    if (!shown || row.told < this.#began) { // the list says how it stands
+  /** Counts a log entry: when it is pushed and again when the log delivers it, because pushes can have gaps. */
+  count(entry: wire.RoomMessage, delivered: boolean): void {
+    if (!this.#enabled) return;
+    const { room, offset, from, from_erased, at, count, preview, deleted, edits, mentions = [] } = entry;
+    const row = this.#row(room);
+    const { shown } = row;
+    if (!shown || row.confirmedAt < this.#loadAt) { // the list will describe it
+      row.uncounted = Math.max(row.uncounted ?? 0, offset);
       this.#moved.add(room);
       if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
       return;
     }
-    row.told = ++this.#clock;
     if (offset <= shown.head) return;
-    // the log does not have them any more
-    if (offset > shown.head + 1) return given ? this.#owe(room, shown.read) : undefined;
-    const now = { ...shown, head: offset };
-    if (edits && edits === shown.last?.offset) now.last = { ...shown.last, preview, deleted };
+    if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : undefined; // the rest has expired
+    const next = { ...shown, head: offset };
+    const { user } = this.#host.writes;
+    if (edits && edits === shown.last?.offset) next.last = withFields(shown.last, { preview, deleted });
     if (isMessage(entry)) {
-      now.at = at;
-      now.last = { room, offset, from, at, count, preview, deleted };
-      if (entry.from_erased) now.last = { ...now.last, from_erased: true };
-      const me = this.#on.user();
-      if (from !== me) {
-        now.unread++;
-        if (mentions.includes(me) || mentions.includes("room")) now.mentions++;
-      }
+      next.at = at;
+      next.last = withFields({ room, offset, at }, { from, from_erased, count, preview, deleted });
+      if (from !== user) next.unread++;
+      if (from !== user && (mentions.includes(user) || mentions.includes("room"))) next.mentions++;
     }
-    this.#show(row, now);
+    this.#show(row, next);
+    const unannounced = outdatedBy(entry) && !entry.reload; // after `reload`, the server pushes the conversation
+    if (unannounced || next.mentions > Math.max(shown.mentions, MAX_MENTIONS)) this.#invalidate(room);
   }
 
-  /** Notes how far the user has read a room. */
-  read(room: string, offset?: number): void {
+  // Reading.
+
+  /** Marks a room as read up to an offset of an epoch, by default entirely. */
+  read(room: string, offset: number | undefined, epoch = this.get(room)?.epoch): void {
+    const { writes } = this.#host;
     const row = this.#rows.get(room);
     const shown = row?.shown;
-    const to = shown ? Math.min(offset ?? shown.head, shown.head) : offset;
-    // A new member's position starts after the earlier messages, but only a `read` gives their senders a receipt.
-    const last = shown?.last;
-    const earlier = !!last && last.offset < shown.read && last.from !== this.#on.user() && !row?.reported;
-    if (to === undefined || (shown && to <= shown.read && !shown.marked && !earlier)) return;
-    if (row) row.reported = true;
-    if (shown && to === shown.head) this.#show(row, { ...shown, read: to, unread: 0, mentions: 0 });
-    this.#keep(room, [shown?.epoch ?? "", to]);
-    this.#owe(room, to, true);
-  }
-  /** Keeps how far a room was read over a reload of the page. Without a position it need not be kept any more. */
-  #keep(room: string, position?: [epoch: string, offset: number]): void {
-    const user = this.#on.user();
-    const rooms = Object.entries(this.#stored()).filter(([id]) => id !== room);
-    if (position) rooms.push([room, position]);
-    if (user) this.#store.keep(KEY, () => JSON.stringify({ user, rooms: Object.fromEntries(rooms.slice(-STORED)) }));
-  }
-  #stored(): Record<string, [epoch: string, offset: number]> {
-    try {
-      const { user, rooms } = JSON.parse(this.#store.getItem(KEY) ?? "{}");
-      return user === this.#on.user() ? (rooms ?? {}) : {};
-    } catch {
-      return {}; // spoiled
+    const queuedMark = writes.list
+      .filter(({ data }) => data.method === "conversation" && data.params.room === room)
+      .flatMap(({ data }) => data.params.marked ?? [])
+      .pop();
+    if (queuedMark ?? shown?.marked) writes.addDetached("conversation", { room, marked: false });
+    const to = offset ?? shown?.head;
+    if (to === undefined) return;
+    if (row && shown) {
+      // A new member's position starts after the earlier messages, but only a `read` gives their senders a receipt.
+      const { last } = shown;
+      const earlier = !!last && last.offset < shown.read && last.from !== writes.user && !row.reported;
+      if (Math.min(to, shown.head) <= shown.read && !earlier) return;
+      row.reported = true;
+      if (to >= shown.head) this.#show(row, { ...shown, read: shown.head, unread: 0, mentions: 0 });
     }
+    writes.read(room, Math.min(to, shown?.head ?? to), epoch);
   }
-  #owe(room: string, offset: number, opened = false): void {
-    const before = this.#owed.get(room);
-    this.#owed.set(room, { offset: Math.max(offset, before?.offset ?? 0), opened: opened || !!before?.opened });
-    this.#tell();
+  /** Applies the result of a queued `read`. Returns whether its error needs no report. */
+  readSettled({ params: { room = "" } }: WriteData, reply: object | undefined, error?: MusterError): boolean {
+    const { conn } = this.#host.session;
+    if (reply) this.#update(reply as wire.Conversation);
+    if (error?.code === UNKNOWN_TARGET) return this.#enabled; // the list shows that the room has gone
+    if (error && conn && this.get(room)) {
+      this.#row(room).readRejected = true;
+      void this.load(conn);
+    }
+    return false;
   }
-  /** Says what is owed, at most once a second. */
-  #tell(): void {
-    const conn = this.#on.conn();
-    if (!conn || this.#timer || !this.#owed.size) return;
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      this.#tell();
-    }, READ_MS);
-    const owed = [...this.#owed];
-    this.#owed.clear();
-    for (const [room, { offset, opened }] of owed) void this.#say(conn, room, offset, opened);
+  /** Returns how far this or an earlier page has read a room, if the server may not know that yet. */
+  #savedRead(room: string, epoch: string): number {
+    const queued = this.#host.writes.list
+      .filter(({ data }) => data.method === "read" && data.params.room === room && !data.cancelled)
+      .map(({ data }) => [data.epoch, data.params.offset] as const);
+    const all = [...queued, this.#legacyReads[room] ?? []];
+    return Math.max(...all.map(([of, offset = 0]) => (!of || of === epoch ? offset : 0)));
   }
-  async #say(conn: Conn, room: string, offset: number, opened: boolean): Promise<void> {
-    const owed = this.#owed;
+  #takeLegacyReads(): void {
+    const { store, writes } = this.#host;
     try {
-      if (opened && this.#rows.get(room)?.shown?.marked) await conn.call("conversation", { room, marked: false });
-      const asked = this.#clock;
-      const c = await conn.call("read", { room, offset });
-      if (owed !== this.#owed) return; // it was for another user
-      const row = this.#rows.get(room);
-      if (row?.shown && conn === this.#on.conn()) this.#stands(c, row.told <= asked, undefined, offset);
-      if (!this.#lists && !((this.#stored()[room]?.[1] ?? 0) > offset)) this.#keep(room);
-    } catch (thrown) {
-      const error = asError(thrown);
-      if (owed !== this.#owed) return;
-      if (error.retryable) return this.#owe(room, offset, opened);
-      this.#keep(room);
-      const removed = this.#lists && error.code === UNKNOWN_TARGET; // the list tells that
-      if (opened && !removed) this.#on.error(error);
+      const { user, rooms = {} } = JSON.parse(store.getItem(LEGACY_KEY) ?? "{}");
+      if (user !== writes.user) return;
+      store.removeItem(LEGACY_KEY);
+      const positions = Object.entries<[string, number]>(rooms).filter(([, position]) => Array.isArray(position));
+      if (this.#enabled) this.#legacyReads = Object.fromEntries(positions);
+      else for (const [room, [epoch, offset]] of positions) writes.read(room, offset, epoch || undefined);
+    } catch {
+      store.removeItem(LEGACY_KEY);
     }
   }
 }
-
-const kept = ({ muted_until = 0, hidden = false, marked = false }: wire.ConversationSettings) =>
-  ({ muted_until, hidden, marked });

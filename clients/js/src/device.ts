@@ -32,39 +32,44 @@ export class Device {
     if (!this.tab.is(this.#named)) this.tab.renew(this.#named); // the stored session is that of another device
     return undefined;
   }
-  /** Goes on with the session that is stored. */
+  /** Resumes the saved session, unless it belongs to another tab that shares the storage. */
   recall(): void {
-    this.#shown.sessionId = this.tab.get("session") || "";
+    this.#shown.sessionId = (this.tab.get("device") === this.tab.device && this.tab.get("session")) || "";
   }
   /** Stores the session; "": there is none. */
   keep(session: string): void {
     this.#shown.sessionId = session;
-    this.tab.set("session", session);
+    this.#save("");
+  }
+  /** Leaves the device and its session to the next page. */
+  release(): void {
+    this.tab.release();
+    this.#save("1");
+  }
+  /** Saves all three values together, because other tabs overwrite them if they share the storage. */
+  #save(free: string): void {
+    this.tab.set("device", this.tab.device);
+    this.tab.set("session", this.#shown.sessionId);
+    this.tab.set("free", free);
   }
 
   /** What connect says of it. */
   declare(): Pick<wire.Connect, "device_id" | "session_id" | "attempt"> {
-    if (this.#bound && this.#named && this.tab.device !== this.#named) this.#become(this.#named);
+    if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
     return { device_id: this.id, session_id: this.#shown.sessionId || undefined, attempt: this.tab.attempt() };
   }
   /** A connect was refused. */
   refused(reason: string): void {
     if (reason === "the token is for another device") this.#bound = true;
   }
-  /** Drops what is stored for a field of connect, and says whether there was something. */
-  mend(field: string | undefined): boolean {
-    if (field === "session_id" && this.#shown.sessionId) this.keep("");
-    else if (field === "device_id" && this.id !== this.#named) this.#become(this.#named || undefined);
-    else return false;
-    return true;
-  }
   /** Another client has this session. Returns when to go on with a new one: "later" is when the page is seen. */
   replaced(): "now" | "later" {
     if (this.#bound) return "later";
-    this.#become(this.#named && Tab.beside(this.#named)); // the application has given its id to another tab: both live
+    this.become(this.#named && Tab.beside(this.#named)); // the application has given its id to another tab: both live
     return hidden() && !this.#named ? "later" : "now";
   }
-  #become(device?: string): void {
+  /** Starts over as another device, by default one with a new ID. */
+  become(device?: string): void {
     this.tab.renew(device);
     this.#shown.sessionId = "";
     this.#changed(!!device);

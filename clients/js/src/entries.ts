@@ -1,27 +1,56 @@
 import type * as wire from "./wire.js";
 
-// What later words of a room mean for a message that is shown. Each may come twice, or be in the message already.
+// What log entries and chunks mean for the messages on screen. Applying one twice has no further effect.
 
+const PLACEHOLDER_FIELDS = ["room", "offset", "at", "count", "reload"];
 const utf8 = new TextEncoder();
-/** @internal Places in a text that grows count these. */
-export const bytes = (text: string) => utf8.encode(text).length;
 
-/** @internal A message after an entry; the same object if that is about others. Pushed entries do not say `mine`. */
+/** @internal Returns the length of a text in UTF-8 bytes, in which the positions of chunks are counted. */
+export const bytes = (text: string) => utf8.encode(text).length;
+/** @internal Returns whether an entry is a message, even a deleted one. */
+export const isMessage = (entry: Partial<wire.RoomMessage>) =>
+  !entry.edits && (entry.body !== undefined || !!entry.deleted);
+/** @internal Returns whether an entry has nothing to show to this user. */
+export const isPlaceholder = (entry: wire.RoomMessage) =>
+  Object.keys(entry).every((key) => PLACEHOLDER_FIELDS.includes(key));
+/** @internal Returns whether an entry appears in a room's list. Edits and reactions change other entries instead. */
+export const isListed = (entry: wire.RoomMessage) => !entry.edits && !entry.reacted && !isPlaceholder(entry);
+/** @internal Returns whether a page has no message, or mostly entries that are not listed. */
+export const isSparse = (entries: wire.RoomMessage[]) =>
+  entries.length > 0 && (!entries.some(isMessage) || 2 * entries.filter(isListed).length < entries.length);
+
+/** @internal Returns the offsets that an entry declares outdated. Older servers only mark the entry of an erasure. */
+export function outdatedBy(entry: wire.RoomMessage): wire.Reload | undefined {
+  const all = entry.erased || entry.members?.some((m) => m.erased) || entry.changed?.settings?.history;
+  return entry.reload ?? (all ? { from: 1, to: entry.offset } : undefined);
+}
+
+/** @internal Returns a copy with some fields changed. Like the server, it omits empty fields. */
+export function withFields<M extends object>(message: M, fields: Partial<wire.RoomMessage>): M {
+  const copy: Record<string, unknown> = { ...message, ...fields };
+  for (const [key, value] of Object.entries(fields)) {
+    if (value === undefined || (key === "reactions" && !fields.reactions?.length)) delete copy[key];
+  }
+  return copy as M;
+}
+
+/** @internal Returns a message after an entry, or the same object if the entry concerns other messages. */
 export function amended<M extends wire.RoomMessage>(m: M, entry: wire.RoomMessage, pushed: boolean): M {
   const { edits, body, preview, text, deleted, edited_at, reply_to, reply_number = 0 } = entry;
   if (edits === m.offset) {
-    return { ...m, body, preview, text, deleted, edited_at, open: false, reactions: deleted ? [] : m.reactions };
+    const removed = deleted && { reactions: undefined, files: undefined };
+    return withFields(m, { body, preview, text, deleted, edited_at, open: undefined, ...removed });
   }
   if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return { ...m, replies: reply_number };
   const now = entry.reacted?.find((r) => r.offset === m.offset);
   if (!now) return m;
-  const mine = (key: string) => pushed && m.reactions?.some((r) => r.key === key && r.mine);
-  return { ...m, reactions: now.reactions?.map((r) => (mine(r.key) ? { ...r, mine: true } : r)) };
+  const mine = (key: string) => pushed && m.reactions?.some((r) => r.key === key && r.mine); // a push never sets it
+  return withFields(m, { reactions: now.reactions?.map((r) => (mine(r.key) ? { ...r, mine: true } : r)) });
 }
 
-/** @internal A text with a piece; undefined: something is missing between them. */
-export function grown(text: string, piece: wire.AppendPush): string | undefined {
-  const known = bytes(text) - (piece.at ?? 0);
+/** @internal Returns a streamed text with a chunk appended, or undefined if an earlier chunk is missing. */
+export function appended(text: string, chunk: wire.AppendPush): string | undefined {
+  const known = bytes(text) - (chunk.at ?? 0);
   if (known < 0) return undefined;
-  return known === 0 ? text + piece.text : text; // what was read has whole pieces
+  return known === 0 ? text + chunk.text : text; // a fetched text has only whole chunks
 }

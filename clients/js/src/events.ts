@@ -2,15 +2,29 @@ import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
 import type { Notified, PushState } from "./push.js";
 import type { Ticks } from "./receipts.js";
-import type { Message } from "./sending.js";
 import type { Connection } from "./session.js";
+import type { RoomEvent } from "./subscriptions.js";
 import type { TypingEvent } from "./typing.js";
+import type { Entry, Message } from "./unsent.js";
 import type { Contact, PresenceChange } from "./view.js";
 import type * as wire from "./wire.js";
-import type { RoomEvent } from "./wishes.js";
+
+/** The `detail` of the `stale` event: which of the data that you have fetched yourself you should fetch again. */
+export interface Stale {
+  /** `state` is the reply to `room.get`. */
+  what: "contacts" | "scheduled" | "pins" | "members" | "state";
+  /** The room that has changed. For `contacts` and `scheduled`, it can be absent. */
+  room?: string | undefined;
+  /** For `pins`, if only this message has changed. You can ignore the event unless it is pinned. */
+  offset?: number;
+}
+
+/** The events of {@link PresenceClient}. */
+export type PresenceEvents =
+  Pick<MusterEvents, "state" | "enter" | "update" | "leave" | "self" | "typing" | "room" | "error">;
 
 /** Maps each event of {@link Muster} to the type of its `detail`. */
-export interface MusterEvents {
+export interface MusterEvents<Body = unknown> {
   /** The connection state changed. */
   state: Connection;
   /** A watched user came online. */
@@ -23,24 +37,27 @@ export interface MusterEvents {
   self: wire.Self;
   typing: TypingEvent;
   /**
-   * The occupants of an entered room changed. If `error` is set, access was denied and the client has left the room.
+   * The occupants of an entered room changed. If `error` is set, the user has no access. A later event without an error
+   * means that the client has entered the room after all.
    */
   room: RoomEvent;
   /**
    * A log entry arrived in an entered room, or with the `conversations` option in any of the user's rooms. Each entry
    * arrives once and in order, including entries sent while the client was disconnected.
    */
-  message: wire.RoomMessage;
+  message: Entry<Body>;
   /**
    * A room's message list changed: see {@link Muster#messages}. In a direct room, `user` is the other user, and `room`
    * is empty until the room exists.
    */
-  messages: { room: string; user?: string | undefined; messages: readonly Message[] };
+  messages: { room: string; user?: string | undefined; messages: readonly Message<Body>[] };
   /** The conversation list changed: see {@link Muster#conversations}. */
   conversations: readonly Conversation[];
+  /** Data that the client does not keep may have changed. It also fires after connecting and after entering a room. */
+  stale: Stale;
   /** Another user sent a cast to an entered room: see {@link Muster#cast}. */
   cast: wire.CastPush;
-  /** A room's delivery or read receipts advanced. */
+  /** A room's delivery or read receipts changed. */
   ticks: Ticks & { room: string };
   /** A matchmaking ticket changed: see {@link Lobbies#queue}. */
   ticket: wire.Ticket;

@@ -1,23 +1,20 @@
-// What the client's parts need from the objects that own them. The parts depend on these interfaces, not on Muster or
-// Client, which import the parts.
-import type { MusterEvents } from "./events.js";
+// What lobbies need from the objects that own them. They depend on these interfaces, not on Muster or FullClient, which
+// import them.
+import type { Client } from "./client.js";
 import type { SendOptions } from "./options.js";
-import type { Message } from "./sending.js";
-import type { Session } from "./session.js";
+import type { Writer } from "./requests.js";
+import type { Room } from "./room.js";
+import type { RoomOptions } from "./subscriptions.js";
+import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
-import type { Wishes } from "./wishes.js";
 
-/** @internal The members of the public Muster object that a lobby uses for its chat. */
-export interface Chat {
+/** @internal The members of the public Muster object that a lobby uses for its room. */
+export interface LobbyChat {
   readonly user: string;
+  enter(room: string, how?: RoomOptions): Room;
   messages(room: string): readonly Message[];
   send(room: string, body: unknown, how?: SendOptions): Promise<wire.SendReply>;
 }
 
-/** @internal The members of Client that lobbies and tickets use. */
-export interface Host {
-  readonly session: Session;
-  readonly wishes: Wishes;
-  emit<K extends keyof MusterEvents>(type: K, detail: MusterEvents[K]): void;
-  error(error: unknown): void;
-}
+/** @internal The members of FullClient that lobbies and tickets use. */
+export interface Host extends Writer, Pick<Client, "subscriptions" | "retry" | "emit" | "error"> {}

@@ -8,7 +8,8 @@ export class Input {
   #conn: () => Conn | null;
   #hidden: () => boolean;
   #at = Date.now();
-  #away = false; // by away(), and no input since
+  /** Set by `away`, until the next input. */
+  isAway = false;
   #toldAt = 0; // the last input that the server knows
 
   constructor(conn: () => Conn | null, hidden: () => boolean) {
@@ -19,7 +20,11 @@ export class Input {
   /** Notes what the user did. Of a command the server knows; a reconnect has to say how long ago it was. */
   note(): void {
     this.#at = Date.now();
-    this.#away = false;
+    this.isAway = false;
+  }
+  /** The time since the last input, in milliseconds. */
+  get idleMs(): number {
+    return Math.max(0, Date.now() - this.#at);
   }
   /** Notes input that is no command, and tells of it at most once in 30 s. */
   activity(): void {
@@ -33,7 +38,7 @@ export class Input {
   }
   away(): void {
     this.#toldAt = 0;
-    this.#away = true;
+    this.isAway = true;
   }
   /** The page may have been hidden or shown. */
   visibility(): void {
@@ -48,8 +53,8 @@ export class Input {
     conn.inactive = this.#hidden();
     conn.inputAt = this.#at;
     return {
-      idle_ms: Math.max(0, Date.now() - this.#at),
-      away: this.#away || undefined,
+      idle_ms: this.idleMs,
+      away: this.isAway || undefined,
       inactive: conn.inactive || undefined,
     };
   }

@@ -1,9 +1,9 @@
 import type { Conn } from "./conn.js";
 import { MusterError } from "./error.js";
-import type { Chat, Host } from "./host.js";
+import type { Host, LobbyChat } from "./host.js";
 import { Lobby } from "./lobby.js";
-import { once } from "./once.js";
 import type { CreateOptions, JoinOptions } from "./options.js";
+import { request } from "./requests.js";
 import { abortable } from "./retry.js";
 import { Tickets } from "./tickets.js";
 import type * as wire from "./wire.js";
@@ -14,52 +14,56 @@ const LINE_MS = 3_000; // between two looks at a waiting line, whose seat is hel
 export type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
 
 /** Creates, finds and joins lobbies, and tracks the lobbies that this client is in. */
-export class Lobbies {
-  #muster: Chat;
+export class Lobbies<Body = unknown> {
+  #muster: LobbyChat;
   #client: Host;
-  #lobbies = new Map<string, Lobby>();
+  #lobbies = new Map<string, Lobby<Body>>();
   #lists = new Map<string, { query: LobbyQuery; show(page: wire.LobbyPage): void }>();
   #listed = 0;
   #tickets: Tickets;
 
   /** @internal */
-  constructor(muster: Chat, client: Host) {
+  constructor(muster: LobbyChat, client: Host) {
     this.#muster = muster;
     this.#client = client;
     this.#tickets = new Tickets(client);
   }
 
   /** Creates a lobby and takes its first seat. The kind's defaults or `settings.lobby` must define its seats. */
-  async create({ client_id, signal, ...how }: CreateOptions): Promise<Lobby> {
-    return this.#hold(await once(this.#client.session, "room.create", how, { client_id, signal }));
+  async create({ signal, ...how }: CreateOptions): Promise<Lobby<Body>> {
+    return this.#hold(await this.#client.write("room.create", how, { signal, local: true }));
   }
   /**
    * Takes a seat in a lobby, or returns to the user's existing seat. Select the lobby by ID (also for an invite),
    * `code`, `friend` or `quick`. With `wait`, or if the host must approve, resolves once the user is seated. Abort
-   * `signal` to stop waiting.
+   * `signal` to stop waiting, and to give up the seat if the server has already assigned it.
    */
-  async join(to: string | JoinOptions): Promise<Lobby> {
+  async join(to: string | JoinOptions): Promise<Lobby<Body>> {
     const { client_id, signal, onPlace, ...how }: JoinOptions = typeof to === "string" ? { room: to } : to;
-    const { session } = this.#client;
-    let state = await once(session, "room.join", how, { client_id, signal });
+    const client = this.#client;
+    const local = !this.get(how.room); // cancelling such a join gives up the seat, which must not be an earlier one
+    let state = await client.write("room.join", { ...how, client_id }, { signal, local });
+    const { user } = this.#muster;
     try {
       while (state.place || state.asking) {
+        const { room, asking } = state;
         onPlace?.(state.place ?? 0);
         await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
-        const look = state.asking ? once(session, "room.get", { room: state.room }, { signal }) : undefined;
-        state = await (look ?? once(session, "room.join", how, { signal }));
-        if (look && !state.asking && !state.role)
+        if (user !== this.#muster.user) throw new MusterError({ name: "CLOSED", message: "the user has changed" });
+        if (asking) state = await request(client.session, "room.get", { room }, signal);
+        else state = await client.write("room.join", how, { signal, local });
+        if (asking && !state.asking && !state.role)
           throw new MusterError({ name: "DECLINED", message: "the host declined the request to join" });
       }
     } catch (error) {
-      if (signal?.aborted) once(session, "room.quit", { room: state.room }, {}).catch(() => {}); // it may be gone
+      if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {}); // the lobby may be gone
       throw error;
     }
     return this.#hold(state);
   }
   /** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */
-  async attach(room: string): Promise<Lobby> {
-    return this.#hold(await once(this.#client.session, "room.get", { room }, {}));
+  async attach(room: string): Promise<Lobby<Body>> {
+    return this.#hold(await request(this.#client.session, "room.get", { room }));
   }
   /** Lists the user's seats in lobbies that belong to a group, and their tickets. Call it at startup to rejoin. */
   mine(): Promise<wire.LobbyMineReply> {
@@ -68,7 +72,7 @@ export class Lobbies {
 
   /** Fetches one page of the listed lobbies of a kind. */
   list(query: LobbyQuery): Promise<wire.LobbyPage> {
-    return once(this.#client.session, "lobby.list", query, {});
+    return request(this.#client.session, "lobby.list", query);
   }
   /** Calls `show` with the first page now and whenever it changes. Returns a function that stops watching. */
   watch(query: LobbyQuery, show: (page: wire.LobbyPage) => void): () => void {
@@ -85,40 +89,44 @@ export class Lobbies {
     if (!list) return;
     conn
       .call("lobby.list", { ...list.query, watch }, (page) => this.#lists.get(watch)?.show(page))
-      .catch((error) => this.#client.wishes.amiss(conn, error, () => this.#ask(conn, watch)));
+      .catch((error) => this.#client.retry(conn, error, () => this.#ask(conn, watch)));
   }
 
   /** Starts matchmaking, alone or with a `party`. Every queued user receives `ticket` events. */
-  queue(how: wire.QueueJoin): Promise<wire.Ticket> {
-    return this.#tickets.queue(how);
+  queue({ signal, ...how }: wire.QueueJoin & { signal?: AbortSignal }): Promise<wire.Ticket> {
+    return this.#tickets.queue(how, signal);
   }
   /** Cancels matchmaking, or declines a match. */
   async unqueue(pool: string): Promise<void> {
-    await once(this.#client.session, "queue.leave", { pool }, {});
+    await this.#client.write("queue.leave", { pool });
+  }
+  /** The user's tickets that have not ended. Call {@link Lobbies#mine} once to include those from before the start. */
+  get tickets(): readonly wire.Ticket[] {
+    return this.#tickets.open;
   }
 
-  #hold(state: wire.RoomState): Lobby {
+  #hold(state: wire.RoomState): Lobby<Body> {
     if (!state.lobby) throw new TypeError(`${state.room} is not a lobby`);
-    const forget = () => this.forget(state.room);
-    const lobby = this.#lobbies.get(state.room) ?? new Lobby(this.#muster, this.#client, state, forget);
+    const known = this.get(state.room);
+    const lobby = known ?? new Lobby<Body>(this.#muster, this.#client, state, () => this.forget(state.room));
     this.#lobbies.set(lobby.id, lobby);
-    const { wishes } = this.#client;
-    const { position, params } = wishes.room(lobby.id) ?? wishes.enter(lobby.id, {});
-    if (params.subscribe_only && lobby.me) wishes.enter(lobby.id, { info: params.info }); // or the seat is lost
-    if (position && position.offset > (lobby.state.head ?? 0)) lobby.refresh(); // its log was being read before
+    const { position, params } = this.#client.subscriptions.room(lobby.id) ?? this.#muster.enter(lobby.id);
+    if (params.subscribe_only && lobby.me) this.#muster.enter(lobby.id, { info: params.info }); // or the seat is lost
+    if (known || (position && position.offset > (state.head ?? 0))) lobby.refresh(); // the log may be past the reply
     return lobby;
   }
   /** Returns a lobby that this client is in, or undefined. */
-  get(id = ""): Lobby | undefined {
+  get(id = ""): Lobby<Body> | undefined {
     return this.#lobbies.get(id);
   }
 
   /** @internal */
   forget(id: string): void {
     this.#lobbies.delete(id);
-    this.#client.wishes.leave(id);
+    this.#client.subscriptions.leave(id);
+    this.#client.emit("stale", { what: "state", room: id });
   }
-  /** @internal Another user is connected. */
+  /** @internal The user has signed out, or another one has connected. */
   clear(): void {
     for (const lobby of this.#lobbies.values()) lobby.detach();
     this.#tickets.clear();
@@ -126,18 +134,14 @@ export class Lobbies {
   /** @internal */
   connected(conn: Conn): void {
     for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+    for (const lobby of this.#lobbies.values()) lobby.resume();
     this.#tickets.connected();
-  }
-  /** @internal Takes a page of a log. One of another epoch may lack what was applied. */
-  page({ room, epoch }: wire.HistoryReply): void {
-    const lobby = this.get(room);
-    if (lobby && lobby.state.epoch !== epoch) lobby.refresh();
   }
   /** @internal */
   push({ messages = [], cast = [], lobbies, ticket }: wire.Push): void {
-    for (const entry of messages) this.get(entry.room)?.take(entry, true);
+    for (const entry of messages) this.get(entry.room)?.apply(entry, true);
     for (const one of cast) this.get(one.room)?.emit("cast", one);
     if (lobbies) this.#lists.get(lobbies.watch ?? "")?.show(lobbies);
-    if (ticket) this.#tickets.take(ticket);
+    if (ticket) this.#tickets.apply(ticket);
   }
 }

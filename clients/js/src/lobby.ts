@@ -1,19 +1,19 @@
 import type { Answer, Params } from "./conn.js";
 import { MusterError, asError } from "./error.js";
 import { Target } from "./events.js";
-import type { Chat, Host } from "./host.js";
-import { type Repeatable, once } from "./once.js";
+import type { Host, LobbyChat } from "./host.js";
 import type { SendOptions } from "./options.js";
+import { type Repeatable, request } from "./requests.js";
 import { applied } from "./seats.js";
-import type { Message } from "./sending.js";
+import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
 
 /** Maps each event of {@link Lobby} to the type of its `detail`. */
-export interface LobbyEvents {
+export interface LobbyEvents<Body = unknown> {
   /** {@link Lobby#state} changed. `entry` is the log entry that changed it, and is absent for a new snapshot. */
   change: { state: wire.RoomState; entry?: wire.RoomMessage | undefined };
   /** {@link Lobby#messages} changed. */
-  messages: readonly Message[];
+  messages: readonly Message<Body>[];
   cast: wire.CastPush;
   /** A game started, or was already running when the user joined. Carries its address and the user's join token. */
   launch: Answer<"lobby.token">;
@@ -29,13 +29,12 @@ type Without<M extends Repeatable, K extends string = never> = Omit<Params<M>, "
  * A lobby that stays up to date across reconnects and failovers. Get one from {@link Muster#lobbies}. Its commands are
  * sent in order and retried idempotently until the server replies.
  */
-export class Lobby extends Target<LobbyEvents> {
-  #muster: Chat;
+export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
+  #muster: LobbyChat;
   #client: Host;
   #onLeft: () => void;
   #since: wire.RoomMessage[] | undefined; // while a snapshot is on its way: the entries that have come
   #stale = false; // that snapshot may be too old already
-  #commands: Promise<unknown> = Promise.resolve();
   #launch: string | undefined;
   readonly id: string;
   /** The lobby's complete state. Every change replaces the object. */
@@ -48,7 +47,7 @@ export class Lobby extends Target<LobbyEvents> {
   left: string | undefined = undefined;
 
   /** @internal */
-  constructor(muster: Chat, client: Host, state: wire.RoomState, onLeft: () => void) {
+  constructor(muster: LobbyChat, client: Host, state: wire.RoomState, onLeft: () => void) {
     super();
     this.#muster = muster;
     this.#client = client;
@@ -71,12 +70,12 @@ export class Lobby extends Target<LobbyEvents> {
     return this.seats.find((seat) => seat.user === this.#muster.user);
   }
   /** The lobby's chat: {@link Muster#messages} without the entries about seats. */
-  get messages(): readonly Message[] {
-    return this.#muster.messages(this.id).filter((m) => m.body !== undefined);
+  get messages(): readonly Message<Body>[] {
+    return this.#muster.messages(this.id).filter((m) => m.body !== undefined) as Message<Body>[];
   }
 
   /** Resolves as soon as the condition is true. Rejects with LEFT if the user leaves the lobby first. */
-  until(holds: (lobby: Lobby) => unknown): Promise<void> {
+  until(holds: (lobby: Lobby<Body>) => unknown): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = new AbortController();
       const look = () => {
@@ -118,7 +117,7 @@ export class Lobby extends Target<LobbyEvents> {
   detach(): void {
     this.over("detached");
   }
-  send(body: unknown, how?: SendOptions): Promise<wire.SendReply> {
+  send(body: Body, how?: SendOptions): Promise<wire.SendReply> {
     return this.#muster.send(this.id, body, how);
   }
   /** Like {@link Muster#cast}, but reports no error for casts that are in flight when the user leaves. */
@@ -136,7 +135,7 @@ export class Lobby extends Target<LobbyEvents> {
   }
   /** Requests a new join token for the running game. */
   token(): Promise<Answer<"lobby.token">> {
-    return once(this.#client.session, "lobby.token", { room: this.id }, {});
+    return request(this.#client.session, "lobby.token", { room: this.id });
   }
 
   // For the owner. What is said under one term is refused in the next, however late it arrives.
@@ -170,14 +169,11 @@ export class Lobby extends Target<LobbyEvents> {
   }
 
   async #do<M extends Repeatable>(method: M, params: Without<M>): Promise<void> {
-    const all = { ...params, room: this.id } as Omit<Params<M>, "client_id">;
-    const done = this.#commands.then(() => once(this.#client.session, method, all, {}));
-    this.#commands = done.catch(() => {});
-    await done;
+    await this.#client.write(method, { ...params, room: this.id } as never);
   }
 
-  /** @internal Takes an entry: as it is pushed, and in order from the log, which fills holes. */
-  take(entry: wire.RoomMessage, pushed: boolean): void {
+  /** @internal Applies an entry: when it is pushed, and again from the log, because pushes can have gaps. */
+  apply(entry: wire.RoomMessage, pushed: boolean): void {
     this.#since?.push(entry);
     const { head = 0, role } = this.state;
     if (entry.offset <= head || this.left) return;
@@ -185,10 +181,18 @@ export class Lobby extends Target<LobbyEvents> {
     if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
     if (entry.ended) return this.over("closed");
     if (own && !own.seat) return this.over(own.reason ?? "gone"); // the log cannot be read any more
-    const hole = entry.erased || (entry.offset > head + 1 && !pushed); // what the log does not have any more
+    const gap = entry.offset > head + 1 && !pushed; // the log no longer has the entries between
     // no entry tells of the owner's part of the document
     const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
-    if (hole || untold || entry.erased) this.refresh();
+    if (gap || untold || entry.erased || entry.reload) this.refresh();
+  }
+  /** @internal In another epoch, the log may lack entries that were applied. */
+  checkEpoch(epoch: string): void {
+    if (epoch !== this.state.epoch) this.refresh();
+  }
+  /** @internal Fetches the snapshot that a closed client could not. */
+  resume(): void {
+    if (this.#stale) this.refresh();
   }
 
   /** @internal Fetches a snapshot. */
@@ -201,7 +205,7 @@ export class Lobby extends Target<LobbyEvents> {
       while (this.#stale && !this.left) {
         this.#stale = false;
         this.#since = [];
-        let state = await once(this.#client.session, "room.get", { room: this.id }, {});
+        let state = await request(this.#client.session, "room.get", { room: this.id });
         if (!state.lobby) return this.over("gone");
         for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) {
           if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
@@ -209,7 +213,8 @@ export class Lobby extends Target<LobbyEvents> {
         if (!this.left) this.#become(state);
       }
     } catch (error) {
-      this.refused(asError(error));
+      if (asError(error).code && this.#client.session.begun) this.refused(asError(error));
+      else this.#stale = true;
     } finally {
       this.#since = undefined;
     }
@@ -235,8 +240,8 @@ export class Lobby extends Target<LobbyEvents> {
   }
 
   /** @internal The server does not show it to this user any more. */
-  refused({ name, code }: MusterError): void {
-    this.over(name === "EXPIRED" ? "closed" : code ? "gone" : "detached");
+  refused({ name }: MusterError): void {
+    this.over(name === "EXPIRED" ? "closed" : "gone");
   }
   /** @internal */
   over(reason: string): void {

@@ -1,62 +1,55 @@
-import { MIN_TTL_MS } from "./claims.js";
-import { Client } from "./client.js";
 import type { Commands } from "./commands.js";
-import type { Answer, Method, Params } from "./conn.js";
+import type { Answer, Params } from "./conn.js";
 import type { Conversation } from "./conversations.js";
 import type { MusterError } from "./error.js";
-import { type MusterEvents, Target } from "./events.js";
-import { grow } from "./growing.js";
+import type { MusterEvents } from "./events.js";
+import { FullClient } from "./fullclient.js";
 import type { Lobbies } from "./lobbies.js";
-import { type RoomMethod, bindCommands, once } from "./once.js";
 import type { CreateOptions, MusterOptions, PublishOptions, SendOptions } from "./options.js";
+import { PresenceClient } from "./presence.js";
 import type { Push } from "./push.js";
+import type { ReadOptions } from "./reading.js";
 import type { Ticks } from "./receipts.js";
 import { listContacts, setBlocks } from "./relations.js";
+import { type RoomMethod, bindCommands } from "./requests.js";
 import type { Room } from "./room.js";
-import type { Message } from "./sending.js";
-import type { Connection } from "./session.js";
-import { type Presence, View } from "./view.js";
+import { appendAll } from "./streaming.js";
+import type { RoomOptions } from "./subscriptions.js";
 import type { Transport } from "./transports.js";
+import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
-import type { RoomOptions } from "./wishes.js";
 
-/** A room, or the one that this user and another have for themselves. */
+/** Converts the argument that names a room, or the direct room with a user. */
 const place = (of: string | { user: string }) => (typeof of === "string" ? { room: of } : { room: "", user: of.user });
 
 const FOREVER_MS = 8.64e15; // the last time that a Date can be
 
-/** A connection to Muster for one user on one device. See {@link MusterEvents} for its events. */
-export class Muster extends Target<MusterEvents> {
-  #client: Client;
+/**
+ * A connection to Muster for one user on one device. See {@link MusterEvents} for its events. `Body` is the type of
+ * your messages.
+ *
+ * Every method that changes something adds to one queue, so you don't have to await it to keep the order. The client
+ * retries a change until the server has applied or rejected it. The `storage` option decides how long the queue lasts.
+ */
+export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
+  #client: FullClient;
 
-  /** The user's own presence, including their claims and whether they are invisible. */
-  me: wire.Self | null = null;
-  user = "";
-  node = "";
-  sessionId = "";
-  resumed = false;
   /** The round-trip time of the last {@link Muster#ping} in milliseconds, or undefined before the first. */
   latencyMs: number | undefined = undefined;
 
   /**
-   * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Prefer the method of Muster where
-   * there is one: for example, only {@link Muster#setClaim} restores a claim after a reconnect.
+   * The protocol's commands as methods, for example `commands.roomMembers({ room })`. Those that change something are
+   * queued, and you can cancel them with a `signal`.
    */
   readonly commands: Commands;
 
   constructor(options: MusterOptions) {
-    super();
-    this.#client = new Client(this, options);
-    this.commands = bindCommands(this.#client.session);
+    let client: FullClient | undefined;
+    super(options, (facade) => (client = new FullClient(facade as Muster, options)));
+    this.#client = client as FullClient;
+    this.commands = bindCommands(this.#client);
   }
 
-  /** The current connection state. */
-  get connection(): Connection {
-    return this.#client.session.connection;
-  }
-  get connected(): boolean {
-    return this.#client.session.conn !== null;
-  }
   /** The transport in use. */
   get transport(): Transport {
     return this.#client.session.transport;
@@ -66,146 +59,29 @@ export class Muster extends Target<MusterEvents> {
     return this.#client.webPush;
   }
   /** Lobbies, parties and matchmaking. */
-  get lobbies(): Lobbies {
-    return this.#client.lobbies;
-  }
-  get deviceId(): string {
-    return this.#client.device.id;
-  }
-
-  /**
-   * Connects, and reconnects automatically from then on. Resolves on the first connection. Rejects if the server
-   * refuses the connection permanently. Also rejects after three rejected tokens in a row, but keeps retrying with new
-   * tokens.
-   */
-  connect(): Promise<void> {
-    return this.#client.connect();
-  }
-
-  /**
-   * Signs out and discards unsent messages. The device goes offline immediately. With `forget`, it also unregisters the
-   * device: see {@link Muster#forgetDevice}.
-   */
-  bye({ forget = false } = {}): void {
-    this.#client.bye(forget);
-  }
-
-  /** Disconnects without signing out. The session can resume during its grace period. */
-  close(): void {
-    this.#client.close();
-  }
-
-  /** Watches users. Their presence arrives as events, and {@link Muster#presence} returns it. */
-  watch(...users: (string | string[])[]): void {
-    this.#client.wishes.watch(users.flat());
-  }
-  unwatch(...users: (string | string[])[]): void {
-    for (const u of users.flat()) {
-      this.#client.view.remove(u);
-      this.#client.session.conn?.forget(u);
-    }
-    this.#client.wishes.sync();
-  }
-  get watched(): string[] {
-    return this.#client.view.ids();
-  }
-  /** Returns a watched user's presence, or undefined if the user is not watched. */
-  presence(user: string): Presence | undefined {
-    return this.#client.view.get(user);
-  }
-  /** Returns whether a user is typing to this user, or in the given room. */
-  isTyping(user: string, room = ""): boolean {
-    return this.#client.typists.has(user, room);
-  }
-
-  /** Fetches the presence of up to 1,000 users once, without watching them. */
-  async query(users: string[]): Promise<Map<string, Presence>> {
-    const answer = new View(() => {});
-    for (const u of users) answer.add(u);
-    await this.call("query", { users }, (part) => answer.snapshot(users, part, 0));
-    return new Map(users.map((u) => [u, answer.get(u) as Presence]));
-  }
-
-  /**
-   * Sets the user's status. `online` clears an earlier status, and `invisible` makes the user appear offline to
-   * everyone else. A status with a `ttl_ms` of up to 5 minutes ends with the session. Any other outlives it.
-   */
-  async setStatus(status: wire.Status): Promise<wire.Empty> {
-    this.#client.input.note();
-    const reply = await this.call("status", status);
-    if (status.state === "invisible") return reply; // which leaves the status as it is
-    // a claim has to name one
-    if (status.ttl_ms)
-      this.#client.claims.hold({ ...status, id: "manual", source: "manual", state: status.state || "online" });
-    else this.#client.claims.drop("manual");
-    return reply;
-  }
-  /** Makes the user appear offline to everyone. Pass `false` to restore their previous status. */
-  setInvisible(on = true): Promise<wire.Empty> {
-    if (on) return this.setStatus({ state: "invisible" });
-    const { id, source, priority, activity, ttl_ms, ...says } = this.manualStatus;
-    const status: wire.Status = says;
-    if (ttl_ms) status.ttl_ms = Math.max(ttl_ms - (Date.now() - this.#client.toldAt), MIN_TTL_MS);
-    return this.setStatus(status);
-  }
-  /** The status last set with {@link Muster#setStatus} on any device. Its state is `online` if none is set. */
-  get manualStatus(): Partial<wire.Claim> & { state: "online" | "away" | "dnd" } {
-    const claim = this.me?.claims?.find((c) => c.id === "manual");
-    return { ...claim, state: claim?.state === "away" || claim?.state === "dnd" ? claim.state : "online" };
-  }
-  /**
-   * Sets a status from one of several sources, such as a call or a game. A claim that lasts up to 5 minutes ends with
-   * the session, and a longer one outlives it. See Claim in docs/reference/protocol.md.
-   */
-  async setClaim(claim: wire.Claim): Promise<wire.Empty> {
-    const reply = await this.call("claim", claim);
-    this.#client.claims.hold(claim);
-    return reply;
-  }
-  async endClaim(id: string): Promise<wire.Empty> {
-    try {
-      return await this.call("claim.end", { id });
-    } finally {
-      this.#client.claims.drop(id); // also if the server does not know it (any more)
-    }
-  }
-  /** Sets the user's privacy rules. See Audience in docs/reference/protocol.md. */
-  setAudience(audience: wire.Audience): Promise<wire.Empty> {
-    return this.call("audience", audience);
+  get lobbies(): Lobbies<Body> {
+    return this.#client.lobbies as Lobbies<Body>;
   }
 
   /** Reports user input. You can call it for every input event: the client sends at most one frame every 30 s. */
-  activity(): void {
-    this.#client.input.activity();
-  }
-  /** Marks this device as away until the next input. */
-  away(): Promise<wire.Empty> {
-    this.#client.input.away();
-    return this.call("activity", { away: true });
+  override activity(): void {
+    super.activity();
+    this.#client.reader.check();
   }
 
   /**
-   * Reports that the user is typing in a room or to another user. Two users must watch each other to see it. Call it
-   * for every keystroke: the client sends at most one frame every 3 s.
+   * Enters a room, or only subscribes to it. Occupants arrive as `room` events, and the messages of a persistent room
+   * as `messages` events. Call it again to change the options, or to have the room load before others. If the user has
+   * no access, a `room` event has the error, and the client keeps trying until you leave the room.
    */
-  typing({ stop = false, ...target }: wire.Typing): void {
-    if (!stop) this.#client.input.note();
-    if (!this.#client.typists.news({ ...target, stop })) return;
-    this.#client.session.conn?.offer({ typing: stop ? { ...target, stop } : target });
+  override enter(id: string, how: RoomOptions = {}): Room<Body> {
+    const room = super.enter(id, how);
+    if (typeof id === "string") this.#client.roomOpened(room, how.after);
+    return room as Room<Body>;
   }
-
-  /**
-   * Enters a room, or only subscribes to it. Occupants arrive as `room` events. Call it again to change the options.
-   */
-  enter(id: string, how: RoomOptions = {}): Room {
-    return this.#client.wishes.enter(id, how);
-  }
-  leave(id: string): void {
-    this.#client.wishes.leave(id);
-  }
-  /** Returns an entered room, or undefined. */
-  room(id: string): Room | undefined {
-    return this.#client.wishes.room(id);
+  /** Returns an entered room, or undefined. It is also undefined while the user has no access. */
+  override room(id: string): Room<Body> | undefined {
+    return super.room(id) as Room<Body> | undefined;
   }
   /**
    * Fetches a page of a room's occupants, sorted by user, without entering. While `more` is true, pass the last user as
@@ -222,18 +98,18 @@ export class Muster extends Target<MusterEvents> {
    * Rejects on a permanent error, on OUTBOX_FULL, when the client closes, or when the signal aborts. The message may
    * still have been stored. To retry safely, pass the error's `clientId` as `client_id`.
    */
-  publish(user: string, body: unknown, { client_id, signal, ...how }: PublishOptions = {}): Promise<wire.PublishReply> {
+  publish(user: string, body: unknown, { signal, ...how }: PublishOptions = {}): Promise<wire.PublishReply> {
     if (how.class !== "presence") this.#client.input.note();
-    return once(this.#client.session, "publish", { user, body, ...how }, { client_id, signal });
+    return this.#client.write("publish", { user, body, ...how }, { signal });
   }
 
   /** Creates a persistent room with this user as its owner. */
-  createRoom({ client_id, signal, ...how }: CreateOptions): Promise<wire.RoomState> {
-    return once(this.#client.session, "room.create", how, { client_id, signal });
+  createRoom({ signal, ...how }: CreateOptions): Promise<wire.RoomState> {
+    return this.#client.write("room.create", how, { signal });
   }
   /** Changes a persistent room's members, settings or document. Retries idempotently until the server replies. */
   change<M extends RoomMethod>(method: M, params: Omit<Params<M>, "client_id">): Promise<Answer<M>> {
-    return once(this.#client.session, method, params, {});
+    return this.#client.write(method, params as Partial<Params<M>>);
   }
   /**
    * Sends a message, any JSON of up to 16 KiB, to a persistent room or directly to a user. It appears in the room's
@@ -242,55 +118,58 @@ export class Muster extends Target<MusterEvents> {
    * Messages are sent in order and without duplicates. In a browser, unsent messages survive reconnects and page
    * reloads. They survive closing the tab only with `storage: localStorage`.
    */
-  send(to: string | { user: string }, body: unknown, { client_id, ...how }: SendOptions = {}): Promise<wire.SendReply> {
+  send(to: string | { user: string }, body: Body, { signal, ...how }: SendOptions = {}): Promise<wire.SendReply> {
     this.#client.input.note();
-    const message = { ...place(to), body, ...how };
-    if (how.due) return once(this.#client.session, "send", message, { client_id }); // not shown yet
-    return this.#client.sending.send(message, client_id);
+    return this.#client.write("send", { ...place(to), body, ...how }, { signal });
   }
   /**
    * Returns the messages to display for a room: {@link Room#messages} if you entered it, and otherwise only this user's
    * unsent messages. Passing a `user` requires the `conversations` option.
    */
-  messages(of: string | { user: string }): readonly Message[] {
-    return this.#client.messages(place(of));
+  messages(of: string | { user: string }): readonly Message<Body>[] {
+    return this.#client.chat.messages(place(of)) as readonly Message<Body>[];
   }
-  /** Discards a message that is still unsent or has failed. An attempt that is already in flight may still succeed. */
+  /**
+   * Discards a message that is still unsent or has failed. If it turns out that the server has already stored it, the
+   * client deletes it.
+   */
   cancel(message: Pick<Message, "room" | "user" | "client_id">): void {
-    this.#client.sending.cancel(message);
+    const { writes, chat } = this.#client;
+    chat.dropFailed(message.client_id);
+    for (const write of writes.findMessages(message.client_id)) writes.cancel(write);
   }
   /** Replaces the body of one of this user's messages. */
   edit(
     { room, offset = 0 }: Pick<Message, "room" | "offset">,
-    body: unknown,
+    body: Body,
     how: Pick<wire.Edit, "preview"> = {},
   ): Promise<wire.SendReply> {
     this.#client.input.note();
-    return once(this.#client.session, "edit", { room, offset, body, ...how }, {});
+    return this.#client.write("edit", { room, offset, body, ...how });
   }
   /** Deletes a message. Its author and the room's moderators can do this. */
   delete({ room, offset = 0 }: Pick<Message, "room" | "offset">): Promise<wire.SendReply> {
-    return once(this.#client.session, "delete", { room, offset }, {});
+    return this.#client.write("delete", { room, offset });
   }
   /** Streams a message, such as an AI response, by appending each chunk to its `text`. Resolves when it has ended. */
   async stream(
     to: string | { user: string },
-    body: unknown,
+    body: Body,
     pieces: AsyncIterable<string> | Iterable<string>,
     how: SendOptions = {},
   ): Promise<wire.SendReply> {
     const sent = await this.send(to, body, { ...how, open: true });
-    await grow(this.#client.session, { ...place(to), offset: sent.offset ?? 0 }, pieces);
+    await appendAll(this.#client, { ...place(to), offset: sent.offset ?? 0 }, pieces);
     return sent;
   }
   /** Adds a reaction, such as an emoji, to a message. Pass `false` to remove it. */
   react({ room, offset = 0 }: Pick<Message, "room" | "offset">, key: string, on = true): Promise<wire.Reacted> {
     this.#client.input.note();
-    return once(this.#client.session, "react", { room, offset, key, end: !on }, {});
+    return this.#client.write("react", { room, offset, key, end: !on });
   }
   /** Returns the receipts of an entered room or a conversation, or undefined if the room has no receipts. */
   ticks(room: string): Ticks | undefined {
-    return this.#client.receipts.get(room);
+    return this.#client.chat.receipts.get(room);
   }
   /**
    * Sends transient data, such as a cursor position, to a room's current occupants. It is not stored, and it is dropped
@@ -301,8 +180,24 @@ export class Muster extends Target<MusterEvents> {
     this.#client.session.conn?.call("cast", { ...place(to), body, ...how }).catch(refused);
   }
   /** Loads one page of older messages into an entered room. Resolves to whether even older ones exist. */
-  older(room: string): Promise<boolean> {
-    return this.#client.wishes.older(room, (how) => this.history(room, how));
+  async older(room: string): Promise<boolean> {
+    const window = this.#client.chat.logs.get(room)?.view?.window;
+    await window?.older();
+    return !!window?.more;
+  }
+  /** Loads one page of newer messages after a {@link Muster#jump}. Resolves to whether even newer ones exist. */
+  async newer(room: string): Promise<boolean> {
+    const log = this.#client.chat.logs.get(room);
+    await log?.view?.window.newer(() => log.hasNewer);
+    return !!log?.hasNewer;
+  }
+  /**
+   * Loads the messages around an offset, around the first unread message, or the latest messages into an entered room.
+   * Resolves to the offset of the message to scroll to, or to undefined if you should scroll to the end. Continue with
+   * {@link Muster#older} and {@link Muster#newer}.
+   */
+  jump(room: string, to: number | "unread" | "latest"): Promise<number | undefined> {
+    return this.#client.chat.jump(room, to);
   }
   /**
    * Fetches a page of a persistent room's history: the latest entries, or those after or before an offset. An entered
@@ -328,31 +223,39 @@ export class Muster extends Target<MusterEvents> {
    * a new array, in which unchanged conversations keep their object identity.
    */
   get conversations(): readonly Conversation[] {
-    return this.#client.conversations.list;
+    return this.#client.chat.conversations.list;
   }
   /**
    * Marks a room as read on all devices, entirely or up to an offset, and clears a {@link Muster#mark}. The client
-   * sends at most one frame per second and retries after a reconnect.
+   * sends at most one frame per second for a room.
    *
-   * Call it only while the user is looking at the page. Muster sends no push for a message that has been read.
+   * Muster sends no push for a message that has been read, so prefer {@link Muster#readWhileVisible}.
    */
   read(room: string, offset = this.room(room)?.position?.offset): void {
-    this.#client.conversations.read(room, offset);
+    const { conversations, logs } = this.#client.chat;
+    conversations.read(room, offset, logs.get(room)?.epoch || undefined);
+  }
+  /**
+   * Marks the loaded messages of an entered room as read, now and as more arrive, but only while the page is visible
+   * and the user is active. Call it when you show the conversation. Returns a function to call when you hide it.
+   */
+  readWhileVisible(of: string | { user: string }, options: ReadOptions = {}): () => void {
+    return this.#client.reader.add(place(of), options);
   }
   /** Mutes a conversation on all devices until a time in Unix milliseconds, by default forever. Pass 0 to unmute. */
   mute(room: string, until = FOREVER_MS): Promise<wire.Empty> {
-    return this.call("conversation", { room, muted_until: until });
+    return this.#client.write("conversation", { room, muted_until: until });
   }
   /**
    * Sets a conversation's `hidden` flag on all devices. It stays in {@link Muster#conversations}, so filter it out when
    * you render.
    */
   hide(room: string, on = true): Promise<wire.Empty> {
-    return this.call("conversation", { room, hidden: on });
+    return this.#client.write("conversation", { room, hidden: on });
   }
   /** Marks a conversation as unread until the user reads it. */
   mark(room: string, on = true): Promise<wire.Empty> {
-    return this.call("conversation", { room, marked: on });
+    return this.#client.write("conversation", { room, marked: on });
   }
 
   /**
@@ -362,11 +265,11 @@ export class Muster extends Target<MusterEvents> {
    * even before they ask, and `deny` rejects or revokes that. `remove` ends both directions and deletes the contact.
    */
   async contact(user: string, action: wire.Contact["action"]): Promise<wire.ContactRow> {
-    return (await this.call("contact", { user, action })).contact ?? { user };
+    return (await this.#client.write("contact", { user, action })).contact ?? { user };
   }
   /**
-   * Lists all contacts, pending requests and blocks, sorted by user ID. `contact` events report changes only while the
-   * client is connected, so call this again after each reconnect.
+   * Lists all contacts, pending requests and blocks, sorted by user ID. Call it again after each `stale` event
+   * for `contacts`.
    */
   contacts(): Promise<wire.ContactRow[]> {
     return listContacts(this);
@@ -376,29 +279,29 @@ export class Muster extends Target<MusterEvents> {
    * blocked user. At the limit, the error's `users` lists those who could not be blocked.
    */
   block(...users: (string | string[])[]): Promise<void> {
-    return setBlocks(this, "add", users);
+    return setBlocks(this.#client.writes, "add", users.flat());
   }
   unblock(...users: (string | string[])[]): Promise<void> {
-    return setBlocks(this, "remove", users);
+    return setBlocks(this.#client.writes, "remove", users.flat());
   }
   /** Requests one outbox entry of type `notify_when` when a user next comes online. `ttl_ms` defaults to 7 days. */
   notifyWhen(user: string, ttl_ms?: number): Promise<wire.Empty> {
-    return this.call("notify_when", { user, ttl_ms });
+    return this.#client.write("notify_when", { user, ttl_ms });
   }
   endNotifyWhen(user: string): Promise<wire.Empty> {
-    return this.call("notify_when", { user, end: true });
+    return this.#client.write("notify_when", { user, end: true });
   }
   /**
    * Registers this device's push token with a provider: `fcm`, `apns`, `webpush` or your own. Pass empty strings to
    * unregister.
    */
   registerPush(provider: string, token: string): Promise<wire.Empty> {
-    return this.call("device", { provider, token });
+    return this.#client.write("device", { provider, token });
   }
   /** Unregisters this device from push, and from the outbox until it connects again. */
   forgetDevice(): Promise<wire.Empty> {
     this.#client.ack(); // what only this device has is done with
-    return this.call("device", { forget: true });
+    return this.#client.write("device", { forget: true });
   }
 
   /** Measures the round-trip time to the server in milliseconds. */
@@ -408,13 +311,5 @@ export class Muster extends Target<MusterEvents> {
     this.latencyMs = performance.now() - start;
     this.#client.emit("latency", { ms: this.latencyMs });
     return this.latencyMs;
-  }
-
-  /**
-   * Sends any protocol command, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with a
-   * {@link MusterError}.
-   */
-  call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
-    return this.#client.session.call(method, params, onPart);
   }
 }

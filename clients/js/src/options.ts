@@ -44,9 +44,12 @@ export interface MusterOptions {
   /** React Native's `AppState`, which tells the client when the app is in the background. */
   appState?: AppState;
   /**
-   * Where the client saves its device ID, session and unsent messages. Default: `sessionStorage`, which is cleared when
-   * the tab closes. Use `localStorage` to keep unsent messages longer. If the storage fails, the client falls back to
-   * memory and emits one `error` event.
+   * Where the client saves its device ID, its session, and each user's unsent messages and other queued changes.
+   *
+   * - `sessionStorage` (the default) keeps them across reloads. **They are lost when the tab closes.**
+   * - With `localStorage`, another open tab or the next one sends them. They stay on the disk until then.
+   *
+   * If the storage fails, the client falls back to memory and emits one `error` event.
    */
   storage?: Store;
   /** The prefix of the client's storage keys. Default: "muster." */
@@ -60,10 +63,14 @@ export interface MusterOptions {
   transport?: Transport | "auto";
 }
 
+/** Options for `new PresenceClient`. */
+export type PresenceOptions = Omit<MusterOptions, "outbox" | "conversations" | "push" | "transport">;
+
 /** Options for a request that the client retries idempotently. */
 export interface OnceOptions {
   /** The idempotency key. Set it to retry an earlier request. Default: a new ID. */
   client_id?: string;
+  /** Cancels the request. See "Cancel a change" in docs/reference/javascript.md. */
   signal?: AbortSignal;
 }
 
@@ -74,6 +81,8 @@ export interface PublishOptions extends Omit<wire.Publish, "user" | "body" | "cl
 export interface SendOptions extends Omit<wire.Send, "room" | "user" | "body" | "client_id"> {
   /** The idempotency key, a UUIDv7 or ULID. Sending the same ID twice stores one message. Default: a new ID. */
   client_id?: string;
+  /** Cancels the message, like {@link Muster#cancel}. */
+  signal?: AbortSignal;
 }
 
 /** Options for creating a room or lobby. See RoomCreate in docs/reference/protocol.md. */

@@ -116,6 +116,14 @@ export class Outbox {
     clearTimeout(this.#again);
   }
 
+  /** @internal Drops the deliveries that the handler has not processed, because their user has gone. */
+  discard(): void {
+    this.#queue = [];
+    this.#given.offset = this.#done;
+    this.#any = true;
+    this.#era++;
+  }
+
   /** @internal The position that was loaded is spoiled: from the oldest entry kept. */
   forget(): void {
     this.#given = { epoch: "", offset: 0 };
@@ -206,6 +214,7 @@ export class Outbox {
       for (let next = this.#queue[0]; next && !this.#stopped; next = this.#queue[0]) {
         const { era, delivery } = next;
         await this.#handle(delivery);
+        if (next !== this.#queue[0]) continue; // discarded meanwhile
         this.#queue.shift();
         this.#tries = 0;
         await this.#save(delivery.position);

@@ -4,6 +4,7 @@ import type * as wire from "./wire.js";
 
 const ACK_MS = 1_000; // between two frames
 const ACK_ROOMS = 100; // in one
+const NONE = Object.freeze({ delivered: 0, read: 0 });
 
 /** The offsets up to which all other members who share receipts have received and read a room. They only increase. */
 export interface Ticks {
@@ -11,11 +12,11 @@ export interface Ticks {
   readonly read: number;
 }
 
-/** @internal Says what this device has got of rooms that have receipts, and keeps what the others have. */
+/** @internal Keeps the ticks of the rooms that have receipts, and acknowledges what this device receives. */
 export class Receipts {
   #conn: () => Conn | null;
   #changed: (room: string, ticks: Ticks) => void;
-  #rooms = new Map<string, { epoch: string; ticks: Ticks }>();
+  #rooms = new Map<string, { epoch?: string; ticks: Ticks }>(); // without an epoch, only a push has named the room
   #owed = new Map<string, number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -27,19 +28,27 @@ export class Receipts {
   get(room: string): Ticks | undefined {
     return this.#rooms.get(room)?.ticks;
   }
-  /** Takes how a room stands, from the list or from a page of its log. A room that has lost an ack says so here. */
-  stands({ room, epoch, ticks, head = 0, acked = 0 }: wire.Conversation): void {
+  /** Applies a conversation or a page of history. Either shows whether the server still needs an `ack`. */
+  update({ room, epoch, ticks, head = 0, acked = 0 }: wire.Conversation): void {
     if (!epoch) return;
-    if (!ticks) return void this.#rooms.delete(room);
-    if (this.#rooms.get(room)?.epoch !== epoch) this.#rooms.set(room, { epoch, ticks: { delivered: 0, read: 0 } });
+    if (!ticks) return this.remove(room);
+    if ((this.#rooms.get(room)?.epoch ?? epoch) !== epoch) this.remove(room);
+    this.#rooms.set(room, { epoch, ticks: this.get(room) ?? NONE });
     this.push({ ...ticks, room });
     if (head > acked) this.got(room, head);
   }
   push({ room = "", delivered = 0, read = 0 }: wire.Ticks): void {
-    const known = this.#rooms.get(room);
-    if (!known || (delivered <= known.ticks.delivered && read <= known.ticks.read)) return;
+    const known = this.#rooms.get(room) ?? { ticks: NONE };
+    if (delivered <= known.ticks.delivered && read <= known.ticks.read) return;
     known.ticks = { delivered: Math.max(delivered, known.ticks.delivered), read: Math.max(read, known.ticks.read) };
+    this.#rooms.set(room, known);
     this.#changed(room, known.ticks);
+  }
+  /** Forgets the ticks of a room. */
+  remove(room: string): void {
+    const had = this.get(room) ?? NONE;
+    this.#rooms.delete(room);
+    if (had !== NONE) this.#changed(room, NONE);
   }
   got(room: string, offset: number): void {
     if (!this.#rooms.has(room)) return;
@@ -65,6 +74,6 @@ export class Receipts {
   /** Another user is connected. */
   clear(): void {
     this.end();
-    this.#rooms.clear();
+    for (const room of [...this.#rooms.keys()]) this.remove(room);
   }
 }

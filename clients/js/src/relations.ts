@@ -2,6 +2,7 @@ import { type MusterError, asError } from "./error.js";
 import { portions } from "./frame.js";
 import type { Session } from "./session.js";
 import type * as wire from "./wire.js";
+import type { WriteQueue } from "./writes.js";
 
 type Caller = Pick<Session, "call">;
 
@@ -19,17 +20,15 @@ export async function listContacts(muster: Caller): Promise<wire.ContactRow[]> {
 }
 
 /** Blocks or unblocks as many users as there is room for. The error names the others. */
-export async function setBlocks(muster: Caller, change: "add" | "remove", users: (string | string[])[]): Promise<void> {
+export async function setBlocks(writes: WriteQueue, change: "add" | "remove", users: string[]): Promise<void> {
+  const parts = portions(users, BLOCK).map((part) => writes.add("block", { [change]: part }));
   let over: MusterError | undefined;
-  for (const part of portions(users.flat(), BLOCK)) {
-    try {
-      await muster.call("block", { [change]: part });
-    } catch (thrown) {
-      const error = asError(thrown);
-      if (!error.users) throw error;
-      error.users.unshift(...(over?.users ?? []));
-      over = error;
-    }
+  for (const result of await Promise.allSettled(parts)) {
+    if (result.status === "fulfilled") continue;
+    const error = asError(result.reason);
+    if (!error.users) throw error;
+    error.users.unshift(...(over?.users ?? []));
+    over = error;
   }
   if (over) throw over;
 }

@@ -1,11 +1,12 @@
-const BACKOFF_MS = { min: 200, max: 20_000 };
+const MIN_BACKOFF_MS = 200;
+const MAX_BACKOFF_MS = 20_000;
 
 /**
  * Returns the delay before attempt `n`, counted from 0: a random time of up to 200 ms · 2^n, capped at 20 s, and at
  * least `retryAfterMs`.
  */
 export function backoff(n: number, retryAfterMs = 0, random: () => number = Math.random): number {
-  const cap = Math.min(BACKOFF_MS.max, BACKOFF_MS.min * 2 ** Math.min(n, 16));
+  const cap = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(n, 16));
   return Math.max(retryAfterMs, random() * cap);
 }
 
@@ -28,6 +29,7 @@ export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise
   if (!signal) return promise;
   return new Promise((resolve, reject) => {
     const aborted = () => reject(reasonOf(signal));
+    if (signal.aborted) aborted();
     signal.addEventListener("abort", aborted, { once: true });
     promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", aborted));
   });

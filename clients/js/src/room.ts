@@ -1,6 +1,6 @@
 import { compare } from "./frame.js";
 import type { Position } from "./outbox.js";
-import type { Message } from "./sending.js";
+import type { Message } from "./unsent.js";
 import type * as wire from "./wire.js";
 
 /** The occupants who entered, changed or left. */
@@ -11,7 +11,7 @@ export interface RoomChange {
 }
 
 /** An entered room, with its occupants and, if it is persistent, its messages. See {@link Muster#enter}. */
-export class Room {
+export class Room<Body = unknown> {
   /**
    * The occupants by user ID. In `merged` mode, the map fills automatically, one page at a time. In `counted` mode, it
    * is empty: use {@link Muster#window}.
@@ -23,10 +23,12 @@ export class Room {
   /** @internal While the names of a merged room are read: those known before, who stay until the last page. */
   unseen: Set<string> | undefined = undefined;
   ver: number[] | undefined = undefined;
-  /** The latest log entries in order, followed by this user's unsent messages. Every change creates a new array. */
-  messages: readonly Message[] = [];
+  /** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */
+  messages: readonly Message<Body>[] = [];
   /** Whether older messages exist. Load them with {@link Muster#older}. */
   more = false;
+  /** Whether `messages` ends before the latest entry after a jump. Load more with {@link Muster#newer}. */
+  newer = false;
   /** The position of the last entry received. Pass it to {@link Muster#enter} as `after` to resume from there. */
   position: Position | undefined = undefined;
   id: string;
@@ -51,27 +53,19 @@ export class Room {
     return difference(before, [...this.occupants.values()], gone);
   }
 
-  /** @internal Takes a page of a merged room's names; nothing if it does not fit what the pushes have said. */
-  page({ mode, ver, occupants = [], more }: wire.RoomWindowReply): RoomChange | undefined {
-    if (!this.unseen || mode !== "merged" || !ver || compare(ver, this.ver) < 0) return undefined;
-    for (const o of occupants) this.unseen.delete(o.user);
-    const gone = more ? [] : [...this.unseen].filter((user) => this.occupants.has(user));
-    if (!more) this.unseen = undefined;
-    return this.#take(difference(this.occupants, occupants, gone));
-  }
-
   /** Applies a pushed change and returns the difference, or undefined if the push is outdated. */
   apply(push: Omit<wire.RoomPush, "room">): RoomChange | undefined {
     if (push.ver && compare(push.ver, this.ver) <= 0) return undefined;
     if (push.all) return this.reset({ ...push, occupants: push.enter });
     this.ver = push.ver ?? this.ver;
     this.mode = push.mode;
-    const change = this.#take({ enter: push.enter ?? [], update: push.update ?? [], leave: push.leave ?? [] });
+    const change = this.merge({ enter: push.enter ?? [], update: push.update ?? [], leave: push.leave ?? [] });
     this.count = push.count ?? (this.mode ? 0 : this.occupants.size);
     return change;
   }
 
-  #take(change: RoomChange): RoomChange {
+  /** @internal Applies a change to the occupants, and returns it. */
+  merge(change: RoomChange): RoomChange {
     for (const o of [...change.enter, ...change.update]) {
       this.occupants.set(o.user, o);
       this.unseen?.delete(o.user);
@@ -81,7 +75,8 @@ export class Room {
   }
 }
 
-function difference(before: Map<string, wire.Occupant>, now: wire.Occupant[], gone: string[]): RoomChange {
+/** @internal Returns how a list of occupants differs from the known ones. */
+export function difference(before: Map<string, wire.Occupant>, now: wire.Occupant[], gone: string[]): RoomChange {
   return {
     enter: now.filter((o) => !before.has(o.user)),
     update: now.filter((o) => before.has(o.user) && JSON.stringify(o) !== JSON.stringify(before.get(o.user))),

@@ -3,20 +3,20 @@ import type { Answer, Method, Params, Socket } from "./conn.js";
 import { MusterError, asError } from "./error.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
-import { Stream, beside } from "./stream.js";
 import { Token, type TokenSource } from "./token.js";
-import { type Transport, Transports } from "./transports.js";
+import type { Transport, Transports } from "./transports.js";
 import type * as wire from "./wire.js";
 
 const PROTOCOL = "muster.v1.json";
 const REFUSED = [101, 4504]; // the token
 const EXPIRED = [109, 4013];
-const WISHES = [103, 106, 107, 125, 4507, ...UNREADABLE]; // perhaps refused for one of many wishes
+const SUBSCRIPTION_ERRORS = [103, 106, 107, 125, 4507, ...UNREADABLE]; // one user or room can cause these
+const WRONG_URL = /(response:|HTTP) ([23]..|40[045]|410)/; // a server answers there, and it is not Muster
 const STEADY_MS = 10_000; // a conn that lived so long starts the back-off anew
 
 /**
- * The connection state. While `waiting`, the client retries at `retry_at`. Once `closed`, it does not reconnect, and
- * `code` and `reason` explain why unless you called {@link Muster#close} or {@link Muster#bye}.
+ * The connection state. While `waiting`, the client retries at `retry_at`. Once `closed`, it does not reconnect.
+ * `reason` explains the last failure, unless you called {@link Muster#close} or {@link Muster#bye}.
  */
 export interface Connection {
   state: "idle" | "connecting" | "connected" | "waiting" | "closed";
@@ -36,18 +36,22 @@ export interface Owner {
   welcome(conn: Conn, reply: wire.ConnectReply): void;
   push(conn: Conn, push: wire.Push): void;
   pong(conn: Conn): wire.Command;
+  /** The client has a token, and is about to connect with it. */
+  dialing?(token: string): void;
+  /** The session has a new token, which forbids the commands in `denied`. */
+  refreshed(conn: Conn, denied: string[]): void;
   /** Nothing that was told can be confirmed any more. */
   lost(): void;
   /** A connect failed. Perhaps the session has begun anew, and only the answer that says so is lost. */
   doubt(error: MusterError): void;
   /** Drops what was stored, if a connect was refused for that; true: the next one may succeed. */
-  mend(reason: string): boolean;
+  mend?(reason: string): boolean;
   /**
    * Another client has this session. Returns whether to go on with a new one at once, or when the page is looked at.
    */
   replaced(): "now" | "later";
   /** It is over, until connect is called again. */
-  ended(): void;
+  ended(code?: number): void;
   say(connection: Connection): void;
   error(error: unknown): void;
 }
@@ -58,13 +62,15 @@ export class Session {
   #socket: SocketClass | undefined;
   #url: string | undefined;
   #token: Token;
-  #transports: Transports;
+  #transports: Transports | undefined; // without it, only WebSockets are used
   #next: Conn | { discard(code?: number): void } | null = null; // being opened
   #timer?: ReturnType<typeof setTimeout>; // for the next dial
   #pace = new Pace();
   #tries = 0;
   #ends = 0; // how often it was closed
   #refusals = 0; // of tokens, in a row
+  #unreachable: number | undefined = 0; // attempts that reached no server; undefined once one has connected
+  #causes = new Set<string>(); // why the transports of this attempt failed
   #plain = false; // the last connect was refused, and perhaps not for itself
   #waiting: { resolve(): void; reject(error: Error): void }[] = []; // for the connection
   #clock: { server_at: number; at: number } | null = null; // the server's clock when performance.now() was at
@@ -74,8 +80,8 @@ export class Session {
   /** That of conn, or of the last one. */
   transport: Transport = "websocket";
 
-  constructor(owner: Owner, token: TokenSource, transport: Transport | "auto", socket?: SocketClass, url?: string) {
-    this.#transports = new Transports(transport);
+  constructor(owner: Owner, token: TokenSource, socket?: SocketClass, url?: string, transports?: Transports) {
+    this.#transports = transports;
     this.#owner = owner;
     this.#token = new Token(token);
     this.#socket = socket;
@@ -101,18 +107,20 @@ export class Session {
   async dial(): Promise<void> {
     clearTimeout(this.#timer);
     if (this.#next || this.connection.state === "closed") return;
-    if (!this.conn && this.connection.state !== "connecting") this.say({ state: "connecting" });
+    const { state, reason } = this.connection;
+    if (!this.conn && state !== "connecting") this.say({ state: "connecting", reason });
     const placeholder = (this.#next = { discard() {} }); // one dial at a time, also while the token comes
     try {
       const token = this.#token.current ?? (await this.#token.fetch());
       if (this.#next !== placeholder) return;
       this.#token.current = token;
-      const transport = this.#transports.next;
+      this.#owner.dialing?.(token);
+      const transport = this.#transports?.next ?? "websocket";
       const Socket = transport === "sse" ? undefined : (this.#socket ?? (await nodeSocket()));
       if (this.#next !== placeholder) return;
       const socket = Socket
         ? open(Socket, this.url)
-        : new Stream(beside(this.url, "sse"), () => this.#token.current ?? token);
+        : (this.#transports as Transports).openStream(this.url, () => this.#token.current ?? token);
       this.#next = new Conn(socket, this.#pace, {
         open: (conn) => this.#open(conn, token, transport),
         push: (conn, push) => this.#push(conn, push),
@@ -171,14 +179,17 @@ export class Session {
   #welcome(conn: Conn, reply: wire.ConnectReply, transport: Transport): void {
     this.transport = transport;
     const probe = async () => open(this.#socket ?? (await nodeSocket()), this.url);
-    this.#transports.worked(transport, probe, () => this.conn && void this.dial());
+    this.#transports?.worked(transport, probe, () => this.conn && void this.dial());
     conn.openedAt = Date.now();
+    conn.revision = reply.revision ?? 0;
     conn.expectPings(reply.ping_ms);
     this.conn?.handOver();
     this.conn?.discard(); // make before break: the new socket is there
     this.conn = conn;
     this.#next = null;
     this.#refusals = 0;
+    this.#unreachable = undefined;
+    this.#causes.clear();
     this.#plain = false;
     clearTimeout(this.#timer);
     const { server_at, exp_at } = reply;
@@ -210,14 +221,18 @@ export class Session {
       this.#owner.lost();
     } else return;
     const part = conn.parting;
-    if (opening && this.#transports.failed(!!part?.code)) return void this.dial();
-    if (part) [code, reason] = [part.code || code, part.reason || reason];
-    if (opening && this.#owner.mend(reason)) return this.#retry(code, reason);
+    const answered = !!part?.code || (code >= 4000 && code !== 4012); // the client reports silence as 4012
+    if (opening && !answered) this.#causes.add(conn.cause || part?.reason || reason);
+    if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
+    if (part) [code, reason] = [part.code || code, (opening && conn.cause) || part.reason || reason];
+    if (opening && !answered) reason = this.#explainUnreachable();
+    this.#causes.clear();
+    if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
     if (code === TOO_FAST) this.#pace.slower();
-    this.#plain = opening && !this.#plain && WISHES.includes(code);
-    if (this.#plain) return void this.dial(); // then each wish is refused by itself
+    this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
+    if (this.#plain) return void this.dial(); // then each subscription is refused by itself
     const refused = REFUSED.includes(code);
     if (refused || EXPIRED.includes(code)) {
       this.#token.current = null;
@@ -233,11 +248,25 @@ export class Session {
     this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
   }
 
+  /** Returns why an attempt reached no server. Before the first connection, that is also an error. */
+  #explainUnreachable(): string {
+    const causes = [...this.#causes].filter(Boolean).join("; ") || "the connection failed";
+    const message = `cannot connect to ${this.url.split("?")[0]}: ${causes}`;
+    if (this.#unreachable === undefined) return message;
+    const error = new MusterError({ name: "UNREACHABLE", message, retryable: true });
+    if (!this.#unreachable++) this.#owner.error(error);
+    if (this.#unreachable > 2 && WRONG_URL.test(causes)) this.#rejectWaiting(error);
+    return message;
+  }
+  #rejectWaiting(error: Error): void {
+    for (const { reject } of this.#waiting.splice(0)) reject(error);
+  }
+
   /** Who waits for the connection may have to sign in first, and hears of it. It is tried again all the same. */
   #unauthorized(code: number, message: string): void {
     const error = new MusterError({ code, name: "UNAUTHORIZED", message, retryable: true });
     this.#owner.error(error);
-    if (this.#refusals >= 2) for (const { reject } of this.#waiting.splice(0)) reject(error);
+    if (this.#refusals >= 2) this.#rejectWaiting(error);
   }
 
   #retry(code: number, reason: string, retryAfterMs?: number, slower = 1): void {
@@ -257,9 +286,9 @@ export class Session {
   end(error: Error, connection: Connection, code?: number): void {
     this.#token.current = null; // the next connect may be another user's
     this.#ends++;
-    this.#owner.ended();
+    this.#owner.ended(connection.code);
     this.drop(code);
-    for (const { reject } of this.#waiting.splice(0)) reject(error);
+    this.#rejectWaiting(error);
     this.say(connection);
   }
 
@@ -267,21 +296,23 @@ export class Session {
   drop(code?: number): void {
     clearTimeout(this.#timer);
     this.#token.drop();
-    this.#transports.drop();
+    this.#transports?.drop();
     this.#next?.discard(code);
     this.conn?.discard(code);
     this.#next = this.conn = null;
     this.#owner.lost();
   }
 
+  /** Throws unless the client is connected or trying to connect. */
+  assertStarted(): void {
+    const { code, reason } = this.connection;
+    if (!this.begun) throw new MusterError({ code, name: "NOT_CONNECTED", message: reason || "call connect first" });
+  }
   /** Resolves once connected; with limit it rejects after 10 s. */
   up(limit = true): Promise<void> {
     if (this.conn) return Promise.resolve();
-    if (!this.begun) {
-      const { code, reason } = this.connection;
-      return Promise.reject(new MusterError({ code, name: "NOT_CONNECTED", message: reason || "call connect first" }));
-    }
     return new Promise((resolve, reject) => {
+      this.assertStarted();
       let timer: ReturnType<typeof setTimeout> | undefined;
       const waiter = {
         resolve: () => (clearTimeout(timer), resolve()),
@@ -289,7 +320,8 @@ export class Session {
       };
       const late = () => {
         this.#waiting = this.#waiting.filter((w) => w !== waiter);
-        reject(new MusterError({ name: "NOT_CONNECTED", message: "no connection to the server", retryable: true }));
+        const message = this.connection.reason || "no connection to the server";
+        reject(new MusterError({ name: "NOT_CONNECTED", message, retryable: true }));
       };
       if (limit) timer = setTimeout(late, ANSWER_MS);
       this.#waiting.push(waiter);
@@ -297,9 +329,11 @@ export class Session {
   }
   async call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
     while (!this.conn) await this.up(); // it may be gone before this goes on
-    const ends = this.#ends;
+    const [conn, ends] = [this.conn, this.#ends];
     try {
-      return await this.conn.call(method, params, onPart);
+      const reply = await conn.call(method, params, onPart);
+      if (method === "refresh") this.#owner.refreshed(conn, (reply as wire.RefreshReply).denied ?? []);
+      return reply;
     } catch (error) {
       if (error instanceof HeldBack && ends === this.#ends) return this.call(method, params, onPart);
       throw error;

@@ -22,17 +22,20 @@ export class SafeStore implements Store {
     return this.#memory.get(key) ?? this.#try(() => this.#store?.getItem(this.#prefix + key)) ?? null;
   }
   setItem(key: string, value: string): void {
-    const kept = this.#try(() => {
-      this.#store?.setItem(this.#prefix + key, value);
-      return !!this.#store;
-    });
-    if (kept) return void this.#memory.delete(key);
+    if (this.keep(key, value)) return void this.#memory.delete(key);
     this.removeItem(key); // or a reload would bring back what was there before
     this.#memory.set(key, value);
   }
-  /** Keeps a text in the store alone; what does not fit leaves there what was before. */
-  keep(key: string, value: () => string): void {
-    this.#try(() => this.#store?.setItem(this.#prefix + key, value()));
+  /** Keeps a text in the store alone; what does not fit leaves there what was before. Returns whether it fit. */
+  keep(key: string, value: string): boolean {
+    return !!this.#try(() => {
+      this.#store?.setItem(this.#prefix + key, value);
+      return this.#store;
+    });
+  }
+  /** Whether values can outlive the client. */
+  get persistent(): boolean {
+    return !!this.#store;
   }
   removeItem(key: string): void {
     this.#memory.delete(key);

@@ -29,8 +29,10 @@ export class Stream implements Socket {
   constructor(url: string, token: () => string) {
     this.#url = url;
     this.#token = token;
-    const broken = () => this.#end(1006);
-    this.#listen().then(broken, broken);
+    this.#listen().then(
+      (reason) => this.#end(1006, reason),
+      (error) => this.#end(1006, error?.cause?.message || error?.message),
+    );
   }
 
   send(line: string): void {
@@ -48,10 +50,11 @@ export class Stream implements Socket {
     this.onclose?.({ code, reason });
   }
 
-  async #listen(): Promise<void> {
+  /** Reads the stream until it ends. Resolves to the HTTP status if the response was not a stream of Muster. */
+  async #listen(): Promise<string> {
     const headers = { Accept: "text/event-stream" };
     const response = await fetch(this.#url, { headers, cache: "no-store", signal: this.#over.signal });
-    if (!response.ok || !response.body) return;
+    if (!response.ok || !response.body) return `HTTP ${response.status}`;
     const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
     let rest = "";
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
@@ -59,6 +62,7 @@ export class Stream implements Socket {
       rest = events.pop() ?? "";
       for (const event of events) this.#take(event);
     }
+    return this.#key ? "" : `HTTP ${response.status}`;
   }
   #take(event: string): void {
     const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];

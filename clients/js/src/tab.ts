@@ -12,10 +12,8 @@ export function newId(): string {
 
 /** Returns a new UUIDv7 for a time in Unix milliseconds. */
 export function messageId(ms: number): string {
-  const random = newId();
-  const variant = ((parseInt(random.slice(0, 1), 16) & 3) | 8).toString(16);
-  const hex = `${Math.floor(ms).toString(16).padStart(12, "0")}7${random.slice(1, 4)}${variant}${random.slice(4, 19)}`;
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
+  const hex = Math.floor(ms).toString(16).padStart(12, "0") + newId();
+  return hex.replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
 
 /** @internal The time of a UUIDv7, in Unix ms. */
@@ -99,10 +97,9 @@ export class Tab {
     (channel as { unref?(): void }).unref?.(); // Node's would keep the process
     return channel;
   }
-  /** The page is done with the device; the next one in this tab need not ask for it. */
+  /** Stops answering for the device. */
   release(): void {
     this.#channel?.close();
     this.#channel = undefined;
-    this.set("free", "1");
   }
 }

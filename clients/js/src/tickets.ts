@@ -1,45 +1,58 @@
 import type { Host } from "./host.js";
-import { once } from "./once.js";
+import { request } from "./requests.js";
 import type * as wire from "./wire.js";
 
-/** @internal The user's tickets. Pushes tell of them; what a lost connection has missed is asked for. */
+/** @internal The user's matchmaking tickets. Pushes report their changes, and each reconnect fetches them again. */
 export class Tickets {
   #client: Host;
   #known = new Map<string, { ticket: wire.Ticket; at: number }>(); // by pool
-  #clock = 0; // counts news: an answer may be older than a push that came before it
+  #clock = 0; // counts changes, because a reply can be older than a push that arrived before it
+  #wantsAll = false; // the application has asked for the tickets of other devices too
 
   constructor(client: Host) {
     this.#client = client;
   }
 
-  async queue(how: wire.QueueJoin): Promise<wire.Ticket> {
-    const asked = this.#clock;
-    const ticket = await once(this.#client.session, "queue.join", how, {});
-    if (this.#known.get(ticket.pool)?.ticket.id === ticket.id) this.take(ticket, asked);
-    else this.take(ticket);
+  get open(): wire.Ticket[] {
+    return [...this.#known.values()].map(({ ticket }) => ticket).filter((ticket) => ticket.state !== "ended");
+  }
+  async queue(how: wire.QueueJoin, signal: AbortSignal | undefined): Promise<wire.Ticket> {
+    const askedAt = this.#clock;
+    const ticket = await this.#client.write("queue.join", how, { signal });
+    const isNew = ticket.id > (this.#known.get(ticket.pool)?.ticket.id ?? 0);
+    this.apply(ticket, isNew ? this.#clock : askedAt);
     return ticket;
   }
-  async mine(): Promise<wire.LobbyMineReply> {
-    const asked = this.#clock;
-    const mine = await once(this.#client.session, "lobby.mine", {}, {});
-    for (const ticket of mine.tickets ?? []) this.take(ticket, asked);
-    for (const ticket of this.#open()) {
-      if (!mine.tickets?.some((t) => t.pool === ticket.pool)) this.take({ ...ticket, state: "ended" }, asked);
+  mine(): Promise<wire.LobbyMineReply> {
+    this.#wantsAll = true;
+    return this.#load();
+  }
+  async #load(): Promise<wire.LobbyMineReply> {
+    const { session } = this.#client;
+    const askedAt = this.#clock;
+    const mine = await request(session, "lobby.mine", {});
+    const { tickets = [], ended = [] } = mine;
+    for (const ticket of this.open) {
+      if (tickets.some(({ pool, id }) => pool === ticket.pool && id === ticket.id)) continue;
+      const reason = ticket.until <= session.serverTime() ? "expired" : "gone"; // unless the server still knows it
+      const last = ended.find(({ pool, id }) => pool === ticket.pool && id === ticket.id);
+      this.#set({ ...ticket, state: "ended", reason, ...last }, askedAt, askedAt);
     }
+    for (const ticket of tickets) this.apply(ticket, askedAt);
     return mine;
   }
-  #open(): wire.Ticket[] {
-    return [...this.#known.values()].map((k) => k.ticket).filter((ticket) => ticket.state !== "ended");
+  /** Applies a push, or the reply to a request from an earlier time. */
+  apply(ticket: wire.Ticket, askedAt = this.#clock): void {
+    this.#set(ticket, askedAt, ++this.#clock);
   }
-  /** Takes a push, or the answer to what was asked at a moment. */
-  take(ticket: wire.Ticket, asked = this.#clock): void {
+  #set(ticket: wire.Ticket, askedAt: number, at: number): void {
     const known = this.#known.get(ticket.pool);
-    if (known && known.at > asked) return;
-    this.#known.set(ticket.pool, { ticket, at: ++this.#clock });
+    if (known && known.at > askedAt) return;
+    this.#known.set(ticket.pool, { ticket, at });
     if (JSON.stringify(known?.ticket) !== JSON.stringify(ticket)) this.#client.emit("ticket", ticket);
   }
   connected(): void {
-    if (this.#open().length) this.mine().catch((error) => this.#client.error(error));
+    if (this.#wantsAll || this.open.length) this.#load().catch((error) => error.code && this.#client.error(error));
   }
   clear(): void {
     this.#known.clear();

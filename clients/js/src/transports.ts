@@ -1,4 +1,5 @@
 import { ANSWER_MS, type Socket } from "./conn.js";
+import { Stream, beside } from "./stream.js";
 
 /** How the client connects: over a WebSocket, or with server-sent events and POST requests. */
 export type Transport = "websocket" | "sse";
@@ -27,6 +28,10 @@ export class Transports {
   get next(): Transport {
     if (!this.#other) return this.#first;
     return this.#first === "sse" ? "websocket" : "sse";
+  }
+  /** Opens a socket of server-sent events, given the URL of the WebSocket. */
+  openStream(url: string, token: () => string): Socket {
+    return new Stream(beside(url, "sse"), token);
   }
   /** A socket has not come to a session. Returns whether the attempt goes on at once. */
   failed(answered: boolean): boolean {

@@ -141,6 +141,15 @@ export class View {
     }
   }
 
+  /** @internal Forgets all presence, because it was another user's view. Users who are watched by ID stay watched. */
+  clear(): void {
+    for (const [user, row] of [...this.#users]) {
+      row.ver = undefined;
+      if (row.contact) this.#gone(user);
+      else this.#put(row, unknown(user));
+    }
+  }
+
   #put(row: Row, p: wire.Presence): void {
     const previous = row.presence;
     const presence: Presence = Object.freeze({

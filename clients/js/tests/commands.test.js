@@ -10,8 +10,10 @@ for (const [name, method, params, retried, id] of [
   ["roomMute", "room.mute", { room: "a:b", users: ["bob"], client_id: "mine" }, true, /^mine$/],
   ["queueLeave", "queue.leave", { pool: "duel" }, true, /^[\da-f-]{36}$/],
   ["queueLeave", "queue.leave", { pool: "duel", client_id: "mine" }, true, /^mine$/],
-  ["roomEnd", "room.end", { room: "a:b" }, true, /^$/],
-  ["read", "read", { room: "a:b", offset: 1, client_id: "mine" }, false, /^mine$/],
+  ["roomEnd", "room.end", { room: "a:b" }, true, /^[\da-f-]{36}$/],
+  ["read", "read", { room: "a:b", offset: 1, client_id: "mine" }, true, /^mine$/],
+  ["roomMembers", "room.members", { room: "a:b" }, false, /^$/],
+  ["roomGet", "room.get", { room: "a:b" }, true, /^$/],
 ]) {
   test(`commands.${name}(${JSON.stringify(params)}) retries as the schema declares`, async () => {
     const m = client();

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import assert from "node:assert/strict";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { Socket, Store, client, page, pass, turn, up, welcome } from "./harness.js";
+import { Socket, Store, client, page, pass, turn, up, welcome, withoutId } from "./harness.js";
 
 /** The server's side of alice's conversations: their logs, and how far she has read them. */
 class Talks {
@@ -294,6 +294,8 @@ test("a read position that a server has forgotten is said again, also by the nex
   m.close();
 
   forget();
+  const saved = JSON.stringify({ user: "alice", rooms: { "team:a": ["a", 8] } }); // the format of earlier releases
+  storage.setItem("muster.read", saved);
   const next = listener({ storage });
   s = await up(next, { conversations: talks.page() });
   assert.equal(next.conversations[0].read, 8);
@@ -302,6 +304,7 @@ test("a read position that a server has forgotten is said again, also by the nex
   next.close();
   talks.rooms.get("team:a").epoch = "b"; // it was restored: other messages stand there
   forget();
+  storage.setItem("muster.read", saved);
   const last = listener({ storage });
   s = await up(last, { conversations: talks.page() });
   assert.deepEqual([last.conversations[0].read, s.of("read")], [3, []]);
@@ -369,7 +372,7 @@ test("without the option a room can be read as well", async () => {
   const s = await up(m);
   m.read("team:b");
   await turn();
-  assert.deepEqual([s.of("connect")[0].connect.conversations, s.of("read").map((c) => c.read)],
+  assert.deepEqual([s.of("connect")[0].connect.conversations, s.of("read").map((c) => withoutId(c.read))],
     [undefined, [{ room: "team:a", offset: 7 }]]);
   s.say({ id: s.of("read")[0].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
   await turn();

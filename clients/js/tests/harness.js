@@ -51,6 +51,9 @@ export class Store {
   }
 }
 
+/** Returns the parameters of a write without its generated ID. */
+export const withoutId = ({ client_id, ...params }) => params;
+
 export const turn = async () => {
   for (let i = 0; i < 30; i++) await Promise.resolve();
 };

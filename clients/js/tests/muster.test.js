@@ -2,7 +2,7 @@ import { test } from "node:test";
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { MusterError, Outbox, Room, View, backoff, compare, decode, messageId, portions, positionIn, verdict } from "../dist/muster.js";
-import { Socket, Store, client, entries, outboxPush, pass, reader, step, turn, up, welcome } from "./harness.js";
+import { Socket, Store, client, entries, outboxPush, pass, reader, step, turn, up, welcome, withoutId } from "./harness.js";
 
 test("decode takes one object a line and skips what is none", () => {
   assert.deepEqual(decode('{"id":1}\n\n{"push":{}}\nnonsense\n[1]\n{}'), [{ id: 1 }, { push: {} }, {}]);
@@ -150,6 +150,7 @@ test("connect declares everything and the reply fills the view", async () => {
   const { attempt, device_id, ...sent } = s.of("connect")[0].connect;
   assert.deepEqual(sent, {
     token: "t", class: "web", idle_ms: 0, watch: ["bob", "carol"], rooms: [{ room: "lobby", info: { page: 1 } }], grace_ms: 9_000, client: "muster.js",
+    resends: false,
   });
   assert.match(device_id, /^[0-9a-f]{32}$/);
   assert.equal(attempt, 1_790_000_000_000);
@@ -274,21 +275,25 @@ test("query answers once, in parts, and watches nothing", async () => {
   assert.deepEqual(m.watched, []);
 });
 
-test("errors are typed; a lost connection rejects what waits", async () => {
+test("errors are typed; a lost connection rejects a request, and a change waits for the next one", async () => {
   const m = client();
   const s = await up(m);
   const refused = m.setStatus({ state: "asleep" });
   await turn();
   s.say({ id: s.of("status")[0].id, error: { code: 107, name: "BAD_REQUEST", message: "no such state" } });
   await assert.rejects(refused, (e) => e instanceof MusterError && e.code === 107 && e.name === "BAD_REQUEST" && !e.retryable);
-  const lost = m.setInvisible();
+  const [change, lost] = [m.setInvisible(), m.ping()];
   await turn();
-  assert.deepEqual(s.of("status")[1].status, { state: "invisible" });
+  assert.deepEqual(withoutId(s.of("status")[1].status), { state: "invisible" });
   s.break();
   await assert.rejects(lost, { name: "DISCONNECTED", retryable: true });
-  const unanswered = m.setStatus({ state: "away" });
+  const unanswered = m.ping();
   await pass(10_000);
   await assert.rejects(unanswered, { name: "NOT_CONNECTED" });
+  const next = await welcome(Socket.all.at(-1));
+  assert.deepEqual(next.of("status")[0].status, s.of("status")[1].status);
+  next.say({ id: next.of("status")[0].id, status: {} });
+  await change;
   await assert.rejects(client().ping(), { name: "NOT_CONNECTED" });
 });
 
@@ -297,7 +302,7 @@ test("being seen again brings back the status that was set", async () => {
   const s = await up(m, { self: { invisible: true, claims: [{ id: "manual", state: "dnd", text: "in a call", tomorrow: "new", priority: 90 }] } });
   m.setInvisible(false).catch(() => {});
   await turn();
-  assert.deepEqual(s.of("status")[0].status, { state: "dnd", text: "in a call", tomorrow: "new" });
+  assert.deepEqual(withoutId(s.of("status")[0].status), { state: "dnd", text: "in a call", tomorrow: "new" });
 });
 
 test("being seen again leaves a status its end", async () => {
@@ -307,7 +312,7 @@ test("being seen again leaves a status its end", async () => {
   await pass(10_000);
   m.setInvisible(false).catch(() => {});
   await turn();
-  assert.deepEqual(s.of("status")[0].status, { state: "away", emoji: "x", ttl_ms: 3_590_000 });
+  assert.deepEqual(withoutId(s.of("status")[0].status), { state: "away", emoji: "x", ttl_ms: 3_590_000 });
 });
 
 test("a final close code ends it, and calls say so", async () => {
@@ -616,6 +621,7 @@ test("rooms: live occupants, refusal, leave", async () => {
   s.say({ push: { room: { room: "lobby", ver: [1, 2], leave: [{ user: "bob" }], count: 1 } } });
   assert.deepEqual([...room.occupants.keys()], ["alice", "bob"]);
   assert.deepEqual(m.events("room").filter((r) => r.error).map((r) => [r.room, r.error.code]), [["secret", 103]]);
+  m.leave("secret");
   m.enter("busy");
   await turn();
   s.say({ id: s.of("room.enter")[2].id, error: { code: 128, name: "BUSY", retryable: true, retry_after_ms: 2_000 } });
@@ -707,8 +713,8 @@ test("rooms: more than a connect or a session can have", async () => {
   all.slice(0, 50).forEach((c, i) => s.say({ id: c.id, error: { ...moving, retry_after_ms: 2_000 + i } }));
   s.say({ id: all[50].id, error: { code: 106, name: "LIMIT_EXCEEDED" } });
   await turn();
-  assert.deepEqual(m.events("room").map((r) => [r.room, r.error.code]), [["r100", 106]]);
-  assert.equal(m.room("r100"), undefined);
+  assert.deepEqual(m.events("room").map((r) => [r.room, r.error.code]), [["r97", 106]], "the rooms on screen come first");
+  assert.equal(m.room("r97"), undefined);
   await pass(2_009);
   assert.equal(s.of("room.enter").length, 61, "each is tried again at its own time");
   await pass(2_000);
@@ -1086,7 +1092,7 @@ test("publish: refusals that waiting cannot mend, an abort and the end reject, w
   m.close();
   await turn();
   await pass(1_000);
-  await assert.rejects(last, (e) => e.name === "NOT_CONNECTED" && e.clientId !== "");
+  await assert.rejects(last, (e) => e.name === "CLOSED" && e.clientId !== "");
   const ids = new Set(Array.from({ length: 500 }, () => messageId(1_790_000_000_000)));
   assert.equal(ids.size, 500);
 });
@@ -1097,7 +1103,7 @@ test("contacts, blocks and the rest", async () => {
   const answers = (method, ...replies) => replies.forEach((r, i) => s.say({ id: s.of(method).at(i - replies.length).id, [method]: r }));
   const asked = m.contact("bob", "subscribe");
   await turn();
-  assert.deepEqual(s.of("contact")[0].contact, { user: "bob", action: "subscribe" });
+  assert.deepEqual(withoutId(s.of("contact")[0].contact), { user: "bob", action: "subscribe" });
   answers("contact", { contact: { user: "bob", pending_out: true } });
   assert.deepEqual(await asked, { user: "bob", pending_out: true });
   const list = m.contacts();
@@ -1149,7 +1155,9 @@ test("what belonged to the session is set again when another one had to begin", 
   s.break();
   await pass(100);
   s = await welcome(Socket.all[2], { session_id: "s2", self: { claims: [{ id: "long" }] } });
-  assert.deepEqual(s.of("claim").map((c) => c.claim), [
+  await say();
+  await say();
+  assert.deepEqual(s.of("claim").map((c) => withoutId(c.claim)), [
     { id: "manual", source: "manual", state: "online", text: "call", ttl_ms: 274_800 },
     { id: "g", source: "game", state: "away" },
   ]);
@@ -1211,11 +1219,11 @@ test("a claim that was lost with its session is set until the server has taken i
   assert.equal(await again(4, { session_id: "s3" }), 1);
   await answer({ error: { code: 123, name: "MOVING", retryable: true, retry_after_ms: 1_000 } });
   const ended = m.endClaim("game");
-  await turn();
+  await pass(1_000);
+  await answer({ claim: {} });
   s.say({ id: s.of("claim.end")[0].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
   await assert.rejects(ended, { code: 102 });
-  await pass(1_000);
-  assert.equal(s.of("claim").length, 1, "it has ended");
+  assert.equal(await again(5, { session_id: "s4" }), 0, "it has ended");
 });
 
 const vectorFolder = new URL("../../testdata/wire/", import.meta.url);
@@ -1253,6 +1261,7 @@ test("what the client sends are commands and fields of the vectors", async () =>
       Object.keys(params ?? {}).forEach((f) => fields.get(method).add(f));
     }
   }
+  fields.get("connect").add("resends"); // newer than the vectors
   const m = reader({ graceMs: 1_000, token: () => "t" });
   m.watch("bob");
   const s = await up(m, { exp_at: Date.now() + 10_000, outbox: { epoch: "e1", entries: entries(1, 1) } });
@@ -1260,9 +1269,10 @@ test("what the client sends are commands and fields of the vectors", async () =>
   m.unwatch("bob");
   m.enter("lobby", { info: { at: "home" } });
   const wanted = [
+    m.publish("dave", { a: 1 }, { class: "normal", ttl_ms: 10_000, collapse_key: "k", ack_mode: "any_device" }),
     m.query(["dave"]), m.setStatus({ state: "dnd", text: "t", emoji: "e", ttl_ms: 10_000 }), m.setInvisible(),
     m.setClaim({ id: "call", source: "call", state: "dnd" }), m.endClaim("call"), m.setAudience({ last_seen: { rule: "nobody" } }), m.away(), m.ping(),
-    m.publish("dave", { a: 1 }, { class: "normal", ttl_ms: 10_000, collapse_key: "k", ack_mode: "any_device" }), m.contact("dave", "approve"), m.contacts(),
+    m.contact("dave", "approve"), m.contacts(),
     m.block("dave"), m.unblock("dave"), m.notifyWhen("dave", 10_000), m.endNotifyWhen("dave"), m.registerPush("fcm", "t"), m.forgetDevice(),
   ];
   wanted.forEach((w) => w.catch(() => {}));
@@ -1271,13 +1281,13 @@ test("what the client sends are commands and fields of the vectors", async () =>
   await turn();
   m.leave("lobby");
   await pass(5_000);
-  m.bye();
+  m.bye(); // which sends the changes that still wait
   const methods = new Set();
   for (const { id, ...command } of s.sent) {
     for (const [method, params] of Object.entries(command)) {
       methods.add(method);
       assert.ok(fields.has(method), `no vector has the command ${method}`);
-      for (const f of Object.keys(params)) assert.ok(fields.get(method).has(f), `no vector of ${method} has ${f}`);
+      for (const f of Object.keys(withoutId(params))) assert.ok(fields.get(method).has(f), `no vector of ${method} has ${f}`);
     }
   }
   assert.equal(methods.size, 21, [...methods].join(" "));

@@ -64,9 +64,10 @@ for (const [name, source] of [
     run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", source());
     writeFileSync(join(app, "module.mts"), `import { Muster } from "muster-client";${program}`);
     writeFileSync(join(app, "common.cts"), `import { Muster } from "muster-client";${program}`);
+    writeFileSync(join(app, "small.cts"), `import { Muster } from "muster-client/presence";${program}`);
     examples.forEach((text, i) => writeFileSync(join(app, `example${i}.mts`), text));
-    tsc(app, "module.mts", "common.cts", ...examples.map((_, i) => `example${i}.mts`));
-    for (const file of ["module.mjs", "common.cjs"])
+    tsc(app, "module.mts", "common.cts", "small.cts", ...examples.map((_, i) => `example${i}.mts`));
+    for (const file of ["module.mjs", "common.cjs", "small.cjs"])
       assert.equal(run(app, process.execPath, file), "idle unknown\n", file);
   });
 }
@@ -84,6 +85,9 @@ import { createElement } from "react";
 import { Muster } from "muster-client";
 import { MusterProvider, usePresence } from "muster-client/react";
 const Bob = () => usePresence("bob").state;
+import { Muster as Small } from "muster-client/presence";
+export const small = createElement(MusterProvider, { client: new Small({ token: "t" }) });
+export const typed = createElement(MusterProvider, { client: new Muster<{ text: string }>({ token: "t" }) });
 export const page = createElement(MusterProvider, { client: new Muster({ token: "t" }) }, createElement(Bob));
 `;
   const files = { "module.mts": hooked, "common.cts": hooked };

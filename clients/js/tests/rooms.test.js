@@ -1,7 +1,7 @@
 // Rooms that last: what is said there arrives once and in order, whatever the network does.
 import { test } from "node:test";
 import assert from "node:assert/strict";
-import { Hall, ROOM, Socket, client, entered, pass, turn, up, welcome } from "./harness.js";
+import { Hall, ROOM, Socket, client, entered, pass, turn, up, welcome, withoutId } from "./harness.js";
 
 function listener(options) {
   const m = client(options);
@@ -160,10 +160,13 @@ test("an edit changes the message that it names, and an entry that tells nothing
 
   const edit = m.edit(room.messages[0], "new");
   const remove = m.delete(room.messages[1]);
-  const [e, d] = s.sent.slice(-2);
-  assert.deepEqual([{ ...e.edit, client_id: "" }, d.delete],
-    [{ room: ROOM, offset: 1, body: "new", client_id: "" }, { room: ROOM, offset: 2 }]);
-  s.say({ id: e.id, edit: { offset: 66 } }, { id: d.id, delete: { offset: 67 } });
+  const e = s.sent.at(-1);
+  s.say({ id: e.id, edit: { offset: 66 } });
+  await turn();
+  const d = s.sent.at(-1);
+  assert.deepEqual([withoutId(e.edit), withoutId(d.delete), d.epoch],
+    [{ room: ROOM, offset: 1, body: "new" }, { room: ROOM, offset: 2 }, hall.epoch]);
+  s.say({ id: d.id, delete: { offset: 67 } });
   assert.deepEqual([(await edit).offset, (await remove).offset], [66, 67]);
 });
 

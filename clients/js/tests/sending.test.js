@@ -59,7 +59,8 @@ test("what is refused is told to its caller and holds up nothing, nor does one r
   m.cancel(m.room(ROOM).messages[0]);
   assert.equal(await error, "CANCELLED");
   await turn();
-  assert.deepEqual([shown(m), s.of("send").at(-1).send.client_id], [["1 sending"], failed.client_id]);
+  assert.deepEqual([shown(m), sent(s).at(-1)], [["1 sending"], 1]);
+  assert.notEqual(s.of("send").at(-1).send.client_id, failed.client_id, "the rejection of that ID is final");
 });
 
 test("a lost connection costs nothing: the same ids, in order", async () => {
@@ -154,13 +155,13 @@ test("full storage: it is sent all the same, and what was stored before stays so
     throw new DOMException("no", "QuotaExceededError");
   };
   const two = m.send(ROOM, 2);
-  const { unsent } = Object.fromEntries([...storage.items].map(([k, v]) => [k.slice(7), v]));
+  const saved = storage.getItem("muster.writes.alice");
   await new Hall().answer(s);
   assert.equal((await two).offset, 2);
   assert.equal(m.events("error").length, 1);
   Object.assign(storage, { setItem });
   m.close();
-  storage.setItem("muster.unsent", unsent); // as if the page had gone before
+  storage.setItem("muster.writes.alice", saved); // as if the page had gone before
   assert.deepEqual(sent(await up(client({ storage }))), [1]);
 });
 
@@ -187,18 +188,14 @@ test("two tabs with one storage do not send a message twice; one goes on with wh
   const b = client({ storage, deviceId: "b" });
   const t = await up(b);
   await new Hall().answer(s);
-  await pass(60_000);
+  await pass(10_000);
   assert.deepEqual([sent(s), sent(t)], [[1, 2], []]);
   write(a, 3);
   a.close();
-  t.break();
   await pass(1_000);
-  const u = await welcome(Socket.all.at(-1));
-  await pass(10_000);
-  assert.deepEqual(sent(u), []);
-  u.say({});
-  await pass(10_000);
-  assert.deepEqual(sent(u), [3]);
+  assert.deepEqual(sent(t), []);
+  await pass(1_000);
+  assert.deepEqual(sent(t), [3], "without a reconnect");
 });
 
 test("nobody sends what another user has written, and who signs out leaves nothing", async () => {

@@ -91,14 +91,14 @@ export function listen<T>(target: EventTarget, types: string[], take: (detail: T
   return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
 
-/** A part of the client that is there anyway, and that an event tells of. */
-export function part<T>(event: keyof MusterEvents, empty: T, read: (muster: Muster) => T): Source<T> {
+/** A part of the client that is there anyway, and that events report. */
+export function part<T>(events: (keyof MusterEvents)[], empty: T, read: (muster: Muster) => T): Source<T> {
   return {
-    key: event,
+    key: events[0],
     empty,
     begin({ muster }, show) {
       show(read(muster));
-      return { end: listen(muster, [event], () => show(read(muster))) };
+      return { end: listen(muster, events, () => show(read(muster))) };
     },
   };
 }

@@ -5,7 +5,7 @@
 import { type ReactElement, type ReactNode, createContext, createElement, useContext, useEffect } from "react";
 import { useMemo, useRef, useSyncExternalStore } from "react";
 import type { Connection, Conversation, JoinOptions, Lobby, LobbyEvents, LobbyQuery } from "../index.js";
-import type { Muster, MusterEvents, Presence, wire } from "../index.js";
+import type { Muster, MusterEvents, Presence, ReadOptions, wire } from "../index.js";
 import { Hub, type Source, listen } from "./hub.js";
 import * as sources from "./sources.js";
 import type { ConversationView, LobbyView, RoomView } from "./views.js";
@@ -14,9 +14,15 @@ export type * from "./views.js";
 
 const Context = createContext<Muster | undefined>(undefined);
 
-/** Provides a client to the hooks below it, and keeps the client connected while mounted. */
-export function MusterProvider({ client, children }: { client: Muster; children?: ReactNode }): ReactElement {
-  return createElement(Context.Provider, { value: client }, createElement(Connect), children);
+/**
+ * Provides a client to the hooks below it, and keeps the client connected while mounted. With the client of
+ * `muster-client/presence`, you can use all hooks except those for conversations and lobbies.
+ */
+export function MusterProvider({ client, children }: {
+  client: Pick<Muster, "connect" | "watch">;
+  children?: ReactNode;
+}): ReactElement {
+  return createElement(Context.Provider, { value: client as Muster }, createElement(Connect), children);
 }
 /** A first child, as its effect runs before those of the others, which may call the client; a parent's runs after. */
 function Connect(): null {
@@ -25,10 +31,10 @@ function Connect(): null {
 }
 
 /** Returns the client of the nearest {@link MusterProvider}. */
-export function useMuster(): Muster {
+export function useMuster<Body = unknown>(): Muster<Body> {
   const muster = useContext(Context);
   if (!muster) throw new Error("Muster hooks need a <MusterProvider> above them in the component tree");
-  return muster;
+  return muster as Muster<Body>;
 }
 
 /** Returns the connection state. */
@@ -65,8 +71,24 @@ export function useTyping(where: { room: string } | { user: string } | undefined
 }
 
 /** Enters a persistent room and returns its messages. Passing a `user` requires the `conversations` option. */
-export function useConversation(of: string | { user: string } | undefined): ConversationView {
-  return useSource(sources.conversation(of));
+export function useConversation<Body = unknown>(of: string | { user: string } | undefined): ConversationView<Body> {
+  return useSource(sources.conversation(of)) as ConversationView<Body>;
+}
+
+/** Marks the messages of {@link useConversation} as read while the page is visible and the user is active. */
+export function useReadWhileVisible(of: string | { user: string } | undefined, options: ReadOptions = {}): void {
+  const muster = useMuster();
+  const latest = useRef(options.when);
+  useEffect(() => {
+    latest.current = options.when;
+  });
+  const [room, user] = typeof of === "string" ? [of] : [undefined, of?.user];
+  const [idleMs, conditional] = [options.idleMs, !!options.when];
+  useEffect(() => {
+    const target = user ? { user } : room;
+    const when = conditional ? () => latest.current?.() ?? true : undefined;
+    return target ? muster.readWhileVisible(target, { idleMs, when }) : undefined;
+  }, [muster, room, user, idleMs, conditional]);
 }
 
 /** Returns the user's conversations, most recently active first. Requires the `conversations` option. */
@@ -88,11 +110,15 @@ export function useLobbies(query: LobbyQuery | undefined): wire.LobbyPage | unde
 }
 
 /** Calls a handler with the `detail` of each event of the client or a lobby. It does not cause a render. */
-export function useEvent<K extends keyof MusterEvents>(of: Muster, type: K, take: (e: MusterEvents[K]) => void): void;
-export function useEvent<K extends keyof LobbyEvents>(
-  of: Lobby | undefined,
+export function useEvent<K extends keyof MusterEvents, Body = unknown>(
+  of: Muster<Body>,
   type: K,
-  take: (e: LobbyEvents[K]) => void,
+  take: (e: MusterEvents<Body>[K]) => void,
+): void;
+export function useEvent<K extends keyof LobbyEvents, Body = unknown>(
+  of: Lobby<Body> | undefined,
+  type: K,
+  take: (e: LobbyEvents<Body>[K]) => void,
 ): void;
 export function useEvent(of: EventTarget | undefined, type: string, take: (detail: never) => void): void {
   const latest = useRef(take);

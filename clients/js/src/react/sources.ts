@@ -1,5 +1,5 @@
 import type { Connection, Conversation, JoinOptions, Lobby, LobbyQuery, MusterError } from "../index.js";
-import type { MusterEvents, Presence, RoomEvent, RoomOptions, wire } from "../index.js";
+import type { MusterEvents, Presence, RoomEvent, RoomOptions, Stale, wire } from "../index.js";
 import { type Source, listen, part, userKey } from "./hub.js";
 import type { ConversationView, LobbyView, RoomView } from "./views.js";
 
@@ -18,9 +18,9 @@ export const connected: Source<undefined> = {
     return all(() => muster.close());
   },
 };
-export const connection = part<Connection>("state", { state: "idle" }, (muster) => muster.connection);
-export const self = part<wire.Self | undefined>("self", undefined, (muster) => muster.me ?? undefined);
-export const conversations = part<readonly Conversation[]>("conversations", NONE, (muster) => muster.conversations);
+export const connection = part<Connection>(["state"], { state: "idle" }, (muster) => muster.connection);
+export const self = part<wire.Self | undefined>(["self", "state"], undefined, (muster) => muster.me ?? undefined);
+export const conversations = part<readonly Conversation[]>(["conversations"], NONE, (muster) => muster.conversations);
 
 /** The hub shows its changes. */
 export function presence(user: string): Source<Presence> {
@@ -48,18 +48,28 @@ export function room(id: string | undefined, wish: RoomOptions = {}): Source<Roo
         const { occupants, count = 0, mode } = muster.room(id) ?? {};
         show({ occupants: [...(occupants?.values() ?? [])], count, mode, error });
       };
-      const seated = () => !!muster.lobbies.get(id); // who is not in that room loses the seat
+      const seated = () => !!muster.lobbies?.get(id); // leaving a lobby's room would lose the seat
+      let wanted: RoomOptions[] = [];
+      const want = (wishes: RoomOptions[]) => {
+        wanted = wishes;
+        const unseen = !seated() && wishes.every((one) => one.subscribe_only);
+        const info = wishes.filter((one) => one.info !== undefined).pop()?.info;
+        muster.enter(id, { subscribe_only: unseen || undefined, info });
+      };
+      // A lobby leaves its room when the user loses the seat, but the components still want the room.
+      const enterAgain = ({ room, what }: Stale) => {
+        if (room !== id || what !== "state" || muster.room(id)) return;
+        want(wanted);
+        look();
+      };
       look();
       return {
         ...all(
           listen(muster, ["room"], (event: RoomEvent) => event.room === id && look(event.error)),
+          listen(muster, ["stale"], enterAgain),
           () => seated() || muster.leave(id),
         ),
-        want(wishes) {
-          const unseen = !seated() && wishes.every((one) => one.subscribe_only);
-          const info = wishes.filter((one) => one.info !== undefined).pop()?.info;
-          muster.enter(id, { subscribe_only: unseen || undefined, info });
-        },
+        want,
       };
     },
   };
@@ -90,7 +100,7 @@ export function typing(where: { room: string } | { user: string } | undefined): 
 
 export function conversation(of: string | { user: string } | undefined): Source<ConversationView> {
   const id = typeof of === "string" ? of : undefined;
-  const empty = { room: id, messages: NONE, more: false, ticks: undefined, error: undefined };
+  const empty = { room: id, messages: NONE, more: false, newer: false, ticks: undefined, error: undefined };
   if (!of) return unset(empty);
   const user = typeof of === "string" ? undefined : of.user;
   return {
@@ -101,8 +111,9 @@ export function conversation(of: string | { user: string } | undefined): Source<
       let at: string | undefined;
       let leave = nothing;
       const look = () => {
-        const [more, ticks] = [!!muster.room(at ?? "")?.more, muster.ticks(at ?? "")];
-        show({ room: at, messages: muster.messages(of), more, ticks, error: hub.value(room(at)).error });
+        const { more = false, newer = false } = muster.room(at ?? "") ?? {};
+        const { error } = hub.value(room(at));
+        show({ room: at, messages: muster.messages(of), more, newer, ticks: muster.ticks(at ?? ""), error });
       };
       const find = () => {
         const now = id ?? muster.conversations.find((c) => c.user === user)?.room; // two have none before a message
@@ -116,8 +127,8 @@ export function conversation(of: string | { user: string } | undefined): Source<
       look();
       return all(
         listen(muster, ["conversations"], find),
-        listen(muster, ["messages", "ticks"], (about: { room: string; user?: string }) => {
-          if (about.room === at || (user && about.user === user)) look();
+        listen(muster, ["messages", "ticks", "stale"], (about: { room?: string; user?: string }) => {
+          if ((at && about.room === at) || (user && about.user === user)) look();
         }),
         () => leave(),
       );
@@ -145,14 +156,25 @@ export function lobby(to: Lobby | string | JoinOptions | undefined): Source<Lobb
         look();
         for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
       };
+      // Cancelling a join gives up the seat, which unmounting must not do. So a join in flight runs to its end.
+      const cancel = new AbortController();
+      let waitlisted = false;
+      const onPlace = (place: number) => {
+        waitlisted = true;
+        if (gone.signal.aborted) cancel.abort();
+        show({ ...empty, place });
+      };
       const join = (way: JoinOptions) =>
         muster.lobbies
-          .join({ ...way, signal: gone.signal, onPlace: (place) => show({ ...empty, place }) })
+          .join({ ...way, signal: cancel.signal, onPlace })
           .then(follow, (error) => show({ ...empty, error }));
       const known = isLobby(how) ? how : muster.lobbies.get(how.room);
       if (known) follow(known);
       else void join(how as JoinOptions);
-      return all(() => gone.abort());
+      return all(() => {
+        gone.abort();
+        if (waitlisted || !muster.connected) cancel.abort();
+      });
     },
   };
 }

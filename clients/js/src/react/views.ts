@@ -6,20 +6,22 @@ export interface RoomView {
   readonly occupants: readonly wire.Occupant[];
   readonly count: number;
   readonly mode: wire.RoomPush["mode"];
-  /** Why the user could not enter the room. */
+  /** Why the user cannot enter the room. It clears when they get access. */
   readonly error: MusterError | undefined;
 }
 
 /** The messages of a persistent room. */
-export interface ConversationView {
+export interface ConversationView<Body = unknown> {
   /** The room ID. A direct room has none until its first message. */
   readonly room: string | undefined;
   /** The messages in order, followed by this user's unsent messages. */
-  readonly messages: readonly Message[];
+  readonly messages: readonly Message<Body>[];
   /** Whether older messages exist. Load them with `muster.older(room)`. */
   readonly more: boolean;
+  /** Whether newer messages exist after a `muster.jump(room, to)`. Load them with `muster.newer(room)`. */
+  readonly newer: boolean;
   readonly ticks: Ticks | undefined;
-  /** Why the user could not enter the room. */
+  /** Why the user cannot enter the room. It clears when they get access. */
   readonly error: MusterError | undefined;
 }
 

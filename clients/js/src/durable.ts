@@ -1,0 +1,416 @@
+import { endsWithSession } from "./claims.js";
+import type { Answer, Method, Params } from "./conn.js";
+import { MusterError } from "./error.js";
+import { changesUser, subjectsOf } from "./ordering.js";
+import { reasonOf } from "./retry.js";
+import { type Note, type Saved, SavedWrites } from "./savedwrites.js";
+import type { SafeStore } from "./storage.js";
+import { messageId, messageTime, newId } from "./tab.js";
+import type * as wire from "./wire.js";
+import type { Fields, Write, WriteData, WriteHost, WriteOptions } from "./writes.js";
+import { WriteQueue } from "./writes.js";
+
+const MAX_SAVED = 500; // writes of one user
+const MAX_REMEMBERED = 500; // notes, finished keys and replaced IDs
+const POLL_MS = 1_000; // between two looks at a shared storage
+const TAKE_OVER_MS = 2_000; // after which a tab sends another tab's write
+const READ_MS = 1_000; // between two `read` commands for a room
+const LOBBY_MS = 600_000; // after which a saved write no longer starts a game
+const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+const OUTCOME_UNKNOWN = [0, 110, 121, 126]; // after these errors, an earlier copy may have been applied
+
+/** @internal */
+export interface DurableOptions extends WriteOptions {
+  signal?: AbortSignal | undefined;
+}
+
+/** @internal */
+export interface DurableHost extends WriteHost {
+  readonly store: SafeStore;
+  readonly device: { readonly id: string };
+  /** A write has been added or removed, or its ID has changed. */
+  queueChanged(write: WriteData): void;
+}
+
+interface DurableWrite extends Write {
+  /** `new` is not in the storage yet, and `gone` is no longer there. */
+  storage?: "new" | "saved" | "gone";
+  /** Another page has created the write. */
+  adopted?: boolean;
+  /** The ID that the application may have seen before it changed. */
+  firstId?: string;
+}
+
+/** Returns the name of a command's idempotency key. In `scheduled`, `client_id` names a message. */
+const idField = (method: Method) => (method === "scheduled" ? "change_id" : "client_id");
+const idOf = ({ method, params }: WriteData) => params[idField(method)];
+const cancelledError = () => new MusterError({ name: "CANCELLED", message: "the request was cancelled" });
+
+/** Returns the command that reverses a cancelled write which the server had already applied, if there is one. */
+function undoOf({ method, params, local, at }: WriteData, reply: object): [Method, Fields] | undefined {
+  const { room, user, client_id, pool } = params;
+  const result = reply as Partial<wire.SendReply & wire.RoomState & wire.Ticket>;
+  if (method === "send" && params.due) return ["scheduled", { room, client_id, cancel: true }];
+  if (method === "send") return ["delete", { room, user, offset: result.offset }];
+  if (method === "room.create") return ["room.end", { room: result.room }];
+  if (method === "room.join" && local) return ["room.quit", { room: result.room }];
+  const newTicket = method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1_000;
+  return newTicket ? ["queue.leave", { pool }] : undefined;
+}
+
+/** Returns whether a write that another page has saved has lost its purpose. */
+function isObsolete({ method, params, local, at, cancelled }: WriteData, now: number): boolean {
+  if (local && now - at > DAY_MS) return true;
+  if (cancelled) return false;
+  if (method === "status" || method === "claim") return now - at > (params.ttl_ms || Infinity);
+  const startsGame = method === "queue.join" || method.startsWith("lobby.") || (local && method.startsWith("room."));
+  return !!startsGame && now - at > LOBBY_MS;
+}
+
+/**
+ * @internal
+ * Adds persistence and cancellation to the write queue, and sends unrelated writes in parallel. Tabs that share a
+ * storage share one queue for each user, and any of them may send any write, because the server deduplicates. Every
+ * change of the list is followed by `#save`.
+ */
+export class DurableQueue extends WriteQueue {
+  declare list: DurableWrite[];
+  #host: DurableHost;
+  #saved: SavedWrites;
+  #shared: boolean;
+  #owner = ""; // whose queue is in use. Before the first connection, it is a guess from the token.
+  #merged: Saved | undefined; // the contents of the storage that `list` already reflects
+  #finished = new Set<WriteData["key"]>(); // keys, in case the storage fails to forget them
+  #notes: Note[] = []; // not saved yet
+  #replacedIds = new Map<string, string>(); // the server has rejected the key for good, so a retry uses the value
+  #readAt = new Map<string, number>();
+  #poll: ReturnType<typeof setInterval> | undefined;
+
+  /** @param shared Whether other tabs may use the same storage. */
+  constructor(host: DurableHost, shared: boolean) {
+    super(host);
+    this.#host = host;
+    this.#saved = new SavedWrites(host.store);
+    this.#shared = shared;
+  }
+
+  /** Enqueues a command, and resolves to its reply. Only `send` is accepted before `connect` and after `close`. */
+  override add<M extends Method>(method: M, params: Partial<Params<M>>, how: DurableOptions = {}): Promise<Answer<M>> {
+    const { signal, ...options } = how;
+    return new Promise((resolve, reject) => {
+      if (signal?.aborted) throw reasonOf(signal);
+      if (method !== "send") this.#host.session.assertStarted();
+      this.#pull();
+      const write = this.#findCopy(method, params as Fields) ?? this.#create(method, params, options);
+      const abort = () => signal && this.cancel(write, reasonOf(signal) as MusterError);
+      const settle = (then: (value: never) => void) => (value: unknown) => {
+        signal?.removeEventListener("abort", abort);
+        then(value as never);
+      };
+      signal?.addEventListener("abort", abort);
+      write.callers.push({ resolve: settle(resolve), reject: settle(reject) });
+      this.#changed(write);
+    });
+  }
+  /** Enqueues a command that has no caller. Its error becomes an event. */
+  addDetached<M extends Method>(method: M, params: Partial<Params<M>>): void {
+    this.#pull();
+    this.#changed(this.#create(method, params, {}));
+  }
+  /** Returns the queued write that has the caller's idempotency key. */
+  #findCopy(method: Method, params: Fields): Write | undefined {
+    const id = params[idField(method)] && this.#currentId(params[idField(method)]);
+    const sameTarget = ({ room, user }: Fields) => room === params.room && user === params.user;
+    return id
+      ? this.list.find(({ data: w }) => w.method === method && idOf(w) === id && sameTarget(w.params) && !w.cancelled)
+      : undefined;
+  }
+  #create(method: Method, given: object, options: WriteOptions): DurableWrite {
+    const params: Fields = JSON.parse(JSON.stringify(given));
+    const at = this.#host.session.serverTime();
+    const data: WriteData = { ...options, key: newId(), method, params, at, named: !!params[idField(method)] };
+    const firstId = params[idField(method)] || messageId(at);
+    const write: DurableWrite = { data, callers: [], failures: 0, unreadable: 0, storage: "new", firstId };
+    const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
+    if (method === "device" || (method === "claim" && endsWithSession(params)) || endsLocal) data.local = true;
+    params[idField(method)] = this.#currentId(firstId);
+    this.list.push(write);
+    return write;
+  }
+  #currentId(id = ""): string {
+    const next = this.#replacedIds.get(id);
+    return next ? this.#currentId(next) : id;
+  }
+  /** Enqueues a `read` command, or raises the offset of one that is waiting. */
+  read(room: string, offset: number, epoch: string | undefined): void {
+    this.#pull();
+    const last = this.list.filter(({ data }) => data.method === "read" && data.params.room === room).pop();
+    const queued = last && last.data.epoch === epoch && !last.data.cancelled ? last : undefined;
+    if (queued && (queued.data.params.offset ?? 0) >= offset) return;
+    const write = queued && !queued.data.tried ? queued : this.#create("read", { room }, { epoch });
+    write.data.params.offset = offset;
+    this.#changed(write);
+  }
+  /** Returns the queued messages that have an ID, now or earlier. */
+  findMessages(id: string | undefined): Write[] {
+    return this.list.filter((w) => w.data.method === "send" && (idOf(w.data) === id || w.firstId === id));
+  }
+  #changed(write: Write): void {
+    this.#save();
+    this.#host.queueChanged(write.data);
+    this.pump();
+  }
+
+  // Sending.
+
+  override pump(): void {
+    this.#pull();
+    const held = new Set<unknown>();
+    for (const write of this.#host.session.conn ? [...this.list] : []) {
+      const [needs, holds] = subjectsOf(write.data);
+      if (!needs.some((subject) => subject && held.has(subject)) && this.#isDue(write)) this.send(write);
+      for (const subject of holds) held.add(subject);
+    }
+  }
+  #isDue(write: DurableWrite): boolean {
+    const { method, params, device, at } = write.data;
+    if (write.attempt) return false;
+    if (write.adopted && device !== this.#host.device.id) {
+      const young = Math.abs(this.#host.session.serverTime() - at) < TAKE_OVER_MS;
+      if (this.#shared && young && this.list.slice(this.list.indexOf(write)).every((w) => w.adopted)) return false;
+    }
+    const wait = method === "read" ? READ_MS - Math.abs(Date.now() - (this.#readAt.get(params.room ?? "") ?? 0)) : 0;
+    if (wait > 0) this.delay(write, wait);
+    return wait <= 0;
+  }
+  override flush(): void {
+    this.#pull();
+    super.flush(this.list.filter(({ data }) => data.method === "read" || changesUser(data)));
+  }
+  protected override prepare(write: Write): void {
+    const { data } = write;
+    const before = idOf(data);
+    const now = this.#host.session.serverTime();
+    let id = this.#currentId(before);
+    // Tabs that share the write must arrive at the same ID, so round the time and keep the random part.
+    if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS)
+      id = messageId(now - (now % MINUTE_MS)).slice(0, 14) + id.slice(14);
+    data.params[idField(data.method)] = id;
+    data.tried = true;
+    this.#save();
+    if (idOf(data) !== before) this.#host.queueChanged(data);
+  }
+  protected override send(write: Write): void {
+    const { conn } = this.#host.session;
+    const { method, params, cancelled } = write.data;
+    if (!conn || !this.list.includes(write)) return;
+    // An older server would ignore the flag `cancel`, and apply the write.
+    if (cancelled && !conn.revision) return this.finish(write, undefined, cancelledError());
+    if (method === "read" && this.#superseded(write)) return this.finish(write, {});
+    if (method === "read") remember(this.#readAt, params.room ?? "", Date.now());
+    super.send(write);
+  }
+  /** Returns whether a later `read` makes this one unnecessary. */
+  #superseded(write: Write): boolean {
+    const { params, epoch } = write.data;
+    const covers = ({ data }: Write) =>
+      data.method === "read" && data.params.room === params.room && data.epoch === epoch && !data.cancelled &&
+      (data.params.offset ?? 0) > (params.offset ?? 0);
+    return !write.callers.length && this.list.some(covers);
+  }
+  protected override finish(write: DurableWrite, reply: object | undefined, error?: MusterError): void {
+    const { data } = write;
+    const undo = data.cancelled && reply && undoOf(data, reply);
+    const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code);
+    if (undo || (rejected && (data.cancelled || data.method === "send")))
+      remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+    if (undo) this.#insertUndo(write, undo, (reply as wire.SendReply).epoch);
+    this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : undefined);
+    super.finish(write, reply, error);
+  }
+  protected override remove(write: Write): void {
+    super.remove(write);
+    this.#finished.add(write.data.key);
+    trim(this.#finished);
+    this.#save();
+  }
+  #note({ data, adopted }: DurableWrite, outcome: Note["outcome"]): void {
+    if (adopted && this.#shared) this.#notes.push({ key: data.key, id: idOf(data), outcome });
+  }
+
+  // Cancelling.
+
+  /** Fails the callers of a write, and makes sure that it has no effect. */
+  cancel(write: Write, reason: MusterError = cancelledError()): void {
+    this.#pull();
+    if (!this.list.includes(write) || write.data.cancelled) return;
+    this.#markCancelled(write, reason);
+    if (write.data.tried) this.#changed(write); // the next attempt asks the server to reject it
+    else this.finish(write, undefined, cancelledError());
+  }
+  #markCancelled(write: Write, reason: MusterError): void {
+    write.data.cancelled = true;
+    write.attempt = undefined;
+    this.reject(write, reason);
+  }
+  protected override lateReply(write: Write, reply: object): void {
+    const { cancelled, method } = write.data;
+    const undo = cancelled && method === "send" && !this.#host.session.conn?.revision && undoOf(write.data, reply);
+    if (undo && this.user) this.addDetached(undo[0], undo[1]);
+  }
+  /** Puts the undo in the place of the write. Its key is the same in all tabs. */
+  #insertUndo(write: Write, [method, params]: [Method, Fields], epoch: string | undefined): void {
+    const key = `${write.data.key}.undo`;
+    if (this.list.some((w) => w.data.key === key)) return;
+    const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : undefined });
+    undo.data.key = key;
+    this.list.pop();
+    this.list.splice(this.list.indexOf(write) + 1, 0, undo);
+  }
+
+  // Users.
+
+  /** Guesses the user from a token, so that writes are saved and restored even before the first connection. */
+  expect(token: string): void {
+    if (this.user) return;
+    try {
+      const payload = atob((token.split(".")[1] ?? "").replaceAll("-", "+").replaceAll("_", "/"));
+      const utf8 = payload.replace(/[^ -$&-~]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(2, "0")}`);
+      const { sub } = JSON.parse(decodeURIComponent(utf8));
+      if (typeof sub === "string") this.#setOwner(sub);
+    } catch {
+      // The token is opaque to the client, so the writes stay in memory until the server names the user.
+    }
+  }
+  override start(user: string): void {
+    this.user = user;
+    this.#setOwner(user);
+    const legacy = this.#saved.takeLegacy(user, this.#host.device.id);
+    this.list.unshift(...legacy.map((data) => ({ ...adopt(data), storage: "new" as const, adopted: false })));
+    this.#save();
+    for (const { data } of [...this.list]) this.#host.queueChanged(data);
+    if (this.#shared) this.#poll ??= setInterval(() => this.pump(), POLL_MS);
+    this.pump();
+  }
+  #setOwner(user: string): void {
+    if (this.#owner && this.#owner !== user) { // the guess was wrong: take this page's writes to the right queue
+      const { writes, notes } = this.#saved.read(this.#owner);
+      const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
+      this.#saved.write(this.#owner, { writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)), notes });
+      for (const write of own) write.storage = "new";
+      this.list = own;
+      for (const { data } of adopted) this.#host.queueChanged(data);
+    }
+    this.#owner = user;
+    this.#merged = undefined; // the device may have changed
+    this.#save();
+  }
+  override stop(code?: number): void {
+    clearInterval(this.#poll);
+    this.#poll = undefined;
+    super.stop(code);
+  }
+  override clear(signedOut: boolean): void {
+    const removed = [...this.list];
+    if (signedOut && this.#owner) {
+      this.#saved.takeLegacy(this.#owner, "");
+      this.#saved.write(this.#owner, { writes: [], notes: [] });
+    }
+    this.#owner = "";
+    this.#replacedIds.clear();
+    super.clear(signedOut);
+    for (const { data } of removed) this.#host.queueChanged(data);
+  }
+
+  // Storage.
+
+  /** Applies what other pages have changed in the storage. */
+  #pull(): void {
+    const saved = this.#owner && this.#host.store.persistent ? this.#saved.read(this.#owner) : undefined;
+    if (!saved || saved === this.#merged) return;
+    this.#merged = saved;
+    const byKey = new Map(saved.writes.map((data) => [data.key, data]));
+    const changed = this.list.filter((w) => w.storage === "saved" && this.#merge(w, byKey.get(w.data.key), saved));
+    const known = new Map(this.list.map((w) => [w.data.key, w]));
+    let at = 0; // writes from the storage keep its order, and precede those that are not saved yet
+    for (const data of saved.writes) {
+      const write = known.get(data.key);
+      if (write) at = this.list.indexOf(write) + 1;
+      else if (this.#mayAdopt(data)) {
+        while (this.list[at]?.storage === "gone") at++;
+        const adopted = adopt(data);
+        // A duplicated tab has a copy of the queue, so neither tab may change the IDs.
+        if (!this.#shared && data.device !== this.#host.device.id) adopted.data.named = true;
+        this.list.splice(at++, 0, adopted);
+        changed.push(adopted);
+      }
+    }
+    for (const { data } of changed) this.#host.queueChanged(data);
+  }
+  #mayAdopt(data: WriteData): boolean {
+    if (this.#finished.has(data.key) || isObsolete(data, this.#host.session.serverTime())) return false;
+    return !data.local || (!!this.user && data.device === this.#host.device.id);
+  }
+  /** Updates a write from its saved copy, or from the note that replaced the copy. Returns whether it has changed. */
+  #merge(write: DurableWrite, copy: WriteData | undefined, { notes }: Saved): boolean {
+    const { data } = write;
+    if (copy) {
+      const before = JSON.stringify(data);
+      if (!data.tried && (copy.tried || (copy.params.offset ?? 0) > (data.params.offset ?? 0)))
+        Object.assign(data, { params: { ...copy.params }, tried: copy.tried });
+      if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
+      return JSON.stringify(data) !== before;
+    }
+    const note = notes.find(({ key }) => key === data.key);
+    if (note?.outcome === "cancelled") this.reject(write, cancelledError());
+    if (note?.outcome === "applied") for (const { resolve } of write.callers.splice(0)) resolve({} as never);
+    if (note?.outcome || (!write.callers.length && (note || write.adopted))) super.remove(write);
+    else { // Send it to get the reply. It may have been applied, so its ID must not change any more.
+      write.storage = "gone";
+      data.params[idField(data.method)] = note?.id ?? idOf(data);
+      data.tried = true;
+    }
+    return true;
+  }
+  /** Writes the list to the storage, and keeps the writes there that belong to other devices. */
+  #save(): void {
+    this.#pull();
+    if (!this.#merged || !this.#owner) return;
+    const now = this.#host.session.serverTime();
+    const own = new Map(this.list.map((w) => [w.data.key, w.data]));
+    const writes = this.#merged.writes.flatMap(
+      (data) => own.get(data.key) ?? (this.#finished.has(data.key) || isObsolete(data, now) ? [] : data),
+    );
+    const added: DurableWrite[] = [];
+    for (const [i, write] of this.list.entries()) {
+      const { data } = write;
+      if (write.storage !== "new" || (data.local && !this.user) || writes.length >= MAX_SAVED) continue;
+      data.device = this.#host.device.id;
+      const next = this.list.find((w, j) => j > i && w.storage === "saved");
+      const at = next ? writes.indexOf(next.data) : -1;
+      if (!writes.includes(data)) writes.splice(at < 0 ? writes.length : at, 0, data);
+      added.push(write);
+    }
+    const notes = [...this.#merged.notes, ...this.#notes.splice(0)].slice(-MAX_REMEMBERED);
+    if (!this.#saved.write(this.#owner, { writes, notes })) return;
+    for (const write of added) write.storage = "saved";
+    this.#merged = this.#saved.read(this.#owner);
+  }
+}
+
+function adopt(data: WriteData): DurableWrite {
+  const copy = { ...data, params: { ...data.params } };
+  const failures = data.tried ? 1 : 0;
+  return { data: copy, callers: [], failures, unreadable: 0, storage: "saved", adopted: true, firstId: idOf(data) };
+}
+
+/** Sets a value in a map of bounded size, which drops its oldest keys. */
+function remember<V>(map: Map<string, V>, key: string, value: V): void {
+  map.delete(key);
+  trim(map.set(key, value));
+}
+function trim(keys: Set<string | undefined> | Map<string, unknown>): void {
+  if (keys.size > MAX_REMEMBERED) keys.delete(keys.keys().next().value as string);
+}

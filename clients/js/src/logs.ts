@@ -1,0 +1,184 @@
+import type { Conn } from "./conn.js";
+import { MusterError } from "./error.js";
+import { Log, type LogHost } from "./log.js";
+import type { Position } from "./outbox.js";
+import type { Room } from "./room.js";
+import type { Session } from "./session.js";
+import type { Subscriptions } from "./subscriptions.js";
+import type { Query } from "./window.js";
+import type * as wire from "./wire.js";
+
+const PAGE = 100;
+const BATCH = { min: 4, max: 50 }; // rooms in one `histories` command
+const NO_ACCESS = [102, 110]; // UNKNOWN_TARGET and EXPIRED
+
+/** @internal */
+export interface LogsHost extends Pick<LogHost, "deliver" | "epochChanged" | "show"> {
+  readonly session: Session;
+  readonly subscriptions: Subscriptions;
+  /** Sees each page before its log does. */
+  pageArrived(page: wire.HistoryReply): void;
+  retry(conn: Conn, error: MusterError, again: () => void): void;
+}
+
+/**
+ * @internal
+ * The logs of the entered rooms and of the user's conversations. It fetches their missing entries: at once for the
+ * rooms on screen, and for all others in batches, one at a time, which leaves most of the rate limit to the user.
+ */
+export class Logs {
+  #host: LogsHost;
+  #logHost: LogHost;
+  #logs = new Map<string, Log>();
+  #followed = new Map<string, Position>(); // conversations
+  #due = new Set<Log>();
+  #flushing = false;
+  #batchOn: Conn | undefined; // the connection with a batch in flight
+  #noBatchesOn: Conn | undefined; // the connection whose token does not allow `histories`
+
+  constructor(host: LogsHost) {
+    this.#host = host;
+    this.#logHost = {
+      schedule: (log) => this.#schedule(log),
+      fetch: (log, query, background) => this.#fetchForWindow(log, query, background),
+      failed: (log, error, again) => this.#failed(log, error, again),
+      deliver: (entry) => host.deliver(entry),
+      epochChanged: (log) => host.epochChanged(log),
+      show: (log) => host.show(log),
+    };
+  }
+
+  get(room = ""): Log | undefined {
+    return this.#logs.get(room);
+  }
+  /** Starts showing a room's log, unless it is shown already. */
+  open(room: Room, after: Position | undefined): void {
+    const log = this.get(room.id);
+    if (log?.view?.room !== room) (log && !after ? log : this.#create(room.id, after)).open(room, !!after);
+  }
+  close(room: string): void {
+    const [log, position] = [this.get(room), this.#followed.get(room)];
+    if (!position) this.#remove(room);
+    else if (log?.cursor === undefined) this.#create(room, position); // it was left before its first page
+    else log.close();
+  }
+  /** Delivers a conversation's entries, even if the room is not entered. A new log starts after the position. */
+  follow(room: string, after: Position): void {
+    this.#followed.set(room, after);
+    if (!this.get(room)) this.#create(room, after);
+  }
+  unfollow(room: string): void {
+    if (this.#followed.delete(room) && !this.get(room)?.view) this.#remove(room);
+  }
+  /** Discards all windows. With `cursors`, the logs also forget which entries they have delivered. */
+  clear(cursors: boolean): void {
+    for (const log of [...this.#logs.values()]) {
+      const room = log.view?.room;
+      if (cursors && room) this.#create(log.id).open(room, false);
+      this.get(log.id)?.discard();
+    }
+  }
+  #create(room: string, after?: Position): Log {
+    this.#remove(room);
+    const log = new Log(room, this.#logHost, after);
+    this.#logs.set(room, log);
+    return log;
+  }
+  #remove(room: string): void {
+    const log = this.get(room);
+    if (!log) return;
+    log.end();
+    this.#due.delete(log);
+    this.#logs.delete(room);
+  }
+
+  /** Makes callers that wait for a window check whether the client has closed. */
+  wake(): void {
+    for (const log of this.#logs.values()) log.wake();
+  }
+  /** Resumes the requests that a lost connection has interrupted. Entered rooms wait for their admission. */
+  resume(): void {
+    for (const log of this.#logs.values()) if (!log.view && (log.behind || log.reading)) log.catchUp();
+  }
+  /** Catches up on all entered rooms, after the token has regained permissions. */
+  retryEntered(): void {
+    for (const log of this.#logs.values()) if (this.#host.subscriptions.room(log.id)) log.catchUp();
+  }
+  #schedule(log?: Log): void {
+    if (log) this.#due.add(log);
+    if (this.#flushing) return;
+    this.#flushing = true;
+    queueMicrotask(() => {
+      this.#flushing = false;
+      this.#flush();
+    });
+  }
+  #flush(): void {
+    const { session, subscriptions } = this.#host;
+    const { conn } = session;
+    if (!conn) return;
+    const waiting: Log[] = [];
+    for (const log of [...this.#due]) {
+      if (log.reading === conn) continue;
+      if (log.readAfter === undefined || (log.view && subscriptions.onScreen(log.id))) this.#fetchOne(conn, log);
+      else waiting.push(log);
+    }
+    if (this.#batchOn === conn) return;
+    waiting.sort((a, b) => Number(!a.view) - Number(!b.view));
+    if (waiting.length >= BATCH.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH.max));
+    else for (const log of waiting) this.#fetchOne(conn, log);
+  }
+  /** Marks a log as being read, and returns the function that takes the result. */
+  #begin(conn: Conn, log: Log): (page: wire.HistoryReply | undefined, error?: MusterError) => void {
+    const after = log.readAfter;
+    this.#due.delete(log);
+    [log.behind, log.reading] = [false, conn];
+    return (page, error) => {
+      this.#schedule();
+      if (log.reading !== conn || conn !== this.#host.session.conn) return;
+      log.reading = undefined;
+      if (page && !error) {
+        this.#host.pageArrived(page);
+        log.receive(page, after);
+      } else if (error) this.#failed(log, error, () => log.catchUp());
+      else log.catchUp();
+    };
+  }
+  #fetchOne(conn: Conn, log: Log): void {
+    const after = log.readAfter;
+    const done = this.#begin(conn, log);
+    const params = { room: log.id, after, limit: after === undefined ? undefined : PAGE };
+    conn.call("history", params, undefined, this.#priority(log)).then(done, (error) => done(undefined, error));
+  }
+  #fetchBatch(conn: Conn, logs: Log[]): void {
+    const rooms = logs.map((log) => ({ room: log.id, after: log.readAfter }));
+    const results = logs.map((log) => this.#begin(conn, log));
+    const finish = (pages: wire.HistoryReply[], error?: MusterError) => {
+      if (this.#batchOn === conn) this.#batchOn = undefined;
+      results.forEach((done, i) => done(pages[i], pages[i]?.error ? new MusterError(pages[i].error) : error));
+    };
+    this.#batchOn = conn;
+    conn.call("histories", { rooms, limit: PAGE }).then(
+      ({ pages = [] }) => finish(pages),
+      (error) => {
+        if (!error.retryable) this.#noBatchesOn = conn;
+        finish([], error.retryable ? error : undefined);
+      },
+    );
+  }
+  #fetchForWindow(log: Log, query: Query, background: boolean): Promise<wire.HistoryReply> {
+    const { session } = this.#host;
+    const params = { room: log.id, ...query };
+    if (!background || !session.conn) return session.call("history", params);
+    return session.conn.call("history", params, undefined, this.#priority(log));
+  }
+  #priority(log: Log) {
+    return { background: !log.view || !this.#host.subscriptions.onScreen(log.id) };
+  }
+  #failed(log: Log, error: MusterError, again: () => void): void {
+    const { conn } = this.#host.session;
+    if (!conn || log !== this.get(log.id)) return; // the next connection catches up
+    if (!NO_ACCESS.includes(error.code)) this.#host.retry(conn, error, again);
+    else if (log.view) this.#host.subscriptions.refuse(log.id, error);
+  }
+}

@@ -1,0 +1,87 @@
+import type { MusterError } from "./error.js";
+import type * as wire from "./wire.js";
+import type { WriteData, WriteQueue } from "./writes.js";
+
+const MAX_FAILED = 50; // messages that a room keeps showing
+
+/** A log entry whose `body` has your type. Any client can send any JSON, so check bodies that you don't trust. */
+export interface Entry<Body = unknown> extends Omit<wire.RoomMessage, "body"> {
+  /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
+  body?: Body;
+}
+
+/** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
+export interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
+  /** The position in the log, once the message is stored. */
+  offset?: number;
+  /** The recipient of a direct message. `room` is empty until the message is in the log. */
+  user?: string;
+  /** The IDs of the attachments, until the message is in the log and has `files`. */
+  file_ids?: string[];
+  state: "sending" | "sent" | "failed";
+  /** Why sending failed. */
+  error?: MusterError;
+}
+
+/** @internal A room, or the direct room with a user. */
+export type Place = { room?: string | undefined; user?: string | undefined };
+
+const isIn = (place: Place, { room, user }: Place) => (user ? user === place.user : room === place.room);
+
+/** @internal Returns whether a write is a message that appears in its room at once. */
+export const isShown = ({ method, params }: WriteData): boolean => method === "send" && !params.due;
+
+/** @internal The user's messages that a room shows after its log: those in the queue, and those that just left it. */
+export class Unsent {
+  #writes: WriteQueue;
+  #sending = new WeakMap<WriteData, Message>(); // so that a message keeps its identity
+  #settled: Message[] = []; // failed, or stored and not in the room's window yet
+
+  constructor(writes: WriteQueue) {
+    this.#writes = writes;
+  }
+
+  /** Returns the messages of a place, without those that are among the `shown` entries of its log. */
+  list(place: Place, shown: readonly Message[] = []): Message[] {
+    const queued = this.#writes.list.map((w) => w.data).filter((w) => isShown(w) && !w.cancelled);
+    const own = [...this.#settled, ...queued.map((w) => this.#messageOf(w))].filter((m) => isIn(place, m));
+    const stored = new Set(own.length ? shown.filter((m) => m.from === this.#writes.user).map((m) => m.client_id) : []);
+    return own.filter((m) => !stored.has(m.client_id));
+  }
+  #messageOf(write: WriteData): Message {
+    let message = this.#sending.get(write);
+    const from = this.#writes.user;
+    if (!message || message.client_id !== write.params.client_id || message.from !== from) {
+      const { files, ...content } = write.params as wire.Send;
+      message = { ...content, at: write.at, from, state: "sending" };
+      if (Array.isArray(files)) message.file_ids = files;
+      this.#sending.set(write, message);
+    }
+    return message;
+  }
+
+  /** Keeps showing a message that has left the queue. */
+  keep(write: WriteData, result: Partial<Message>): void {
+    const message = { ...this.#messageOf(write), ...result };
+    this.#settled.push(message);
+    const failed = this.#settled.filter((m) => m.error && isIn(message, m));
+    if (failed.length > MAX_FAILED) this.#drop((m) => m === failed[0]);
+  }
+  /** Removes and returns a failed message. */
+  dropFailed(id: string | undefined): Message | undefined {
+    const failed = this.#settled.find((m) => m.error && m.client_id === id);
+    this.#drop((m) => m === failed);
+    return failed;
+  }
+  /** Removes the stored messages of a place up to an offset, because its log now accounts for them. */
+  dropStored(place: Place, upTo = Infinity): void {
+    this.#drop((m) => m.offset !== undefined && m.offset <= upTo && isIn(place, m));
+  }
+  /** Removes all messages that have left the queue, and returns them. */
+  clear(): Message[] {
+    return this.#settled.splice(0);
+  }
+  #drop(test: (m: Message) => boolean): void {
+    this.#settled = this.#settled.filter((m) => !test(m));
+  }
+}

@@ -1,0 +1,178 @@
+import type { Answer, Conn, Method, Params } from "./conn.js";
+import { MusterError } from "./error.js";
+import { backoff } from "./retry.js";
+import type { Session } from "./session.js";
+import { messageId } from "./tab.js";
+
+const UNKNOWN_TARGET = 102;
+const OUTBOX_FULL = 127;
+
+/** @internal The fields of a command that the client looks at. */
+export interface Fields {
+  client_id?: string;
+  change_id?: string;
+  room?: string;
+  user?: string;
+  party?: string;
+  pool?: string;
+  id?: string;
+  state?: string;
+  ttl_ms?: number;
+  offset?: number;
+  due?: number;
+  cancel?: boolean;
+  marked?: boolean;
+}
+
+/** @internal */
+export interface WriteOptions {
+  /** Only this device may send the write, because it affects the session or device that sends it. */
+  local?: boolean;
+  /** The epoch of the log that the write's offsets refer to. */
+  epoch?: string | undefined;
+}
+
+/** @internal The part of a write that is saved. Later releases read these fields, so don't rename them. */
+export interface WriteData extends WriteOptions {
+  /** Identifies the write in the storage. */
+  key?: string;
+  method: Method;
+  params: Fields;
+  at: number;
+  device?: string;
+  /** The caller chose the ID. */
+  named?: boolean;
+  /** The server may have received the write. */
+  tried?: boolean;
+  cancelled?: boolean;
+}
+
+/** @internal */
+export interface Write {
+  data: WriteData;
+  callers: { resolve(reply: never): void; reject(error: unknown): void }[];
+  /** Identifies the attempt in flight, or the timer before the next one. */
+  attempt?: unknown;
+  failures: number;
+  unreadable: number;
+}
+
+/** @internal */
+export interface WriteHost {
+  readonly session: Session;
+  /** A write has left the queue with the server's reply or a final error. */
+  settled(write: Write, reply: object | undefined, error?: MusterError): void;
+}
+
+/**
+ * @internal
+ * The queue of all commands that change something. It sends a write only when the earlier ones have a final result, and
+ * retries it under one ID until it has its own. `DurableQueue` extends it. See docs/internals/writing-an-sdk.md.
+ */
+export class WriteQueue {
+  #host: WriteHost;
+  /** The writes without a final result, oldest first. */
+  list: Write[] = [];
+  /** Whose writes these are. It is empty before the first connection and after `bye`. */
+  user = "";
+
+  constructor(host: WriteHost) {
+    this.#host = host;
+  }
+
+  /** Enqueues a command, and resolves to its reply. */
+  add<M extends Method>(method: M, params: Partial<Params<M>>): Promise<Answer<M>> {
+    return new Promise((resolve, reject) => {
+      this.#host.session.assertStarted();
+      const data = { method, params: JSON.parse(JSON.stringify(params)), at: 0 };
+      this.list.push({ data, callers: [{ resolve, reject }], failures: 0, unreadable: 0 });
+      this.pump();
+    });
+  }
+
+  /** Sends every write that waits for nothing else. */
+  pump(): void {
+    const [next] = this.list;
+    if (next && !next.attempt) this.send(next);
+  }
+  /** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
+  flush(writes = this.list): void {
+    for (const write of writes) if (write.attempt !== this.#host.session.conn) this.send(write);
+  }
+
+  /** Fixes the ID of a write before its first attempt. */
+  protected prepare({ data }: Write): void {
+    data.params.client_id ||= messageId(this.#host.session.serverTime());
+    data.tried = true;
+  }
+  protected send(write: Write): void {
+    const { conn } = this.#host.session;
+    if (!conn) return;
+    if (!write.data.tried) this.prepare(write);
+    const { method, params, epoch, cancelled } = write.data;
+    const current = () => write.attempt === conn && write.data.cancelled === cancelled && this.list.includes(write);
+    write.attempt = conn;
+    conn.call(method, params, undefined, { wanted: current, envelope: { epoch, cancel: cancelled } }).then(
+      (reply) => (current() ? this.finish(write, reply) : this.lateReply?.(write, reply)),
+      (error) => current() && this.#fail(write, conn, error),
+    );
+  }
+  /** Receives the reply to an attempt that was cancelled in flight. */
+  protected lateReply?(write: Write, reply: object): void;
+
+  #fail(write: Write, conn: Conn, error: MusterError): void {
+    const { method, params } = write.data;
+    const alreadyRemoved = error.code === UNKNOWN_TARGET && write.failures && (method === "claim.end" || params.cancel);
+    if (alreadyRemoved) return this.finish(write, {});
+    if (error.name === "UNREADABLE") write.unreadable++; // another command in flight may have caused it
+    if (!error.retryable || error.code === OUTBOX_FULL || write.unreadable > 2)
+      return this.finish(write, undefined, error);
+    const ms = backoff(write.failures++, error.retryAfterMs);
+    this.delay(write, conn === this.#host.session.conn ? ms : 0);
+  }
+  /** Makes a write wait before its next attempt. */
+  protected delay(write: Write, ms: number): void {
+    const timer = ms && setTimeout(() => write.attempt === timer && this.delay(write, 0), ms);
+    write.attempt = timer;
+    if (!ms) this.pump();
+  }
+
+  protected finish(write: Write, reply: object | undefined, error?: MusterError): void {
+    this.remove(write);
+    this.#host.settled(write, reply, error);
+    if (error) this.reject(write, error);
+    for (const { resolve } of write.callers) resolve(reply as never);
+    this.pump();
+  }
+  protected remove(write: Write): void {
+    this.list = this.list.filter((other) => other !== write);
+  }
+  /** Fails the callers of a write, and adds the write's ID to the error. */
+  protected reject({ data, callers }: Write, error: MusterError): void {
+    if (error instanceof Error) error.clientId = data.params.client_id;
+    for (const { reject } of callers.splice(0)) reject(error);
+  }
+
+  /** A user has connected. The caller has already removed the writes of any other user. */
+  start(user: string): void {
+    this.user = user;
+    this.pump();
+  }
+  /** Fails all callers because the client has closed. Their writes wait for the next connection. */
+  stop(code?: number): void {
+    const message = "the client was closed";
+    for (const write of this.list) {
+      write.attempt = undefined;
+      this.reject(write, new MusterError({ code, name: "CLOSED", message }));
+    }
+  }
+  /** Forgets the writes of a user who has signed out, or whom another user has replaced. */
+  clear(signedOut: boolean): void {
+    for (const write of this.list.splice(0)) {
+      const cancelled = signedOut && (!write.data.tried || write.data.method === "send");
+      const name = cancelled ? "CANCELLED" : "CLOSED";
+      this.reject(write, new MusterError({ name, message: "the user has signed out" }));
+    }
+    this.user = "";
+  }
+}
