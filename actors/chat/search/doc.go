@@ -16,7 +16,7 @@
 // A segment is an inverted index of a range of offsets. Its sorted terms are divided into pages, so looking up a word
 // or a prefix reads about one page. New entries become a small segment, and small segments are merged. A segment stays
 // small enough to be rewritten in one step, which is how stale and trimmed entries leave it. A million short messages
-// make about 200 segments.
+// make a few hundred segments.
 //
 // # Rebuilding
 //
