@@ -100,16 +100,7 @@ func (c *Client) Query(ctx context.Context, users ...string) ([]Presence, error)
 // session.
 func (c *Client) SetStatus(ctx context.Context, s Status) error {
 	c.input()
-	m := s.command()
-	_, err := c.Commands().Status(ctx, m)
-	switch {
-	case err != nil || s.State == Invisible: // which leaves the status as it is
-	case m.TtlMs == 0:
-		c.forgetClaim(manual)
-	default:
-		c.keepClaim(claimOf(m))
-	}
-	return err
+	return errOf(c.Commands().Status(ctx, s.command()))
 }
 
 // SetInvisible sets whether the user appears offline to everyone else.
@@ -128,19 +119,12 @@ func (c *Client) SetClaim(ctx context.Context, claim Claim) error {
 	if err != nil {
 		return err
 	}
-	if _, err = c.Commands().Claim(ctx, m); err == nil {
-		c.keepClaim(m)
-	}
-	return err
+	return errOf(c.Commands().Claim(ctx, m))
 }
 
 // EndClaim removes a claim.
 func (c *Client) EndClaim(ctx context.Context, id string) error {
-	_, err := c.Commands().ClaimEnd(ctx, &wire.ClaimEnd{Id: id})
-	if err == nil {
-		c.forgetClaim(id)
-	}
-	return err
+	return errOf(c.Commands().ClaimEnd(ctx, &wire.ClaimEnd{Id: id}))
 }
 
 // activityEvery is how often the server hears of input that goes on.
@@ -188,20 +172,6 @@ func (c *Client) SetInactive(ctx context.Context, inactive bool) error {
 // SetAudience sets the user's privacy rules. Nil rules keep their current value.
 func (c *Client) SetAudience(ctx context.Context, a Audience) error {
 	return errOf(c.Commands().Audience(ctx, a.message()))
-}
-
-// Typing reports to a user or a room that this user has started or stopped typing. Kind is text (the default), audio or
-// video. The update is dropped if the client is disconnected or at its rate limit.
-func (c *Client) Typing(t Typing) {
-	if !t.Stop {
-		c.input()
-	}
-	if !c.pace.spare() {
-		return
-	}
-	c.send(&wire.Command{Method: &wire.Command_Typing{Typing: &wire.Typing{
-		User: t.User, Room: t.Room, Kind: t.Kind, Stop: t.Stop,
-	}}})
 }
 
 // Refresh renews the token immediately by calling Options.TokenFunc.

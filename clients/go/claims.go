@@ -46,10 +46,47 @@ func (c *Client) keepClaim(claim *wire.Claim) {
 	}
 }
 
-func (c *Client) forgetClaim(id string) {
+// claimID returns the ID of the claim that a command sets or ends, or "".
+func claimID(cmd *wire.Command) string {
+	if m := cmd.GetStatus(); m != nil && (m.State != string(Invisible) || m.Text+m.Emoji != "") {
+		return manual
+	}
+	return cmp.Or(cmd.GetClaim().GetId(), cmd.GetClaimEnd().GetId())
+}
+
+// isSessionClaim reports whether a command sets a claim that ends with the session. The server does not deduplicate it.
+func isSessionClaim(cmd *wire.Command) bool {
+	if m := cmd.GetStatus(); m != nil {
+		return m.TtlMs != 0 && millis(m.TtlMs) <= sessionTTL
+	}
+	return cmd.GetClaim() != nil && millis(cmd.GetClaim().TtlMs) <= sessionTTL
+}
+
+// takeClaim removes and returns a session claim, or nil. A claim must not be restored while a queued command changes it.
+func (c *Client) takeClaim(id string) *sessionClaim {
 	c.mu.Lock()
+	defer c.mu.Unlock()
+	k := c.sessionClaims[id]
 	delete(c.sessionClaims, id)
-	c.mu.Unlock()
+	return k
+}
+
+// recordClaim updates the session's claims with the result of a write.
+func (c *Client) recordClaim(w *Call, err error) {
+	switch cmd := w.Command(); {
+	case claimID(cmd) == "":
+	case err != nil && w.claim != nil:
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.sessionClaims[claimID(cmd)] = cmp.Or(c.sessionClaims[claimID(cmd)], w.claim)
+	case err != nil:
+	case !isSessionClaim(cmd):
+		c.takeClaim(claimID(cmd))
+	case cmd.GetStatus() != nil:
+		c.keepClaim(claimOf(cmd.GetStatus()))
+	default:
+		c.keepClaim(cmd.GetClaim())
+	}
 }
 
 // claimsLost notes that the session has lost its claims.
@@ -100,6 +137,7 @@ func (c *Client) setAgain(id string) (*wire.Command, func(*wire.Reply) bool) {
 	}
 	claim := new(wire.Claim)
 	copySetAgain(claim, k.claim)
+	claim.ClientId = ""
 	if !k.until.IsZero() {
 		left := time.Until(k.until)
 		if left < wire.MinTTL {

@@ -16,6 +16,9 @@ type Client struct {
 	view      *View
 	callbacks *callbacks
 	pace      *pace
+	queue     *queue
+	typists   *typists
+	stale     staleFeeds
 
 	outbox *Outbox           // nil if it is not read
 	list   *ConversationList // nil if it is not kept
@@ -36,7 +39,9 @@ type Client struct {
 	rooms         map[string]*Room
 	lobbies       map[string]*Lobby // the latest of each room
 	listeners     map[*func(*wire.Push)]struct{}
-	sending       map[string]*Sending // the last of each room
+	self          Self
+	revision      uint32   // of the server's protocol
+	denied        []string // the subscriptions that a refresh has ended
 	inactive      bool
 	active        time.Time     // the user's last input
 	away          bool          // by SetAway, and no input since
@@ -63,7 +68,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	}
 	c := &Client{
 		url: socketURL(url), o: o, done: make(chan struct{}), closed: make(chan struct{}), up: make(chan struct{}),
-		token: o.Token, rooms: map[string]*Room{}, sending: map[string]*Sending{}, sessionClaims: map[string]*sessionClaim{}, inactive: o.Inactive, active: time.Now(),
+		token: o.Token, rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{}, inactive: o.Inactive, active: time.Now(),
 	}
 	if o.Outbox != nil {
 		if c.outbox, err = newOutbox(ctx, c, o.Outbox); err != nil {
@@ -82,7 +87,8 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	for _, r := range o.Rooms {
 		c.rooms[r.Room] = newRoom(c, r)
 	}
-	c.callbacks, c.pace = newCallbacks(), newPace()
+	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPace(), newQueue(c), newTypists(c)
+	c.stale.feeds = feedSet[struct{}]{}
 	s, err := c.first(ctx)
 	if err != nil {
 		c.end(err)
@@ -91,6 +97,10 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 		return nil, err
 	}
 	go c.run(s)
+	if err := c.queue.restore(); err != nil {
+		c.Close()
+		return nil, err
+	}
 	return c, nil
 }
 
@@ -108,6 +118,19 @@ func (c *Client) Session() Session {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.session
+}
+
+// Self returns the user's own presence, as of the last update.
+func (c *Client) Self() Self {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.self
+}
+
+func (c *Client) serverRevision() uint32 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.revision
 }
 
 // Connected reports whether the client is currently connected.
@@ -129,8 +152,13 @@ func (c *Client) Err() error {
 
 // Bye signs out and closes the client. The device goes offline immediately, with no grace period. Bye waits for the
 // server until ctx ends, and closes the client either way. It returns ErrNotConnected if it could not notify the
-// server.
+// server. Queued read positions and changes to the user are sent first, and all other queued commands are discarded.
 func (c *Client) Bye(ctx context.Context) error {
+	if c.Connected() {
+		limited, cancel := context.WithTimeout(ctx, lastWords)
+		c.queue.flush(limited)
+		cancel()
+	}
 	c.mu.Lock()
 	s := c.socket
 	c.leaving = true
@@ -150,7 +178,7 @@ func (c *Client) Bye(ctx context.Context) error {
 }
 
 // Close disconnects without signing out, so the device stays online until its grace period ends. It returns after the
-// client has fully stopped.
+// client has fully stopped. Queued commands fail with ErrClosed, but stay in Options.Queue.
 func (c *Client) Close() {
 	c.end(ErrClosed)
 	<-c.done
@@ -195,6 +223,12 @@ const slowMode = time.Second
 
 // call sends a command and waits for its reply, at the next socket if this one is lost, and later if the server takes no more now.
 func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Reply) bool) error {
+	return c.callWith(ctx, func() *wire.Command { return cmd }, on)
+}
+
+// callWith is call for a command that next returns just before each transmission. If that is nil, the call ends without
+// a reply or an error.
+func (c *Client) callWith(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
 	for closed := 0; ; {
 		s, err := c.live(ctx)
 		if err != nil {
@@ -206,7 +240,12 @@ func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Repl
 			}
 			continue
 		}
-		limited, cancel := context.WithTimeout(ctx, publishPatience)
+		cmd := next()
+		if cmd == nil {
+			c.pace.leave(nil)
+			return nil
+		}
+		limited, cancel := context.WithTimeout(ctx, replyTimeout)
 		err = s.start(limited, cmd, on).wait(limited)
 		cancel()
 		if cmd.GetSend() != nil && retryAfter(err) >= slowMode {
@@ -218,6 +257,9 @@ func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Repl
 		}
 		if !errors.Is(err, errLost) {
 			return err
+		}
+		if cmd.GetCast() != nil { // it is delivered at most once
+			return nil
 		}
 		if unreadable(s.err) {
 			if closed++; closed == blamed {

@@ -9,9 +9,7 @@ import (
 // Commands has one method for each protocol command, except for those that manage the session. The methods are
 // generated from the schema. They take and return the protocol's messages, and do not modify their argument.
 //
-// Each method retries as its command declares. If the retry needs a ClientId and you set none, the method generates
-// one. Prefer the method of [Client] where there is one: for example, only Client.SetClaim restores a claim after a
-// reconnect.
+// A command that writes goes through the queue: see [Client.Start]. Other commands are retried as they declare.
 type Commands struct{ client *Client }
 
 // Commands returns the protocol's commands as methods.
@@ -23,34 +21,49 @@ func (c *Client) userCommands() Commands {
 	return c.Commands()
 }
 
-// send sends a command and returns its reply. It returns a retryable error to the caller.
+// send sends a command and returns its reply. Unless the command writes, it returns a retryable error to the caller.
 func (c Commands) send(ctx context.Context, cmd *wire.Command) (*wire.Reply, error) {
+	if isWrite(cmd) {
+		return c.client.Start(ctx, cmd).Wait()
+	}
+	return c.client.requestOnce(ctx, func() *wire.Command { return cmd })
+}
+
+// sendIdempotent sends a command that is safe to repeat, until its outcome is known.
+func (c Commands) sendIdempotent(ctx context.Context, cmd *wire.Command) (*wire.Reply, error) {
+	if isWrite(cmd) {
+		return c.client.Start(ctx, cmd).Wait()
+	}
+	return c.client.request(ctx, func() *wire.Command { return cmd })
+}
+
+// sendWithID is sendIdempotent for a command that the server deduplicates. id points to the command's ClientId, which
+// afterwards has the ID that was sent, if any.
+func (c Commands) sendWithID(ctx context.Context, id *string, cmd *wire.Command) (*wire.Reply, error) {
+	w := c.client.Start(ctx, cmd)
+	reply, err := w.Wait()
+	if r := w.snapshot(); r.Sent {
+		*id = *idField(r.command)
+	}
+	return reply, err
+}
+
+// requestOnce is callWith for a command with a single reply.
+func (c *Client) requestOnce(ctx context.Context, next func() *wire.Command) (*wire.Reply, error) {
 	var reply *wire.Reply
-	if err := c.client.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
+	if err := c.callWith(ctx, next, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
 		return nil, err // a late reply may still be written
 	}
 	return reply, nil
 }
 
-// sendIdempotent sends a command that is safe to repeat, until its outcome is known.
-func (c Commands) sendIdempotent(ctx context.Context, cmd *wire.Command) (reply *wire.Reply, err error) {
-	err = c.client.retry(ctx, func(ctx context.Context) error {
-		reply, err = c.send(ctx, cmd)
+// request is requestOnce until the outcome is known.
+func (c *Client) request(ctx context.Context, next func() *wire.Command) (reply *wire.Reply, err error) {
+	err = c.retry(ctx, func(ctx context.Context) error {
+		reply, err = c.requestOnce(ctx, next)
 		return err
 	})
 	return reply, err
-}
-
-// sendWithID is sendIdempotent for a command that the server deduplicates. id points to the command's ClientId. If
-// that is empty, sendWithID waits for a connection and generates it from the server's time.
-func (c Commands) sendWithID(ctx context.Context, id *string, cmd *wire.Command) (*wire.Reply, error) {
-	if _, err := c.client.live(ctx); err != nil {
-		return nil, err
-	}
-	if *id == "" {
-		*id = newID(c.client.serverTime())
-	}
-	return c.sendIdempotent(ctx, cmd)
 }
 
 // errOf drops the reply of a command.

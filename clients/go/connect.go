@@ -36,20 +36,27 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 		return nil, err
 	}
 	d, cmd := c.declare(token)
-	adopted := false
+	adopted, otherUser := false, false
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
 		if !adopted {
+			if user := c.Session().User; user != "" && user != answer.GetUser() {
+				otherUser = true
+				return true
+			}
 			adopted = true
 			c.adopt(s, d, answer)
 		}
 		d.snapshot.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
-		c.roomAnswers(s, answer.GetRooms())
+		c.roomAnswers(answer.GetRooms())
 		if c.outbox != nil {
 			c.outbox.take(answer.GetOutbox())
 		}
 		return answer.GetDone()
 	}).wait(ctx)
+	if err == nil && otherUser {
+		err = ErrUserChanged
+	}
 	if err != nil {
 		if ctx.Err() != nil {
 			err = context.Cause(ctx)
@@ -88,6 +95,7 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 		Token: token, DeviceId: c.device, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
 		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.first],
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
+		Resends: new(false),
 	}
 	if c.o.Grace != nil {
 		connect.GraceMs = new(uint64(max(*c.o.Grace, 0).Milliseconds()))
@@ -139,7 +147,9 @@ func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
 		c.ahead = time.Until(c.clock)
 	}
 	c.setExpiry(answer.GetExpAt())
+	c.revision, c.denied = answer.GetRevision(), nil
 	c.mu.Unlock()
+	c.stale.mark("", userSubjects...)
 	c.view.adopt(s, d.snapshot)
 	if c.list != nil {
 		c.list.connected(s, answer.GetConversations())
@@ -182,7 +192,7 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 	c.mu.Unlock()
 	for _, r := range entered {
 		r.tail.miss() // who reads along learns from the log if this is refused
-		c.insist(s, r.command)
+		c.insistOr(s, r.command, r.enterRefused)
 	}
 	for _, id := range c.claimsToSet() {
 		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.setAgain(id) })
@@ -251,19 +261,25 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 	}
 	for _, m := range push.GetMessages() {
 		if r := c.Room(m.Room); r != nil {
-			r.tail.take(m)
+			r.applyEntry(m)
 		}
 	}
-	for _, room := range slices.Concat(push.GetMissed(), push.GetExpelled()) {
+	for _, room := range push.GetMissed() {
 		if r := c.Room(room); r != nil {
-			r.tail.miss() // the log says what there is, or that it may not be read
+			r.missEntries()
+		}
+	}
+	for _, room := range push.GetExpelled() {
+		if r := c.Room(room); r != nil {
+			r.expel()
 		}
 	}
 	for _, v := range push.GetConversations() {
 		if r := c.Room(v.Room); r != nil && v.Epoch != "" { // else only this user's settings have changed
-			r.tail.heard(v.Epoch, v.Head)
+			r.applyConversation(v)
 		}
 	}
+	c.stale.markPushed(push)
 	for _, p := range push.GetAppend() {
 		if f := c.o.OnPiece; f != nil {
 			c.callbacks.run(func() { f(Piece{p.Room, p.Offset, int(p.At), p.Text}) })
@@ -286,33 +302,26 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 		}
 	}
 	c.toldCasts(push.GetCast())
-	if f := c.o.OnTyping; f != nil {
-		for _, t := range push.GetTyping() {
-			typing := Typing{User: t.GetUser(), Room: t.GetRoom(), Kind: t.GetKind(), Stop: t.GetStop(), TTL: millis(t.GetTtlMs())}
-			c.callbacks.run(func() { f(typing) })
-		}
-	}
+	c.typists.apply(push)
 }
 
 func (c *Client) toldSelf(m *wire.Self) {
+	me := self(m)
+	c.mu.Lock()
+	c.self = me
+	c.mu.Unlock()
 	if f := c.o.OnSelf; f != nil {
-		me := self(m)
 		c.callbacks.run(func() { f(me) })
 	}
 }
 
-func (c *Client) roomAnswers(s *socket, list []*wire.RoomEnterReply) {
+func (c *Client) roomAnswers(list []*wire.RoomEnterReply) {
 	for _, answer := range list {
 		room := c.Room(answer.GetRoom())
 		if room == nil {
 			continue
 		}
-		if room.answer(answer); answer.GetError() == nil {
-			continue
-		}
-		if answer.GetError().GetRetryable() {
-			c.insist(s, room.command)
-		} else {
+		if room.answer(answer); answer.GetError() != nil && !answer.GetError().Retryable {
 			c.o.Logger.Warn("muster: could not enter", "room", answer.GetRoom(), "error", refusal(answer.GetError()))
 		}
 	}
@@ -322,6 +331,11 @@ func (c *Client) roomAnswers(s *socket, list []*wire.RoomEnterReply) {
 // it, refuses it for good, or s is no longer in use. command returns nil when it is not
 // wanted any more.
 func (c *Client) insist(s *socket, command func() (*wire.Command, func(*wire.Reply) bool)) {
+	c.insistOr(s, command, func(*Error) {})
+}
+
+// insistOr is insist, and calls rejected if the server refuses the command for good.
+func (c *Client) insistOr(s *socket, command func() (*wire.Command, func(*wire.Reply) bool), rejected func(*Error)) {
 	give := func() *call {
 		cmd, on := command()
 		if cmd == nil {
@@ -355,6 +369,7 @@ func (c *Client) insist(s *socket, command func() (*wire.Command, func(*wire.Rep
 			}
 			if !refused.Retryable {
 				c.o.Logger.Warn("muster: the server rejected a command", "error", err)
+				rejected(refused)
 				return
 			}
 			if !limited && !sleep(s.ctx, c.o.Backoff.random(n, refused.RetryAfter), s.left) {

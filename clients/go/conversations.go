@@ -60,17 +60,36 @@ func (c *Client) Conversations(ctx context.Context) (list []Conversation, err er
 // Call it only when the user has seen the messages. Muster sends no push for a message that has been read.
 func (c *Client) Read(ctx context.Context, room string, offset uint64) (left Conversation, err error) {
 	c.input()
-	cmd := &wire.Command{Method: &wire.Command_Read{Read: &wire.Read{Room: room, Offset: offset}}}
-	reply, err := c.Commands().sendIdempotent(ctx, cmd)
+	read, unmark := c.startRead(ctx, room, Position{Offset: offset})
+	reply, err := read.Wait()
 	if err != nil {
 		return Conversation{}, err
 	}
-	if c.list != nil {
-		if known, _ := c.list.Get(room); known.Marked {
-			err = c.ChangeConversation(ctx, room, ConversationChange{Marked: new(false)})
-		}
+	if unmark != nil {
+		_, err = unmark.Wait()
 	}
 	return conversation(reply.GetRead()), err
+}
+
+// startRead queues a read position, and the command that clears a mark as unread if there is one or will be.
+func (c *Client) startRead(ctx context.Context, room string, at Position) (read, unmark *Call) {
+	marked := false
+	if c.list != nil {
+		known, _ := c.list.Get(room)
+		marked = known.Marked
+	}
+	for _, w := range c.queue.all() {
+		if m := w.Command().GetConversation(); m.GetRoom() == room && m != nil && m.Marked != nil {
+			marked = *m.Marked
+		}
+	}
+	position := &wire.Read{Room: room, Offset: at.Offset}
+	read = c.Start(ctx, &wire.Command{Method: &wire.Command_Read{Read: position}, Epoch: at.Epoch})
+	if marked {
+		m := &wire.ConversationSet{Room: room, Marked: new(false)}
+		unmark = c.Start(ctx, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
+	}
+	return read, unmark
 }
 
 // ConversationChange holds new settings for a conversation. Nil fields keep their current value.

@@ -27,6 +27,12 @@
 // A [Lobby] is a persistent room with seats. [Client.CreateLobby] and [Client.JoinLobby] return one that stays up to
 // date for as long as the user has a seat.
 //
+// A [Timeline] holds the messages of a room that are on screen, and keeps them equal to the server's. [Client.Stale]
+// reports when to fetch anything else again.
+//
+// Every command that changes something goes through one queue, so that it takes effect once and in order. See
+// [Client.Start], and [Options.Queue] to keep the queue across restarts.
+//
 // [Client.Commands] has a method for every command that does not manage the session, including those that have no
 // method of Client.
 //
@@ -38,8 +44,11 @@
 //	client.go, options.go              Dial and the Client's lifecycle
 //	session.go, connect.go, socket.go  reconnecting; restoring state; one socket
 //	commands.go                        the generated method of each command, and how it is retried
+//	queue.go, writes.go, queuestore.go the queue of writes; their order and inverses; storing them
 //	calls.go, contacts.go, publish.go  presence, contacts and publishing
 //	view.go, room.go, outbox.go        incoming presence, occupants and outbox entries
+//	reenter.go, stale.go, typing.go    refused rooms and missed entries; what to fetch again; typing
+//	timeline.go, timeline_window.go    the messages on screen
 //	presence.go, errors.go             presence types; errors
 //	lasting.go, window.go, cast.go     persistent rooms: creating, listing occupants, casts
 //	messages.go, sending.go            reading and sending messages

@@ -15,6 +15,10 @@ var ErrClosed = errors.New("muster: the client is closed")
 // period ends.
 var ErrNotConnected = errors.New("muster: not connected")
 
+// ErrUserChanged stops a client whose Options.TokenFunc has returned the token of another user. Everything that a
+// client holds belongs to one user, so Dial again.
+var ErrUserChanged = errors.New("muster: the token is for another user")
+
 // errLost ends the calls of a socket that went away; they go on at the next one.
 var errLost = errors.New("muster: the connection was lost")
 
@@ -68,10 +72,11 @@ func (e *CloseError) Reconnect() bool { return e.Code.Reconnect() }
 type HandshakeError struct {
 	Status     int
 	RetryAfter time.Duration // from the Retry-After header
+	URL        string        // without its query and credentials
 }
 
 func (e *HandshakeError) Error() string {
-	return fmt.Sprintf("muster: the WebSocket handshake failed with HTTP status %d", e.Status)
+	return fmt.Sprintf("muster: the WebSocket handshake failed with HTTP status %d at %s", e.Status, e.URL)
 }
 
 // retryAfter is the wait that the server asked for, in whatever way.
@@ -115,6 +120,8 @@ func final(err error, renewable bool) bool {
 	var refused *Error
 	var closed *CloseError
 	switch {
+	case errors.Is(err, ErrUserChanged):
+		return true
 	case tokenStale(err):
 		return !renewable
 	case errors.As(err, &refused):

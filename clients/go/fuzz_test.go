@@ -67,7 +67,7 @@ func loopback(t *testing.T) (*Client, *socket) {
 	s.start(s.ctx, cmd, func(r *wire.Reply) bool {
 		c.adopt(s, d, r.GetConnect())
 		d.snapshot.part(r.GetConnect().GetPresences(), r.GetConnect().GetPending(), r.GetConnect().GetDone())
-		c.roomAnswers(s, r.GetConnect().GetRooms())
+		c.roomAnswers(r.GetConnect().GetRooms())
 		c.outbox.take(r.GetConnect().GetOutbox())
 		return true
 	})

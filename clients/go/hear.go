@@ -44,14 +44,14 @@ func (l *ConversationList) Messages(
 			l.mu.Unlock()
 		}()
 		for ctx.Err() == nil && !isDone(l.c.closed) {
-			m, room := l.hear(h)
+			m, rooms := l.hear(h)
 			switch {
 			case m != nil:
 				if !yield(roomMessage(m, h.seen[m.Room].Epoch), nil) {
 					return
 				}
-			case room.Room != "":
-				if !l.readLog(ctx, h, room, after, yield) {
+			case len(rooms) > 0:
+				if !l.readLogs(ctx, h, rooms, after, yield) {
 					return
 				}
 			default:
@@ -62,40 +62,79 @@ func (l *ConversationList) Messages(
 	}
 }
 
-// hear gives a room whose log is to be read, or else the next message that waits.
-func (l *ConversationList) hear(h *hearing) (*wire.RoomMessage, Conversation) {
+// The bounds on the number of rooms in one histories command. Fewer rooms are read singly, in larger pages.
+const minHistories, maxHistories = 4, 50
+
+// hear returns some rooms whose logs are to be read, or else the next message that waits.
+func (l *ConversationList) hear(h *hearing) (_ *wire.RoomMessage, rooms []Conversation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for room, ok := h.pop(); ok; room, ok = h.pop() {
 		if r := l.rows[room]; r != nil && r.known {
-			return nil, r.Conversation
+			if rooms = append(rooms, r.Conversation); len(rooms) == maxHistories {
+				break
+			}
 		}
 	}
-	for len(h.waiting) > 0 {
+	for len(rooms) == 0 && len(h.waiting) > 0 {
 		m := h.waiting[0]
 		h.drop(1)
 		if at := h.seen[m.Room]; m.Offset == at.Offset+1 {
 			h.seen[m.Room] = Position{at.Epoch, m.Offset}
-			return m, Conversation{}
+			return m, nil
 		}
 	}
-	return nil, Conversation{}
+	return nil, rooms
 }
 
-// readLog gives what a room's log has behind what was given; false when the loop has ended.
-func (l *ConversationList) readLog(
-	ctx context.Context, h *hearing, c Conversation, after func(Conversation) Position,
+// readLogs yields the entries of some rooms that the loop has not seen, and returns false when it has ended. It reads
+// many rooms with one command, which leaves the rate limit to what is on screen.
+func (l *ConversationList) readLogs(
+	ctx context.Context, h *hearing, rooms []Conversation, after func(Conversation) Position,
 	yield func(RoomMessage, error) bool,
 ) bool {
-	at, begun := h.seen[c.Room]
-	if !begun {
-		at = after(c)
+	var behind []*wire.RoomOffset
+	for _, c := range rooms {
+		if _, begun := h.seen[c.Room]; !begun {
+			h.seen[c.Room] = after(c)
+		}
+		if at := h.seen[c.Room]; at != (Position{c.Epoch, c.Head}) {
+			behind = append(behind, &wire.RoomOffset{Room: c.Room, After: at.Offset})
+		}
 	}
-	defer func() { h.seen[c.Room] = at }()
-	if at == (Position{c.Epoch, c.Head}) {
-		return true
+	var pages []*wire.HistoryReply
+	if len(behind) >= minHistories { // if it fails, each room reports its own error
+		cmd := &wire.Command{Method: &wire.Command_Histories{Histories: &wire.Histories{Rooms: behind}}}
+		reply, _ := l.c.Commands().sendIdempotent(ctx, cmd)
+		pages = reply.GetHistories().GetPages()
 	}
-	for m, err := range l.c.log(ctx, c.Room, &at) {
+	for i, room := range behind {
+		at := h.seen[room.Room]
+		if i < len(pages) && pages[i].Error == nil && (at.Epoch == "" || at.Epoch == pages[i].Epoch) {
+			page := pages[i]
+			for _, m := range page.Messages {
+				if !yield(roomMessage(m, page.Epoch), nil) {
+					return false
+				}
+			}
+			if h.seen[room.Room] = (Position{page.Epoch, max(at.Offset, page.To)}); !page.More {
+				continue
+			}
+		}
+		if !l.readLog(ctx, h, room.Room, yield) {
+			return false
+		}
+	}
+	return true
+}
+
+// readLog is readLogs for one room.
+func (l *ConversationList) readLog(
+	ctx context.Context, h *hearing, room string, yield func(RoomMessage, error) bool,
+) bool {
+	at := h.seen[room]
+	defer func() { h.seen[room] = at }()
+	for m, err := range l.c.log(ctx, room, &at) {
 		if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) || errors.Is(err, &Error{Code: wire.CodeExpired}) {
 			return true // the user does not belong to it any more
 		}

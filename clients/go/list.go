@@ -24,6 +24,8 @@ type ConversationList struct {
 	ask   []string // rooms to be asked how they stand, as soon as mu is free
 	feeds feedSet[Conversation]
 
+	complete bool // the last page has arrived, so the server announces any other conversation
+
 	hearings map[*hearing]struct{}
 	unacked  map[string]uint64 // by room
 	acking   bool
@@ -39,7 +41,9 @@ type listed struct {
 	heard uint64 // … and this is the last entry heard of since
 	lost  bool   // a restore from a backup has taken back how far the user has read
 
-	receipts bool // the room has them
+	receipts bool   // the room has them
+	ticked   uint64 // the clock when a push last had its ticks
+	reload   uint64 // the offset of an entry that has invalidated Last, until a state from after it arrives
 }
 
 func newList(c *Client) *ConversationList {
@@ -133,7 +137,7 @@ type listing struct {
 // connected takes what the answer to connect says of the list. Without it, or if there is more, it asks.
 func (l *ConversationList) connected(s *socket, first *wire.ConversationsReply) {
 	l.mu.Lock()
-	l.from = s
+	l.from, l.complete = s, false
 	q := &listing{l: l, s: s, sent: l.clock, seen: map[string]bool{}}
 	for _, r := range l.rows {
 		r.asked = false
@@ -170,11 +174,14 @@ func (q *listing) page(m *wire.ConversationsReply) {
 		if r.kept <= q.sent {
 			l.keeps(r, v.Settings)
 		}
+		if r.ticked <= q.sent { // they start over if the user has left and joined again
+			r.Ticks = Ticks{}
+		}
 		if r.known || r.told <= q.sent {
 			l.stands(r, v, 0)
 		}
 	}
-	if !m.GetMore() {
+	if l.complete = !m.GetMore(); l.complete {
 		maps.DeleteFunc(l.rows, func(room string, r *listed) bool {
 			gone := !q.seen[room] && r.told <= q.sent
 			if gone {
@@ -208,8 +215,14 @@ func (l *ConversationList) push(push *wire.Push) {
 	}
 	for _, t := range push.GetTicks() {
 		r := l.row(t.Room)
-		r.Ticks = r.Ticks.risen(t)
+		r.Ticks, r.ticked = r.Ticks.risen(t), l.clock
 		l.feeds.notify(r.Room)
+	}
+	for _, t := range push.GetTrimmed() {
+		if r := l.rows[t.Room]; r != nil && r.Last.Offset < t.First {
+			r.Last = RoomMessage{}
+			l.feeds.notify(r.Room)
+		}
 	}
 	for _, v := range push.GetConversations() {
 		r := l.row(v.Room)
@@ -251,7 +264,7 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 	}
 	r.lost = known && now.Read < r.Read && said < r.Read
 	switch {
-	case r.lost, known && now.Head < r.Head && now.Read > r.Read:
+	case r.lost, known && now.Head < r.Head && (now.Read > r.Read || r.reload != 0):
 		l.inquire(r)
 		return
 	case known && now.Head < r.Head:
@@ -262,7 +275,8 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 			h.look(r.Room)
 		}
 	}
-	r.Conversation, r.known = now, true
+	r.asked = r.asked && r.known // a question about a room that the user was not in has no answer
+	r.Conversation, r.known, r.reload = now, true, 0
 	l.feeds.notify(r.Room)
 }
 
@@ -270,6 +284,9 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	if removes(m, me) {
 		return // the list says so, too
+	}
+	if r := l.rows[m.Room]; l.complete && (r == nil || !r.known && !r.asked) {
+		return // the client has only entered the room, which may be closed or a lobby
 	}
 	r := l.row(m.Room)
 	r.told, r.heard = l.clock, max(r.heard, m.Offset)
@@ -283,7 +300,11 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	for h := range l.hearings {
 		h.take(m)
 	}
-	r.Head = m.Offset
+	if r.Head = m.Offset; reloadOf(m) != nil {
+		if r.reload = m.Offset; m.Reload == nil { // otherwise the server sends the new state by itself
+			l.inquire(r)
+		}
+	}
 	message := m.Body != "" && m.Edits == 0
 	if message {
 		r.At = instant(m.At)

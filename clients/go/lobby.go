@@ -58,6 +58,10 @@ func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered *socke
 	if entered != nil && entered == c.socket {
 		l.room = cmp.Or(c.rooms[l.id], newRoom(c, RoomOptions{Room: l.id}))
 		c.rooms[l.id] = l.room
+		l.room.mu.Lock()
+		l.room.implicit = false
+		l.room.mu.Unlock()
+		l.room.enterSoon()
 	}
 	c.mu.Unlock()
 	var err error
@@ -133,7 +137,7 @@ func (l *Lobby) read(ctx context.Context, yield func(LobbyChange) bool) error {
 	s := l.State()
 snapshots:
 	for yield(LobbyChange{State: s}) {
-		for m, err := range l.room.Messages(ctx, Position{s.Epoch, s.Head}) {
+		for m, err := range l.room.entries(ctx, Position{s.Epoch, s.Head}, true) {
 			if err != nil {
 				return departure(err)
 			}

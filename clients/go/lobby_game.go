@@ -82,6 +82,7 @@ const usualLease = 30 * time.Second
 // renew keeps the lease of a launch until the lobby refuses that.
 func (l *Lobby) renew(launch string, lease time.Duration) {
 	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: &Game{Room: l.id, Launch: launch}}}
-	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && errOf(l.c.Commands().sendIdempotent(l.ctx, cmd)) == nil {
+	next := func() *wire.Command { return cmd } // it bypasses the queue, because it must not wait
+	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && errOf(l.c.request(l.ctx, next)) == nil {
 	}
 }

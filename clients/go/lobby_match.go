@@ -51,7 +51,7 @@ func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 		}
 	})()
 	var joined *Lobby
-	t, err := c.ticket(ctx, pool)
+	t, err := c.ticket(ctx, pool, 0)
 	for {
 		switch {
 		case err != nil:
@@ -65,17 +65,23 @@ func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 				return nil, err
 			}
 		}
+		id := t.Id
 		if t, err = told.next(ctx, c, nil, time.After(askEvery)); t == nil && err == nil {
-			t, err = c.ticket(ctx, pool)
+			t, err = c.ticket(ctx, pool, id)
 		}
 	}
 }
 
-// ticket is this user's in a pool; nil if it has none.
-func (c *Client) ticket(ctx context.Context, pool string) (*Ticket, error) {
+// ticket returns this user's ticket in a pool, or else the one with a known ID if it has ended, or else nil.
+func (c *Client) ticket(ctx context.Context, pool string, known uint64) (*Ticket, error) {
 	mine, err := c.Mine(ctx)
 	for _, t := range mine.GetTickets() {
 		if t.Pool == pool {
+			return t, nil
+		}
+	}
+	for _, t := range mine.GetEnded() {
+		if t.Pool == pool && t.Id == known {
 			return t, nil
 		}
 	}

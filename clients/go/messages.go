@@ -39,6 +39,10 @@ type RoomMessage struct {
 	Asks    bool // the entry is a request by From to join
 	Changed bool // the entry records a settings or document change; see Client.GetRoom
 
+	// Reload, if not nil, is a range of earlier entries that have changed in a way that no entry describes, for example
+	// because a user was erased. If you keep any of them, fetch them again. A Timeline does that by itself.
+	Reload *Reload
+
 	Replies   int // the number of replies; see Client.Thread
 	Reactions []Reaction
 	Reacted   map[uint64][]Reaction // the entry updates the reactions of the messages at these offsets
@@ -46,6 +50,17 @@ type RoomMessage struct {
 	Open      bool                  // the message is still being streamed
 
 	entry *wire.RoomMessage
+}
+
+// Reload is an inclusive range of offsets.
+type Reload = wire.Reload
+
+// BodyOf decodes the JSON body of a message. It returns the zero value if there is none, as in a deleted message.
+func BodyOf[T any](m RoomMessage) (body T, err error) {
+	if len(m.Body) > 0 {
+		err = json.Unmarshal(m.Body, &body)
+	}
+	return body, err
 }
 
 // Entry returns the entry as the server sent it, including the fields that RoomMessage does not have. The caller must
@@ -57,7 +72,7 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 		Room: m.Room, Position: Position{epoch, m.Offset}, From: m.From, At: instant(m.At), ID: m.ClientId,
 		ReplyTo: m.ReplyTo, FromErased: m.FromErased,
 		Mentions: m.Mentions, Preview: m.Preview, Edited: instant(m.EditedAt), Deleted: m.Deleted, Edits: m.Edits,
-		Asks: m.Asks, Changed: m.RoomChange != nil,
+		Asks: m.Asks, Changed: m.RoomChange != nil, Reload: reloadOf(m),
 		Replies: int(m.Replies), Reactions: reactions(m.Reactions), Text: m.Text, Open: m.Open, entry: m,
 	}
 	for _, r := range m.Reacted {
@@ -197,6 +212,12 @@ func (t *tail) after(offset uint64, missed *uint64) (*wire.RoomMessage, <-chan s
 // The iterator ends with an error when ctx ends, the client stops or the user loses access. It ends without an error
 // after Leave. In a room entered with EnterOnly, it blocks forever, because the server sends no updates.
 func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessage, error] {
+	return r.entries(ctx, after, false)
+}
+
+// entries is Messages. With epochs, it also yields an empty entry when it has caught up with a new epoch, which may
+// have no entries of its own.
+func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		r.tail.join(1)
 		defer r.tail.join(-1)
@@ -216,6 +237,9 @@ func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessa
 				}
 				if epoch != "" && epoch != after.Epoch {
 					r.tail.doubt(after.Offset)
+					if epochs && !yield(roomMessage(&wire.RoomMessage{Offset: after.Offset}, after.Epoch), nil) {
+						return
+					}
 				}
 				continue
 			}

@@ -10,6 +10,7 @@ import (
 	"math"
 	mathrand "math/rand/v2"
 	"net/http"
+	neturl "net/url"
 	"strings"
 	"time"
 
@@ -45,6 +46,9 @@ type Options struct {
 	// then keeps entries for the device until Client.ForgetDevice or until it stays away for 30 days, so also set
 	// DeviceID. Use new(MemoryPosition) if the position need not survive a restart.
 	Outbox PositionStore
+	// Queue, if not nil, keeps the commands that have no result yet across restarts, for example in a QueueDir. Dial
+	// sends those of its user again. Without it, they are lost when the program ends.
+	Queue QueueStore
 	// Grace, if not nil, overrides how long the user stays online after losing the connection.
 	Grace *time.Duration
 	// Inactive starts the session in the background. See Client.SetInactive.
@@ -154,4 +158,14 @@ func socketURL(url string) string {
 		rest = strings.TrimSuffix(rest, "/") + wire.Path
 	}
 	return scheme + "://" + rest
+}
+
+// publicURL returns a URL without the parts that can hold a secret.
+func publicURL(address string) string {
+	u, err := neturl.Parse(address)
+	if err != nil {
+		return ""
+	}
+	u.User, u.RawQuery = nil, ""
+	return u.String()
 }

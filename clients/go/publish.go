@@ -29,8 +29,8 @@ type Receipt struct {
 	At time.Time // when it was stored
 }
 
-// publishPatience is how long to wait for an answer before the same id is sent again.
-const publishPatience = 15 * time.Second
+// replyTimeout is how long to wait for a reply before a command that is safe to repeat is sent again.
+const replyTimeout = 15 * time.Second
 
 // Publish sends a message to a user's outbox and returns once it is stored durably. Until then, it retries idempotently
 // across reconnects. It fails on a permanent error, on OUTBOX_FULL, or when ctx ends. If ctx ended, the message may
@@ -71,7 +71,7 @@ func (c *Client) retry(ctx context.Context, attempt func(context.Context) error)
 		}
 		c.o.Logger.Info("muster: retrying", "error", err)
 		if !sleep(ctx, c.o.Backoff.random(n, retryAfter(err)), c.closed) {
-			return errors.Join(ctx.Err(), err)
+			return errors.Join(ctx.Err(), c.Err(), err)
 		}
 	}
 }

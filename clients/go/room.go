@@ -70,6 +70,13 @@ type Room struct {
 	left    bool
 	feeds   feedSet[Occupant]
 
+	timelines map[*Timeline]struct{}
+	implicit  bool          // only timelines have entered it
+	pushed    Position      // the last entry that a push has told of
+	outside   bool          // the session is not in the room, and retryEnter has to bring it there
+	retrying  bool          // retryEnter runs
+	wake      chan struct{} // makes retryEnter try now
+
 	mode      RoomMode
 	recounted chan struct{} // closed when count or mode may have changed
 	roll      *rollCall     // nil: no names are being read
@@ -77,7 +84,8 @@ type Room struct {
 
 func newRoom(c *Client, o RoomOptions) *Room {
 	return &Room{c: c, name: o.Room, o: &o, before: &o, users: map[string]Occupant{}, reasons: map[string]string{},
-		feeds: feedSet[Occupant]{}, recounted: make(chan struct{})}
+		feeds: feedSet[Occupant]{}, recounted: make(chan struct{}), timelines: map[*Timeline]struct{}{},
+		wake: make(chan struct{}, 1)}
 }
 
 // Name returns the room's ID.
@@ -101,7 +109,8 @@ func (r *Room) Count() int {
 	return r.count
 }
 
-// Err returns why the client could not enter the room on the last connect, or nil.
+// Err returns why the client is not in the room, or nil. After a refusal, or when the user has lost access, the room has
+// no occupants, and the client keeps trying to enter it until LeaveRoom.
 func (r *Room) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -179,13 +188,19 @@ func leaveCommand(room string) *wire.Command {
 
 // answer replaces the occupants by those of a snapshot, unless it has none or a push was newer.
 func (r *Room) answer(m *wire.RoomEnterReply) {
-	r.tail.miss() // what was said before the server told of it
+	defer r.missEntries() // what was said before the server told of it
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.err = nil; m.GetError() != nil {
-		r.err = refusal(m.GetError())
+	switch e := m.GetError(); {
+	case e.GetRetryable(): // what the client knows is still the best that it has
+		r.keepEntering()
+		signal(r.wake)
+		return
+	case e != nil:
+		r.refuse(refusal(e))
 		return
 	}
+	r.err, r.outside = nil, false
 	if len(m.GetVer()) == 0 || r.version.Newer(version(m.GetVer())) {
 		return // without a version who is there is not known yet: a push lists everybody
 	}
@@ -207,7 +222,7 @@ func (r *Room) replace(occupants []*wire.Occupant) {
 
 func (r *Room) push(m *wire.RoomPush) {
 	if m.GetAll() { // the room has moved, or its changes got lost on the way to this server
-		r.tail.miss()
+		r.missEntries()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -287,7 +302,7 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 		return nil, err
 	}
 	r.mu.Lock()
-	r.before = &o
+	r.before, r.implicit = &o, false
 	r.mu.Unlock()
 	return r, nil
 }
@@ -313,6 +328,11 @@ func (c *Client) notEntered(r *Room, o *RoomOptions) *wire.Command {
 		cmd, _ := r.entering(r.o)
 		return cmd
 	}
+	if len(r.timelines) > 0 { // they were opened meanwhile
+		r.implicit = true
+		r.keepEntering()
+		return nil
+	}
 	r.left = true
 	delete(c.rooms, r.name)
 	return leaveCommand(r.name)
@@ -330,7 +350,7 @@ func (c *Client) LeaveRoom(ctx context.Context, name string) error {
 	c.mu.Lock()
 	c.forgetRoom(name)
 	c.mu.Unlock()
-	return c.call(ctx, leaveCommand(name), complete)
+	return c.leave(ctx, name)
 }
 
 // forgetRoom ends a Room. c.mu is held.
@@ -338,6 +358,9 @@ func (c *Client) forgetRoom(name string) {
 	if r := c.rooms[name]; r != nil {
 		r.mu.Lock()
 		r.left = true
+		for t := range r.timelines {
+			t.stop()
+		}
 		r.mu.Unlock()
 		r.tail.miss()
 		delete(c.rooms, name)

@@ -102,8 +102,8 @@ func TestPostGivenUp(t *testing.T) {
 		}
 		p.stored(first, 1)
 		p.stored(p.takeSend("team:a", "3"), 2)
-		if len(c.sending) > 0 {
-			t.Error("remembers", c.sending)
+		if len(c.queue.last) > 0 {
+			t.Error("remembers", c.queue.last)
 		}
 		for _, d := range []Draft{{Body: make(chan int)}, {Body: fmt.Sprintf("%16384d", 1)}} {
 			if s := c.Post(t.Context(), d); !isDone(s.Done()) || s.Err() == nil {
@@ -190,8 +190,8 @@ func TestEdit(t *testing.T) {
 			t.Error(cmd)
 		}
 		p.stored(cmd, 1)
-		if <-post.Done(); post.Err() != nil || len(c.sending) > 0 {
-			t.Error(post.Err(), c.sending)
+		if synctest.Wait(); post.Err() != nil || len(c.queue.last) > 0 {
+			t.Error(post.Err(), c.queue.last)
 		}
 		m := roomMessage(&wire.RoomMessage{
 			Offset: 10, Edits: 3, EditedAt: 5, Deleted: true, Mentions: []string{"bob"}, Preview: "p",

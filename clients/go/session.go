@@ -3,6 +3,7 @@ package muster
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,8 +15,12 @@ const steady = 10 * time.Second
 
 // first makes the connection for Dial.
 func (c *Client) first(ctx context.Context) (*socket, error) {
+	var last error // why the previous attempt failed
 	for n := 0; ; n++ {
 		s, err := c.connect(ctx)
+		if err != nil && ctx.Err() != nil && last != nil {
+			return nil, errors.Join(err, last)
+		}
 		if c.dropToken(err) && n == 0 && c.renewable() { // the one in Options was old
 			s, err = c.connect(ctx)
 			c.dropToken(err)
@@ -24,8 +29,8 @@ func (c *Client) first(ctx context.Context) (*socket, error) {
 			return s, err
 		}
 		wait := c.o.Backoff.random(n, retryAfter(err))
-		c.o.Logger.Info("muster: no connection", "error", err, "retry_in", wait)
-		if !sleep(ctx, wait, nil) {
+		c.tell(Connection{Err: err, RetryIn: wait})
+		if last = err; !sleep(ctx, wait, nil) {
 			return nil, err
 		}
 	}
@@ -47,6 +52,7 @@ func (c *Client) run(s *socket) {
 	if c.outbox != nil {
 		c.outbox.stop()
 	}
+	c.queue.stop()
 	c.helpers.Wait()
 	c.callbacks.stop()
 	if err, f := c.Err(), c.o.OnConnection; f != nil && !errors.Is(err, ErrClosed) {
@@ -250,8 +256,29 @@ func (c *Client) refresh(ctx context.Context, s *socket, token string) error {
 		defer c.mu.Unlock()
 		c.token = token
 		c.setExpiry(r.GetRefresh().GetExpAt())
+		c.applyDenied(s, r.GetRefresh().GetDenied())
 		return true
 	}).wait(ctx)
+}
+
+// applyDenied takes the subscriptions that a new token does not allow. Once all that the client had lost are allowed
+// again, it moves to a new socket, whose connect declares them. c.mu is held.
+func (c *Client) applyDenied(s *socket, denied []string) {
+	for _, r := range c.rooms {
+		r.enterSoon()
+	}
+	needed := func(name string) bool {
+		return name == "conversations" && c.o.Conversations || name == "room.enter" && len(c.rooms) > 0 ||
+			name == "watch" && (c.o.Contacts || len(c.view.watched()) > 0)
+	}
+	regained := func(name string) bool { return !slices.Contains(denied, name) }
+	if slices.ContainsFunc(c.denied, regained) && !slices.ContainsFunc(denied, needed) {
+		select {
+		case s.moving <- &wire.ReconnectPush{Reason: "the new token allows more"}:
+		default: // it moves already
+		}
+	}
+	c.denied = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.denied, denied))))
 }
 
 // setExpiry notes when the token ends, by the local clock. c.mu is held.

@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,7 +82,9 @@ func dial(ctx context.Context, url string, o Options, push func(*socket, *wire.P
 	if err != nil {
 		if resp != nil && resp.StatusCode != http.StatusSwitchingProtocols {
 			seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
-			return nil, &HandshakeError{Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second}
+			return nil, &HandshakeError{
+				Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second, URL: publicURL(url),
+			}
 		}
 		return nil, fmt.Errorf("muster: %w", err)
 	}
@@ -243,6 +246,9 @@ func (s *socket) why(err error) error {
 		closed.Code, closed.Reason = wire.CloseCode(s.goodbye.GetCode()), s.goodbye.GetReason()
 	default:
 		return fmt.Errorf("muster: %w", err)
+	}
+	if closed.Code == wire.CloseUnauthorized { // only the push says what is wrong with the token
+		closed.Reason = cmp.Or(s.goodbye.GetReason(), closed.Reason)
 	}
 	closed.RetryAfter = millis(s.goodbye.GetRetryAfterMs())
 	return closed

@@ -1,0 +1,351 @@
+package muster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/clients/wire"
+)
+
+// Call is a command that the client sends in the background. See [Client.Start].
+type Call struct {
+	done      chan struct{} // closed when the caller has a result
+	interrupt context.CancelFunc
+	queue     *queue // nil if the call failed at once
+
+	storeMu   sync.Mutex // orders the call's changes to the store
+	forgotten bool       // it has been deleted from the store
+
+	// These are set when the call is queued.
+	key     string        // its place in the queue and in the store
+	lanes   []string      // those in which it is the last write until another one follows
+	after   []*Call       // the writes that it depends on
+	settled chan struct{} // closed when its outcome, and that of all writes that it depends on, is known
+	claim   *sessionClaim // the claim that it replaces or ends, or nil
+
+	mu sync.Mutex
+	record
+	reply *wire.Reply
+	err   error
+}
+
+// record is the part of a Call that a QueueStore keeps.
+type record struct {
+	command *wire.Command // replaced but never modified
+
+	At        time.Time `json:"at"`                  // when it was queued, by the server's clock
+	OwnID     bool      `json:"own_id,omitempty"`    // the client has generated its ID
+	Sent      bool      `json:"sent,omitempty"`      // a copy may have reached the server
+	Withdrawn bool      `json:"withdrawn,omitempty"` // the caller has given up, so no further copy may be applied
+	Undo      bool      `json:"undo,omitempty"`      // and what an earlier copy has done is reversed
+}
+
+// Command returns the command, with its ID. The caller must not modify it.
+func (w *Call) Command() *wire.Command { return w.snapshot().command }
+
+// Done returns a channel that is closed when the call has its result.
+func (w *Call) Done() <-chan struct{} { return w.done }
+
+// Wait blocks until the call has its result. Only an *Error that is not Retryable means that the command has had no
+// effect.
+func (w *Call) Wait() (*wire.Reply, error) {
+	<-w.done
+	return w.reply, w.err
+}
+
+// Cancel fails a call that has no result yet with context.Canceled, and keeps its command from taking effect. If the
+// server has already applied a send, room.create, queue.join or room.join of a lobby, the client reverses it. Other
+// commands that were already applied stay in effect.
+func (w *Call) Cancel() {
+	w.mu.Lock()
+	if !isDone(w.done) {
+		w.Withdrawn, w.Undo, w.err = true, true, context.Canceled
+		close(w.done)
+	}
+	w.mu.Unlock()
+	w.interrupt()
+	if w.queue != nil {
+		w.queue.save(w) // so that it stays cancelled if the program ends now
+	}
+}
+
+func (w *Call) snapshot() record {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.record
+}
+
+// finish gives the caller a result, unless they have one.
+func (w *Call) finish(reply *wire.Reply, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if !isDone(w.done) {
+		w.reply, w.err = reply, err
+		close(w.done)
+	}
+}
+
+func failedCall(cmd *wire.Command, err error) *Call {
+	w := &Call{record: record{command: cmd}, done: make(chan struct{}), interrupt: func() {}}
+	w.finish(nil, err)
+	return w
+}
+
+// Start queues a command that changes something, and returns at once. All methods that write use the same queue.
+//
+// Commands take effect once, and in the order in which they were queued unless they are independent, such as messages
+// to different rooms. The client generates the command's ID if it has none, and retries until the server has applied or
+// rejected it, or ctx ends. With Options.Queue, the command is stored before Start returns.
+func (c *Client) Start(ctx context.Context, cmd *wire.Command) *Call {
+	if !isWrite(cmd) {
+		return failedCall(cmd, fmt.Errorf("muster: %q is not a command that writes", cmd.Name()))
+	}
+	r := record{command: proto.CloneOf(cmd), At: c.serverTime()}
+	if id := idField(r.command); id != nil && *id == "" {
+		*id, r.OwnID = newID(r.At), true
+	}
+	if m := cmd.GetSend(); m != nil {
+		c.typists.endOwn(m)
+	}
+	return c.queue.add(ctx, "", r)
+}
+
+// queue holds the writes whose outcome is not known yet. Each has a goroutine, which waits for the writes that it
+// depends on. So at most one write of a lane is in flight, and a copy that arrives late is either a duplicate or meets
+// its recorded rejection.
+type queue struct {
+	c        *Client
+	restored []*Call // set before Dial returns
+	running  sync.WaitGroup
+
+	mu      sync.Mutex
+	closed  bool
+	number  uint64           // of the last key
+	last    map[string]*Call // by lane
+	pending map[*Call]struct{}
+}
+
+func newQueue(c *Client) *queue {
+	return &queue{c: c, last: map[string]*Call{}, pending: map[*Call]struct{}{}}
+}
+
+// add appends a write. key is empty unless it comes from the store.
+func (q *queue) add(ctx context.Context, key string, r record) *Call {
+	c := q.c
+	if err := cmp.Or(c.Err(), ctx.Err()); err != nil {
+		return failedCall(r.command, err)
+	}
+	w := &Call{record: r, queue: q, done: make(chan struct{}), settled: make(chan struct{})}
+	ctx, w.interrupt = context.WithCancel(ctx)
+	w.lanes, w.claim = lanesOf(r.command, c.Session().User), c.takeClaim(claimID(r.command))
+	q.mu.Lock()
+	if q.closed {
+		q.mu.Unlock()
+		w.interrupt()
+		return failedCall(r.command, c.Err())
+	}
+	q.number++
+	w.key = cmp.Or(key, keyOf(q.number))
+	for _, lane := range append([]string{userLane}, w.lanes...) {
+		if earlier := q.last[lane]; earlier != nil {
+			w.after = append(w.after, earlier)
+		}
+	}
+	if r.command.GetRead() != nil { // the position only advances, so nothing has to wait for it
+		w.lanes = nil
+	}
+	for _, lane := range w.lanes {
+		q.last[lane] = w
+	}
+	q.pending[w] = struct{}{}
+	q.running.Add(1)
+	q.mu.Unlock()
+	if key == "" {
+		q.save(w)
+	}
+	q.notify(w)
+	go q.run(ctx, w)
+	return w
+}
+
+// run sends a write in its turn, and removes it when its outcome is known.
+func (q *queue) run(ctx context.Context, w *Call) {
+	defer q.running.Done()
+	defer w.interrupt()
+	c := q.c
+	reply, err := q.send(ctx, w)
+	if err != nil && ctx.Err() != nil {
+		w.abandon(ctx.Err())
+		reply, err = q.withdraw(w)
+	}
+	c.recordClaim(w, err)
+	w.finish(reply, err)
+	if err == nil && w.snapshot().Undo {
+		err = q.undo(w, reply)
+	}
+	c.mu.Lock()
+	interrupted := c.err != nil && !c.leaving && errors.Is(err, c.err)
+	c.mu.Unlock()
+	if !interrupted { // otherwise the next run continues it
+		q.forget(w)
+	}
+	_ = awaitAll(c.ctx, w.after) // later writes must not overtake those either
+	q.mu.Lock()
+	for _, lane := range w.lanes {
+		if q.last[lane] == w {
+			delete(q.last, lane)
+		}
+	}
+	delete(q.pending, w)
+	q.mu.Unlock()
+	w.after = nil
+	close(w.settled)
+	q.notify(w)
+}
+
+func awaitAll(ctx context.Context, writes []*Call) error {
+	for _, w := range writes {
+		select {
+		case <-w.settled:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// send transmits a write until it has a final result, or ctx ends.
+func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
+	if w.snapshot().Withdrawn { // in an earlier run
+		w.interrupt()
+	}
+	if err := cmp.Or(awaitAll(ctx, w.after), q.c.Err()); err != nil {
+		return nil, err
+	}
+	copies := 0
+	if w.snapshot().Sent {
+		copies++
+	}
+	reply, err := q.c.request(ctx, func() *wire.Command {
+		if copies++; ctx.Err() != nil || w.snapshot().Withdrawn {
+			return nil
+		}
+		return q.prepare(w)
+	})
+	if reply == nil && err == nil { // it was interrupted just before a copy
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	cmd := w.Command()
+	removes := cmd.GetClaimEnd() != nil || cmd.GetScheduled().GetCancel()
+	if removes && (copies > 1 || w.claim != nil) && errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
+		return wire.EmptyReply(cmd.Name()), nil // an earlier copy has removed it, or the claim ended with its session
+	}
+	return reply, err
+}
+
+// maxUnsentAge is the age at which a generated ID that was never sent is replaced. Lobbies accept 10 minutes.
+const maxUnsentAge = 5 * time.Minute
+
+// prepare returns the next copy of a write, after recording that it may reach the server.
+func (q *queue) prepare(w *Call) *wire.Command {
+	now := q.c.serverTime()
+	w.mu.Lock()
+	first := !w.Sent
+	if first && w.OwnID && now.Sub(w.At).Abs() > maxUnsentAge {
+		w.command = proto.CloneOf(w.command)
+		*idField(w.command) = newID(now)
+	}
+	w.Sent = true
+	cmd := &wire.Command{Method: w.command.Method, Epoch: w.command.Epoch, Cancel: w.Withdrawn}
+	w.mu.Unlock()
+	if first {
+		q.save(w)
+	}
+	return cmd
+}
+
+// abandon fails a call whose context has ended. It withdraws the command too, unless the caller knows the ID: they may
+// retry under it, which a withdrawal would make fail.
+func (w *Call) abandon(err error) {
+	w.mu.Lock()
+	knowsID := !w.OwnID || w.command.GetSend() != nil || w.command.GetPublish() != nil
+	w.Withdrawn = w.Withdrawn || !knowsID
+	w.mu.Unlock()
+	w.finish(nil, err)
+}
+
+// withdraw makes the server decide about the copies of a write that may still be on their way. It returns a reply if
+// one of them was applied.
+func (q *queue) withdraw(w *Call) (*wire.Reply, error) {
+	c, r := q.c, w.snapshot()
+	q.notify(w)
+	if !r.Sent || !r.Withdrawn || idField(r.command) == nil || isSessionClaim(r.command) {
+		return nil, context.Canceled
+	}
+	q.save(w)
+	reply, err := c.request(context.Background(), func() *wire.Command {
+		if c.serverRevision() == 0 { // such a server would execute it
+			return nil
+		}
+		return q.prepare(w)
+	})
+	if reply == nil && err == nil {
+		err = context.Canceled
+	}
+	return reply, err
+}
+
+// undo reverses a write that was cancelled too late.
+func (q *queue) undo(w *Call, reply *wire.Reply) error {
+	cmd := inverseOf(w.Command(), reply, q.c.Session().User)
+	if cmd == nil {
+		return nil
+	}
+	if id := idField(cmd); id != nil {
+		*id = newID(q.c.serverTime())
+	}
+	return errOf(q.c.request(context.Background(), func() *wire.Command { return cmd }))
+}
+
+// notify tells the timelines that their unsent messages may have changed.
+func (q *queue) notify(w *Call) {
+	if m := w.Command().GetSend(); m != nil {
+		if r := q.c.Room(roomOf(m, q.c.Session().User)); r != nil {
+			r.eachTimeline(func(t *Timeline) { t.noteSend(w) })
+		}
+	}
+}
+
+// all returns the pending writes in order.
+func (q *queue) all() (list []*Call) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for w := range q.pending {
+		list = append(list, w)
+	}
+	slices.SortFunc(list, func(a, b *Call) int { return cmp.Compare(a.key, b.key) })
+	return list
+}
+
+// flush waits until the read positions and the changes to the user have their results, or ctx ends.
+func (q *queue) flush(ctx context.Context) {
+	_ = awaitAll(ctx, slices.DeleteFunc(q.all(), func(w *Call) bool {
+		return w.Command().GetRead() == nil && wire.SpecOf(w.Command().Name()).Owner != wire.CommandSpec_USER
+	}))
+}
+
+// stop waits for the goroutines of a client that has ended.
+func (q *queue) stop() {
+	q.mu.Lock()
+	q.closed = true
+	q.mu.Unlock()
+	q.running.Wait()
+}

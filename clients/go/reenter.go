@@ -1,0 +1,147 @@
+package muster
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// A room stays wanted until the application leaves it. If the server refuses it or expels the session, the client
+// discards what it knows of the room and keeps trying to enter.
+
+// reenterBackoff applies when nothing has announced that the user has access.
+var reenterBackoff = Backoff{Min: 250 * time.Millisecond, Max: 10 * time.Second}
+
+// refuse records that the session is not in the room. r.mu is held.
+func (r *Room) refuse(err *Error) {
+	r.err, r.roll, r.outside = err, nil, false
+	r.replace(nil)
+	r.stands(Version{}, 0, "")
+	for t := range r.timelines {
+		t.markStale()
+	}
+	if err.Code != wire.CodeBadRequest && err.Code != wire.CodeLimitExceeded {
+		r.keepEntering()
+	}
+}
+
+// keepEntering starts entering the room in the background, until that succeeds. r.mu is held.
+func (r *Room) keepEntering() {
+	if r.outside = true; !r.retrying {
+		r.retrying = true
+		go r.retryEnter()
+	}
+}
+
+// enterSoon makes a room that the session is not in try again now.
+func (r *Room) enterSoon() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.outside {
+		signal(r.wake)
+	}
+}
+
+func (r *Room) retryEnter() {
+	c := r.c
+	for n := 0; ; n++ {
+		if sleep(c.ctx, reenterBackoff.random(n, reenterBackoff.Min), r.wake); !r.needsEnter() {
+			return
+		}
+		_, on := r.entering(r.options())
+		err := c.callWith(c.ctx, func() *wire.Command {
+			cmd, _ := r.command()
+			return cmd
+		}, on)
+		if refused, ok := errors.AsType[*Error](err); ok && !refused.Retryable {
+			r.enterRefused(refused)
+		}
+	}
+}
+
+// enterRefused handles the rejection of an enter that the client has sent by itself.
+func (r *Room) enterRefused(err *Error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.refuse(err)
+}
+
+// needsEnter reports whether retryEnter goes on.
+func (r *Room) needsEnter() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.retrying = r.outside && !r.left && r.c.ctx.Err() == nil
+	return r.retrying
+}
+
+// expel handles the push that the session has lost access. The next enter finds out why.
+func (r *Room) expel() {
+	r.tail.miss()
+	r.enterRefused(refusal(wire.CodeUnknownTarget.Error("the user no longer has access to "+r.name, 0)))
+}
+
+// missEntries makes everything that follows the room's log catch up with it.
+func (r *Room) missEntries() {
+	r.tail.miss()
+	r.invalidate()
+}
+
+// invalidate tells the timelines and the readers of Client.Stale that they may have missed entries.
+func (r *Room) invalidate() {
+	r.eachTimeline((*Timeline).markStale)
+	if wire.ValidRoom(r.name) {
+		r.c.stale.mark(r.name, roomSubjects...)
+	}
+}
+
+// applyEntry passes on a pushed entry.
+func (r *Room) applyEntry(m *wire.RoomMessage) {
+	r.tail.take(m)
+	r.mu.Lock()
+	gap := r.pushed.Offset != 0 && m.Offset != r.pushed.Offset+1
+	r.pushed.Offset = m.Offset
+	r.mu.Unlock()
+	if r.c.stale.markEntry(m); gap {
+		r.c.stale.mark(r.name, roomSubjects...)
+	}
+}
+
+// applyConversation takes the pushed state of the room's conversation, which reveals missed entries and new access.
+func (r *Room) applyConversation(m *wire.Conversation) {
+	r.tail.heard(m.Epoch, m.Head)
+	r.enterSoon()
+	r.mu.Lock()
+	missed := r.pushed != Position{m.Epoch, m.Head}
+	r.pushed = Position{m.Epoch, m.Head}
+	r.mu.Unlock()
+	if missed {
+		r.invalidate()
+	}
+}
+
+func (r *Room) eachTimeline(f func(*Timeline)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for t := range r.timelines {
+		f(t)
+	}
+}
+
+// leave takes the session out of a room that the client has forgotten, unless it is wanted again by then.
+func (c *Client) leave(ctx context.Context, name string) error {
+	return c.callWith(ctx, func() *wire.Command {
+		if c.Room(name) != nil {
+			return nil
+		}
+		return leaveCommand(name)
+	}, func(*wire.Reply) bool {
+		if r := c.Room(name); r != nil { // its enter may have been sent first
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.keepEntering()
+		}
+		return true
+	})
+}

@@ -1,0 +1,124 @@
+package muster
+
+import (
+	"context"
+	"iter"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"muster/clients/wire"
+)
+
+// Subject is something that the client fetches on request, but does not keep.
+type Subject string
+
+// The subjects, with the methods that fetch them.
+const (
+	SubjectContacts  Subject = "contacts"  // Client.Contacts
+	SubjectScheduled Subject = "scheduled" // Client.Scheduled; changes are reported only with Options.Conversations
+	SubjectSeats     Subject = "seats"     // Client.Mine; reported when a ticket changes
+	SubjectRoom      Subject = "room"      // Client.GetRoom
+	SubjectMembers   Subject = "members"   // Client.Members and Client.Asking
+	SubjectPins      Subject = "pins"      // Commands.Pins
+)
+
+var (
+	userSubjects = []Subject{SubjectContacts, SubjectScheduled, SubjectSeats}
+	roomSubjects = []Subject{SubjectRoom, SubjectMembers, SubjectPins}
+)
+
+// Stale names something that may have changed since you fetched it.
+type Stale struct {
+	Subject Subject
+	Room    string // for SubjectRoom, SubjectMembers and SubjectPins
+}
+
+// Stale iterates over what you have to fetch, or fetch again, to keep your own copy of it current. It starts with every
+// subject of the user and of the entered persistent rooms. It then yields a subject after each change and each
+// reconnect, until ctx ends or the client stops. Unconsumed reports of one subject are merged.
+func (c *Client) Stale(ctx context.Context) iter.Seq[Stale] {
+	return func(yield func(Stale) bool) {
+		started := false
+		next := func(f *feed[struct{}]) (Stale, bool) {
+			var first []string
+			if !started { // now that the feed exists, a room that is entered later is not missed
+				started, first = true, c.staleKeys()
+			}
+			c.stale.mu.Lock()
+			defer c.stale.mu.Unlock()
+			for _, key := range first {
+				f.add(key)
+			}
+			key, ok := f.pop()
+			subject, room, _ := strings.Cut(key, " ")
+			return Stale{Subject(subject), room}, ok
+		}
+		iterateChanges(ctx, c.closed, &c.stale.mu, c.stale.feeds, func() []string { return nil }, next)(yield)
+	}
+}
+
+// staleKeys returns the keys of all subjects.
+func (c *Client) staleKeys() (keys []string) {
+	for _, subject := range userSubjects {
+		keys = append(keys, staleKey(subject, ""))
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, room := range slices.Sorted(maps.Keys(c.rooms)) {
+		for _, subject := range roomSubjects {
+			if wire.ValidRoom(room) {
+				keys = append(keys, staleKey(subject, room))
+			}
+		}
+	}
+	return keys
+}
+
+func staleKey(subject Subject, room string) string { return string(subject) + " " + room }
+
+// staleFeeds holds the readers of Client.Stale.
+type staleFeeds struct {
+	mu    sync.Mutex
+	feeds feedSet[struct{}]
+}
+
+func (s *staleFeeds) mark(room string, subjects ...Subject) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, subject := range subjects {
+		if len(s.feeds) > 0 {
+			s.feeds.notify(staleKey(subject, room))
+		}
+	}
+}
+
+// markPushed marks the user's subjects that a push concerns.
+func (s *staleFeeds) markPushed(push *wire.Push) {
+	if len(push.GetContact()) > 0 {
+		s.mark("", SubjectContacts)
+	}
+	if len(push.GetScheduled()) > 0 {
+		s.mark("", SubjectScheduled)
+	}
+	if push.GetTicket() != nil {
+		s.mark("", SubjectSeats)
+	}
+}
+
+// markEntry marks the subjects of a room that an entry concerns.
+func (s *staleFeeds) markEntry(m *wire.RoomMessage) {
+	if reloadOf(m) != nil {
+		s.mark(m.Room, roomSubjects...)
+	}
+	if len(m.Members) > 0 || m.Asks {
+		s.mark(m.Room, SubjectRoom, SubjectMembers)
+	}
+	if m.RoomChange != nil {
+		s.mark(m.Room, SubjectRoom)
+	}
+	if m.PinsChanged || m.Edits != 0 {
+		s.mark(m.Room, SubjectPins)
+	}
+}

@@ -1,0 +1,318 @@
+package muster
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/clients/wire"
+)
+
+const (
+	windowPage = 50   // messages that one load adds
+	maxCatchUp = 500  // missed entries, above which loading the window again is cheaper
+	nearStart  = 1000 // entries before the window, up to which a trim checks that messages are among them
+)
+
+// logWindow is a copy of the messages in a range of a room's log. Its methods block while they fetch.
+//
+// The cursor is the last entry whose effect has been applied. A page can be newer than the cursor. That does no harm,
+// because the entries in between set values and end at the page's. Slices of messages are shared with readers, so they
+// are replaced, or extended at the end, but never modified.
+type logWindow struct {
+	fetch func(*wire.History) (*wire.HistoryReply, error)
+
+	epoch    string // empty while nothing is loaded
+	cursor   uint64
+	first    uint64 // the oldest offset that the user can read
+	from, to uint64 // the range; to is math.MaxUint64 while the window follows the end of the log
+	messages []RoomMessage
+	older    bool
+	ticks    Ticks
+	err      error
+
+	// unsureOfMine means that a reaction of the user may be unannounced. The pushed entry that announces it would not
+	// mark it as theirs, so that entry must be fetched.
+	unsureOfMine bool
+}
+
+// isMessage reports whether an entry is a message, even a deleted one.
+func isMessage(m *wire.RoomMessage) bool { return m.Edits == 0 && (m.Body != "" || m.Deleted) }
+
+// reloadOf returns the range of entries that an entry invalidates, or nil. An older server only implies it.
+func reloadOf(m *wire.RoomMessage) *wire.Reload {
+	erases := func(c *wire.MemberChange) bool { return c.Erased != "" }
+	implied := m.Erased || slices.ContainsFunc(m.Members, erases) || m.RoomChange.GetSettings().GetHistory() != ""
+	if m.Reload == nil && implied {
+		return &wire.Reload{From: 1, To: m.Offset}
+	}
+	return m.Reload
+}
+
+func (w *logWindow) clear()      { *w = logWindow{fetch: w.fetch} }
+func (w *logWindow) newer() bool { return w.epoch != "" && w.to != math.MaxUint64 }
+
+// load replaces the window by the messages around an offset, or by the latest ones if it is 0.
+func (w *logWindow) load(around uint64) error {
+	if err := w.replace(around, math.MaxUint64); err != nil {
+		return err
+	}
+	return w.loadNewer()
+}
+
+// reload fetches the window's range again.
+func (w *logWindow) reload() error {
+	if w.newer() {
+		return w.replace(w.to, w.from)
+	}
+	return w.replace(0, w.from)
+}
+
+// replace fetches at least one page of the messages up to an offset, or up to the end if it is 0, and goes back until
+// it has reached the offset backTo.
+func (w *logWindow) replace(to, backTo uint64) error {
+	before := to
+	if to != 0 {
+		before = min(to, wire.NoEnd-1) + 1
+	}
+	page, err := w.fetch(&wire.History{Before: before, MessagesOnly: true})
+	if err != nil {
+		return err
+	}
+	next := logWindow{
+		fetch: w.fetch, epoch: page.Epoch, cursor: page.Head, first: page.First, to: math.MaxUint64,
+		ticks: Ticks{}.risen(page.Ticks), unsureOfMine: w.unsureOfMine,
+	}
+	if to != 0 && to < page.Head {
+		next.to = max(to, max(page.First, 1)-1)
+	}
+	next.prepend(page)
+	for next.older && next.epoch == page.Epoch && (next.from > backTo || len(next.messages) == 0) {
+		if page, err = w.fetch(&wire.History{Before: next.from, MessagesOnly: true}); err != nil {
+			return err
+		}
+		next.prepend(page)
+	}
+	if page.Epoch != next.epoch {
+		return w.replace(0, math.MaxUint64)
+	}
+	*w = next
+	return nil
+}
+
+func (w *logWindow) prepend(page *wire.HistoryReply) {
+	w.messages, w.from, w.older = append(messagesOf(page), w.messages...), page.From, page.More && page.From > 1
+}
+
+func messagesOf(page *wire.HistoryReply) (list []RoomMessage) {
+	for _, m := range page.Messages {
+		if isMessage(m) {
+			list = append(list, roomMessage(m, page.Epoch))
+		}
+	}
+	return list
+}
+
+func (w *logWindow) loadOlder() error {
+	if w.epoch == "" {
+		return w.load(0)
+	}
+	for had := len(w.messages); w.older && len(w.messages) == had; { // an older server also returns other entries
+		page, err := w.fetch(&wire.History{Before: w.from, MessagesOnly: true})
+		if err != nil {
+			return err
+		}
+		if page.Epoch != w.epoch {
+			return w.load(0)
+		}
+		w.prepend(page)
+	}
+	return nil
+}
+
+func (w *logWindow) loadNewer() error {
+	for had := len(w.messages); w.newer() && len(w.messages) < had+windowPage/2; {
+		page, err := w.fetch(&wire.History{After: new(w.to), Limit: windowPage})
+		if err != nil {
+			return err
+		}
+		if page.Epoch != w.epoch {
+			return w.load(0)
+		}
+		if w.messages, w.to = append(w.messages, messagesOf(page)...), max(w.to, page.To); !page.More {
+			w.to = math.MaxUint64 // the cursor is not beyond this page, so no entry is skipped
+		}
+	}
+	return nil
+}
+
+// catchUp applies the entries after the cursor when pushes may have been lost.
+func (w *logWindow) catchUp() error {
+	if w.epoch == "" {
+		return w.load(0)
+	}
+	err := w.fetchEntries()
+	w.unsureOfMine = true
+	for _, m := range w.messages {
+		if err == nil && m.Open {
+			err = w.refetch(m.Offset)
+		}
+	}
+	return err
+}
+
+// fetchEntries applies the entries from the cursor to the end of the log.
+func (w *logWindow) fetchEntries() error {
+	for more := true; more; {
+		page, err := w.fetch(&wire.History{After: new(w.cursor), Limit: pageMost})
+		switch {
+		case err != nil:
+			return err
+		case page.Epoch != w.epoch || page.Head < w.cursor || page.Head > w.cursor+maxCatchUp && !w.newer():
+			return w.load(0)
+		case page.First > w.cursor+1 || page.First < w.first || page.Head > w.cursor+maxCatchUp:
+			return w.reload()
+		}
+		w.ticks, more = Ticks{}.risen(page.Ticks), page.More
+		for _, m := range page.Messages {
+			if err := w.applyEntry(m, true); err != nil {
+				return err
+			}
+		}
+		if err := w.trim(page.First); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// applyPush applies the parts of a push that concern the room.
+func (w *logWindow) applyPush(p *wire.Push) (err error) {
+	for _, m := range p.Messages {
+		switch {
+		case m.Offset <= w.cursor:
+		case m.Offset > w.cursor+1:
+			err = cmp.Or(err, w.catchUp())
+		case len(m.Reacted) > 0 && w.unsureOfMine:
+			w.unsureOfMine = false
+			err = cmp.Or(err, w.fetchEntries())
+		default:
+			err = cmp.Or(err, w.applyEntry(m, false))
+		}
+	}
+	for _, m := range p.Reacted { // it may be older than the window
+		w.unsureOfMine = true
+		err = cmp.Or(err, w.refetch(m.Offset))
+	}
+	for _, m := range p.Append {
+		err = cmp.Or(err, w.applyChunk(m))
+	}
+	for _, m := range p.Ticks {
+		w.ticks = w.ticks.risen(m)
+	}
+	for _, m := range p.Trimmed {
+		err = cmp.Or(err, w.trim(m.First))
+	}
+	return err
+}
+
+// applyEntry applies the entry after the cursor, and skips earlier ones. Only a fetched entry marks the user's own
+// reactions.
+func (w *logWindow) applyEntry(e *wire.RoomMessage, fetched bool) error {
+	if e.Offset <= w.cursor || e.Ended {
+		return nil
+	}
+	w.cursor = e.Offset
+	if r := reloadOf(e); r != nil && r.From <= w.to && r.To >= w.from || e.RoomChange.GetSettings().GetHistory() != "" {
+		return w.reload()
+	}
+	if isMessage(e) {
+		w.change(e.ReplyTo, func(m *wire.RoomMessage) { m.Replies = max(m.Replies, e.ReplyNumber) })
+		if n := len(w.messages); !w.newer() && (n == 0 || w.messages[n-1].Offset < e.Offset) {
+			w.messages = append(w.messages, roomMessage(e, w.epoch))
+		}
+	}
+	w.change(e.Edits, func(m *wire.RoomMessage) {
+		m.Body, m.Preview, m.Text, m.Open = e.Body, e.Preview, e.Text, false
+		if m.Deleted, m.EditedAt = e.Deleted, e.EditedAt; m.Deleted {
+			m.Reactions = nil
+		}
+	})
+	for _, to := range e.Reacted {
+		w.change(to.Offset, func(m *wire.RoomMessage) {
+			before := m.Reactions
+			m.Reactions = proto.CloneOf(to).Reactions
+			for _, r := range m.Reactions {
+				mine := func(old *wire.Reaction) bool { return old.Mine && old.Key == r.Key }
+				r.Mine = r.Mine || !fetched && slices.ContainsFunc(before, mine)
+			}
+		})
+	}
+	return nil
+}
+
+// applyChunk extends the text of a streamed message, or fetches it if a chunk is missing.
+func (w *logWindow) applyChunk(chunk *wire.AppendPush) error {
+	i, found := w.find(chunk.Offset)
+	if !found || !w.messages[i].Open {
+		return nil
+	}
+	have := uint64(len(w.messages[i].Text))
+	if chunk.At > have {
+		return w.refetch(chunk.Offset)
+	}
+	if chunk.At+uint64(len(chunk.Text)) > have {
+		w.change(chunk.Offset, func(m *wire.RoomMessage) { m.Text += chunk.Text[have-chunk.At:] })
+	}
+	return nil
+}
+
+// refetch replaces one message by its current form, if the window has it.
+func (w *logWindow) refetch(offset uint64) error {
+	if _, found := w.find(offset); !found {
+		return nil
+	}
+	page, err := w.fetch(&wire.History{Before: offset + 1, Limit: 1})
+	if list := page.GetMessages(); len(list) == 1 && list[0].Offset == offset && page.Epoch == w.epoch {
+		w.change(offset, func(m *wire.RoomMessage) {
+			proto.Reset(m)
+			proto.Merge(m, list[0])
+		})
+	}
+	return err
+}
+
+// trim drops the messages before the first offset that the user can read.
+func (w *logWindow) trim(first uint64) error {
+	if first <= w.first {
+		return nil
+	}
+	i, _ := w.find(first)
+	if w.first, w.messages = first, w.messages[i:]; first >= w.from {
+		w.from, w.older = first, false
+	}
+	if !w.older || w.from-first > nearStart {
+		return nil
+	}
+	page, err := w.fetch(&wire.History{Before: w.from, Limit: 1, MessagesOnly: true})
+	w.older = len(page.GetMessages()) > 0 // the rest may consist of other entries
+	return err
+}
+
+func (w *logWindow) find(offset uint64) (i int, found bool) {
+	return slices.BinarySearchFunc(w.messages, offset, func(m RoomMessage, offset uint64) int {
+		return cmp.Compare(m.Offset, offset)
+	})
+}
+
+// change replaces a message by a modified copy, if the window has it.
+func (w *logWindow) change(offset uint64, modify func(*wire.RoomMessage)) {
+	if i, found := w.find(offset); found {
+		m := proto.CloneOf(w.messages[i].entry)
+		modify(m)
+		w.messages = slices.Clone(w.messages)
+		w.messages[i] = roomMessage(m, w.epoch)
+	}
+}
