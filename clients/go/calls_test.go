@@ -269,6 +269,7 @@ func TestRooms(t *testing.T) {
 		p3.end()
 		<-ended
 		want := "enter ann online|enter me online|enter bob away|update bob online|leave ann online timeout|enter eve online|leave bob online|enter cid online|leave eve online"
+		want += "|leave cid online|leave me online" // a refused room has no occupants
 		if s := strings.Join(got, "|"); s != want {
 			t.Errorf("got  %s\nwant %s", s, want)
 		}

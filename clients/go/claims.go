@@ -62,7 +62,7 @@ func isSessionClaim(cmd *wire.Command) bool {
 	return cmd.GetClaim() != nil && millis(cmd.GetClaim().TtlMs) <= sessionTTL
 }
 
-// takeClaim removes and returns a session claim, or nil. A claim must not be restored while a queued command changes it.
+// takeClaim removes and returns a session claim, or nil. It must not be restored while a queued command changes it.
 func (c *Client) takeClaim(id string) *sessionClaim {
 	c.mu.Lock()
 	defer c.mu.Unlock()

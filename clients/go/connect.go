@@ -40,7 +40,7 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
 		if !adopted {
-			if user := c.Session().User; user != "" && user != answer.GetUser() {
+			if user := c.Session().User; user != "" && user != cmp.Or(answer.GetUser(), user) {
 				otherUser = true
 				return true
 			}

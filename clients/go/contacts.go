@@ -46,14 +46,16 @@ func (c *Client) Contact(ctx context.Context, user string, action ContactAction)
 }
 
 // Contacts lists all contacts, pending requests and blocks, sorted by user ID. Options.OnContact reports changes only
-// while the client is connected, so call Contacts again after each reconnect.
+// while the client is connected, so call Contacts again when Client.Stale reports SubjectContacts.
 func (c *Client) Contacts(ctx context.Context) ([]Contact, error) {
 	var all []Contact
 	for after := ""; ; after = all[len(all)-1].User {
-		page, err := c.Commands().Contacts(ctx, &wire.Contacts{After: after})
+		cmd := &wire.Command{Method: &wire.Command_Contacts{Contacts: &wire.Contacts{After: after}}}
+		reply, err := c.Commands().sendIdempotent(ctx, cmd)
 		if err != nil {
 			return nil, err
 		}
+		page := reply.GetContacts()
 		for _, row := range page.GetContacts() {
 			all = append(all, contact(row))
 		}

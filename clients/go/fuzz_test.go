@@ -45,7 +45,7 @@ func loopback(t *testing.T) (*Client, *socket) {
 	}
 	c := &Client{o: o, closed: make(chan struct{}), up: make(chan struct{}), rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{}, callbacks: newCallbacks()}
 	c.ctx, c.stop = context.WithCancel(t.Context())
-	c.view = newView(c.closed)
+	c.view, c.typists = newView(c.closed), newTypists(c)
 	c.view.watch([]string{"a", "b"})
 	if c.outbox, err = newOutbox(t.Context(), c, o.Outbox); err != nil {
 		t.Fatal(err)

@@ -182,13 +182,18 @@ func (q *queue) run(ctx context.Context, w *Call) {
 	c := q.c
 	reply, err := q.send(ctx, w)
 	if err != nil && ctx.Err() != nil {
-		w.abandon(ctx.Err())
+		if !errors.Is(err, ctx.Err()) { // otherwise it may also have the last temporary error
+			err = ctx.Err()
+		}
+		w.abandon(err)
 		reply, err = q.withdraw(w)
 	}
 	c.recordClaim(w, err)
 	w.finish(reply, err)
 	if err == nil && w.snapshot().Undo {
-		err = q.undo(w, reply)
+		if err = q.undo(w, reply); err != nil {
+			c.o.Logger.Warn("muster: could not undo a cancelled call", "command", w.Command().Name(), "error", err)
+		}
 	}
 	c.mu.Lock()
 	interrupted := c.err != nil && !c.leaving && errors.Is(err, c.err)

@@ -21,6 +21,7 @@ type Draft struct {
 	Read     uint64    // marks the room as read up to this offset, like Client.Read
 	Open     bool      // starts a streamed message; see Client.Grow
 	Due      time.Time // schedules the message for this time; see Client.Scheduled
+	Files    []string  // the IDs of uploaded attachments; a received message has them in Entry().Files
 	// ID is the idempotency key, a UUIDv7 or ULID. Set it to retry a message whose outcome is unknown, for example
 	// after a restart. Default: a new ID.
 	ID string
@@ -74,7 +75,7 @@ func (c *Client) Post(ctx context.Context, d Draft) *Sending {
 	text, err := rawJSON(d.Body)
 	cmd := &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{
 		Room: d.Room, User: d.User, ClientId: d.ID, Body: text, ReplyTo: d.ReplyTo, Mentions: d.Mentions,
-		Preview: d.Preview, Read: d.Read, Due: unixMs(d.Due), Open: d.Open,
+		Preview: d.Preview, Read: d.Read, Due: unixMs(d.Due), Open: d.Open, Files: d.Files,
 	}}}
 	s := &Sending{user: c.Session().User}
 	switch {

@@ -237,7 +237,7 @@ func (w *logWindow) applyEntry(e *wire.RoomMessage, fetched bool) error {
 	w.change(e.Edits, func(m *wire.RoomMessage) {
 		m.Body, m.Preview, m.Text, m.Open = e.Body, e.Preview, e.Text, false
 		if m.Deleted, m.EditedAt = e.Deleted, e.EditedAt; m.Deleted {
-			m.Reactions = nil
+			m.Reactions, m.Files = nil, nil
 		}
 	})
 	for _, to := range e.Reacted {

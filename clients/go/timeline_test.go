@@ -1,0 +1,146 @@
+package muster
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// logPage returns the fields of a page of a log of 100 messages.
+func logPage(from, to uint64, more bool) string {
+	return fmt.Sprintf(`"room":"team:a","epoch":"a","head":100,"first":1,"from":%d,"to":%d,"more":%t,%s`,
+		from, to, more, said("a", from, to))
+}
+
+func openTimeline(t *testing.T, srv *server) (*Client, *peer, *Timeline) {
+	t.Helper()
+	c, p, _ := srv.dial(srv.options(), currentServer)
+	timeline, err := c.OpenTimeline("team:a")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p.reply(p.expect("room.enter"), `"room":"team:a","ver":[1,1]`)
+	p.reply(p.expect("messages_only"), logPage(99, 100, true))
+	return c, p, timeline
+}
+
+func wantWindow(t *testing.T, timeline *Timeline, want string) {
+	t.Helper()
+	synctest.Wait()
+	s := timeline.State()
+	first, last := s.Messages[0].Offset, s.Messages[len(s.Messages)-1].Offset
+	wantText(t, "the window", fmt.Sprintf("%d..%d older=%t newer=%t", first, last, s.Older, s.Newer), want)
+}
+
+func TestTimelineJumpsAndPages(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, timeline := openTimeline(t, srv)
+		defer c.Close()
+		unread := make(chan uint64, 1)
+		go func() {
+			offset, _ := timeline.JumpToUnread(t.Context())
+			unread <- offset
+		}()
+		p.reply(p.expect(`"read":{"room":"team:a"`), `"read":39`)
+		p.reply(p.expect(`"before":41`), logPage(31, 40, true))
+		p.reply(p.expect(`"after":40`), logPage(41, 90, true))
+		if offset := <-unread; offset != 40 {
+			t.Errorf("the first unread message is %d", offset)
+		}
+		p.push(`"messages":[{"room":"team:a","offset":101,"edits":40,"body":"edited"}]`)
+		p.push("%s", said("a", 102, 102))
+		wantWindow(t, timeline, "31..90 older=true newer=true")
+		if body, err := BodyOf[string](timeline.State().Messages[9]); body != "edited" {
+			t.Error(body, err)
+		}
+		go func() { _ = timeline.LoadOlder(t.Context()) }()
+		p.reply(p.expect(`"before":31`), logPage(1, 30, false))
+		go func() { _ = timeline.LoadNewer(t.Context()) }()
+		p.reply(p.expect(`"after":90`), logPage(91, 102, false))
+		p.push("%s", said("a", 103, 103))
+		p.push(`"trimmed":[{"room":"team:a","first":20}]`)
+		wantWindow(t, timeline, "20..103 older=false newer=false")
+	})
+}
+
+func TestTimelineReloadsOnlyWhatItShows(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, timeline := openTimeline(t, srv)
+		defer c.Close()
+		p.push(`"messages":[{"room":"team:a","offset":101,"reload":{"from":3,"to":50}}]`)
+		p.expectNothing()
+		p.push(`"messages":[{"room":"team:a","offset":102,"members":[{"user":"ann","erased":"messages"}]}]`)
+		p.reply(p.expect("messages_only"), strings.ReplaceAll(logPage(99, 100, true), `"body":"a"`, `"deleted":true`))
+		if m := timeline.State().Messages[0]; !m.Deleted {
+			t.Errorf("after the erasure on an older server, it shows %+v", m)
+		}
+	})
+}
+
+func TestTimelineReadsOnlyWhileVisibleAndActive(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o, idle := srv.options(), make(chan time.Duration, 1)
+		idle <- time.Hour
+		setIdle := func(d time.Duration) { <-idle; idle <- d }
+		o.Idle = func() time.Duration { d := <-idle; idle <- d; return d }
+		c, p, _ := srv.dial(o, currentServer)
+		defer c.Close()
+		timeline, _ := c.OpenTimeline("team:a")
+		timeline.SetVisible(true)
+		p.reply(p.expect("room.enter"), `"room":"team:a","ver":[1,1]`)
+		p.reply(p.expect("messages_only"), logPage(99, 100, true))
+		time.Sleep(3 * time.Second)
+		p.expectNothing()
+		setIdle(0)
+		p.reply(p.expect(`"read":{"room":"team:a","offset":100}`), "")
+		timeline.SetVisible(false)
+		p.push("%s", said("a", 101, 101))
+		time.Sleep(3 * time.Second)
+		p.expectNothing()
+		timeline.SetVisible(true)
+		p.expect(`"offset":101`)
+	})
+}
+
+func TestTypingEndsWithTheMessage(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), currentServer)
+		defer c.Close()
+		p.push(`"typing":[{"user":"ann","room":"team:a","ttl_ms":6000},{"user":"bob","room":"team:a","ttl_ms":6000}]`)
+		p.push("%s", said("a", 1, 1))
+		wantText(t, "typing", fmt.Sprint(c.Typists("team:a")), "[bob]")
+		c.Typing(Typing{Room: "team:a"})
+		c.Post(t.Context(), Draft{Room: "team:a", Body: 1})
+		p.expect("typing")
+		p.expect(`"stop":true`)
+	})
+}
+
+func TestManyConversationsCatchUpInBatches(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o, rooms := srv.options(), make([]string, 2*maxHistories)
+		o.Conversations = true
+		for i := range rooms {
+			rooms[i] = stands(fmt.Sprint("team:", i), 2, 1, 1, "")
+		}
+		c, p, _ := srv.dial(o, `,"conversations":{"conversations":[`+strings.Join(rooms, ",")+`]}`+currentServer)
+		defer c.Close()
+		all := heard(t.Context(), c.ConversationList(), nil)
+		for range 2 {
+			cmd, reply := p.expect("histories"), &wire.HistoriesReply{}
+			for _, at := range cmd.GetHistories().Rooms {
+				message := &wire.RoomMessage{Room: at.Room, Offset: 2, Body: "1"}
+				page := &wire.HistoryReply{Room: at.Room, Epoch: "a", To: 2, Messages: []*wire.RoomMessage{message}}
+				reply.Pages = append(reply.Pages, page)
+			}
+			p.send(`{"id":%d,"histories":%s}`, cmd.Id, reply.AppendJSON(nil))
+		}
+		if p.expectNothing(); len(all.seen) != len(rooms) {
+			t.Errorf("got %d messages", len(all.seen))
+		}
+	})
+}

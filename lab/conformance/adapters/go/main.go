@@ -1,0 +1,193 @@
+// The Go SDK's adapter for the conformance suite. docs/internals/conformance.md describes its protocol.
+package main
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"maps"
+	"os"
+	"sync"
+
+	muster "muster/clients/go"
+	"muster/clients/wire"
+)
+
+type request struct {
+	ID                              int
+	Op, Client, URL, Token, Storage string
+	Watch, Rooms                    []string
+	Room, Method                    string
+	Call                            int
+	Params                          json.RawMessage
+}
+
+type object = map[string]any
+
+var outputMu sync.Mutex
+
+func writeLine(line object) {
+	outputMu.Lock()
+	defer outputMu.Unlock()
+	if err := json.NewEncoder(os.Stdout).Encode(line); err != nil {
+		log.Fatal(err)
+	}
+}
+
+type adapter struct {
+	apps   map[string]*app
+	stores map[string]*store
+}
+
+func main() {
+	a := &adapter{apps: map[string]*app{}, stores: map[string]*store{}}
+	lines := bufio.NewScanner(os.Stdin)
+	lines.Buffer(nil, wire.MaxReply)
+	for lines.Scan() {
+		var r request
+		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
+			log.Fatal(err)
+		}
+		reply := object{"id": r.ID}
+		if err := a.handle(r, reply); err != nil {
+			reply["failure"] = err.Error()
+		}
+		writeLine(reply)
+	}
+}
+
+func (a *adapter) handle(r request, reply object) error {
+	current := a.apps[r.Client]
+	switch {
+	case r.Op == "hello":
+	case r.Op == "start":
+		if a.stores[r.Storage] == nil {
+			a.stores[r.Storage] = &store{values: map[string]map[string][]byte{}}
+		}
+		a.apps[r.Client] = startApp(r.URL, r.Token, a.stores[r.Storage], nil)
+	case current == nil:
+		return fmt.Errorf("there is no client %q", r.Client)
+	case r.Op == "show":
+		return current.show(r.Watch, r.Rooms)
+	case r.Op == "older":
+		current.loadOlder(r.Room)
+	case r.Op == "call":
+		return current.call(r)
+	case r.Op == "cancel":
+		current.cancel(r.Call)
+	case r.Op == "switch":
+		a.apps[r.Client] = startApp(current.url, r.Token, current.queue.store, current)
+	case r.Op == "stop":
+		current.crash()
+		delete(a.apps, r.Client)
+	case r.Op == "view":
+		reply["view"] = current.view()
+	default:
+		return fmt.Errorf("unknown operation %q", r.Op)
+	}
+	return nil
+}
+
+// call starts a command, and reports its result when it has one.
+func (a *app) call(r request) error {
+	cmd := new(wire.Command)
+	if err := wire.Decode(fmt.Appendf(nil, "{%q:%s}", r.Method, r.Params), cmd); err != nil {
+		return err
+	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.client == nil {
+		return errors.New("the client has not connected yet")
+	}
+	if m := cmd.GetTyping(); m != nil {
+		a.client.Typing(muster.Typing{User: m.User, Room: m.Room, Kind: m.Kind, Stop: m.Stop})
+		go a.report(r.Call, nil)
+		return nil
+	}
+	call := a.client.Start(context.Background(), cmd)
+	a.calls[r.Call] = call
+	go func() {
+		reply, err := call.Wait()
+		for _, state := range []*wire.RoomState{reply.GetRoomJoin(), reply.GetRoomCreate()} {
+			if state.GetLobby() != nil {
+				a.followLobby(state.Room)
+			}
+		}
+		a.report(r.Call, err)
+	}()
+	return nil
+}
+
+func (a *app) cancel(id int) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if call := a.calls[id]; call != nil {
+		call.Cancel()
+	}
+}
+
+func (a *app) report(id int, err error) {
+	line := object{"call": id}
+	if e, ok := errors.AsType[*muster.Error](err); ok {
+		line["error"] = object{"code": uint32(e.Code), "name": e.Name, "message": e.Message}
+	} else if err != nil {
+		line["error"] = object{"code": 0, "message": err.Error()}
+	}
+	if !a.queue.isFrozen() {
+		writeLine(line)
+	}
+}
+
+// store is a storage in memory, by user and key.
+type store struct {
+	mu     sync.Mutex
+	values map[string]map[string][]byte
+}
+
+// queueStore is one client's access to a store. It implements muster.QueueStore.
+type queueStore struct {
+	*store
+	frozen bool // the client has crashed, so it changes nothing any more
+}
+
+func (s *queueStore) freeze() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.frozen = true
+}
+
+func (s *queueStore) isFrozen() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.frozen
+}
+
+func (s *queueStore) Load(user string) (map[string][]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.values[user]), nil
+}
+
+func (s *queueStore) Save(user, key string, value []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.values[user] == nil {
+		s.values[user] = map[string][]byte{}
+	}
+	if !s.frozen {
+		s.values[user][key] = value
+	}
+	return nil
+}
+
+func (s *queueStore) Delete(user, key string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.frozen {
+		delete(s.values[user], key)
+	}
+	return nil
+}

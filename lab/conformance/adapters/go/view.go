@@ -1,0 +1,167 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	muster "muster/clients/go"
+	"muster/clients/wire"
+)
+
+type encoder interface{ AppendJSON([]byte) []byte }
+
+func encode(m encoder) json.RawMessage { return m.AppendJSON(nil) }
+
+func encodeAll[M encoder](all []M) (list []json.RawMessage) {
+	for _, m := range all {
+		list = append(list, encode(m))
+	}
+	return list
+}
+
+func unixMs(t time.Time) int64 { return max(t.UnixMilli(), 0) }
+
+// fetch returns a part of the view that the SDK does not keep. It is empty if the server refuses.
+func fetch(ctx context.Context, c *muster.Client, stale muster.Stale) any {
+	var list []object
+	switch stale.Subject {
+	case muster.SubjectContacts:
+		contacts, _ := c.Contacts(ctx)
+		for _, row := range contacts {
+			list = append(list, contactView(row))
+		}
+	case muster.SubjectScheduled:
+		scheduled, _ := c.Scheduled(ctx)
+		for _, m := range scheduled {
+			send := object{"room": m.Room, "body": m.Body, "due": unixMs(m.Due), "client_id": m.ID}
+			list = append(list, object{"failed": m.Failed, "send": send})
+		}
+	case muster.SubjectSeats:
+		mine, _ := c.Mine(ctx)
+		return encodeAll(mine.GetTickets())
+	case muster.SubjectRoom:
+		if state, err := c.GetRoom(ctx, stale.Room); err == nil {
+			return encode(state)
+		}
+		return nil
+	case muster.SubjectMembers:
+		for m, err := range c.Members(ctx, stale.Room) {
+			if err == nil {
+				list = append(list, object{"user": m.User, "role": m.Role, "muted_until": unixMs(m.MutedUntil)})
+			}
+		}
+	case muster.SubjectPins:
+		pins, _ := c.Commands().Pins(ctx, &wire.Pins{Room: stale.Room})
+		return encodeAll(pins.GetMessages())
+	}
+	return list
+}
+
+func contactView(c muster.Contact) object {
+	row := object{
+		"user": c.User, "pending_out": c.PendingOut, "pending_in": c.PendingIn, "approved": c.Approved,
+		"blocked": c.Blocked, "subscription": "none",
+	}
+	switch {
+	case c.To && c.From:
+		row["subscription"] = "both"
+	case c.To:
+		row["subscription"] = "to"
+	case c.From:
+		row["subscription"] = "from"
+	}
+	return row
+}
+
+func (a *app) view() object {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	c := a.client
+	if c == nil {
+		return object{"reason": a.reason}
+	}
+	var presence, conversations []object
+	for _, user := range a.watch {
+		presence = append(presence, presenceView(c.View().Get(user)))
+	}
+	for _, conversation := range c.ConversationList().All() {
+		conversations = append(conversations, conversationView(conversation))
+	}
+	var lobbies []json.RawMessage
+	for _, lobby := range a.lobbies {
+		if lobby.Err() == nil {
+			lobbies = append(lobbies, encode(lobby.State().RoomState))
+		}
+	}
+	rooms := object{}
+	for room, t := range a.timelines {
+		rooms[room] = a.roomView(room, t)
+	}
+	return object{
+		"connected": c.Connected(), "reason": a.reason, "user": c.Session().User,
+		"self":     object{"invisible": c.Self().Invisible, "presence": presenceView(c.Self().Presence)},
+		"presence": presence, "conversations": conversations, "rooms": rooms, "lobbies": lobbies,
+		"contacts":  a.fetched[muster.Stale{Subject: muster.SubjectContacts}],
+		"scheduled": a.fetched[muster.Stale{Subject: muster.SubjectScheduled}],
+		"tickets":   a.fetched[muster.Stale{Subject: muster.SubjectSeats}],
+	}
+}
+
+func presenceView(p muster.Presence) object {
+	return object{"user": p.User, "state": p.State, "text": p.Text, "emoji": p.Emoji, "stale": p.Stale}
+}
+
+func conversationView(c muster.Conversation) object {
+	view := object{
+		"room": c.Room, "user": c.User, "read": c.Read, "unread": c.Unread, "mentions": c.Mentions,
+		"settings": object{"muted_until": unixMs(c.MutedUntil), "hidden": c.Hidden, "marked": c.Marked},
+	}
+	if c.Last.Offset != 0 {
+		view["last"] = messageView(c.Last)
+	}
+	return view
+}
+
+func messageView(m muster.RoomMessage) object {
+	var reactions []object
+	for _, r := range m.Reactions {
+		reactions = append(reactions, object{"key": r.Key, "count": r.Count, "mine": r.Mine})
+	}
+	view := object{
+		"offset": m.Offset, "from": m.From, "from_erased": m.FromErased, "deleted": m.Deleted, "preview": m.Preview,
+		"reply_to": m.ReplyTo, "replies": m.Replies, "reactions": reactions, "edited_at": unixMs(m.Edited),
+	}
+	if m.Body != nil {
+		view["body"] = m.Body
+	}
+	return view
+}
+
+func (a *app) roomView(room string, t *muster.Timeline) object {
+	state := t.State()
+	var messages []object
+	for _, list := range [][]muster.RoomMessage{state.Messages, state.Unsent} {
+		for _, m := range list {
+			messages = append(messages, messageView(m))
+		}
+	}
+	var occupants []string
+	for _, o := range t.Room().Occupants() {
+		occupants = append(occupants, o.User)
+	}
+	view := object{
+		"messages": messages, "more": state.Older, "occupants": occupants, "typing": a.client.Typists(room),
+		"ticks":   object{"delivered": state.Ticks.Delivered, "read": state.Ticks.Read},
+		"pins":    a.fetched[muster.Stale{Subject: muster.SubjectPins, Room: room}],
+		"members": a.fetched[muster.Stale{Subject: muster.SubjectMembers, Room: room}],
+		"state":   a.fetched[muster.Stale{Subject: muster.SubjectRoom, Room: room}],
+	}
+	if e, ok := errors.AsType[*muster.Error](state.Err); ok {
+		view["error"] = e.Name
+	} else if state.Err != nil {
+		view["error"] = state.Err.Error()
+	}
+	return view
+}
