@@ -111,10 +111,29 @@ func (c *Client) Start(ctx context.Context, cmd *wire.Command) *Call {
 	if id := idField(r.command); id != nil && *id == "" {
 		*id, r.OwnID = newID(r.At), true
 	}
+	if room := roomOfOffset(cmd, c.Session().User); room != "" && cmd.Epoch == "" {
+		r.command.Epoch = c.epochOf(room) // after a restore, the offset may belong to another message
+	}
 	if m := cmd.GetSend(); m != nil {
 		c.typists.endOwn(m)
 	}
 	return c.queue.add(ctx, "", r)
+}
+
+// epochOf returns the epoch in which the application sees a room's messages, or "" if the client does not know it.
+func (c *Client) epochOf(room string) (epoch string) {
+	if r := c.Room(room); r != nil {
+		r.eachTimeline(func(t *Timeline) {
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			epoch = cmp.Or(t.cursor.Epoch, epoch)
+		})
+	}
+	if epoch == "" && c.list != nil {
+		known, _ := c.list.Get(room)
+		epoch = known.Epoch
+	}
+	return epoch
 }
 
 // queue holds the writes whose outcome is not known yet. Each has a goroutine, which waits for the writes that it

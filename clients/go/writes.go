@@ -74,6 +74,19 @@ func roomOf(m *wire.Send, me string) string {
 	return m.Room
 }
 
+// roomOfOffset returns the room of the message that a user's command refers to, or "" if there is none.
+func roomOfOffset(cmd *wire.Command, me string) string {
+	m, ok := messageOf(cmd).(interface {
+		GetRoom() string
+		GetUser() string
+	})
+	_, hasOffset := m.(interface{ GetOffset() uint64 })
+	if !ok || !hasOffset && cmd.GetSend().GetReplyTo() == 0 {
+		return ""
+	}
+	return roomOf(&wire.Send{Room: m.GetRoom(), User: m.GetUser()}, me)
+}
+
 // inverseOf returns the command that reverses one that was applied, or nil if there is none.
 func inverseOf(cmd *wire.Command, reply *wire.Reply, me string) *wire.Command {
 	switch m := messageOf(cmd).(type) {
