@@ -40,9 +40,13 @@ func TestClient(t *testing.T) {
 	compile(t, "-target:library", "-out:"+library, "-recurse:Runtime/*.cs")
 	compile(t, "-r:"+library, "-out:"+tests, "testdata/*.cs")
 
-	for _, suite := range []string{"Vectors", "Sessions", "Commands", "Rooms"} {
+	for _, suite := range []string{"Vectors", "Sessions", "Commands", "Writes", "Rooms", "Views"} {
 		t.Run(suite, func(t *testing.T) { run(t, "mono", "--debug", tests, suite) })
 	}
+	t.Run("WebGL", func(t *testing.T) {
+		compile(t, "-target:library", "-define:UNITY_WEBGL", "-out:"+dir+"/webgl.dll", "-recurse:Runtime/*.cs")
+		run(t, "node", "testdata/webgl.mjs")
+	})
 	t.Run("Live", func(t *testing.T) {
 		s := serve(t, muster, "testdata/muster.yaml")
 		play(t, s, func(order string, game io.Writer) {
@@ -108,6 +112,25 @@ func TestSource(t *testing.T) {
 			if !strings.Contains(strings.ToLower(m[1]), "loop.") && filepath.Base(file) != "NetSocket.cs" {
 				t.Errorf("%s awaits %s, which may go on on another thread", file, m[1])
 			}
+		}
+	}
+}
+
+func TestEveryErrorHasAConstant(t *testing.T) {
+	constants := read(t, "Runtime/Constants.cs")
+	sources, _ := filepath.Glob("Runtime/*.cs")
+	internal, _ := filepath.Glob("Runtime/*/*.cs")
+	text := read(t, "../../docs/reference/errors.md")
+	for _, file := range append(sources, internal...) {
+		text += read(t, file)
+	}
+	names := regexp.MustCompile("(?:\\| 1\\d\\d \\| `|MusterException\\(\")([A-Z_]+)").FindAllStringSubmatch(text, -1)
+	if len(names) < 29 {
+		t.Fatalf("found only %d error names", len(names))
+	}
+	for _, name := range names {
+		if !strings.Contains(constants, `"`+name[1]+`"`) {
+			t.Errorf("ErrorNames in Runtime/Constants.cs lacks %s", name[1])
 		}
 	}
 }

@@ -4,10 +4,11 @@
 // Runtime has what a game sees, beginning with MusterClient.cs; Wire.g.cs is generated from the schema. In
 // Runtime/Internal, read Loop.cs first: all that waits is polled there, which keeps it on the thread of Update.
 //
-//	Session, Link, Token, Pace, NetSocket   the connection
-//	Sending                                 the outgoing queue
+//	Session, Link, Token, Pace              the connection
+//	NetSocket, WebGLSocket                  the sockets of .NET and of the browser
+//	Sending, WriteQueue, Write              commands; writes take effect once and in order
 //	View, Watching, Claims, UserActivity    presence
-//	Rooms, Log, Transcript                  rooms and what is said there
+//	Rooms, Log, CatchUp, MessageWindow      rooms, the cursor in each log, and the messages on screen
 //	ConversationList, Receipting, Outbox    what waits for the user
 //	Seating, Tickets                        lobbies and matchmaking
 //

@@ -28,6 +28,11 @@ namespace Muster {
 		/// </summary>
 		public event Action<Ticket> TicketChanged;
 
+		/// <summary>
+		/// The tickets that have not ended. Call <see cref="MineAsync"/> once to include those from before the start.
+		/// </summary>
+		public IReadOnlyList<Ticket> Tickets => tickets.Open;
+
 		/// <summary>Returns a lobby that this client is in, or null.</summary>
 		public Lobby Get(string id) => lobbies.Find(id);
 
@@ -35,7 +40,7 @@ namespace Muster {
 		/// Creates a lobby and takes its first seat. The kind's defaults or Settings.Lobby must define its seats.
 		/// </summary>
 		public async Task<Lobby> CreateAsync(RoomCreate how, CancellationToken cancel = default(CancellationToken)) =>
-			Hold(await loop.Result(client.Sending.Call(how, cancel)));
+			HoldSeat(await loop.Result(client.Sending.Call(how, cancel, takesSeat: true)));
 
 		/// <summary>
 		/// Takes a seat, or returns to the user's existing seat. Select the lobby by Room, Code, Friend or Quick. With
@@ -46,14 +51,14 @@ namespace Muster {
 			CancellationToken cancel = default(CancellationToken)) {
 			var again = RoomJoin.FromJson(how.Freeze());
 			again.ClientId = "";
-			var state = await loop.Result(client.Sending.Call(how, cancel));
+			var state = await loop.Result(client.Sending.Call(how, cancel, takesSeat: true));
 			try {
 				while (state.Place > 0 || state.Asking) {
 					onPlace?.Invoke(state.Place);
 					await loop.Until(loop.Passed(LineMs), cancel);
 					var asking = state.Asking;
 					var look = asking ? new RoomGet { Room = state.Room } : (Request<RoomState>)again;
-					state = await loop.Result(client.Sending.Call(look, cancel));
+					state = await loop.Result(client.Sending.Call(look, cancel, takesSeat: true));
 					var declined = asking && !state.Asking && state.Role == "";
 					if (declined) throw new MusterException("DECLINED", "the host declined the request to join");
 				}
@@ -61,7 +66,7 @@ namespace Muster {
 				loop.Then(client.Sending.Call(new RoomQuit { Room = state.Room }), done => { }, gone => { });
 				throw;
 			}
-			return Hold(state);
+			return HoldSeat(state);
 		}
 
 		/// <summary>
@@ -85,10 +90,11 @@ namespace Muster {
 		}
 
 		/// <summary>Starts matchmaking, alone or with a Party. <see cref="TicketChanged"/> reports progress.</summary>
-		public Task<Ticket> QueueAsync(QueueJoin how) => tickets.Queue(how);
+		public Task<Ticket> QueueAsync(QueueJoin how) => tickets.Queue(how, CancellationToken.None);
+		/// <summary>Starts matchmaking. Cancelling the call before it completes removes the ticket.</summary>
+		public Task<Ticket> QueueAsync(QueueJoin how, CancellationToken cancel) => tickets.Queue(how, cancel);
 		/// <summary>Cancels matchmaking, or declines a match.</summary>
-		public Task UnqueueAsync(string pool) =>
-			client.Sending.InLine(Tickets.Line, new QueueLeave { Pool = pool }, CancellationToken.None);
+		public Task UnqueueAsync(string pool) => client.Sending.Call(new QueueLeave { Pool = pool });
 
 		sealed class WatchedList : IDisposable {
 			public Lobbies Owner;
@@ -110,9 +116,19 @@ namespace Muster {
 
 		void Show(string name, LobbyPage page) => loop.Post(() => lists.Find(name)?.Show(page));
 
+		/// <summary>The reply to a retried join can show that the user has lost the seat again since.</summary>
+		Lobby HoldSeat(RoomState state) {
+			if (state.Lobby != null || state.Role != "") return Hold(state);
+			state.Lobby = new LobbyStatus();
+			var lobby = Get(state.Room) ?? new Lobby(client, state);
+			lobby.Over(LeftReasons.Gone);
+			return lobby;
+		}
+
 		Lobby Hold(RoomState state) {
 			if (state.Lobby == null) throw new MusterException("NO_LOBBY", state.Room + " is not a lobby");
 			var lobby = lobbies[state.Room] = Get(state.Room) ?? new Lobby(client, state);
+			lobby.Adopt(state);
 			var how = client.Rooms.Get(lobby.Id)?.How;
 			if (how == null || (how.SubscribeOnly && lobby.Me != null)) { // who only listens loses its seat
 				client.Enter(new RoomEnter { Room = lobby.Id, Info = how?.Info });
@@ -126,7 +142,7 @@ namespace Muster {
 			client.Leave(id);
 		}
 
-		/// <summary>Another user is connected.</summary>
+		/// <summary>Discards the lobbies and tickets of the previous user.</summary>
 		internal void Clear() {
 			foreach (var lobby in lobbies.Values.ToList()) lobby.Detach();
 			tickets.Clear();
@@ -134,7 +150,8 @@ namespace Muster {
 
 		internal void Connected(Link link) {
 			foreach (var list in lists.Values) Ask(link, list);
-			tickets.Connected();
+			foreach (var lobby in lobbies.Values) lobby.Refresh(); // no entry describes private data
+			tickets.Refresh();
 		}
 
 		internal void Take(Push push) {

@@ -26,6 +26,13 @@ namespace Muster {
 
 		/// <summary>Raised when <see cref="State"/> changes.</summary>
 		public event Action Changed;
+		/// <summary>Raised when a user takes a seat. A reserved seat counts once its user has joined.</summary>
+		public event Action<Seat> MemberJoined;
+		/// <summary>
+		/// Raised with the former seat and one of the <see cref="LeftReasons"/> when a user loses their seat. A user
+		/// who is only disconnected has not left.
+		/// </summary>
+		public event Action<Seat, string> MemberLeft;
 		/// <summary>Raised once for each chat message, in order, including those from before the user joined.</summary>
 		public event Action<RoomMessage> MessageReceived;
 		public event Action<CastPush> CastReceived;
@@ -98,11 +105,11 @@ namespace Muster {
 			} catch (MusterException) when (LeftReason != null) {
 				return;
 			}
-			Over("left");
+			Over(LeftReasons.Left);
 		}
 
 		/// <summary>Unsubscribes from the lobby. The user keeps the seat until its grace period ends.</summary>
-		public void Detach() => Over("detached");
+		public void Detach() => Over(LeftReasons.Detached);
 
 		/// <summary>Sends a message to the lobby's chat.</summary>
 		public Task<SendReply> SendAsync(JsonValue body) => client.CallAsync(new Send { Room = Id, Body = body });
@@ -141,7 +148,7 @@ namespace Muster {
 		/// <summary>Closes the lobby for everyone.</summary>
 		public async Task CloseAsync() {
 			await loop.Result(Do(new RoomEnd { Room = Id }));
-			Over("closed");
+			Over(LeftReasons.Closed);
 		}
 
 		/// <summary>
@@ -155,8 +162,7 @@ namespace Muster {
 			return Do(request);
 		}
 
-		Task<T> Do<T>(Request<T> request) where T : Message =>
-			client.Sending.InLine("lobby\n" + Id, request, CancellationToken.None);
+		Task<T> Do<T>(Request<T> request) where T : Message => client.Sending.Call(request);
 
 		/// <summary>Takes an entry: as it is pushed, and in order from the log, which fills holes.</summary>
 		internal void Take(RoomMessage entry, bool inOrder) {
@@ -166,16 +172,21 @@ namespace Muster {
 			var before = State;
 			if (entry.Offset <= before.Head) return;
 			var next = entry.Offset == before.Head + 1;
-			if (next) Become(Seating.Applied(before, entry, client.User));
+			if (next) Become(Seating.Applied(before, entry, client.User), entry);
 			var own = entry.Members.Find(change => change.User == client.User);
 			// No entry tells of the owner's part of the document.
 			var untold = before.Role != State.Role || (State.Role == "owner" && entry.RoomChange?.Document != null);
-			if (entry.Ended) Over("closed");
-			else if (own != null && own.Seat == null) Over(own.Reason != "" ? own.Reason : "gone");
-			else if (untold || entry.Erased || (inOrder && !next)) Refresh();
+			if (entry.Ended) Over(LeftReasons.Closed);
+			else if (own != null && own.Seat == null) Over(ReasonIn(entry, client.User));
+			else if (untold || entry.Erased || entry.Reload != null || (inOrder && !next)) Refresh();
 		}
 
 		internal void Take(CastPush cast) => loop.Post(() => CastReceived?.Invoke(cast));
+
+		/// <summary>Takes the reply to a join, so that an earlier departure in the log doesn't end the lobby.</summary>
+		internal void Adopt(RoomState state) {
+			if (state.Epoch == State.Epoch && state.Head > State.Head) Become(state);
+		}
 
 		/// <summary>Fetches a snapshot.</summary>
 		internal void Refresh() {
@@ -184,29 +195,56 @@ namespace Muster {
 			stale = false;
 			since = new List<RoomMessage>();
 			loop.Then(client.Sending.Call(new RoomGet { Room = Id }), state => {
-				if (state.Lobby == null) Over("gone");
+				if (state.Lobby == null) Over(LeftReasons.Gone);
 				if (LeftReason != null) return;
 				foreach (var entry in since.OrderBy(entry => entry.Offset)) {
 					if (entry.Offset == state.Head + 1) state = Seating.Applied(state, entry, client.User);
 				}
+				var departure = since.FindLast(entry => entry.Members.Any(change => change.User == client.User));
+				var seated = Me != null;
 				since = null;
-				Become(state);
+				if (state.Epoch == State.Epoch && state.Head < State.Head) stale = true;
+				else Become(state, departure);
+				if (seated && Me == null) Over(ReasonIn(departure, client.User));
 				if (stale) Refresh();
-			}, Refused);
+			}, error => {
+				since = null;
+				if (error.Code != 0 && error.Name != ErrorNames.Refused) Refused(error); // or the next connect retries
+			});
 		}
 
-		void Become(RoomState state) {
-			var wentAt = Status.WentAt;
+		static string ReasonIn(RoomMessage entry, string user) {
+			var reason = entry?.Members.Find(change => change.User == user)?.Reason;
+			return string.IsNullOrEmpty(reason) ? LeftReasons.Gone : reason;
+		}
+
+		static bool HasJoined(Seat seat) => seat.State == SeatStates.Taken || seat.State == SeatStates.Disconnected;
+
+		/// <summary>Replaces the state and raises the events. The entry, if any, says why users left.</summary>
+		void Become(RoomState state, RoomMessage entry = null) {
+			var before = Status;
 			State = state;
 			loop.Post(() => Changed?.Invoke());
-			if (Status.Went != "" && Status.WentAt != wentAt) loop.Post(() => Went?.Invoke(state.Lobby.Went));
+			if (before.Seats != Status.Seats) ReportMembers(before.Seats, entry);
+			if (Status.Went != "" && Status.WentAt != before.WentAt) loop.Post(() => Went?.Invoke(state.Lobby.Went));
 			Launch();
 		}
 
+		void ReportMembers(List<Seat> before, RoomMessage entry) {
+			var earlier = new HashSet<string>(before.Where(HasJoined).Select(seat => seat.User));
+			var current = new HashSet<string>(Seats.Where(HasJoined).Select(seat => seat.User));
+			foreach (var seat in before.Where(seat => HasJoined(seat) && !current.Contains(seat.User))) {
+				loop.Post(() => MemberLeft?.Invoke(seat, ReasonIn(entry, seat.User)));
+			}
+			foreach (var seat in Seats.Where(seat => HasJoined(seat) && !earlier.Contains(seat.User))) {
+				loop.Post(() => MemberJoined?.Invoke(seat));
+			}
+		}
+
 		void Launch() {
-			if (Status.Phase != "in_game" || Status.Launch == launch || Me == null) return;
+			if (Status.Phase != LobbyPhases.InGame || Status.Launch == launch || Me == null) return;
 			var mine = launch = Status.Launch;
-			Func<bool> runs = () => LeftReason == null && Status.Phase == "in_game" && Status.Launch == mine;
+			Func<bool> runs = () => LeftReason == null && Status.Phase == LobbyPhases.InGame && Status.Launch == mine;
 			loop.Then(TokenAsync(), token => {
 				if (runs()) Launched?.Invoke(token);
 			}, error => {
@@ -216,9 +254,9 @@ namespace Muster {
 
 		/// <summary>The server does not show it to this user any more.</summary>
 		internal void Refused(MusterException error) =>
-			Over(error.Name == "EXPIRED" ? "closed" : error.Code != 0 ? "gone" : "detached");
+			Over(error.Code == Codes.Expired ? LeftReasons.Closed : LeftReasons.Gone);
 
-		void Over(string reason) {
+		internal void Over(string reason) {
 			if (LeftReason != null) return;
 			LeftReason = reason;
 			client.Lobbies.Forget(Id);

@@ -13,11 +13,12 @@ namespace Muster {
 
 	/// <summary>A command for <see cref="MusterClient.CallAsync"/>. TAnswer is the type of its reply.</summary>
 	public abstract class Request<TAnswer> : Message where TAnswer : Message {
-		const int MaxBytes = 65536 - 128; // of a frame, without ids and the name of the command
+		const int MaxBytes = 65536 - 192; // of a frame, without its IDs, options and command name
 		const int MaxDepth = 32 - 1;
 
 		internal abstract string Method { get; }
 		internal abstract Repeat Repeat { get; }
+		internal virtual bool Writes => false;
 		internal abstract TAnswer AnswerIn(Reply reply);
 
 		/// <summary>

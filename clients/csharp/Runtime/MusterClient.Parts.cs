@@ -1,5 +1,7 @@
 namespace Muster {
 	using System;
+	using System.Collections.Generic;
+	using System.Linq;
 	using Muster.Internal;
 
 	// Joins the parts, and tells each what happens to the connection.
@@ -10,6 +12,7 @@ namespace Muster {
 		internal readonly Loop Loop;
 		internal readonly Session Session;
 		internal readonly Sending Sending;
+		internal readonly WriteQueue Writes;
 		internal readonly UserActivity Activity;
 		internal readonly Claims Claims;
 		internal readonly Rooms Rooms;
@@ -19,6 +22,7 @@ namespace Muster {
 		readonly ConversationList conversations;
 		readonly Receipting receipts;
 		readonly Outbox outbox;
+		readonly HashSet<string> pendingStale = new HashSet<string>(); // Stale events that have yet to be raised
 
 		public MusterClient(MusterOptions options) {
 			Uri.TryCreate(options.Url, UriKind.Absolute, out var url);
@@ -30,7 +34,8 @@ namespace Muster {
 			Options.DeviceId = options.DeviceId ?? Guid.NewGuid().ToString("N");
 			Loop = new Loop(options.Clock);
 			Session = new Session(this, url);
-			Sending = new Sending(Session, Loop);
+			Writes = new WriteQueue(this);
+			Sending = new Sending(Session, Loop, Writes);
 			Activity = new UserActivity(this);
 			Claims = new Claims(Session);
 			Rooms = new Rooms(this);
@@ -73,16 +78,13 @@ namespace Muster {
 		internal void Welcome(Connect connect, ConnectReply reply) {
 			var link = Session.Link;
 			Sending.Connected(reply.User);
-			if (reply.User != User) {
-				Me = null;
-				Claims.Clear();
-				receipts.Clear();
-				conversations.Clear();
-				Lobbies.Clear();
+			if (User != "" && reply.User != User) {
+				ForgetUser();
+				outbox?.Clear();
 			}
 			User = reply.User;
 			if (!reply.Resumed) Claims.Lose();
-			Take(reply.Self);
+			Take(reply.Self, reconnected: true);
 			Claims.Restore(link);
 			Activity.Connected(link, connect);
 			watching.Connected(connect);
@@ -91,6 +93,47 @@ namespace Muster {
 			Lobbies.Connected(link);
 			outbox?.Connected(connect);
 			if (outbox != null && reply.Outbox == null) Session.Redial(DeafMs);
+			ReportStale(StaleData.Contacts);
+			ReportStale(StaleData.Scheduled);
+			Writes.SendReady();
+		}
+
+		/// <summary>Discards every copy of the server's state. Watched users and entered rooms remain.</summary>
+		void ForgetUser() {
+			Me = null;
+			Claims.Clear();
+			view.Clear();
+			receipts.Clear();
+			conversations.Clear();
+			Lobbies.Clear();
+			Rooms.Clear();
+		}
+
+		/// <summary>Returns the epoch in which the client has seen a room's messages, or "".</summary>
+		internal string EpochOf(string room, string user) {
+			if (room == "") room = Conversations.FirstOrDefault(c => user != "" && c.User == user)?.Room ?? "";
+			var epoch = Rooms.LogOf(room)?.Epoch ?? "";
+			return epoch != "" ? epoch : conversations.Get(room)?.Epoch ?? "";
+		}
+
+		/// <summary>Takes the reply to a write.</summary>
+		internal void Applied(Write write, Reply reply) {
+			if (reply.Read != null) conversations.TakeReply(reply.Read);
+			if (reply.Scheduled != null || !write.Body["due"].IsNull) ReportStale(StaleData.Scheduled);
+			var joined = reply.RoomCreate ?? reply.RoomJoin;
+			if (joined != null) Rooms.RetryIfRefused(joined.Room);
+		}
+
+		internal void MarkSeen(string room, ulong offset) => conversations.MarkRead(room, offset);
+
+		/// <summary>Raises Stale once for all the reasons in the current frame.</summary>
+		internal void ReportStale(StaleData data, string room = "") {
+			var key = (int)data + room;
+			if (!pendingStale.Add(key)) return;
+			Loop.Post(() => {
+				pendingStale.Remove(key);
+				Stale?.Invoke(data, room);
+			});
 		}
 
 		internal void Take(Link link, Push push) {
@@ -98,27 +141,36 @@ namespace Muster {
 			Take(push.Self);
 			if (push.Outbox != null && link == Session.Link) outbox?.Take(push.Outbox);
 			foreach (var contact in push.Contact) Loop.Post(() => ContactChanged?.Invoke(contact));
+			if (push.Contact.Count > 0) ReportStale(StaleData.Contacts);
+			if (push.Scheduled.Count > 0) ReportStale(StaleData.Scheduled);
 			push.Typing.ForEach(typists.Push);
 			if (push.Room != null) Rooms.Push(push.Room);
 			foreach (var entry in push.Messages) {
+				typists.MessageArrived(entry);
 				conversations.Said(entry, false);
 				Rooms.LogOf(entry.Room)?.Push(entry);
 				Lobbies.Get(entry.Room)?.Take(entry, false);
 			}
 			push.Conversations.ForEach(conversations.Push);
-			foreach (var room in push.Missed) Rooms.LogOf(room)?.Missed();
+			foreach (var room in push.Missed) Rooms.LogOf(room)?.PushesMissed();
+			foreach (var trimmed in push.Trimmed) {
+				Rooms.LogOf(trimmed.Room)?.Window?.Trim(trimmed.First);
+				Rooms.ReportStale(trimmed.Room, membersAndState: false);
+				conversations.Refresh(trimmed.Room);
+			}
 			push.Ticks.ForEach(receipts.Push);
-			foreach (var own in push.Reacted) Rooms.LogOf(own.Room)?.Shown?.Take(own);
-			foreach (var piece in push.Append) Rooms.LogOf(piece.Room)?.Shown?.Take(piece);
-			push.Expelled.ForEach(Rooms.Again);
+			foreach (var own in push.Reacted) Rooms.LogOf(own.Room)?.Window?.Take(own);
+			foreach (var piece in push.Append) Rooms.LogOf(piece.Room)?.Window?.Take(piece);
+			push.Expelled.ForEach(Rooms.Reenter);
 			foreach (var cast in push.Cast) Loop.Post(() => CastReceived?.Invoke(cast));
 			Lobbies.Take(push);
 		}
 
-		void Take(Self self) {
+		void Take(Self self, bool reconnected = false) {
 			if (self == null) return;
 			Claims.See(self.Claims);
-			if (self.Presence?.Ver.Count > 0 && Codec.Compare(self.Presence.Ver, Me?.Presence?.Ver) < 0) return;
+			var older = self.Presence?.Ver.Count > 0 && Codec.Compare(self.Presence.Ver, Me?.Presence?.Ver) < 0;
+			if (older && !reconnected) return; // a server that was restored from a backup has lower versions
 			Me = self;
 			Loop.Post(() => MeChanged?.Invoke(self));
 		}
@@ -127,6 +179,9 @@ namespace Muster {
 		internal void Take(RoomMessage entry) {
 			conversations.Said(entry, true);
 			Lobbies.Get(entry.Room)?.Take(entry, true);
+			var rewrites = Rooms.LogOf(entry.Room)?.RewrittenBy(entry) != null;
+			Rooms.Take(entry, rewrites);
+			if (rewrites && Session.Revision == 0) conversations.Refresh(entry.Room); // newer servers push it
 			if (!entry.Body.IsNull) receipts.Got(entry.Room, entry.Offset);
 			if (!Log.Blank(entry)) Loop.Post(() => MessageReceived?.Invoke(entry));
 		}
@@ -142,7 +197,8 @@ namespace Muster {
 		internal void Take(Conversation c) {
 			if (c.Epoch == "") return;
 			receipts.Stands(c.Room, c.Epoch, c.Ticks, c.Head > c.Acked ? c.Head : 0);
-			Rooms.LogOf(c.Room)?.Stands(c.Epoch, c.Head);
+			Rooms.RetryIfRefused(c.Room);
+			Rooms.LogOf(c.Room)?.Compare(c);
 		}
 
 		/// <summary>Nothing that was told can be confirmed any more.</summary>
@@ -154,7 +210,7 @@ namespace Muster {
 		/// <summary>The connection is about to end: says what is owed.</summary>
 		void Settle() {
 			outbox?.Ack();
-			conversations.Flush();
+			Writes.Flush();
 		}
 
 		internal void Report(MusterException error) => Loop.Post(() => Error?.Invoke(error));

@@ -34,6 +34,11 @@ namespace Muster {
 		public event Action<CastPush> CastReceived;
 		public event Action ConversationsChanged;
 		public event Action<Ticks> TicksChanged;
+		/// <summary>
+		/// Raised when data that you fetch yourself may have changed, including after each connect. Fetch it again if
+		/// you display it. The second argument is the entered room for Pins, Members and RoomState, and otherwise "".
+		/// </summary>
+		public event Action<StaleData, string> Stale;
 
 		public Connection Connection => Session.Connection;
 		/// <summary>The user ID from the token, or "" before the first connection.</summary>
@@ -67,7 +72,9 @@ namespace Muster {
 			if (updating) return;
 			updating = true;
 			try {
+				Writes.Poll();
 				Session.Poll();
+				Rooms.MarkVisibleAsRead();
 				Loop.Run();
 			} finally {
 				updating = false;
@@ -77,7 +84,8 @@ namespace Muster {
 		/// <summary>
 		/// Connects, and reconnects automatically from then on. The task completes on the first connection, and fails
 		/// if the server refuses permanently. It also fails after three rejected tokens in a row, but the client keeps
-		/// retrying with new tokens. You can send commands without awaiting it.
+		/// retrying with new tokens. You can send commands without awaiting it. While the server is unreachable, the
+		/// task waits, and Error and Connection.Reason report the cause.
 		/// </summary>
 		public async Task ConnectAsync(CancellationToken cancel = default(CancellationToken)) {
 			Sending.Begin();
@@ -90,8 +98,17 @@ namespace Muster {
 			throw new MusterException("UNAUTHORIZED", Connection.Reason, true, Codes.Unauthorized);
 		}
 
-		/// <summary>Signs out. The device goes offline immediately.</summary>
+		/// <summary>
+		/// Signs out. The device goes offline immediately, and the client discards the user's data and stored queue.
+		/// </summary>
 		public void Bye() {
+			GoOffline();
+			if (User != "") Writes.Discard(User);
+			outbox?.SignOut();
+			ForgetUser();
+		}
+
+		void GoOffline() {
 			Settle();
 			Session.Link?.Tell(new Bye());
 			Claims.Clear();
@@ -106,24 +123,32 @@ namespace Muster {
 			Session.End();
 		}
 
-		/// <summary>Calls Bye, then a final Update that ends all pending tasks.</summary>
+		/// <summary>
+		/// Takes the device offline immediately, and ends all pending tasks in a final Update. Unlike Bye, it keeps the
+		/// stored queue for the next start.
+		/// </summary>
 		public void Dispose() {
-			Bye();
+			GoOffline();
+			outbox?.SignOut();
 			Update();
 		}
 
 		/// <summary>
 		/// Sends any command in docs/reference/protocol.md and returns its reply, or throws a
-		/// <see cref="MusterException"/>. A command that its table marks as retried waits for a connection and is
-		/// retried idempotently, and messages to one room stay in order. Any other command waits up to 10 s for a
-		/// connection, and fails if the connection drops before the reply. A cancelled command may still be applied.
+		/// <see cref="MusterException"/>. A command that changes something waits for a connection, and takes effect
+		/// once and in order even if you don't await it. If you cancel it, it is withdrawn, or undone where possible. A
+		/// query that the reference does not mark as retried waits up to 10 s for a connection, and fails if the
+		/// connection drops before the reply.
 		/// </summary>
 		public async Task<T> CallAsync<T>(Request<T> request, CancellationToken cancel = default(CancellationToken))
 			where T : Message {
 			Message command = request.Copy();
 			Activity.Note(command);
-			var answer = await Loop.Result(command is Send send ?
-				Sending.InLine(LineOf(send.Room, send.User), request, cancel) : Sending.Call(request, cancel));
+			if (command is ClaimEnd) Claims.Note(command); // a reconnect must not set the claim again meanwhile
+			if (command is Send send && typists.IsTyping(send.Room, send.User)) {
+				Typing(new Typing { Room = send.Room, User = send.User, Stop = true });
+			}
+			var answer = await Loop.Result(Sending.Call(request, cancel));
 			Claims.Note(command);
 			return answer;
 		}
@@ -142,10 +167,9 @@ namespace Muster {
 		}
 
 		/// <summary>Returns the messages to a room or user that the server has not stored yet.</summary>
-		public List<Send> Unsent(string room = "", string user = "") =>
-			Sending.Waiting(LineOf(room, user)).Select(Send.FromJson).ToList();
-
-		static string LineOf(string room, string user) => $"send\n{room}\n{user}";
+		public List<Send> Unsent(string room = "", string user = "") => Writes.Pending
+			.Where(write => write.Method == "send" && write.Room == room && write.User == user)
+			.Select(write => Send.FromJson(write.Body)).ToList();
 
 		/// <summary>Watches users. The watches are restored after each reconnect.</summary>
 		public void Watch(params string[] users) => watching.Add(users);
@@ -207,7 +231,8 @@ namespace Muster {
 
 		/// <summary>
 		/// Marks a room as read, entirely or up to an offset. Call it only when the user has seen the messages, because
-		/// it suppresses their push. The client sends at most one frame per second.
+		/// it suppresses their push. <see cref="Room.Visible"/> does that for you. The client sends at most one frame
+		/// per second for a room.
 		/// </summary>
 		public void MarkRead(string room, ulong? offset = null) => conversations.Read(room, offset);
 		/// <summary>Returns a room's delivery and read receipts, or null if the room has none.</summary>

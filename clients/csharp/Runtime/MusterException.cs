@@ -5,7 +5,7 @@ namespace Muster {
 	public sealed class MusterException : Exception {
 		/// <summary>The server's complete error, with details such as <c>Data</c> and <c>Users</c>.</summary>
 		public ErrorReply Reply { get; }
-		/// <summary>The error's name, such as FULL. docs/reference/unity-godot.md lists the client's own.</summary>
+		/// <summary>The error's name, such as FULL. <see cref="ErrorNames"/> has constants.</summary>
 		public string Name => Reply.Name;
 		public int Code => (int)Reply.Code;
 		/// <summary>Whether the same request may succeed later.</summary>
@@ -30,6 +30,7 @@ namespace Muster {
 		static class Codes {
 			public const int Unauthorized = 101, UnknownTarget = 102, PermissionDenied = 103, LimitExceeded = 106;
 			public const int BadRequest = 107, TokenExpired = 109, RateLimited = 111, TooLarge = 125, OutboxFull = 127;
+			public const int Expired = 110;
 			public const int TooFast = 4008, Silent = 4012, Revoked = 4505, Replaced = 4510;
 
 			public static bool Final(int code) => code >= 4500 && code <= 4999;

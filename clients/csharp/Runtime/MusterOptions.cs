@@ -29,7 +29,12 @@ namespace Muster {
 		public Func<Delivery, Task> Outbox;
 		/// <summary>The position of the last processed item. Default: start at the oldest retained entry.</summary>
 		public OutboxPosition OutboxPosition;
-		/// <summary>Opens a socket. Default: .NET's ClientWebSocket, which is not available in WebGL.</summary>
+		/// <summary>
+		/// Stores unconfirmed commands, so that they are sent after a restart. Default: they are kept in memory, and
+		/// are lost when the game exits. See <see cref="FileQueueStore"/>.
+		/// </summary>
+		public IQueueStore QueueStore;
+		/// <summary>Opens a socket. Default: .NET's ClientWebSocket, or the browser's in a Unity WebGL build.</summary>
 		public Func<Uri, ISocket> Socket;
 		/// <summary>The time source. Default: the system clock.</summary>
 		public IClock Clock;

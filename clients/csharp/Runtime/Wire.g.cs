@@ -952,6 +952,7 @@ namespace Muster {
 
 		internal override string Method => "status";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Status;
 		public static Status FromJson(JsonValue json) => !Codec.Has(json) ? null : new Status {
 			State = Codec.String(json["state"]),
@@ -994,6 +995,7 @@ namespace Muster {
 
 		internal override string Method => "claim";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Claim;
 		public static Claim FromJson(JsonValue json) => !Codec.Has(json) ? null : new Claim {
 			Id = Codec.String(json["id"]),
@@ -1030,6 +1032,7 @@ namespace Muster {
 
 		internal override string Method => "claim.end";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.ClaimEnd;
 		public static ClaimEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new ClaimEnd {
 			Id = Codec.String(json["id"]),
@@ -1123,6 +1126,7 @@ namespace Muster {
 
 		internal override string Method => "audience";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Audience;
 		public static Audience FromJson(JsonValue json) => !Codec.Has(json) ? null : new Audience {
 			State = Muster.Rule.FromJson(json["state"]),
@@ -1372,6 +1376,7 @@ namespace Muster {
 
 		internal override string Method => "room.create";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomCreate;
 		public static RoomCreate FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomCreate {
 			Kind = Codec.String(json["kind"]),
@@ -1542,6 +1547,7 @@ namespace Muster {
 
 		internal override string Method => "room.set";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomSet;
 		public static RoomSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomSet {
 			Room = Codec.String(json["room"]),
@@ -1784,6 +1790,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.seat";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.LobbySeat;
 		public static LobbySeat FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbySeat {
 			Room = Codec.String(json["room"]),
@@ -1839,6 +1846,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.reserve";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyReserve;
 		public static LobbyReserve FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyReserve {
 			Room = Codec.String(json["room"]),
@@ -1879,6 +1887,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.invite";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.LobbyInvite;
 		public static LobbyInvite FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyInvite {
 			Room = Codec.String(json["room"]),
@@ -2192,6 +2201,7 @@ namespace Muster {
 
 		internal override string Method => "queue.join";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Ticket AnswerIn(Reply reply) => reply.QueueJoin;
 		public static QueueJoin FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueJoin {
 			Pool = Codec.String(json["pool"]),
@@ -2224,6 +2234,7 @@ namespace Muster {
 
 		internal override string Method => "queue.leave";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueLeave;
 		public static QueueLeave FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueLeave {
 			Pool = Codec.String(json["pool"]),
@@ -2430,6 +2441,7 @@ namespace Muster {
 
 		internal override string Method => "queue.claim";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override QueueClaimReply AnswerIn(Reply reply) => reply.QueueClaim;
 		public static QueueClaim FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueClaim {
 			Pool = Codec.String(json["pool"]),
@@ -2489,6 +2501,7 @@ namespace Muster {
 
 		internal override string Method => "queue.commit";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override QueueCommitReply AnswerIn(Reply reply) => reply.QueueCommit;
 		public static QueueCommit FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueCommit {
 			Pool = Codec.String(json["pool"]),
@@ -2559,6 +2572,7 @@ namespace Muster {
 
 		internal override string Method => "queue.release";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueRelease;
 		public static QueueRelease FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueRelease {
 			Pool = Codec.String(json["pool"]),
@@ -2603,6 +2617,7 @@ namespace Muster {
 
 		internal override string Method => "room.join";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomJoin;
 		public static RoomJoin FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomJoin {
 			Room = Codec.String(json["room"]),
@@ -2881,6 +2896,7 @@ namespace Muster {
 
 		internal override string Method => "room.quit";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomQuit;
 		public static RoomQuit FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomQuit {
 			Room = Codec.String(json["room"]),
@@ -2907,6 +2923,7 @@ namespace Muster {
 
 		internal override string Method => "room.add";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomAdd;
 		public static RoomAdd FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomAdd {
 			Room = Codec.String(json["room"]),
@@ -2943,6 +2960,7 @@ namespace Muster {
 
 		internal override string Method => "room.remove";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomRemove;
 		public static RoomRemove FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomRemove {
 			Room = Codec.String(json["room"]),
@@ -2979,6 +2997,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.ready";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyReady;
 		public static LobbyReady FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyReady {
 			Room = Codec.String(json["room"]),
@@ -3011,6 +3030,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.start";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyStart;
 		public static LobbyStart FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyStart {
 			Room = Codec.String(json["room"]),
@@ -3045,6 +3065,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.owner";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyOwner;
 		public static LobbyOwner FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyOwner {
 			Room = Codec.String(json["room"]),
@@ -3083,6 +3104,7 @@ namespace Muster {
 
 		internal override string Method => "lobby.server";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyServer;
 		public static LobbyServer FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyServer {
 			Room = Codec.String(json["room"]),
@@ -3182,6 +3204,7 @@ namespace Muster {
 
 		internal override string Method => "room.mute";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomMute;
 		public static RoomMute FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMute {
 			Room = Codec.String(json["room"]),
@@ -3210,6 +3233,7 @@ namespace Muster {
 
 		internal override string Method => "room.end";
 		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomEnd;
 		public static RoomEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomEnd {
 			Room = Codec.String(json["room"]),
@@ -3450,6 +3474,7 @@ namespace Muster {
 
 		internal override string Method => "send";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Send;
 		public static Send FromJson(JsonValue json) => !Codec.Has(json) ? null : new Send {
 			Room = Codec.String(json["room"]),
@@ -3552,6 +3577,7 @@ namespace Muster {
 
 		internal override string Method => "upload";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override UploadReply AnswerIn(Reply reply) => reply.Upload;
 		public static Upload FromJson(JsonValue json) => !Codec.Has(json) ? null : new Upload {
 			Room = Codec.String(json["room"]),
@@ -3700,6 +3726,7 @@ namespace Muster {
 
 		internal override string Method => "edit";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Edit;
 		public static Edit FromJson(JsonValue json) => !Codec.Has(json) ? null : new Edit {
 			Room = Codec.String(json["room"]),
@@ -3734,6 +3761,7 @@ namespace Muster {
 
 		internal override string Method => "delete";
 		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Delete;
 		public static Delete FromJson(JsonValue json) => !Codec.Has(json) ? null : new Delete {
 			Room = Codec.String(json["room"]),
@@ -3762,6 +3790,7 @@ namespace Muster {
 
 		internal override string Method => "delete_all";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override DeleteAllReply AnswerIn(Reply reply) => reply.DeleteAll;
 		public static DeleteAll FromJson(JsonValue json) => !Codec.Has(json) ? null : new DeleteAll {
 			Room = Codec.String(json["room"]),
@@ -3809,6 +3838,7 @@ namespace Muster {
 
 		internal override string Method => "report";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override ReportReply AnswerIn(Reply reply) => reply.Report;
 		public static Report FromJson(JsonValue json) => !Codec.Has(json) ? null : new Report {
 			Room = Codec.String(json["room"]),
@@ -3915,6 +3945,7 @@ namespace Muster {
 
 		internal override string Method => "report.resolve";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.ReportResolve;
 		public static ReportResolve FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportResolve {
 			Reports = Codec.List(json["reports"], v => Codec.Uint64(v)),
@@ -3998,6 +4029,7 @@ namespace Muster {
 
 		internal override string Method => "react";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Reacted AnswerIn(Reply reply) => reply.React;
 		public static React FromJson(JsonValue json) => !Codec.Has(json) ? null : new React {
 			Room = Codec.String(json["room"]),
@@ -4078,6 +4110,7 @@ namespace Muster {
 
 		internal override string Method => "pin";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Pin;
 		public static Pin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Pin {
 			Room = Codec.String(json["room"]),
@@ -4108,6 +4141,7 @@ namespace Muster {
 
 		internal override string Method => "unpin";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Unpin;
 		public static Unpin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Unpin {
 			Room = Codec.String(json["room"]),
@@ -4257,6 +4291,7 @@ namespace Muster {
 
 		internal override string Method => "append";
 		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override bool Writes => true;
 		internal override AppendReply AnswerIn(Reply reply) => reply.Append;
 		public static Append FromJson(JsonValue json) => !Codec.Has(json) ? null : new Append {
 			Room = Codec.String(json["room"]),
@@ -4345,6 +4380,7 @@ namespace Muster {
 
 		internal override string Method => "scheduled";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override ScheduledReply AnswerIn(Reply reply) => reply.Scheduled;
 		public static Scheduled FromJson(JsonValue json) => !Codec.Has(json) ? null : new Scheduled {
 			Room = Codec.String(json["room"]),
@@ -4643,6 +4679,7 @@ namespace Muster {
 
 		internal override string Method => "read";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override Conversation AnswerIn(Reply reply) => reply.Read;
 		public static Read FromJson(JsonValue json) => !Codec.Has(json) ? null : new Read {
 			Room = Codec.String(json["room"]),
@@ -4812,6 +4849,7 @@ namespace Muster {
 
 		internal override string Method => "conversation";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Conversation;
 		public static ConversationSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationSet {
 			Room = Codec.String(json["room"]),
@@ -5118,6 +5156,7 @@ namespace Muster {
 
 		internal override string Method => "contact";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override ContactReply AnswerIn(Reply reply) => reply.Contact;
 		public static Contact FromJson(JsonValue json) => !Codec.Has(json) ? null : new Contact {
 			User = Codec.String(json["user"]),
@@ -5235,6 +5274,7 @@ namespace Muster {
 
 		internal override string Method => "block";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Block;
 		public static Block FromJson(JsonValue json) => !Codec.Has(json) ? null : new Block {
 			Add = Codec.List(json["add"], v => Codec.String(v)),
@@ -5269,6 +5309,7 @@ namespace Muster {
 
 		internal override string Method => "publish";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override PublishReply AnswerIn(Reply reply) => reply.Publish;
 		public static Publish FromJson(JsonValue json) => !Codec.Has(json) ? null : new Publish {
 			User = Codec.String(json["user"]),
@@ -5324,6 +5365,7 @@ namespace Muster {
 
 		internal override string Method => "ack";
 		internal override Repeat Repeat => Repeat.Never;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Ack;
 		public static Ack FromJson(JsonValue json) => !Codec.Has(json) ? null : new Ack {
 			Outbox = Codec.Uint64(json["outbox"]),
@@ -5375,6 +5417,7 @@ namespace Muster {
 
 		internal override string Method => "notify_when";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.NotifyWhen;
 		public static NotifyWhen FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotifyWhen {
 			User = Codec.String(json["user"]),
@@ -5407,6 +5450,7 @@ namespace Muster {
 
 		internal override string Method => "device";
 		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Device;
 		public static Device FromJson(JsonValue json) => !Codec.Has(json) ? null : new Device {
 			Provider = Codec.String(json["provider"]),

@@ -97,8 +97,7 @@ static class Commands {
 		var away = sim.Client.CallAsync(new Status { State = "away", ClientId = "a" });
 		sim.Client.CallAsync(new Status { State = "dnd", ClientId = "b" });
 		sim.Refuse("status", 111, ",'retryable':true,'retry_after_ms':3000");
-		sim.Answer("status");
-		Want.Equal(sim.Until(() => sim.All("status").Count > 2), 3000);
+		Want.Equal(sim.Until(() => sim.All("status").Count > 1), 3000);
 		Want.All(new[] { sim.Answer("status"), sim.Answer("status") },
 			"{'state':'away','client_id':'a'} {'state':'dnd','client_id':'b'}");
 		Want.Equal(away.Status, TaskStatus.RanToCompletion);

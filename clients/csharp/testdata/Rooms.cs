@@ -6,10 +6,10 @@ using Muster;
 
 /// <summary>What the client keeps up to date, when the server says things twice, late or not at all.</summary>
 static class Rooms {
-	static string Entry(int offset, string more = "") =>
+	internal static string Entry(int offset, string more = "") =>
 		$"{{'room':'a:b','offset':{offset},'at':{offset},'from':'bob','body':{offset}{more}}}";
 
-	static string Page(int from, int to, string more = "") =>
+	internal static string Page(int from, int to, string more = "") =>
 		$"{{'room':'a:b','epoch':'e1','from':{from},'to':{to},'head':{to}{more},'messages':[" +
 		string.Join(",", Enumerable.Range(from, to - from + 1).Select(offset => Entry(offset))) + "]}";
 
@@ -100,6 +100,7 @@ static class Rooms {
 		sim.Push("'missed':['a:b']");
 		sim.Answer("history", Page(6, 5, ",'began':2").Replace("e1", "e2"));
 		Want.Equal(sim.Answer("history", Page(3, 3).Replace("e1", "e2"))["after"], 2);
+		sim.Answer("history", Page(1, 3).Replace("e1", "e2")); // the earlier entries can have lost an edit
 		Want.All(room.Messages.Select(m => m.Offset), "1 2 3");
 	}
 
@@ -109,8 +110,11 @@ static class Rooms {
 		sim.Answer("room.enter");
 		sim.Answer("history", Page(3, 3, ",'more':true"));
 		sim.Push("'reacted':[{'room':'a:b','offset':3,'reactions':[{'key':'+','count':1,'mine':true}]}]");
+		var reacted = "{'room':'a:b','offset':6,'reacted':[{'offset':3,'reactions':[{'key':'+','count':2}]}]}";
 		sim.Push($"'messages':[{Entry(4, ",'edits':3")},{Entry(5, ",'open':true,'reply_to':3,'reply_number':1")}," +
-			"{'room':'a:b','offset':6,'reacted':[{'offset':3,'reactions':[{'key':'+','count':2}]}]}]");
+			reacted + "]");
+		// The first reaction after entering is fetched, because only a page shows which reactions are the user's.
+		Want.Equal(sim.Answer("history", Page(6, 6).Replace(Entry(6), reacted))["after"], 5);
 		sim.Push("'append':[{'room':'a:b','offset':5,'text':'é'},{'room':'a:b','offset':5,'at':2,'text':'h'}]");
 		var m = room.Messages[0];
 		Want.Equal($"{m.Body} {m.Replies} {m.Reactions[0]}", "4 1 {'key':'+','count':2,'mine':true}");

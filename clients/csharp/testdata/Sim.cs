@@ -15,7 +15,7 @@ sealed class Sim : IClock {
 
 		public SocketState State { get; set; } = SocketState.Open;
 		public int CloseCode { get; set; }
-		public string CloseReason => "";
+		public string CloseReason { get; set; } = "";
 		public string Receive() => Coming.Count > 0 ? Coming.Dequeue() : null;
 		public void Send(string frame) => Sent.Add(JsonValue.Parse(frame));
 		public void Close() => Closed = true;

@@ -5,14 +5,17 @@ namespace Muster.Internal {
 
 	/// <summary>
 	/// The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes
-	/// and answers do not fit together the room is asked how it stands, by saying how far the user has read it.
+	/// and answers do not fit together the conversation is fetched again, with a Read that has no offset.
 	/// </summary>
 	sealed class ConversationList {
-		const int ReadMs = 1000; // between two rounds of saying how far rooms were read
+		const int RefreshMs = 1000; // between two rounds of fetching stale conversations
 
 		readonly MusterClient client;
 		readonly Dictionary<string, Conversation> rows = new Dictionary<string, Conversation>();
-		readonly Dictionary<string, ulong> owed = new Dictionary<string, ulong>(); // what to say of reading, by room
+		readonly HashSet<string> stale = new HashSet<string>();
+		// Read positions from while the client was closed, and rooms whose displayed position the server has rejected.
+		readonly Dictionary<string, ulong> postponed = new Dictionary<string, ulong>();
+		readonly HashSet<string> rejected = new HashSet<string>();
 		readonly HashSet<string> reported = new HashSet<string>(); // rooms for which this client has sent a Read
 		// Since the last connect; the settings are those that were pushed.
 		readonly HashSet<string> listed = new HashSet<string>(), gone = new HashSet<string>();
@@ -26,10 +29,14 @@ namespace Muster.Internal {
 		public IReadOnlyList<Conversation> All => sorted ??
 			(sorted = rows.Values.OrderByDescending(c => c.At).ThenBy(c => c.Room, StringComparer.Ordinal).ToList());
 
-		/// <summary>Another user is connected.</summary>
+		public Conversation Get(string room) => rows.Find(room);
+
+		/// <summary>Discards the conversations of the previous user.</summary>
 		public void Clear() {
 			foreach (var room in rows.Keys.ToList()) Drop(room);
-			owed.Clear();
+			stale.Clear();
+			postponed.Clear();
+			reported.Clear();
 		}
 
 		public void Connected(Link link, ConversationsReply page) {
@@ -40,7 +47,9 @@ namespace Muster.Internal {
 			listing = client.Options.Conversations;
 			if (page != null) Take(link, page);
 			else if (listing) Ask(link, 0);
-			Tell();
+			foreach (var read in postponed.ToList()) SendRead(read.Key, read.Value);
+			postponed.Clear();
+			FetchStale();
 		}
 
 		void Ask(Link link, ulong before) => link.Call(new Conversations { Before = before }, page => Take(link, page),
@@ -55,7 +64,7 @@ namespace Muster.Internal {
 			listing = false;
 			foreach (var room in rows.Keys.Except(listed).Except(early.Keys).ToList()) Drop(room);
 			// Those that moved to the top meanwhile are on no page.
-			foreach (var room in early.Keys.ToList()) Owe(room, rows.Find(room)?.Read ?? 0);
+			foreach (var room in early.Keys.ToList()) Refresh(room);
 			Changed();
 		}
 
@@ -64,7 +73,9 @@ namespace Muster.Internal {
 				client.Take(c);
 			} else if (c.Gone) {
 				gone.Add(c.Room); // a page of the list may be older
+				set.Remove(c.Room);
 				Drop(c.Room);
+				client.Rooms.Reenter(c.Room);
 			} else {
 				if (c.Settings != null) set[c.Room] = c.Settings;
 				if (c.Settings != null) Change(c.Room, now => now.Settings = c.Settings);
@@ -86,11 +97,14 @@ namespace Muster.Internal {
 			if (heard) client.Rooms.LogOf(c.Room)?.Missed();
 			var same = known?.Epoch == c.Epoch;
 			if (counted && same && c.Head < known.Head) { // older than what was pushed
-				Owe(c.Room, Math.Max(c.Read, known.Read));
+				Refresh(c.Room);
 				return;
 			}
 			c.Settings = set.Find(c.Room) ?? settings ?? known?.Settings ?? new ConversationSettings();
-			if (same) c.Read = Math.Max(c.Read, Math.Min(known.Read, c.Head));
+			if (!rejected.Remove(c.Room) && same && known.Read > c.Read) {
+				c.Read = Math.Min(known.Read, c.Head);
+				if (c.Read < c.Head) Refresh(c.Room); // its counts are for the earlier position
+			}
 			if (c.Read >= c.Head) c.Unread = c.Mentions = 0;
 			rows[c.Room] = c;
 			Changed();
@@ -105,7 +119,8 @@ namespace Muster.Internal {
 			var known = rows.Find(entry.Room);
 			if (known == null || entry.Offset <= known.Head) return;
 			if (entry.Offset == known.Head + 1) Change(entry.Room, now => Count(now, entry));
-			else if (inOrder) Owe(entry.Room, known.Read); // the log does not have them any more
+			else if (inOrder) Refresh(entry.Room); // the log does not have them any more
+			if (entry.Deleted && entry.Edits > known.Read) Refresh(entry.Room); // it may have counted as unread
 		}
 
 		void Count(Conversation now, RoomMessage entry) {
@@ -114,6 +129,7 @@ namespace Muster.Internal {
 				now.Last = now.Last.Copy();
 				now.Last.Preview = entry.Preview;
 				now.Last.Deleted = entry.Deleted;
+				now.Last.EditedAt = entry.EditedAt;
 			}
 			if (!Log.IsMessage(entry)) return;
 			now.At = entry.At;
@@ -129,52 +145,67 @@ namespace Muster.Internal {
 			var known = rows.Find(room);
 			var to = offset ?? known?.Head ?? client.Rooms.LogOf(room)?.Last;
 			if (to > known?.Head) to = known.Head;
-			if (known != null && known.Settings.Marked) {
+			if (to != null) MarkRead(room, to.Value);
+		}
+
+		/// <summary>Marks a room as read up to an offset that is known to exist.</summary>
+		public void MarkRead(string room, ulong to) {
+			var known = rows.Find(room);
+			var queued = client.Writes.Pending.LastOrDefault(
+				write => write.Method == "conversation" && write.Room == room && !write.Body["marked"].IsNull);
+			if (queued?.Body["marked"].AsBool ?? (known != null && known.Settings.Marked)) {
 				Change(room, now => (now.Settings = now.Settings.Copy()).Marked = false);
 				var unmark = new ConversationSet { Room = room, Marked = false };
 				client.Loop.Then(client.Sending.Call(unmark), done => { }, client.Report);
 			}
 			// A new member's position starts after the earlier messages, but only a Read gives their senders a receipt.
 			var earlier = reported.Add(room) && known?.Last?.Offset < known?.Read && known.Last.From != client.User;
-			if (to == null || (to <= known?.Read && !earlier)) return;
-			if (to == known?.Head) {
+			if (to <= known?.Read && !earlier) return;
+			if (to >= known?.Head) {
 				Change(room, now => {
 					now.Read = now.Head;
 					now.Unread = now.Mentions = 0;
 				});
 			}
-			Owe(room, to.Value);
+			SendRead(room, to);
 		}
 
-		void Owe(string room, ulong offset) {
-			owed[room] = Math.Max(offset, owed.TryGetValue(room, out var before) ? before : 0);
-			Tell();
-		}
-
-		void Tell() {
-			if (resting || owed.Count == 0 || client.Session.Link == null) return;
-			resting = true;
-			client.Loop.After(ReadMs, () => {
-				resting = false;
-				Tell();
-			});
-			Flush();
-		}
-
-		/// <summary>Says what is owed, now.</summary>
-		public void Flush() {
-			var link = client.Session.Link;
-			if (link == null) return;
-			var user = client.User;
-			foreach (var one in owed) {
-				link.Call(new Read { Room = one.Key, Offset = one.Value }, c => {
-					if (rows.ContainsKey(one.Key) || early.ContainsKey(one.Key)) Stands(c, null);
-				}, error => {
-					if (error.Retryable && user == client.User) Owe(one.Key, one.Value);
-					else if (one.Value > 0 && error.Code != Codes.UnknownTarget) client.Report(error);
-				});
+		void SendRead(string room, ulong offset) => client.Writes.EnqueueRead(room, offset, error => {
+			if (error.Code == 0 || error.Name == ErrorNames.Refused) {
+				postponed[room] = Math.Max(offset, postponed.TryGetValue(room, out var before) ? before : 0);
+				return;
 			}
-			owed.Clear();
+			if (rows.ContainsKey(room)) rejected.Add(room);
+			Refresh(room);
+			if (error.Code != Codes.UnknownTarget) client.Report(error);
+		});
+
+		/// <summary>Takes the reply to a Read.</summary>
+		public void TakeReply(Conversation c) {
+			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) Stands(c, null);
+		}
+
+		/// <summary>Fetches a conversation again, if it is in the list.</summary>
+		public void Refresh(string room) {
+			if (!rows.ContainsKey(room) && !early.ContainsKey(room)) return;
+			stale.Add(room);
+			FetchStale();
+		}
+
+		void FetchStale() {
+			var link = client.Session.Link;
+			if (resting || stale.Count == 0 || link == null) return;
+			resting = true;
+			client.Loop.After(RefreshMs, () => {
+				resting = false;
+				FetchStale();
+			});
+			foreach (var room in stale) {
+				link.Call(new Read { Room = room }, TakeReply, error => {
+					if (error.Retryable) Refresh(room);
+				}, bulk: true);
+			}
+			stale.Clear();
 		}
 
 		void Change(string room, Action<Conversation> change) {
@@ -185,7 +216,8 @@ namespace Muster.Internal {
 
 		void Drop(string room) {
 			rows.Remove(room);
-			owed.Remove(room);
+			stale.Remove(room);
+			rejected.Remove(room);
 			reported.Remove(room);
 			client.Rooms.Unfollow(room);
 			Changed();

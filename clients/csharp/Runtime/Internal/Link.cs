@@ -12,21 +12,29 @@ namespace Muster.Internal {
 		const int MaxFrames = 2048; // in one Update
 
 		// There may be many of these, and they do not hold up what the user does.
-		static readonly string[] many = { "watch", "room.enter", "room.leave", "history", "cast" };
-		// Of these the last one about a subject counts.
-		static readonly string[] setters = {
-			"status", "claim", "claim.end", "audience", "watch", "room.enter", "room.leave", "contact", "block",
-			"notify_when", "device", "conversation",
-		};
+		static readonly string[] bulkMethods = { "watch", "room.leave", "cast" };
+		// These bypass the write queue, and must stay in order for each subject.
+		static readonly string[] setters = { "claim", "claim.end", "watch", "room.enter", "room.leave" };
 
-		sealed class Pending {
+		/// <summary>A command that is waiting for the rate limit or for its reply.</summary>
+		public sealed class Pending {
+			public Link Link;
 			public ulong Id;
 			public string Method, Subject;
+			public string Options = ""; // fields beside the ID, each followed by a comma
 			public JsonValue Body;
+			public bool Bulk;
 			public bool Sent; // and not refused for the rate
 			public Func<Reply, bool> Take; // true: that was the last part
 			public Action<MusterException> Failed;
 			public Wait Timer;
+
+			/// <summary>Removes the command if it has not been sent, and returns whether it did.</summary>
+			public bool Withdraw() {
+				if (Sent || !Link.calls.ContainsKey(Id)) return false;
+				Link.Forget(this);
+				return true;
+			}
 		}
 
 		readonly ISocket socket;
@@ -37,7 +45,7 @@ namespace Muster.Internal {
 		ulong lastId;
 		long heard, said; // when the last frame came, and went
 		long silentAt; // once the server is doubted: when it is given up
-		bool opened, gone;
+		bool gone;
 
 		/// <summary>The longest time between two pings; 0 until the server has taken connect.</summary>
 		public long PingMs;
@@ -45,6 +53,8 @@ namespace Muster.Internal {
 		public DisconnectPush Parting;
 		/// <summary>A newer socket of this client has asked for the session.</summary>
 		public bool Followed;
+		/// <summary>Whether the WebSocket handshake has succeeded.</summary>
+		public bool Opened { get; private set; }
 
 		public Link(ISocket socket, Session session, Loop loop, Pace pace) {
 			this.socket = socket;
@@ -57,8 +67,8 @@ namespace Muster.Internal {
 		/// <summary>Takes what has come. What follows from a frame is done before the next one is looked at.</summary>
 		public void Poll() {
 			var state = socket.State; // first: a frame may come just before the close
-			if (state == SocketState.Open && !opened) {
-				opened = true;
+			if (state == SocketState.Open && !Opened) {
+				Opened = true;
 				heard = loop.Now;
 				silentAt = 0;
 				session.Opened(this);
@@ -80,7 +90,7 @@ namespace Muster.Internal {
 
 		/// <summary>Something may have happened to the connection: if nothing comes for 2 s it is lost.</summary>
 		public void Check() {
-			if (!opened || PingMs > 0) Doubt(AliveMs); // in between, the server may take its time
+			if (!Opened || PingMs > 0) Doubt(AliveMs); // in between, the server may take its time
 		}
 
 		void Doubt(long ms) {
@@ -104,11 +114,11 @@ namespace Muster.Internal {
 
 		/// <summary>
 		/// Sends a command in its turn. The answer is given while its frame is read, an error later. With last, the
-		/// answer comes in parts.
+		/// answer comes in parts. A bulk command does not delay the others.
 		/// </summary>
 		public void Call<T>(Request<T> request, Action<T> answered, Action<MusterException> failed,
-			Func<T, bool> last = null, JsonValue body = null) where T : Message {
-			var call = new Pending { Method = request.Method, Failed = failed };
+			Func<T, bool> last = null, JsonValue body = null, bool bulk = false) where T : Message {
+			var call = new Pending { Method = request.Method, Failed = failed, Bulk = bulk };
 			try {
 				call.Body = body ?? request.Freeze();
 			} catch (MusterException error) {
@@ -120,7 +130,15 @@ namespace Muster.Internal {
 				answered(answer);
 				return last == null || last(answer);
 			};
+			Start(call);
+		}
+
+		public void Start(Pending call) {
+			call.Link = this;
 			call.Subject = SubjectOf(call.Method, call.Body);
+			// A command must not overtake an earlier one about its subject, so it waits in the same lane.
+			var earlier = call.Subject == null ? null : calls.Values.LastOrDefault(c => c.Subject == call.Subject);
+			call.Bulk = earlier?.Bulk ?? (call.Bulk || bulkMethods.Contains(call.Method));
 			if (gone) Fail(call, Lost(true));
 			else if (Replaces(call)) return;
 			else if (calls.Count < MaxCalls) Queue(call);
@@ -152,7 +170,7 @@ namespace Muster.Internal {
 			call.Sent = false;
 			calls[id] = call;
 			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id); // these cannot wait
-			else pace.Run(() => Ask(id), many.Contains(call.Method));
+			else pace.Run(() => Ask(id), call.Bulk);
 		}
 
 		bool Ask(ulong id) {
@@ -160,7 +178,7 @@ namespace Muster.Internal {
 			call.Sent = true;
 			call.Timer = loop.After(AnswerMs,
 				() => Fail(call, new MusterException("TIMEOUT", call.Method + " timed out", true)));
-			Write($"{{\"id\":{id},\"{call.Method}\":{call.Body}}}");
+			Write($"{{\"id\":{id},{call.Options}\"{call.Method}\":{call.Body}}}");
 			return true;
 		}
 

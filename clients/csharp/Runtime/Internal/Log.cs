@@ -4,68 +4,92 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// What is said in a room that lasts: each entry once and in order, whatever the server says twice, late or not at
-	/// all. Offsets are dense, so a hole shows with the next entry, and history fills it.
+	/// The cursor in a persistent room's log. It delivers each entry once and in order, although pushes can be
+	/// repeated, late or lost. Offsets are dense, so the next entry reveals a gap, which history then fills.
 	/// </summary>
 	sealed class Log {
-		const int MaxAhead = 100, Page = 100;
+		public const int PageSize = 100;
+		const int MaxAhead = 100;
+
+		static readonly string[] placeholderFields = { "room", "offset", "at", "count", "reload" };
 
 		readonly MusterClient client;
-		readonly string id;
-		readonly SortedDictionary<ulong, RoomMessage> ahead = new SortedDictionary<ulong, RoomMessage>(); // of a hole
-		string epoch;
-		ulong? last; // offset of the last entry given; null: it begins with the latest page
-		ulong lastAt; // when that was written
-		ulong head; // the highest offset heard of
-		Link reading; // on which a page is on its way
-		bool missed; // something, since that page was asked for
+		readonly SortedDictionary<ulong, RoomMessage> ahead = new SortedDictionary<ulong, RoomMessage>(); // of a gap
+		ulong? last; // the offset of the last entry delivered; null until the latest page has arrived
+		ulong lastAt; // when that entry was written
+		ulong head; // the highest offset seen
+		Link reading; // the link on which a page has been requested
+		ulong requestedAfter; // the cursor at that time
+		bool missed; // entries may have been missed since that request
+		bool fetchNextReactions; // the user may have reacted elsewhere, which only a page would show
+		bool accessChecked; // the room has been entered again since history was refused
 		bool ended;
 
 		public Log(MusterClient client, string id, string epoch = "", ulong? after = null) {
 			this.client = client;
-			this.id = id;
-			this.epoch = epoch;
+			Id = id;
+			Epoch = epoch;
 			last = after;
 		}
 
-		/// <summary>null unless the room is entered.</summary>
-		public Transcript Shown { get; private set; }
+		public string Id { get; }
+		public string Epoch { get; private set; }
+		/// <summary>The messages on screen, or null unless the room is entered.</summary>
+		public MessageWindow Window { get; private set; }
 		public ulong Last => last ?? 0;
+		public bool Started => last != null;
 
-		/// <summary>Whether an entry stands for one that this user is not to know.</summary>
-		public static bool Blank(RoomMessage entry) => entry.Body.IsNull &&
-			entry.ToJson().Members.All(m => m.Key == "room" || m.Key == "offset" || m.Key == "at" || m.Key == "count");
+		/// <summary>Whether an entry is a placeholder for one that this user may not see.</summary>
+		public static bool Blank(RoomMessage entry) =>
+			entry.Body.IsNull && entry.ToJson().Members.All(m => placeholderFields.Contains(m.Key));
 
 		/// <summary>Whether an entry is a message, even a deleted one.</summary>
 		public static bool IsMessage(RoomMessage entry) => entry.Edits == 0 && (!entry.Body.IsNull || entry.Deleted);
 
-		public void ShowIn(Room room) {
-			Shown = room == null ? null : new Transcript(client, room);
-			if (last != null) Shown?.BeginAfter(Last);
+		/// <summary>Returns the offsets that changed with an entry although it doesn't describe how, or null.</summary>
+		public Reload RewrittenBy(RoomMessage entry) {
+			if (entry.Reload != null || client.Session.Revision >= 1) return entry.Reload;
+			var rewrites = entry.Erased || entry.Members.Any(member => member.Erased != "") ||
+				!string.IsNullOrEmpty(entry.RoomChange?.Settings?.History);
+			return rewrites ? new Reload { From = 1, To = entry.Offset } : null;
 		}
 
-		public void End() => ended = true;
+		public void ShowIn(Room room) => Window = room == null ? null : new MessageWindow(client, room, this);
 
-		/// <summary>
-		/// Takes what the server says as it is written; it may come before the room is known to be entered.
-		/// </summary>
+		public void End() {
+			ended = true;
+			Window = null;
+		}
+
+		/// <summary>Takes a pushed entry. It can arrive before the reply to entering the room.</summary>
 		public void Push(RoomMessage entry) {
-			if (reading == null && entry.Offset == last + 1) {
-				Give(new List<RoomMessage> { entry }, entry.Offset, 0);
+			if (entry.Offset <= last && entry.At <= lastAt) return; // a repeat; a newer one is from another epoch
+			var fetch = fetchNextReactions && entry.Reacted.Count > 0 && Window != null;
+			if (!fetch && reading == null && entry.Offset == last + 1) {
+				Deliver(new List<RoomMessage> { entry }, entry.Offset, 0);
 				return;
 			}
-			if (entry.Offset <= last && entry.At <= lastAt) return; // said twice; what is newer stands in another epoch
 			head = Math.Max(head, entry.Offset);
-			if (ahead.Count < MaxAhead) ahead[entry.Offset] = entry;
-			if (last != null) Read();
+			if (fetch) fetchNextReactions = false;
+			else if (ahead.Count < MaxAhead) ahead[entry.Offset] = entry;
+			missed |= fetch; // a page that is on its way may be older than this entry
+			if (Started) Read();
 		}
 
-		/// <summary>Takes how far the log goes.</summary>
-		public void Stands(string epoch, ulong head) {
-			if (last != null && (epoch != this.epoch || head > last)) Missed();
+		/// <summary>Catches up if a conversation shows that the log has changed.</summary>
+		public void Compare(Conversation c) {
+			if (Started && (c.Epoch != Epoch || c.Head > last || c.First > Window?.First)) Missed();
 		}
 
-		/// <summary>There may be entries that no push tells of, nor a page that is on its way.</summary>
+		/// <summary>Catches up after pushes may have been lost.</summary>
+		public void PushesMissed() {
+			fetchNextReactions = true;
+			Window?.PushesMissed();
+			Window?.ReloadIfStale();
+			Missed();
+		}
+
+		/// <summary>Catches up on entries that neither a push nor the requested page may have.</summary>
 		public void Missed() {
 			missed = true;
 			Read();
@@ -73,33 +97,69 @@ namespace Muster.Internal {
 
 		void Read() {
 			var link = client.Session.Link;
-			if (ended || link == null || reading == link) return;
-			reading = link;
-			missed = false;
-			link.Call(new History { Room = id, After = last, Limit = last == null ? 0u : Page }, page => {
-				reading = null;
-				if (ended) return;
-				client.Take(page);
-				if (Take(page) || missed) Read();
-				else Shown?.Fill(link);
-			}, error => {
-				if (reading == link) reading = null;
-				if (ended || (Shown == null && error.Code == Codes.UnknownTarget)) return; // the list tells that
-				client.Session.Amiss(link, error, Read);
-			});
+			if (link == null || !NeedsRequest(link)) return;
+			var urgent = client.Rooms.IsOnScreen(Id);
+			if (Started && !urgent) client.Rooms.CatchUp.Add(this);
+			else RequestPage(link, urgent);
 		}
 
-		/// <summary>
-		/// Gives what is new in a page, and what follows it. Returns whether something is missing still.
-		/// </summary>
+		public bool NeedsRequest(Link link) => !ended && reading != link && client.Rooms.Get(Id)?.Error == null;
+
+		public void RequestPage(Link link, bool urgent, Action done = null) {
+			Requested(link);
+			link.Call(new History { Room = Id, After = last, Limit = Started ? PageSize : 0u }, page => {
+				Received(page);
+				done?.Invoke();
+			}, error => {
+				RequestFailed(link, error);
+				done?.Invoke();
+			}, bulk: !urgent);
+		}
+
+		public void Requested(Link link) {
+			reading = link;
+			requestedAfter = Last;
+			missed = false;
+		}
+
+		public void Received(HistoryReply page) {
+			reading = null;
+			accessChecked = false;
+			if (ended || client.Rooms.Get(Id)?.Error != null) return;
+			client.Take(page);
+			if (Take(page) || missed) Read();
+			Window?.ReloadIfStale();
+		}
+
+		public void RequestFailed(Link link, MusterException error) {
+			if (reading == link) reading = null;
+			ReadFailed(link, error);
+		}
+
+		public void ReadFailed(Link link, MusterException error) {
+			if (ended || link != client.Session.Link) return;
+			if (error.Code == Codes.UnknownTarget || error.Code == Codes.Expired) {
+				if (Window == null) return; // the conversation list reports that
+				Window.Clear();
+				if (!accessChecked) {
+					accessChecked = true;
+					client.Rooms.Reenter(Id); // the reply decides whether the room is refused
+					return;
+				}
+			}
+			if (client.Rooms.Get(Id)?.Error == null) client.Session.Amiss(link, error, Missed);
+		}
+
+		/// <summary>Delivers what is new in a page, and what follows it. Returns whether more is missing.</summary>
 		bool Take(HistoryReply page) {
-			var rewound = epoch != "" && epoch != page.Epoch && Rewind(page.Began);
-			epoch = page.Epoch;
-			if (rewound) return true;
+			if (page.Epoch != Epoch && ChangeEpoch(page)) return true;
+			if (requestedAfter > Last) return true; // a new epoch has moved the cursor back meanwhile
 			head = Math.Max(head, page.Head);
-			var first = last == null;
-			if (first) Shown?.BeginWith(page);
+			var first = !Started;
 			ulong before = Last, end = Math.Max(before, page.To);
+			if (first) last = 0;
+			if (first) Window?.Start(page);
+			else Window?.Trim(page.First, page.Head);
 			var entries = page.Messages.Where(m => m.Offset > before).ToList();
 			foreach (var entry in ahead.Values.ToList()) {
 				if (entry.Offset > end + 1) break;
@@ -108,29 +168,35 @@ namespace Muster.Internal {
 				entries.Add(entry);
 				end++;
 			}
-			Give(entries, end, page.To);
+			Deliver(entries, end, page.To);
 			return end > before && ((page.More && !first) || end < head);
 		}
 
 		/// <summary>
-		/// What came after an offset was lost, and others stand there now. False: none of it was given.
+		/// Continues in the epoch of a page. Entries after its Began were lost, and their offsets are used again.
+		/// Returns whether the cursor has moved back.
 		/// </summary>
-		bool Rewind(ulong began) {
+		public bool ChangeEpoch(HistoryReply page) {
+			var known = Epoch != "";
+			Epoch = page.Epoch;
+			if (!known) return false;
 			ahead.Clear();
 			head = 0;
-			if (Last <= began) return false;
-			last = began;
+			Window?.Clear();
+			client.Rooms.ReportStale(Id);
+			if (Last <= page.Began) return false;
+			last = page.Began;
 			lastAt = 0;
-			Shown?.Rewind(began);
 			return true;
 		}
 
-		/// <summary>Up to the offset read they are of a page, and the others were pushed.</summary>
-		void Give(List<RoomMessage> entries, ulong end, ulong read) {
+		/// <summary>Entries up to fetchedTo come from a page, and the others were pushed.</summary>
+		void Deliver(List<RoomMessage> entries, ulong end, ulong fetchedTo) {
+			var before = Last;
 			last = end;
+			if (end > before) Window?.Add(entries, before, end, fetchedTo);
 			if (entries.Count == 0) return;
 			lastAt = entries[entries.Count - 1].At;
-			Shown?.Add(entries, read);
 			foreach (var entry in entries.TakeWhile(entry => !ended)) client.Take(entry);
 		}
 	}

@@ -24,6 +24,7 @@ namespace Muster.Internal {
 		Wait timer; // of the ack
 		int tries;
 		bool running;
+		bool signedOut; // the next connect may be another user's, whose entries the position must not acknowledge
 
 		public Outbox(MusterClient client) {
 			this.client = client;
@@ -33,10 +34,23 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>That the server learns the position is an ack.</summary>
-		public OutboxPosition Declare() => new OutboxPosition { Epoch = epoch, Offset = done };
+		public OutboxPosition Declare() =>
+			signedOut ? new OutboxPosition() : new OutboxPosition { Epoch = epoch, Offset = done };
+
+		public void SignOut() => signedOut = true;
+
+		/// <summary>Forgets the previous user's position and undelivered entries.</summary>
+		public void Clear() {
+			queue.Clear();
+			epoch = "";
+			given = done = acked = told = 0;
+			resets = 0;
+			any = true;
+		}
 
 		public void Connected(Connect connect) {
-			told = acked = connect.Outbox.Offset;
+			signedOut = false;
+			told = acked = connect.Outbox.Epoch == epoch ? connect.Outbox.Offset : 0;
 			Run();
 		}
 
@@ -109,6 +123,10 @@ namespace Muster.Internal {
 		}
 
 		void Finished(Delivery delivery) {
+			if (queue.Count == 0 || queue.Peek() != delivery) { // the user has changed
+				Next();
+				return;
+			}
 			queue.Dequeue();
 			tries = 0;
 			if (delivery.Reset) resets--;

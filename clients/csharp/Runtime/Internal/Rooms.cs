@@ -1,4 +1,5 @@
 namespace Muster.Internal {
+	using System;
 	using System.Collections.Generic;
 	using System.Linq;
 
@@ -7,6 +8,8 @@ namespace Muster.Internal {
 	/// </summary>
 	sealed class Rooms {
 		const int SpreadMs = 2; // for each name that is known, before they are read again: all clients do at once
+		const int OnScreenRooms = 8; // the most recently entered rooms load ahead of the others
+		const int FirstRetryMs = 500, MaxRetryMs = 10000; // between attempts to enter a refused room
 
 		readonly MusterClient client;
 		readonly Dictionary<string, Room> rooms = new Dictionary<string, Room>();
@@ -14,12 +17,38 @@ namespace Muster.Internal {
 		readonly HashSet<string> followed = new HashSet<string>(); // … also if the user only belongs to them
 		readonly Dictionary<string, RoomEnter> told = new Dictionary<string, RoomEnter>(); // on this link
 		readonly HashSet<string> left = new HashSet<string>(); // where the server may still have us
+		readonly List<Room> visible = new List<Room>();
+		long sequence;
 
-		public Rooms(MusterClient client) { this.client = client; }
+		public Rooms(MusterClient client) {
+			this.client = client;
+			CatchUp = new CatchUp(client);
+		}
 
+		public CatchUp CatchUp { get; }
 		Session Session => client.Session;
 		public Room Get(string id) => rooms.Find(id);
 		public Log LogOf(string id) => logs.Find(id);
+		IEnumerable<Room> LatestFirst => rooms.Values.OrderByDescending(room => room.Sequence);
+
+		public static bool IsDirect(string id) => id.StartsWith("direct:", StringComparison.Ordinal);
+
+		public bool IsOnScreen(string id) {
+			var room = rooms.Find(id);
+			return room != null &&
+				(IsVisible(room) || rooms.Values.Count(other => other.Sequence > room.Sequence) < OnScreenRooms);
+		}
+
+		public bool IsVisible(Room room) => visible.Contains(room);
+
+		public void SetVisible(Room room, bool isVisible) {
+			visible.Remove(room);
+			if (isVisible && rooms.Find(room.Id) == room) visible.Add(room);
+		}
+
+		public void MarkVisibleAsRead() {
+			for (var i = 0; i < visible.Count && client.Activity.IsAttentive; i++) visible[i].MarkShownAsRead();
+		}
 
 		public Room Enter(RoomEnter wish) {
 			var how = RoomEnter.FromJson(wish.Freeze());
@@ -31,12 +60,15 @@ namespace Muster.Internal {
 			} else if (room.How.ToString() != how.ToString()) {
 				room.How = how;
 			}
+			room.Sequence = ++sequence;
 			left.Remove(id);
+			if (room.Error != null) told.Remove(id);
 			Tell(room);
 			return room;
 		}
 
 		public void Leave(string id) {
+			visible.Remove(rooms.Find(id));
 			if (!rooms.Remove(id)) return;
 			told.Remove(id);
 			left.Add(id);
@@ -62,20 +94,56 @@ namespace Muster.Internal {
 			logs.Remove(id);
 		}
 
-		public List<RoomEnter> Declare() => Codec.Portion(rooms.Values.Select(room => room.How), 50, 12288);
+		/// <summary>Discards all that the previous user has seen. The entered rooms stay entered.</summary>
+		public void Clear() {
+			foreach (var room in rooms.Values) {
+				room.Clear();
+				room.Admit();
+			}
+			foreach (var log in logs.Values.ToList()) {
+				log.End();
+				logs.Remove(log.Id);
+				if (rooms.ContainsKey(log.Id)) (logs[log.Id] = new Log(client, log.Id)).ShowIn(rooms[log.Id]);
+			}
+			followed.Clear();
+		}
+
+		public List<RoomEnter> Declare() => Codec.Portion(LatestFirst.Select(room => room.How), 50, 12288);
 
 		public void Connected(Link link, Connect connect, ConnectReply reply) {
 			told.Clear();
+			foreach (var room in rooms.Values) room.ForgetVersion();
 			foreach (var how in connect.Rooms) told[how.Room] = how;
 			foreach (var one in reply.Rooms) Entered(link, told.Find(one.Room), one);
 			foreach (var id in left.ToList()) TellLeft(link, id);
-			foreach (var room in rooms.Values.ToList()) Tell(room);
+			foreach (var room in LatestFirst.ToList()) Tell(room);
 		}
 
-		/// <summary>This user may not be in a room any more: the server is to say.</summary>
-		public void Again(string id) {
+		/// <summary>Enters a room again, to find out whether the user still has access.</summary>
+		public void Reenter(string id) {
 			told.Remove(id);
 			if (rooms.ContainsKey(id)) Tell(rooms[id]);
+		}
+
+		/// <summary>Enters a refused room again, because the user may have gained access.</summary>
+		public void RetryIfRefused(string id) {
+			if (rooms.Find(id)?.Error != null) Reenter(id);
+		}
+
+		/// <summary>Reports that the application's copies of an entered room's data may be outdated.</summary>
+		public void ReportStale(string id, bool pins = true, bool membersAndState = true) {
+			if (!rooms.ContainsKey(id) || !logs.ContainsKey(id)) return;
+			if (pins) client.ReportStale(StaleData.Pins, id);
+			if (!membersAndState) return;
+			client.ReportStale(StaleData.Members, id);
+			client.ReportStale(StaleData.RoomState, id);
+		}
+
+		/// <summary>Takes the next entry of a room's log.</summary>
+		public void Take(RoomMessage entry, bool rewrites) {
+			ReportStale(entry.Room, rewrites || entry.PinsChanged || entry.Edits != 0,
+				rewrites || entry.Members.Count > 0 || entry.Asks || entry.RoomChange != null);
+			if (entry.Ended) Reenter(entry.Room);
 		}
 
 		void Tell(Room room) {
@@ -83,8 +151,9 @@ namespace Muster.Internal {
 			var how = room.How;
 			if (link == null || told.Find(room.Id) == how) return;
 			told[room.Id] = how;
+			room.ForgetVersion();
 			link.Call(how, reply => Entered(link, how, reply),
-				error => Entered(link, how, new RoomEnterReply { Error = error.Reply }));
+				error => Entered(link, how, new RoomEnterReply { Error = error.Reply }), bulk: !IsOnScreen(room.Id));
 		}
 
 		void TellLeft(Link link, string id) {
@@ -103,26 +172,40 @@ namespace Muster.Internal {
 				Refused(link, room, new MusterException(reply.Error));
 				return;
 			}
-			if (!how.EnterOnly) logs.Find(room.Id)?.Missed();
+			room.Admit();
+			if (!how.EnterOnly) logs.Find(room.Id)?.PushesMissed();
+			ReportStale(room.Id);
 			if (reply.Ver.Count == 0) return; // who is there is not known yet: a push lists everybody
+			if (room.IsNewerThan(reply.Ver)) { // pushes have overtaken the reply
+				client.Loop.After(client.Loop.Backoff(1), () => Reenter(room.Id));
+				return;
+			}
 			room.Reset(reply.Ver, reply.Mode, reply.Count, reply.Occupants);
 			CallRoll(room);
 		}
 
 		void Refused(Link link, Room room, MusterException error) {
 			if (error.Retryable) {
-				Session.Amiss(link, error, () => Again(room.Id));
+				Session.Amiss(link, error, () => Reenter(room.Id));
 				return;
 			}
-			Leave(room.Id); // the server may still have us there as before
+			var wasRefused = room.Error != null;
 			room.Refuse(error);
 			client.Lobbies.Get(room.Id)?.Refused(error);
+			if (error.Code == Codes.BadRequest || error.Code == Codes.LimitExceeded) Leave(room.Id);
+			if (rooms.Find(room.Id) != room) return;
+			// The server may still have the session in the room, with its earlier options.
+			if (!wasRefused) link.Call(new RoomLeave { Room = room.Id }, done => { }, ignored => { });
+			// Not every way of gaining access causes a push.
+			client.Loop.After(Math.Min(FirstRetryMs << Math.Min(room.Refusals - 1, 5), MaxRetryMs), () => {
+				if (room.Error == error && rooms.Find(room.Id) == room) Reenter(room.Id);
+			});
 		}
 
 		public void Push(RoomPush push) {
 			var room = rooms.Find(push.Room);
-			if (room != null && room.Apply(push) && push.All) CallRoll(room);
-			if (push.All) logs.Find(push.Room)?.Missed(); // it has moved: what was written last may not have been told
+			if (room != null && room.Error == null && room.Apply(push) && push.All) CallRoll(room);
+			if (push.All) logs.Find(push.Room)?.PushesMissed(); // the room has moved to another node
 		}
 
 		/// <summary>Reads the names of a merged room until the last page, or until another list begins.</summary>

@@ -17,6 +17,7 @@ namespace Muster.Internal {
 		int tries;
 		bool ordered; // the server has said how long to wait
 		bool plain; // the last connect was refused, and perhaps not for itself
+		bool failureReported; // since the last connection
 		string id = "";
 		ulong attempt;
 		long welcomedAt;
@@ -31,6 +32,9 @@ namespace Muster.Internal {
 		public int Refusals { get; private set; }
 		/// <summary>The clocks have not jumped since the server has said its time.</summary>
 		public bool KnowsTime { get; private set; }
+
+		/// <summary>The protocol revision of the server. Before revision 1, it cannot withdraw a write.</summary>
+		public uint Revision { get; private set; }
 
 		public Session(MusterClient client, Uri url) {
 			this.client = client;
@@ -92,6 +96,7 @@ namespace Muster.Internal {
 		void SetTime(ulong serverAt) {
 			serverAhead = (long)serverAt - loop.Now;
 			KnowsTime = true;
+			loop.Post(client.Writes.SendReady);
 		}
 
 		void Become(ConnectionState state, int code = 0, string reason = "") {
@@ -102,6 +107,7 @@ namespace Muster.Internal {
 		public void Begin() {
 			if (Begun) return;
 			tries = Refusals = 0;
+			failureReported = false;
 			Become(ConnectionState.Connecting);
 			loop.Post(Dial);
 		}
@@ -109,7 +115,9 @@ namespace Muster.Internal {
 		void Dial() {
 			timer?.Stop();
 			if (next != null || dial != null || !Begun) return;
-			if (Connection.State == ConnectionState.Waiting) Become(ConnectionState.Connecting);
+			if (Connection.State == ConnectionState.Waiting) {
+				Become(ConnectionState.Connecting, Connection.Code, Connection.Reason);
+			}
 			var mine = dial = new object();
 			if (token.Current != null) {
 				Open();
@@ -129,8 +137,14 @@ namespace Muster.Internal {
 
 		void Open() {
 			dial = null;
-			next = new Link(client.Options.Socket?.Invoke(url) ?? new NetSocket(url), this, loop, pace);
+			next = new Link(client.Options.Socket?.Invoke(url) ?? OpenDefaultSocket(), this, loop, pace);
 		}
+
+#if UNITY_WEBGL && !UNITY_EDITOR
+		ISocket OpenDefaultSocket() => new WebGLSocket(url);
+#else
+		ISocket OpenDefaultSocket() => new NetSocket(url);
+#endif
 
 		/// <summary>Takes a new socket after a time. The present one serves until then.</summary>
 		public void Redial(long ms) {
@@ -143,7 +157,7 @@ namespace Muster.Internal {
 			if (Link != null) Link.Followed = true;
 			jumpsBeforeConnect = jumps;
 			attempt = Math.Max(attempt + 1, (ulong)Math.Max(ServerTime, 0));
-			var connect = new Connect { Token = token.Current, SessionId = id, Attempt = attempt };
+			var connect = new Connect { Token = token.Current, SessionId = id, Attempt = attempt, Resends = false };
 			var take = client.Declare(connect, plain);
 			link.Call(connect, part => {
 				if (link == next) Welcome(link, connect, part);
@@ -155,6 +169,7 @@ namespace Muster.Internal {
 					Code = error.Reply.Code, Reason = error.Reply.Message, Reconnect = error.Retryable,
 					RetryAfterMs = error.Reply.RetryAfterMs,
 				};
+				if (error.Code != 0) link.Parting.Reason = error.Reply.Message; // it is more specific than the push
 				link.End(error.Code, error.Reply.Message);
 			}, part => part.Done);
 		}
@@ -165,8 +180,9 @@ namespace Muster.Internal {
 			Link = link;
 			next = null;
 			id = reply.SessionId;
+			Revision = reply.Revision;
 			Refusals = 0;
-			plain = false;
+			plain = failureReported = false;
 			welcomedAt = loop.Now;
 			timer?.Stop();
 			if (jumps == jumpsBeforeConnect) SetTime(reply.ServerAt);
@@ -196,6 +212,7 @@ namespace Muster.Internal {
 			var parting = link.Parting;
 			if (parting?.Code > 0) code = (int)parting.Code;
 			if (!string.IsNullOrEmpty(parting?.Reason)) reason = parting.Reason;
+			if (opening && !link.Opened) reason = ReportConnectFailure(reason);
 			if (code == Codes.TooFast) pace.Slower();
 			if (Codes.EndsToken(code) && next == null) token.Current = null;
 			plain = opening && !plain && Codes.RefusesWish(code);
@@ -206,6 +223,14 @@ namespace Muster.Internal {
 			if (plain) Dial(); // then each wish is refused by itself
 			else if (again) Retry(code, reason, parting?.RetryAfterMs ?? 0);
 			else if (!opening || Link == null) End(code, reason);
+		}
+
+		/// <summary>Raises Error for the first socket of an outage that doesn't open, and returns the reason.</summary>
+		string ReportConnectFailure(string cause) {
+			var reason = $"cannot connect to {url.GetLeftPart(UriPartial.Path)}" + (cause == "" ? "" : ": " + cause);
+			if (!failureReported) Report(new MusterException(ErrorNames.ConnectFailed, reason, true));
+			failureReported = true;
+			return reason;
 		}
 
 		void Retry(int code, string reason, ulong retryAfterMs = 0) {

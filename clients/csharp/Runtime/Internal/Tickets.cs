@@ -5,54 +5,71 @@ namespace Muster.Internal {
 	using System.Threading;
 	using System.Threading.Tasks;
 
-	/// <summary>The user's tickets. Pushes tell of them; what a lost connection has missed is asked for.</summary>
+	/// <summary>
+	/// The user's latest ticket in each pool. A reply can be older than a push that arrived before it, so each push and
+	/// request gets a sequence number, and the highest one wins.
+	/// </summary>
 	sealed class Tickets {
-		public const string Line = "tickets";
-
 		readonly MusterClient client;
 		readonly Action<Ticket> changed;
 		readonly Dictionary<string, Ticket> known = new Dictionary<string, Ticket>(); // by pool
-		readonly Dictionary<string, long> toldAt = new Dictionary<string, long>();
-		long clock; // counts news: an answer may be older than a push that came before it
+		readonly Dictionary<string, long> knownAt = new Dictionary<string, long>();
+		long sequence;
+		long listedAt; // the latest request that has returned all tickets
 
 		public Tickets(MusterClient client, Action<Ticket> changed) {
 			this.client = client;
 			this.changed = changed;
 		}
 
-		List<Ticket> Open => known.Values.Where(ticket => ticket.State != "ended").ToList();
+		public List<Ticket> Open => known.Values.Where(ticket => ticket.State != TicketStates.Ended).ToList();
 
-		public async Task<Ticket> Queue(QueueJoin how) {
-			var asked = clock;
-			var ticket = await client.Loop.Result(client.Sending.InLine(Line, how, CancellationToken.None));
-			Take(ticket, known.Find(ticket.Pool)?.Id == ticket.Id ? asked : clock);
+		public async Task<Ticket> Queue(QueueJoin how, CancellationToken cancel) {
+			var requested = ++sequence;
+			var link = client.Session.Link;
+			var ticket = await client.Loop.Result(client.Sending.Call(how, cancel));
+			var current = Take(ticket, requested) || known.Find(ticket.Pool)?.Id == ticket.Id;
+			// The reply to a retry describes the ticket as it was at first.
+			if (!current || link != client.Session.Link) Refresh();
 			return ticket;
 		}
 
 		public async Task<LobbyMineReply> Mine() {
-			var asked = clock;
+			var requested = ++sequence;
 			var mine = await client.Loop.Result(client.Sending.Call(new LobbyMine()));
-			foreach (var ticket in mine.Tickets) Take(ticket, asked);
+			foreach (var ticket in mine.Tickets) Take(ticket, requested);
 			foreach (var ticket in Open.Where(open => mine.Tickets.All(t => t.Pool != open.Pool))) {
-				var ended = ticket.Copy();
-				ended.State = "ended";
-				Take(ended, asked);
+				Take(mine.Ended.Find(t => t.Pool == ticket.Pool && t.Id == ticket.Id) ?? Ended(ticket), requested);
 			}
+			listedAt = Math.Max(listedAt, requested);
 			return mine;
 		}
 
-		public void Take(Ticket pushed) => Take(pushed, clock);
-
-		void Take(Ticket ticket, long asked) {
-			var before = known.Find(ticket.Pool);
-			if (before != null && toldAt[ticket.Pool] > asked) return;
-			known[ticket.Pool] = ticket;
-			toldAt[ticket.Pool] = ++clock;
-			if (before?.ToString() != ticket.ToString()) changed(ticket);
+		/// <summary>Ends a ticket that has disappeared without an explanation.</summary>
+		Ticket Ended(Ticket ticket) {
+			var ended = ticket.Copy();
+			ended.State = TicketStates.Ended;
+			ended.Reason = (long)ticket.Until <= client.ServerTime ? "expired" : "gone";
+			return ended;
 		}
 
-		public void Connected() {
-			if (Open.Count > 0) client.Loop.Then(Mine(), mine => { }, client.Report);
+		public void Take(Ticket pushed) => Take(pushed, ++sequence);
+
+		bool Take(Ticket ticket, long at) {
+			var before = known.Find(ticket.Pool);
+			if (at < listedAt || (before != null && at < knownAt[ticket.Pool])) return false;
+			known[ticket.Pool] = ticket;
+			knownAt[ticket.Pool] = at;
+			if (before?.ToString() != ticket.ToString()) changed(ticket);
+			return true;
+		}
+
+		/// <summary>Fetches the tickets again, unless the application has never used matchmaking.</summary>
+		public void Refresh() {
+			if (sequence == 0) return;
+			client.Loop.Then(Mine(), mine => { }, error => {
+				if (error.Name != ErrorNames.Closed) client.Report(error);
+			});
 		}
 
 		public void Clear() => known.Clear();

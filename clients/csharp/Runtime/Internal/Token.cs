@@ -1,5 +1,7 @@
 namespace Muster.Internal {
 	using System;
+	using System.Collections.Generic;
+	using System.Linq;
 	using System.Threading.Tasks;
 
 	/// <summary>The token in use, and the next one in time.</summary>
@@ -9,6 +11,7 @@ namespace Muster.Internal {
 		readonly Func<Task<string>> source;
 		readonly Session session;
 		readonly Loop loop;
+		List<string> denied = new List<string>(); // the subscriptions that the last refresh took away
 		Wait renewal;
 		int renewals; // so that one that was stopped knows it
 
@@ -59,7 +62,10 @@ namespace Muster.Internal {
 			var answer = new TaskCompletionSource<RefreshReply>();
 			session.Link.Call(new Refresh { Token = token }, answer.SetResult, answer.SetException);
 			var reply = await loop.Result(answer.Task);
-			if (mine == renewals) Current = token;
+			if (mine != renewals) return 0;
+			Current = token;
+			if (denied.Except(reply.Denied).Any()) session.Redial(0); // a connect subscribes to everything again
+			denied = reply.Denied;
 			return reply.ExpAt;
 		}
 

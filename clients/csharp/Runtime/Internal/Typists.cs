@@ -31,6 +31,16 @@ namespace Muster.Internal {
 			return typing.Stop || told == null;
 		}
 
+		/// <summary>Whether the server has recently been told that this user is typing there.</summary>
+		public bool IsTyping(string room, string user) => own.ContainsKey(room + "\n" + user);
+
+		/// <summary>Ends the indicator of a message's author.</summary>
+		public void MessageArrived(RoomMessage message) {
+			if (others.Count == 0 || !Log.IsMessage(message)) return;
+			others.Find(message.Room + "\n" + message.From)?.Invoke();
+			if (Rooms.IsDirect(message.Room)) others.Find("\n" + message.From)?.Invoke();
+		}
+
 		public void Push(TypingPush push) {
 			var key = push.Room + "\n" + push.User;
 			if (push.Stop) {

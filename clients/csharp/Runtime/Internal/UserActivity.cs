@@ -6,6 +6,7 @@ namespace Muster.Internal {
 	/// </summary>
 	sealed class UserActivity {
 		const int TellMs = 30000;
+		const int AttentiveMs = 60000; // how long after their last input the user is assumed to be looking
 
 		readonly MusterClient client;
 		long at; // of the last input
@@ -48,6 +49,9 @@ namespace Muster.Internal {
 			at -= ms;
 			toldAt -= ms;
 		}
+
+		/// <summary>Whether the user is likely to see what is on screen.</summary>
+		public bool IsAttentive => !background && !away && client.Loop.Now - at < AttentiveMs;
 
 		public bool Background {
 			get { return background; }

@@ -105,7 +105,19 @@ namespace Muster.Internal {
 
 		/// <summary>The connection is gone: nothing known can be confirmed.</summary>
 		public void Lose(ulong now) {
-			foreach (var row in rows.Values.Where(row => !row.Shown.Stale)) Doubt(row, now);
+			foreach (var row in rows.Values) {
+				row.Ver = null; // a server that was restored from a backup has lower versions
+				if (!row.Shown.Stale) Doubt(row, now);
+			}
+		}
+
+		/// <summary>Forgets what the previous user was allowed to see. Those watched by name stay watched.</summary>
+		public void Clear() {
+			foreach (var user in rows.Keys.ToList()) Gone(user);
+			foreach (var row in rows) {
+				row.Value.Ver = null;
+				Put(row.Value, Unknown(row.Key));
+			}
 		}
 
 		void Doubt(Row row, ulong asOf) {

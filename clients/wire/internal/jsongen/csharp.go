@@ -30,7 +30,7 @@ func writeCSharp(p *protogen.Plugin, f *protogen.File, commands []command) {
 		byMessage[c.field.Message] = c
 	}
 	for _, m := range f.Messages {
-		csClass(g, m, byMessage[m].reply, byMessage[m].Retry)
+		csClass(g, m, byMessage[m])
 	}
 	g.P("}")
 }
@@ -51,8 +51,8 @@ func csEnum(g *protogen.GeneratedFile, e *protogen.Enum) {
 	g.P("\t}")
 }
 
-func csClass(g *protogen.GeneratedFile, m *protogen.Message, answer *protogen.Field, retry string) {
-	name, base := csName(m), "Message"
+func csClass(g *protogen.GeneratedFile, m *protogen.Message, cmd command) {
+	name, base, answer := csName(m), "Message", cmd.reply
 	if answer != nil {
 		base = "Request<" + csName(answer.Message) + ">"
 	}
@@ -67,7 +67,10 @@ func csClass(g *protogen.GeneratedFile, m *protogen.Message, answer *protogen.Fi
 	g.P()
 	if answer != nil {
 		g.P("\t\tinternal override string Method => \"", jsonName(answer), "\";")
-		g.P("\t\tinternal override Repeat Repeat => Repeat.", csRepeat[retry], ";")
+		g.P("\t\tinternal override Repeat Repeat => Repeat.", csRepeat[cmd.Retry], ";")
+		if *cmd.Writes {
+			g.P("\t\tinternal override bool Writes => true;")
+		}
 		g.P("\t\tinternal override ", csName(answer.Message), " AnswerIn(Reply reply) => reply.",
 			csFieldOf(answer).name, ";")
 	}

@@ -1,0 +1,258 @@
+namespace Muster.Internal {
+	using System;
+	using System.Collections.Generic;
+	using System.Linq;
+	using System.Threading;
+	using System.Threading.Tasks;
+
+	/// <summary>
+	/// Applies every write once and in order. A write is sent only when all earlier writes that it depends on have a
+	/// final result, and it is retried under one ID until it has its own. The store, if there is one, learns of a write
+	/// before the call returns, and of its ID before the server does.
+	/// </summary>
+	sealed class WriteQueue {
+		const int MaxPerTarget = 500, MaxWrites = 10000;
+		const int ReadIntervalMs = 1000;
+
+		readonly MusterClient client;
+		readonly List<Write> writes = new List<Write>();
+		string owner; // the user whose stored queue has been loaded, or null
+		bool unsaved, storeFailed;
+		long nextReadAt;
+
+		public WriteQueue(MusterClient client) { this.client = client; }
+
+		Session Session => client.Session;
+		Loop Loop => client.Loop;
+		/// <summary>The writes that have neither a result nor been cancelled, oldest first.</summary>
+		public IEnumerable<Write> Pending => writes.Where(write => !write.Cancelled);
+
+		/// <summary>Whether a command belongs in the queue. The other writes are not safe to retry.</summary>
+		public static bool Accepts<T>(Request<T> request, JsonValue body) where T : Message => request.Writes &&
+			(request.Repeat != Repeat.Never || request is Read || (request is Scheduled && !body["client_id"].IsNull));
+
+		public Task<T> Enqueue<T>(Request<T> request, JsonValue body, CancellationToken cancel, bool takesSeat)
+			where T : Message {
+			cancel.ThrowIfCancellationRequested();
+			var result = new TaskCompletionSource<T>();
+			Add(new Write(request.Method, body) {
+				Deduplicated = request.Repeat == Repeat.UnderOneId,
+				TakesSeat = takesSeat,
+				Cancellation = cancel,
+				OnReply = reply => result.SetResult(request.AnswerIn(reply) ??
+					throw new FormatException("wrong reply to " + request.Method)),
+				OnError = result.SetException,
+				OnCancel = () => result.TrySetCanceled(cancel),
+			});
+			return result.Task;
+		}
+
+		/// <summary>Enqueues a read position, or raises the one that is still waiting.</summary>
+		public void EnqueueRead(string room, ulong offset, Action<MusterException> failed) {
+			var waiting = writes.FindLast(write => write.Mergeable && write.Room == room && write.Attempt == null);
+			if (waiting == null || waiting.Epoch != client.EpochOf(room, "")) {
+				var read = new Read { Room = room, Offset = offset };
+				Add(new Write(read.Method, read.ToJson()) { Mergeable = true, OnError = failed });
+			} else if ((ulong)waiting.Body["offset"].AsLong < offset) {
+				waiting.Body["offset"] = offset;
+				waiting.OnError = failed;
+				MarkChanged(waiting);
+				Save();
+			}
+		}
+
+		void Add(Write write) {
+			var error = client.Sending.Now.Ended;
+			if (error == null && IsFull(write)) {
+				error = new MusterException(ErrorNames.QueueFull, "too many commands are queued", true);
+			}
+			if (error != null) {
+				write.OnError(new MusterException(error.Reply));
+				return;
+			}
+			Session.NoticeJump();
+			write.CalledAt = Session.ServerTime;
+			if (!write.Body["offset"].IsNull || !write.Body["reply_to"].IsNull || !write.Body["read"].IsNull) {
+				write.Epoch = client.EpochOf(write.Room, write.User);
+			}
+			writes.Add(write);
+			unsaved = true;
+			SendReady();
+		}
+
+		bool IsFull(Write write) => writes.Count >= MaxWrites ||
+			(writes.Count >= MaxPerTarget && writes.Count(other => other.Holds[0] == write.Holds[0]) >= MaxPerTarget);
+
+		/// <summary>Notices cancellations. It runs first in each Update, before anything is sent.</summary>
+		public void Poll() {
+			if (NoticeCancellations()) SendReady();
+		}
+
+		bool NoticeCancellations() {
+			var found = false;
+			for (var i = writes.Count - 1; i >= 0; i--) {
+				var write = writes[i];
+				if (write.Cancelled || !write.Cancellation.IsCancellationRequested) continue;
+				found = write.Cancelled = true;
+				MarkChanged(write);
+				write.OnCancel();
+				if (write.Attempt != null && write.Attempt.Withdraw()) write.Attempt = null;
+				if (write.Attempt == null && !write.Uncertain) Remove(write);
+			}
+			return found;
+		}
+
+		/// <summary>Sends each write whose turn has come, and saves what has changed.</summary>
+		public void SendReady() {
+			NoticeCancellations();
+			var link = Session.Link;
+			var held = new HashSet<string>();
+			var mayRead = Loop.Now >= nextReadAt;
+			for (var i = 0; link != null && i < writes.Count; i++) {
+				var write = writes[i];
+				var idle = write.Attempt == null;
+				if (idle && write.Cancelled && !(write.Deduplicated && Session.Revision >= 1)) {
+					Remove(writes[i--]); // the server would execute it instead of withdrawing it
+					continue;
+				}
+				var due = Loop.Now >= write.RetryAt && (mayRead || !write.Mergeable);
+				if (idle && due && !write.Needs.Any(held.Contains) && (Session.KnowsTime || !write.NeedsId)) {
+					Send(link, write);
+				}
+				if (!write.Mergeable || write.Attempt != null) held.UnionWith(write.Holds);
+			}
+			Save();
+		}
+
+		void Send(Link link, Write write) {
+			// An ID contains the server's time, so it is created at the first attempt: a write can wait for days.
+			if (write.NeedsId) write.Body[write.IdField] = NewId(Session.ServerTime);
+			if (write.Mergeable && Loop.Now >= nextReadAt) {
+				nextReadAt = Loop.Now + ReadIntervalMs;
+				Loop.After(ReadIntervalMs, SendReady);
+			}
+			var withdraws = write.Cancelled;
+			write.Attempt = new Link.Pending {
+				Method = write.Method, Body = write.Body, Options = write.FrameOptions,
+				Take = reply => {
+					Succeeded(write, reply);
+					return true;
+				},
+				Failed = error => Failed(write, error, withdraws),
+			};
+			MarkChanged(write);
+			Save();
+			link.Start(write.Attempt);
+		}
+
+		void Succeeded(Write write, Reply reply) {
+			if (write.Removed) return;
+			NoticeCancellations();
+			if (!write.Cancelled) write.OnReply?.Invoke(reply);
+			// A cancelled join must not give up a seat that the client had before.
+			var seated = reply.RoomJoin != null && client.Lobbies.Get(reply.RoomJoin.Room) != null;
+			var undo = write.Cancelled && !seated ? write.Undo(reply) : null;
+			if (undo != null) {
+				undo.Holds.AddRange(write.Holds);
+				writes.Insert(writes.IndexOf(write), undo);
+			}
+			Remove(write);
+			client.Applied(write, reply);
+			SendReady();
+		}
+
+		void Failed(Write write, MusterException error, bool withdraws) {
+			if (write.Removed) return;
+			if (error.Code == Codes.UnknownTarget && write.Uncertain && write.RemovesTarget && !withdraws) {
+				Succeeded(write, Reply.FromJson(new JsonValue { [write.Method] = new JsonValue() }));
+				return;
+			}
+			write.Attempt = null;
+			write.Uncertain |= !error.HeldBack;
+			// The first closes can be due to another command.
+			var unreadable = error.Name == ErrorNames.Unreadable && ++write.UnreadableCloses == 3;
+			if (!error.Retryable || error.Code == Codes.OutboxFull || unreadable) {
+				Remove(write);
+				if (!write.Cancelled) (write.OnError ?? client.Report)(error);
+			} else if (write.Cancelled && !write.Uncertain) {
+				Remove(write);
+			} else if (error.Name != ErrorNames.Disconnected) {
+				var delay = Loop.Backoff(write.Failures++, error.Reply.RetryAfterMs);
+				write.RetryAt = Loop.Now + delay;
+				Loop.After(delay, SendReady);
+			}
+			SendReady();
+		}
+
+		void Remove(Write write) {
+			write.Removed = unsaved = true;
+			writes.Remove(write);
+		}
+
+		void MarkChanged(Write write) {
+			write.MarkChanged();
+			unsaved = true;
+		}
+
+		/// <summary>Sends the waiting read positions and changes to the user, because the socket is closing.</summary>
+		public void Flush() {
+			NoticeCancellations();
+			var link = Session.Link;
+			foreach (var write in Pending.Where(w => link != null && w.Attempt == null).ToList()) {
+				if (write.Mergeable || write.ChangesSelf) Send(link, write);
+			}
+		}
+
+		/// <summary>Fails all callers and empties the queue. The store keeps its copy.</summary>
+		public void End(MusterException reason) {
+			NoticeCancellations();
+			Save();
+			owner = null;
+			foreach (var write in writes.ToList()) {
+				write.Removed = true;
+				if (!write.Cancelled) write.OnError?.Invoke(new MusterException(reason.Reply));
+			}
+			writes.Clear();
+		}
+
+		/// <summary>Loads a user's stored writes, ahead of those that were enqueued before they connected.</summary>
+		public void Restore(string user) {
+			if (owner == user) return;
+			owner = user;
+			var restored = new List<Write>();
+			var text = "";
+			UseStore(store => text = store.Load(user) ?? "");
+			foreach (var line in text.Split(new[] { '\n' }, StringSplitOptions.RemoveEmptyEntries)) {
+				UseStore(store => restored.Add(Write.Parse(line)));
+			}
+			writes.InsertRange(0, restored.Where(write => !write.IsObsolete(Session.ServerTime)));
+			unsaved = writes.Count > 0 || text != "";
+		}
+
+		/// <summary>Deletes a user's stored writes.</summary>
+		public void Discard(string user) => UseStore(store => store.Save(user, ""));
+
+		void Save() {
+			if (!unsaved || owner == null) return;
+			unsaved = false;
+			UseStore(store => store.Save(owner, string.Join("\n", writes.Select(write => write.Serialize()))));
+		}
+
+		/// <summary>A failing store is reported once, and the queue continues in memory.</summary>
+		void UseStore(Action<IQueueStore> use) {
+			if (client.Options.QueueStore == null) return;
+			try {
+				use(client.Options.QueueStore);
+			} catch (Exception e) {
+				if (!storeFailed) client.Report(new MusterException(ErrorNames.StorageFailed, e.Message, cause: e));
+				storeFailed = true;
+			}
+		}
+
+		/// <summary>Returns a UUIDv7.</summary>
+		static string NewId(long unixMs) {
+			var time = unixMs.ToString("x12");
+			return time.Substring(0, 8) + "-" + time.Substring(8) + "-7" + Guid.NewGuid().ToString().Substring(15);
+		}
+	}
+}

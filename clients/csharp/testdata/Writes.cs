@@ -1,0 +1,154 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using Muster;
+
+/// <summary>The order, cancellation and storage of writes, in virtual time.</summary>
+static class Writes {
+	const string CanWithdraw = ",'revision':1";
+
+	sealed class Store : IQueueStore {
+		public readonly Dictionary<string, string> Queues = new Dictionary<string, string>();
+		public bool Broken;
+
+		public string Load(string user) => Queues.TryGetValue(user, out var queue) ? queue : null;
+		public void Save(string user, string queue) {
+			if (Broken) throw new IOException("the disk is full");
+			Queues[user] = queue;
+		}
+	}
+
+	static Sim Using(IQueueStore store) => new Sim(options => options.QueueStore = store);
+	static Send Message(int body, string room = "a:b") => new Send { Room = room, Body = body };
+	static IEnumerable<string> Methods(Sim sim) => sim.Last.Sent.Skip(1).Select(frame => frame.Members.Last().Key);
+
+	public static void AWriteWaitsOnlyForThoseItDependsOn() {
+		var sim = new Sim().Connected();
+		sim.Client.CallAsync(new Edit { Room = "a:b", Offset = 1, Body = 1 });
+		sim.Client.CallAsync(new Delete { Room = "a:b", Offset = 1 });
+		sim.Client.CallAsync(new Send { User = "bob", Body = 1 });
+		sim.Client.CallAsync(new Block { Add = { "bob" } });
+		sim.Client.CallAsync(new Pin { Room = "a:c", Offset = 1 });
+		Want.All(Methods(sim), "edit send");
+		sim.Answer("send");
+		sim.Answer("block");
+		sim.Answer("edit");
+		Want.All(Methods(sim), "edit send block pin delete");
+	}
+
+	public static void ACancelledWriteIsWithdrawnAndThenUndone() {
+		var sim = new Sim().Connected(more: CanWithdraw);
+		var cancel = new CancellationTokenSource();
+		var sent = sim.Client.CallAsync(Message(1), cancel.Token);
+		sim.Client.CallAsync(Message(2));
+		var original = sim.Asked("send").ToString();
+		sim.Lose();
+		cancel.Cancel();
+		sim.Client.Update();
+		Want.Failed(sent, "Canceled");
+		sim.Welcome(CanWithdraw);
+		Want.Equal($"{sim.Answer("send", "{'offset':7}")} {sim.Last.Sent[1]["cancel"]}", original + " true");
+		Want.All(Methods(sim), "send delete");
+		Want.Equal($"{sim.Answer("delete")["offset"]} {sim.Asked("send")["body"]}", "7 2");
+	}
+
+	public static void ACancelledWriteIsNotResentToAnOlderServer() {
+		var sim = new Sim().Connected();
+		var cancel = new CancellationTokenSource();
+		sim.Client.CallAsync(Message(1), cancel.Token);
+		sim.Lose();
+		cancel.Cancel();
+		sim.Welcome();
+		Want.All(Methods(sim), "");
+	}
+
+	public static void ACancelledWriteLeavesTheRateLimiter() {
+		var sim = new Sim().Connected(more: CanWithdraw);
+		for (var i = 0; i < 41; i++) sim.Client.CallAsync(new Contacts());
+		var cancel = new CancellationTokenSource();
+		sim.Client.CallAsync(Message(1), cancel.Token);
+		cancel.Cancel();
+		sim.Pass(2000);
+		Want.Equal(sim.All("send").Count, 0);
+	}
+
+	public static void StoredWritesWaitForTheirUserAndKeepTheirIds() {
+		var store = new Store();
+		var crashed = Using(store).Connected();
+		crashed.Client.CallAsync(new Send { Room = "a:b", Body = 1, Files = { "f1" } });
+		crashed.Client.CallAsync(Message(2));
+		var first = crashed.Asked("send");
+		Want.All(Methods(Using(store).Connected("bob")), "");
+
+		var sim = Using(store);
+		sim.Client.ConnectAsync();
+		sim.Client.CallAsync(Message(3));
+		sim.Welcome();
+		Want.Equal(sim.Refuse("send", 103), first);
+		Want.All(new[] { sim.Answer("send")["body"], sim.Answer("send")["body"] }, "2 3");
+		Want.Equal($"{sim.Errors.Single()} [{store.Load("ann")}]", "E103 []");
+	}
+
+	public static void OnlyByeDiscardsTheStoredQueue() {
+		var store = new Store();
+		var sim = Using(store).Connected();
+		sim.Client.CallAsync(Message(1));
+		sim.Client.Dispose();
+		sim = Using(store).Connected();
+		Want.All(Methods(sim), "send");
+		sim.Client.Bye();
+		Want.All(Methods(Using(store).Connected()), "");
+	}
+
+	public static void ObsoleteWritesAreNotRestored() {
+		var store = new Store();
+		var sim = Using(store).Connected();
+		sim.Client.CallAsync(new Status { State = "dnd", TtlMs = 60000 });
+		sim.Client.Lobbies.QueueAsync(new QueueJoin { Pool = "p" });
+		sim.Client.Lobbies.JoinAsync(new RoomJoin { Room = "game:a" });
+		sim.Client.CallAsync(new RoomJoin { Room = "team:a" });
+		sim = Using(store);
+		sim.ServerAt += 601000;
+		Want.Equal($"{Methods(sim.Connected()).Single()} {sim.Asked("room.join")["room"]}", "room.join 'team:a'");
+	}
+
+	public static void AFailingStoreStopsNoWrite() {
+		var store = new Store { Broken = true, Queues = { ["ann"] = "{damaged" } };
+		var sim = Using(store).Connected();
+		sim.Client.CallAsync(Message(1));
+		sim.Answer("send");
+		Want.All(sim.Errors, ErrorNames.StorageFailed);
+	}
+
+	public static void ChangesToTheUserAreSentBeforeSigningOut() {
+		var sim = new Sim().Connected();
+		sim.Client.CallAsync(new Status { State = "away" });
+		sim.Client.CallAsync(new Device { Forget = true });
+		sim.Client.Bye();
+		Want.All(Methods(sim), "status device bye");
+	}
+
+	public static void ReadPositionsAreMerged() {
+		var sim = new Sim().Connected();
+		sim.Client.MarkRead("a:b", 1);
+		sim.Answer("read");
+		sim.Client.MarkRead("a:b", 2);
+		sim.Client.MarkRead("a:b", 3);
+		Want.Equal(sim.Until(() => sim.All("read").Count > 1), 1000);
+		Want.All(sim.All("read").Select(read => read["offset"]), "1 3");
+	}
+
+	public static void FilesKeepUsersApart() {
+		var directory = Path.Combine(Path.GetTempPath(), Path.GetRandomFileName());
+		var store = new FileQueueStore(directory);
+		store.Save("../ann", "old");
+		store.Save("../ann", "größer");
+		store.Save("../Ann", "other");
+		Want.Equal($"{store.Load("../ann")} {store.Load("bob")} {Directory.GetFiles(directory).Length}", "größer  2");
+		store.Save("../ann", "");
+		store.Save("../Ann", "");
+		Directory.Delete(directory); // fails unless it is empty
+	}
+}

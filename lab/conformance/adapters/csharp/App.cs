@@ -1,0 +1,161 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using Muster;
+
+/// <summary>One client, and the application around it.</summary>
+sealed class App : IQueueStore {
+	const int ReconnectMs = 50;
+
+	readonly MusterClient client;
+	readonly Fetched fetched;
+	readonly Dictionary<string, string> storage;
+	readonly Dictionary<string, Room> rooms = new Dictionary<string, Room>();
+	readonly Dictionary<string, Lobby> lobbies = new Dictionary<string, Lobby>();
+	readonly Dictionary<long, CancellationTokenSource> cancellations = new Dictionary<long, CancellationTokenSource>();
+	readonly List<TypingPush> typing = new List<TypingPush>();
+	string[] watched = new string[0];
+	string token;
+	long reconnectAt;
+	bool stopped;
+
+	public App(string url, string firstToken, Dictionary<string, string> storage) {
+		this.storage = storage;
+		token = firstToken;
+		client = new MusterClient(new MusterOptions {
+			Url = url, Token = () => Task.FromResult(token), Conversations = true, QueueStore = this,
+		});
+		fetched = new Fetched(client);
+		client.ConnectionChanged += connection => reconnectAt = client.ServerTime + ReconnectMs;
+		client.TypingChanged += push => {
+			typing.RemoveAll(other => other.Room == push.Room && other.User == push.User);
+			if (!push.Stop) typing.Add(push);
+		};
+		client.ConnectAsync();
+		client.Lobbies.MineAsync();
+	}
+
+	public string Load(string user) => storage.TryGetValue(user, out var queue) ? queue : null;
+
+	public void Save(string user, string queue) {
+		if (!stopped) storage[user] = queue;
+	}
+
+	public void Update() {
+		// The client has no option for its backoff, but reconnects at once when the game returns to the foreground.
+		if (client.Connection.State == ConnectionState.Waiting && client.ServerTime >= reconnectAt) {
+			client.Background = true;
+			client.Background = false;
+		}
+		client.Update();
+		fetched.Update();
+	}
+
+	public void Show(JsonValue watch, JsonValue open) {
+		var users = watch.Items.Select(user => user.AsString).ToArray();
+		client.Unwatch(watched.Except(users).ToArray());
+		client.Watch(watched = users);
+		var ids = open.Items.Select(id => id.AsString).ToList();
+		foreach (var id in rooms.Keys.Except(ids).ToList()) {
+			client.Leave(id);
+			rooms.Remove(id);
+		}
+		foreach (var id in ids.Except(rooms.Keys).ToList()) rooms[id] = client.Enter(id);
+	}
+
+	public void LoadOlder(string room) => rooms[room].OlderAsync();
+
+	public async void Call(long call, string method, JsonValue body) {
+		var result = new JsonValue { ["call"] = call };
+		var cancellation = cancellations[call] = new CancellationTokenSource();
+		try {
+			await Start(Command.FromJson(new JsonValue { [method] = body }), body, cancellation.Token);
+		} catch (MusterException e) {
+			result["error"] = e.Reply.ToJson();
+		} catch (OperationCanceledException) {
+			result["error"] = new JsonValue { ["name"] = "CANCELLED" };
+		}
+		cancellations.Remove(call);
+		if (!stopped) Program.Print(result);
+	}
+
+	/// <summary>Starts a command with the SDK's own method for it, if there is one.</summary>
+	Task Start(Command command, JsonValue body, CancellationToken cancel) {
+		var room = body["room"].AsString;
+		var lobby = client.Lobbies.Get(room);
+		if (command.RoomJoin != null && room.StartsWith("game:")) return Join(command.RoomJoin, cancel);
+		if (lobby != null && command.RoomQuit != null) return lobby.QuitAsync();
+		if (lobby != null && command.LobbyReady != null) return lobby.ReadyAsync(command.LobbyReady.Ready);
+		if (lobby != null && command.LobbySeat != null) return lobby.SetDataAsync(command.LobbySeat.Data);
+		if (command.QueueJoin != null) return client.Lobbies.QueueAsync(command.QueueJoin, cancel);
+		if (command.QueueLeave != null) return client.Lobbies.UnqueueAsync(command.QueueLeave.Pool);
+		if (command.Typing != null) client.Typing(command.Typing);
+		else if (command.Read != null) client.MarkRead(room, command.Read.Offset);
+		else return CallAny(command, cancel);
+		return Task.CompletedTask;
+	}
+
+	// An application knows the type of its command at compile time. The adapter needs reflection for it.
+	Task CallAny(Command command, CancellationToken cancel) {
+		var request = typeof(Command).GetFields().Select(field => field.GetValue(command)).OfType<Message>().Single();
+		var call = typeof(MusterClient).GetMethod("CallAsync")
+			.MakeGenericMethod(request.GetType().BaseType.GetGenericArguments());
+		return (Task)call.Invoke(client, new object[] { request, cancel });
+	}
+
+	async Task Join(RoomJoin join, CancellationToken cancel) {
+		var lobby = await client.Lobbies.JoinAsync(join, cancel: cancel);
+		lobbies[lobby.Id] = lobby;
+	}
+
+	public void Cancel(long call) {
+		if (cancellations.TryGetValue(call, out var cancellation)) cancellation.Cancel();
+	}
+
+	public void SwitchUser(string newToken) {
+		client.Bye();
+		fetched.Clear();
+		token = newToken;
+		client.ConnectAsync();
+	}
+
+	public void Stop() {
+		stopped = true;
+		client.Close();
+	}
+
+	static JsonValue List(IEnumerable<Message> messages) => new JsonValue(messages.Select(m => m.ToJson()));
+	static JsonValue List(IEnumerable<string> names) => new JsonValue(names.Select(name => (JsonValue)name));
+
+	public JsonValue View() {
+		var roomViews = new JsonValue();
+		foreach (var room in rooms.Values) roomViews[room.Id] = ViewOf(room);
+		return new JsonValue {
+			["connected"] = client.Connection.State == ConnectionState.Connected,
+			["reason"] = client.Connection.Reason,
+			["user"] = client.User,
+			["self"] = client.Me?.ToJson(),
+			["presence"] = List(client.Watched),
+			["contacts"] = fetched.Get(StaleData.Contacts),
+			["conversations"] = List(client.Conversations),
+			["scheduled"] = fetched.Get(StaleData.Scheduled),
+			["rooms"] = roomViews,
+			["lobbies"] = List(lobbies.Values.Where(lobby => lobby.LeftReason == null).Select(lobby => lobby.State)),
+			["tickets"] = List(client.Lobbies.Tickets),
+		};
+	}
+
+	JsonValue ViewOf(Room room) => new JsonValue {
+		["error"] = room.Error?.Name,
+		["messages"] = List(room.Messages.Concat<Message>(client.Unsent(room.Id).Where(send => send.Due == 0))),
+		["more"] = room.More,
+		["pins"] = fetched.Get(StaleData.Pins, room.Id),
+		["members"] = fetched.Get(StaleData.Members, room.Id),
+		["state"] = fetched.Get(StaleData.RoomState, room.Id),
+		["occupants"] = List(room.Occupants.Keys),
+		["typing"] = List(typing.Where(push => push.Room == room.Id).Select(push => push.User)),
+		["ticks"] = client.TicksOf(room.Id)?.ToJson(),
+	};
+}
