@@ -5,6 +5,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using Muster;
 
+#pragma warning disable 4014 // calls whose outcome shows in the view are not awaited
+
 /// <summary>One client, and the application around it.</summary>
 sealed class App : IQueueStore {
 	const int ReconnectMs = 50;
