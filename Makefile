@@ -17,6 +17,7 @@ FUZZ   ?= 30s
 SLOW   ?= 10s
 HISTORY_MB ?= 5000
 MODEL  ?= 1h
+CONFORMANCE ?= 30m
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
@@ -26,7 +27,7 @@ CONSOLE := edge/console/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
-.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
+.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model conformance kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
 
 ## demo: one node, embedded storage, the demo page; prints its address
 demo:
@@ -95,7 +96,7 @@ check: lint $(RUNNER)
 ## integration: nodes, storage, the SDKs, all seeds, and the race detector
 integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 	$(call gotest,node) -parallel 6 ./node
-	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/... ./lab/model) $(PURE)
+	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/... ./lab/model ./lab/conformance) $(PURE)
 	$(call gotest,seeds) -run 'Sim$$' ./actors ./edge ./clients/go
 	$(RACE) $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)' \
 	  $(call except,./actors/... ./edge/... ./clients/...,$(PURE))
@@ -109,6 +110,7 @@ integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 ## e2e: processes, browsers, the manual, packages, and compatibility with earlier releases
 e2e: packages build $(RUNNER) $(MODULES)
 	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,e2e) -count=1 -p 2 -parallel 3 ./lab/e2e/... ./lab/model
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,conformance) -count=1 ./lab/conformance
 	cd lab/release && $(call gotest,release) -count=1 ./...
 
 ## slowest: lists the tests that took longer than SLOW in the last run of each tier
@@ -148,6 +150,10 @@ sim:
 ## model: random steps through all features, checked against the rules that hold across them, for MODEL
 model: build
 	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./lab/model -run TestCampaign -duration $(MODEL)
+
+## conformance: random faults between every SDK and the servers, with new seeds, for CONFORMANCE
+conformance: build $(MODULES)
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./lab/conformance -run TestCampaign -duration $(CONFORMANCE)
 
 ## kill: kill -9 under durable load, KILLS times; then torn writes
 kill:

@@ -1,0 +1,90 @@
+// The adapter through which the conformance suite drives this SDK. See docs/internals/conformance.md.
+//
+//     node main.js [--react] [DIRECTORY]
+//
+// With --react, the view comes from the hooks. DIRECTORY holds the build to test, by default ../dist.
+import { resolve } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { parseArgs } from "node:util";
+import { App } from "./app.js";
+import { PlainScreen } from "./plain.js";
+
+/**
+ * @typedef {object} Request
+ * @property {number} id
+ * @property {string} op
+ * @property {string} client
+ * @property {string} url
+ * @property {string} token
+ * @property {string} storage
+ * @property {string[]} watch
+ * @property {string[]} rooms
+ * @property {string} room
+ * @property {number} call
+ * @property {string} method
+ * @property {import("./calls.js").Params} params
+ */
+
+const { values, positionals } = parseArgs({ options: { react: { type: "boolean" } }, allowPositionals: true });
+const directory = positionals[0] ?? fileURLToPath(new URL("../dist", import.meta.url));
+const load = (/** @type {string} */ file) => import(pathToFileURL(resolve(directory, file)).href);
+
+/** @type {typeof import("../dist/muster.js")} */
+const sdk = await load("muster.js");
+/** @type {import("./app.js").NewScreen} */
+const newScreen = values.react
+  ? await (await import("./react.js")).reactScreens(await load("muster.react.js"))
+  : (muster) => new PlainScreen(muster);
+
+/** @type {Map<string, App>} */
+const apps = new Map();
+/** @type {Map<string, Map<string, string>>} */
+const storages = new Map();
+
+const write = (/** @type {object} */ message) => void process.stdout.write(`${JSON.stringify(message)}\n`);
+
+/**
+ * @param {Request} request
+ * @returns {object | void} the fields of the reply
+ */
+function handle(request) {
+  const { op, client } = request;
+  if (op === "hello") return { shared_storage: true };
+  if (op === "start") {
+    const storage = storages.get(request.storage) ?? new Map();
+    storages.set(request.storage, storage);
+    return void apps.set(client, new App(sdk.Muster, newScreen, request.url, request.token, storage));
+  }
+  const app = apps.get(client);
+  if (!app) throw new Error(`there is no client ${client}`);
+  switch (op) {
+    case "show":
+      return app.show(request.watch, request.rooms);
+    case "older":
+      return app.older(request.room);
+    case "call":
+      return app.call(request.call, request.method, request.params, write);
+    case "cancel":
+      return app.cancel(request.call);
+    case "switch":
+      return app.switchUser(request.token);
+    case "stop":
+      apps.delete(client);
+      return app.stop();
+    case "view":
+      return { view: app.view() };
+  }
+  throw new Error(`unknown operation ${op}`);
+}
+
+for await (const line of createInterface({ input: process.stdin })) {
+  /** @type {Request} */
+  const request = JSON.parse(line);
+  try {
+    write({ id: request.id, ...handle(request) });
+  } catch (error) {
+    write({ id: request.id, failure: error instanceof Error ? error.stack : String(error) });
+  }
+}
+process.exit();

@@ -1,0 +1,72 @@
+/** @import { Lobby, Muster } from "../dist/muster.js" */
+/** @import { Screen, Shown, ShownRoom } from "./app.js" */
+
+/**
+ * Shows the client's state without a framework.
+ * @implements {Screen}
+ */
+export class PlainScreen {
+  #muster;
+  /** @type {{ watch: string[], rooms: string[], lobbies: Lobby[] }} */
+  #onScreen = { watch: [], rooms: [], lobbies: [] };
+  /** @type {Map<string, string | undefined>} by room */
+  #errors = new Map();
+  /** @type {string | undefined} */
+  #reason;
+
+  /** @param {Muster} muster */
+  constructor(muster) {
+    this.#muster = muster;
+    muster.addEventListener("room", ({ detail }) => this.#errors.set(detail.room, detail.error?.name));
+    muster.addEventListener("state", ({ detail }) => (this.#reason = detail.reason ?? this.#reason));
+    muster.connect().catch(() => {}); // the view has the reason
+  }
+
+  /** @type {Screen["show"]} */
+  show(watch, rooms, lobbies) {
+    const before = this.#onScreen;
+    this.#onScreen = { watch, rooms, lobbies };
+    this.#muster.unwatch(before.watch.filter((user) => !watch.includes(user)));
+    this.#muster.watch(watch.filter((user) => !before.watch.includes(user)));
+    for (const room of before.rooms.filter((id) => !rooms.includes(id))) {
+      this.#muster.leave(room);
+      this.#errors.delete(room);
+    }
+    for (const room of rooms.filter((id) => !before.rooms.includes(id))) this.#muster.enter(room);
+  }
+
+  /** @returns {Shown} */
+  shown() {
+    const muster = this.#muster;
+    const { watch, rooms, lobbies } = this.#onScreen;
+    return {
+      connected: muster.connected,
+      reason: this.#reason,
+      user: muster.user,
+      self: muster.me,
+      presence: watch.map((user) => muster.presence(user)),
+      conversations: muster.conversations,
+      rooms: Object.fromEntries(rooms.map((id) => [id, this.#room(id)])),
+      lobbies: lobbies.filter((lobby) => !lobby.left).map((lobby) => lobby.state),
+    };
+  }
+
+  /**
+   * @param {string} id
+   * @returns {ShownRoom}
+   */
+  #room(id) {
+    const muster = this.#muster;
+    const occupants = [...(muster.room(id)?.occupants.keys() ?? [])];
+    return {
+      error: this.#errors.get(id),
+      messages: muster.messages(id),
+      more: !!muster.room(id)?.more,
+      occupants,
+      typing: occupants.filter((user) => muster.isTyping(user, id)),
+      ticks: muster.ticks(id),
+    };
+  }
+
+  close() {}
+}

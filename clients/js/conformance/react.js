@@ -1,0 +1,75 @@
+/** @import { Lobby } from "../dist/muster.js" */
+/** @import { NewScreen, Shown } from "./app.js" */
+import { Window } from "happy-dom";
+import { StrictMode, createElement as h, useLayoutEffect } from "react";
+
+/** @type {typeof import("../dist/muster.react.js")} the build under test */
+let hooks;
+
+/** @param {{ shown: Shown, watch: string[] }} props */
+function Account({ shown, watch }) {
+  const { state, reason } = hooks.useConnection();
+  const self = hooks.useSelf();
+  const presence = hooks.usePresences(watch);
+  const conversations = hooks.useConversations();
+  useLayoutEffect(() => {
+    const connection = { connected: state === "connected", reason: reason ?? shown.reason };
+    Object.assign(shown, { ...connection, user: self?.presence?.user, self, presence, conversations });
+  });
+  return null;
+}
+
+/** @param {{ shown: Shown, id: string }} props */
+function Room({ shown, id }) {
+  const { messages, more, ticks, error } = hooks.useConversation(id);
+  const occupants = hooks.useRoom(id).occupants.map(({ user }) => user);
+  const typing = hooks.useTyping({ room: id });
+  useLayoutEffect(() => {
+    shown.rooms[id] = { error: error?.name, messages, more, occupants, typing, ticks };
+    return () => void delete shown.rooms[id];
+  });
+  return null;
+}
+
+/** @param {{ shown: Shown, lobby: Lobby }} props */
+function Game({ shown, lobby }) {
+  const { state, left } = hooks.useLobby(lobby);
+  useLayoutEffect(() => {
+    if (state && !left) shown.lobbies.push(state);
+    return () => void (shown.lobbies = shown.lobbies.filter((other) => other !== state));
+  });
+  return null;
+}
+
+/**
+ * Returns a function that mounts a React application for a client. Its view is what the hooks returned in the latest
+ * committed render.
+ * @param {typeof hooks} build
+ * @returns {Promise<NewScreen>}
+ */
+export async function reactScreens(build) {
+  hooks = build;
+  const window = new Window();
+  Object.assign(globalThis, { window, document: window.document });
+  globalThis.navigator ??= /** @type {never} */ (window.navigator);
+  const { createRoot } = await import("react-dom/client"); // it looks for a window when it loads
+
+  return (client) => {
+    const root = createRoot(window.document.createElement("div"));
+    /** @type {Shown} */
+    const shown = {
+      connected: false, reason: "", user: "", self: null, presence: [], conversations: [], rooms: {}, lobbies: [],
+    };
+    /** @type {import("./app.js").Screen["show"]} */
+    const show = (watch, rooms, lobbies) => {
+      const children = [
+        h(Account, { key: "account", shown, watch }),
+        ...rooms.map((id) => h(Room, { key: id, shown, id })),
+        ...lobbies.map((lobby) => h(Game, { key: lobby.id, shown, lobby })),
+      ];
+      root.render(h(StrictMode, null, h(hooks.MusterProvider, { client }, children)));
+    };
+    show([], [], []);
+    return { show, shown: () => shown, close: () => root.unmount() };
+  };
+}

@@ -1,0 +1,133 @@
+package conformance
+
+import (
+	"fmt"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+)
+
+// maxRuns is how many runs are active at once. They spend most of their time waiting for timers of servers and SDKs.
+const maxRuns = 32
+
+// story is a scenario that runs once for each SDK. It starts in the standard world, and both promises are checked when
+// it ends.
+type story struct {
+	name     string
+	topology topology
+	body     func(*run)
+	bug      bug
+	repeat   string // the arguments of go test that repeat it, if -run is not enough
+}
+
+// nameOf returns the name of a function, which also names its story.
+func nameOf(function any) string {
+	name := runtime.FuncForPC(reflect.ValueOf(function).Pointer()).Name()
+	return name[strings.LastIndex(name, ".")+1:]
+}
+
+func storiesOf(kind topology, bodies ...func(*run)) (stories []story) {
+	for _, body := range bodies {
+		stories = append(stories, story{name: nameOf(body), topology: kind, body: body})
+	}
+	return stories
+}
+
+func TestConformance(t *testing.T) {
+	runStories(t, slices.Concat(serverStories, randomStories(), callStories, viewStories, changeStories(), bugStories))
+}
+
+// runStories runs stories concurrently, in subtests with the names story/sdk.
+func runStories(t *testing.T, stories []story) {
+	sdks, shared := selectSDKs(t), startDeployment(t, sharedServers)
+	slots := make(chan struct{}, max(1, maxRuns/len(sdks)))
+	var running sync.WaitGroup
+	for _, s := range stories {
+		slots <- struct{}{}
+		running.Go(func() {
+			defer func() { <-slots }()
+			t.Run(s.name, func(t *testing.T) {
+				servers := shared
+				if s.topology != sharedServers {
+					servers = startDeployment(t, s.topology)
+				}
+				runStory(t, s, choose(s.bug.symptom == "", sdks, sdks[:1]), servers)
+			})
+		})
+	}
+	running.Wait()
+}
+
+// disruption is a run's request to do something to the servers.
+type disruption struct {
+	action func(*deployment)
+	done   chan struct{}
+}
+
+// runStory runs a story for all SDKs at once. They share the servers, so a crash or a restore happens once, when all
+// runs that are still active have asked for it.
+func runStory(t *testing.T, s story, sdks []*sdk, servers *deployment) {
+	requests, ended, aborted := make(chan disruption), make(chan struct{}, len(sdks)), make(chan struct{})
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer close(aborted)
+	disrupt := func(action func(*deployment)) {
+		d := disruption{action, make(chan struct{})}
+		requests <- d
+		select {
+		case <-d.done:
+		case <-aborted:
+			panic(failure("the servers failed"))
+		}
+	}
+	for _, sdk := range sdks {
+		running.Go(func() {
+			defer func() { ended <- struct{}{} }()
+			t.Run(sdk.name, func(t *testing.T) { runOnce(t, s, sdk, &run{servers: servers, disrupt: disrupt}) })
+		})
+	}
+	var waiting []disruption
+	for active := len(sdks); active > 0; {
+		select {
+		case d := <-requests:
+			waiting = append(waiting, d)
+		case <-ended:
+			active--
+		}
+		if len(waiting) > 0 && len(waiting) == active {
+			waiting[0].action(servers)
+			for _, d := range waiting {
+				close(d.done)
+			}
+			waiting = nil
+		}
+	}
+}
+
+func runOnce(t *testing.T, s story, sdk *sdk, r *run) {
+	adapter, err := sdk.adapter()
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.ctx, r.app, r.adapter, r.bug = t.Context(), uniqueName("app"), adapter, s.bug
+	problem := r.play(func(r *run) {
+		r.createWorld()
+		s.body(r)
+	})
+	if s.bug.symptom != "" {
+		if s.bug.isSymptom(problem) {
+			return
+		}
+		problem = fmt.Sprintf("the injected bug was not reported as %q. The report: %q", s.bug.symptom, problem)
+	}
+	if problem == "" {
+		return
+	}
+	repeat := choose(s.repeat != "", s.repeat, fmt.Sprintf("-run '^TestConformance$/^%s$'", s.name))
+	repeat += choose(*adapterFlag != "", fmt.Sprintf(" -adapter '%s'", *adapterFlag), " -sdk "+sdk.name)
+	t.Errorf("\n%s\n\n%s\n\nTo repeat: go test -count=1 ./lab/conformance %s -patience 10s",
+		strings.Join(r.steps, "\n"), problem, repeat)
+}

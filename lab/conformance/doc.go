@@ -1,0 +1,27 @@
+// Package conformance tests that every client SDK keeps two promises: each call takes effect once and in order, and a
+// quiet client shows what a freshly started one shows. It drives each SDK through an adapter process, against server
+// processes behind a faulty proxy. See docs/internals/conformance.md.
+//
+// A story is a function that takes a run. It opens tabs, breaks their networks, makes calls and changes the server.
+// The ledger records the calls. When the story ends, run.settle compares the ledger and every view with the server.
+//
+// A check must not depend on timing. Wait for a condition with run.await, and never for a duration.
+//
+// # Files
+//
+//	conformance_test.go, campaign_test.go  the tests; running a story for all SDKs
+//	stories_calls_test.go                  stories about the first promise
+//	stories_changes_test.go, stories_views_test.go
+//	                                       stories about the second promise
+//	stories_servers_test.go                stories with a failover, a restart and a restore
+//	random_test.go                         the random mode
+//	bugs_test.go                           an injected bug for each check
+//	run_test.go, tab_test.go, world_test.go
+//	                                       what stories are written with
+//	writes_test.go, ledger_test.go         the kinds of calls; checking the first promise
+//	view_test.go                           checking the second promise
+//	sdks_test.go, adapter_test.go          the table of SDKs; talking to an adapter
+//	proxy_test.go                          the faults of a client's network
+//	servers_test.go, backend_test.go       the servers; requests that bypass the SDKs
+//	json_test.go                           JSON values
+package conformance

@@ -1,0 +1,250 @@
+package conformance
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// The fields of a view that are compared. docs/internals/conformance.md lists them for the authors of adapters.
+const (
+	selfFields         = "invisible presence.state presence.text presence.emoji"
+	presenceFields     = "state text emoji stale"
+	contactFields      = "subscription pending_out pending_in approved blocked"
+	conversationFields = "user read unread mentions settings " +
+		"last.offset last.from last.from_erased last.preview last.deleted"
+	scheduledFields = "failed send.room send.due"
+	messageFields   = "from from_erased body deleted reply_to replies"
+	pinFields       = "offset from body"
+	memberFields    = "role muted_until"
+	stateFields     = "role document settings.send settings.join settings.history settings.closed settings.slow_ms"
+	ticksFields     = "delivered read"
+	lobbyFields     = "role document lobby.phase"
+	seatFields      = "state type ready owner public"
+	ticketFields    = "id state users room"
+)
+
+// serverView returns the view that the tab must have, as read from the server. shown is the view that it has.
+func (t *tab) serverView(shown object) object {
+	r, user := t.run, t.user
+	users := append([]string{user}, t.watch...)
+	presences := r.query(user, "query", object{"users": users}).list("presences")
+	presenceOf := func(id string) object {
+		if p := find(presences, "user", id); p != nil {
+			return p
+		}
+		return object{"user": id, "state": "offline"}
+	}
+	var watched []object
+	for _, id := range t.watch {
+		watched = append(watched, presenceOf(id))
+	}
+	rooms := object{}
+	for _, room := range t.rooms {
+		rooms[room] = r.serverRoomView(user, room)
+	}
+	return object{
+		"connected":     true,
+		"user":          user,
+		"self":          object{"presence": presenceOf(user), "invisible": r.userState(user).flag("invisible")},
+		"presence":      watched,
+		"contacts":      r.query(user, "contacts", object{}).list("contacts"),
+		"conversations": r.conversations(user),
+		"scheduled":     r.scheduledMessages(user),
+		"rooms":         rooms,
+		"lobbies":       t.seatedLobbies(shown.list("lobbies")),
+		"tickets":       r.query(user, "lobby.mine", object{}).list("tickets"),
+	}
+}
+
+func (r *run) serverRoomView(user, room string) object {
+	query := func(method string) object { return r.query(user, method, object{"room": room}) }
+	firstPage := r.query(user, "history", object{"room": room, "after": 0, "limit": 100})
+	if firstPage == nil {
+		return object{"error": "no access"}
+	}
+	var occupants []any
+	for _, occupant := range query("room.window").list("occupants") {
+		occupants = append(occupants, occupant.str("user"))
+	}
+	return object{
+		"messages":  r.history(user, room),
+		"pins":      query("pins").list("messages"),
+		"members":   query("room.members").list("members"),
+		"state":     query("room.get"),
+		"occupants": occupants,
+		"ticks":     firstPage.obj("ticks"),
+	}
+}
+
+// seatedLobbies returns the lobbies in which the user has a seat, of those that the client has joined or shows.
+func (t *tab) seatedLobbies(shown []object) (states []object) {
+	candidates := maps.Clone(t.lobbies)
+	for _, state := range shown {
+		candidates[state.str("room")] = true
+	}
+	for _, room := range slices.Sorted(maps.Keys(candidates)) {
+		state := t.run.query(t.user, "room.get", object{"room": room})
+		if candidates[room] && find(state.list("lobby.seats"), "user", t.user) != nil {
+			states = append(states, state)
+		}
+	}
+	return states
+}
+
+// differences compares a view of the tab with the server's state. It asks the client for the older messages of each
+// room, so that a later view has them all.
+func (t *tab) differences(shown object) string {
+	for _, room := range t.rooms {
+		if asObject(shown.obj("rooms")[room]).flag("more") {
+			t.request("older", object{"room": room})
+		}
+	}
+	actual := t.serverView(shown)
+	got, want := factsOf(shown, actual), factsOf(actual, actual)
+	both := maps.Clone(got)
+	maps.Copy(both, want)
+	var lines []string
+	for _, subject := range slices.Sorted(maps.Keys(both)) {
+		if got[subject] != want[subject] {
+			lines = append(lines, fmt.Sprintf("%s: %s\n    client: %s\n    server: %s", t.name, subject,
+				abbreviate(cmp.Or(got[subject], "nothing")), abbreviate(cmp.Or(want[subject], "nothing"))))
+		}
+	}
+	if len(lines) > 8 {
+		lines = append(lines[:8], fmt.Sprintf("%s: %d more differences", t.name, len(lines)-8))
+	}
+	return joinLines(lines)
+}
+
+// facts is a view in a form that can be compared: a description of each thing that it shows.
+type facts map[string]string
+
+// add describes a thing. A second one with the same subject is a difference, too.
+func (f facts) add(subject, description string) {
+	if f[subject] != "" {
+		description = f[subject] + ", and again " + description
+	}
+	f[subject] = description
+}
+
+func (f facts) addEach(subject string, items []object, key, fields string) {
+	for _, item := range items {
+		f.add(fmt.Sprint(subject, " ", item.get(key)), describe(item, fields))
+	}
+}
+
+func factsOf(view, server object) facts {
+	f := facts{"connection": describe(view, "connected user"), "self": describe(view.obj("self"), selfFields)}
+	if view.flag("self.invisible") {
+		f["self"] = "invisible" // the server's view of an invisible user is that of a stranger
+	}
+	f.addEach("presence of", view.list("presence"), "user", presenceFields)
+	f.addEach("contact", view.list("contacts"), "user", contactFields)
+	f.addEach("conversation", view.list("conversations"), "room", conversationFields)
+	f["order of conversations"] = conversationOrder(view.list("conversations"), server.list("conversations"))
+	f.addEach("scheduled message", view.list("scheduled"), "send.body", scheduledFields)
+	for room, roomView := range view.obj("rooms") {
+		f.addRoom(room, asObject(roomView))
+	}
+	f.addEach("lobby", view.list("lobbies"), "room", lobbyFields)
+	for _, state := range view.list("lobbies") {
+		f.addEach("lobby "+state.str("room")+" seat of", state.list("lobby.seats"), "user", seatFields)
+	}
+	for _, ticket := range view.list("tickets") {
+		if ticket.str("state") != "ended" {
+			f.add("ticket in "+ticket.str("pool"), describe(ticket, ticketFields))
+		}
+	}
+	return f
+}
+
+func (f facts) addRoom(room string, view object) {
+	var order, pins []string
+	for _, m := range view.list("messages") {
+		if m.num("edits") > 0 || m["body"] == nil && !m.flag("deleted") || m.str("state") == "failed" {
+			continue
+		}
+		var reactions []string
+		for _, reaction := range m.list("reactions") {
+			reactions = append(reactions, describe(reaction, "key count mine"))
+		}
+		slices.Sort(reactions)
+		edited := m.num("edited_at") > 0 && !m.flag("deleted")
+		position := cmp.Or(when(m.num("offset") > 0, "%d", m.num("offset")), "unsent")
+		order = append(order, position)
+		f.add(room+" message "+position, describe(m, messageFields)+when(edited, " edited")+strings.Join(reactions, ""))
+	}
+	f[room+" order of messages"] = strings.Join(order, " ")
+	if view.str("error") != "" {
+		f[room] = "an error"
+		return
+	}
+	for _, pin := range view.list("pins") {
+		pins = append(pins, describe(pin, pinFields))
+	}
+	f[room] = "open" + when(view.flag("more"), ", with more messages to load")
+	f[room+" pins"] = strings.Join(pins, " ")
+	f[room+" state"] = describe(view.obj("state"), stateFields)
+	f[room+" ticks"] = describe(view.obj("ticks"), ticksFields)
+	f[room+" occupants"] = sortedNames(view.array("occupants"))
+	f[room+" typing"] = sortedNames(view.array("typing"))
+	f.addEach(room+" member", view.list("members"), "user", memberFields)
+}
+
+// conversationOrder lists the rooms. Those that the server has at the same time can be in any order, so it sorts them.
+func conversationOrder(shown, server []object) string {
+	times := map[string]int64{}
+	for _, c := range server {
+		times[c.str("room")] = c.num("at")
+	}
+	var rooms []string
+	start := 0
+	for i, c := range shown {
+		rooms = append(rooms, c.str("room"))
+		if times[rooms[i]] != times[rooms[start]] {
+			start = i
+		}
+		slices.Sort(rooms[start:])
+	}
+	return strings.Join(rooms, " ")
+}
+
+func sortedNames(values []any) string {
+	var names []string
+	for _, v := range values {
+		names = append(names, fmt.Sprint(v))
+	}
+	slices.Sort(names)
+	return strings.Join(names, " ")
+}
+
+// describe formats the given fields of an object, except those that are empty.
+func describe(o object, fields string) string {
+	var parts []string
+	for field := range strings.FieldsSeq(fields) {
+		if value := withoutEmpty(o.get(field)); value != nil {
+			parts = append(parts, field+"="+encode(value))
+		}
+	}
+	return "{" + strings.Join(parts, " ") + "}"
+}
+
+// withoutEmpty removes the fields that the protocol may omit. It returns nil for a value that is itself empty.
+func withoutEmpty(value any) any {
+	if o := asObject(value); o != nil {
+		kept := object{}
+		for key, field := range o {
+			if field = withoutEmpty(field); field != nil {
+				kept[key] = field
+			}
+		}
+		return choose[any](len(kept) > 0, kept, nil)
+	}
+	if list, ok := value.([]any); ok {
+		return choose[any](len(list) > 0, list, nil)
+	}
+	return choose(value == false || value == "" || value == 0.0, nil, value)
+}
