@@ -78,7 +78,8 @@ func TestTraces(t *testing.T) {
 	w := startTraced(t)
 	ctx := w.ctx
 	w.await(ctx, t, func() {}, "connect@e1:ann", "call@e1")
-	w.await(ctx, t, w.status, "status@e1:ann"+toBob)
+	// A status with a client ID makes a second call, which ends invisibility.
+	w.await(ctx, t, w.status, "status@e1:ann(", toBob[1:len(toBob)-1])
 	w.await(ctx, t, func() { _, _ = w.ann.Publish(ctx, "bob", muster.Message{Body: 1}) }, "publish@e1:ann"+toBob)
 	var room string
 	insist(t, func() (err error) {
@@ -127,7 +128,7 @@ func TestTraces(t *testing.T) {
 
 	t.Log("a core that is killed")
 	w.core.Kill()
-	w.await(ctx, t, w.status, "status@e1:ann!", "(call@e1!the core that led the shard is gone)")
+	w.await(ctx, t, w.status, "status@e1:ann!", "(call@e1!the core that led the shard is gone")
 }
 
 // A collector that never answers holds up neither commands, however many spans wait, nor the end of the node.
