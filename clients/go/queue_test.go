@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"muster/clients/wire"
 )
@@ -161,8 +162,9 @@ func TestRefreshRestoresSubscriptions(t *testing.T) {
 			go func() { _ = c.Refresh(t.Context()) }()
 			p.reply(p.expect("refresh"), fields)
 		}
-		if _, connect := srv.next(currentServer); len(connect.Watch) != 1 {
-			t.Errorf("declared %v", connect)
+		refreshed := time.Now() // a silent socket is replaced too, but much later
+		if _, connect := srv.next(currentServer); len(connect.Watch) != 1 || time.Since(refreshed) > time.Second {
+			t.Errorf("declared %v after %v", connect, time.Since(refreshed))
 		}
 	})
 }
