@@ -41,7 +41,7 @@ var rules = map[string]rule{
 		module: []string{
 			"actors/chat", "actors/conversations", "actors/core", "actors/directory", "actors/erasure", "actors/kernel",
 			"actors/link", "actors/lobby/seating", "actors/match", "actors/notify", "actors/presence", "actors/row",
-			"actors/reports", "actors/files", "clients/wire",
+			"actors/reports", "actors/files", "actors/profiles", "clients/wire",
 		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
@@ -54,6 +54,10 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/notify": {
+		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
+		thirdParty: []string{"google.golang.org/protobuf"},
+	},
+	"actors/profiles": {
 		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
@@ -202,14 +206,15 @@ var rules = map[string]rule{
 			"google.golang.org/protobuf",
 		},
 	},
-	"edge/watch":   edgeFeature(),
-	"edge/rooms":   edgeFeature("edge/watch"),
-	"edge/chat":    edgeFeature("edge/watch", "edge/rooms"),
-	"edge/lobby":   edgeFeature(),
-	"edge/listing": edgeFeature(),
+	"edge/watch":    edgeFeature(),
+	"edge/rooms":    edgeFeature("edge/watch"),
+	"edge/chat":     edgeFeature("edge/watch", "edge/rooms"),
+	"edge/lobby":    edgeFeature(),
+	"edge/listing":  edgeFeature(),
+	"edge/profiles": edgeFeature("edge/rooms"),
 	"edge/session": edgeFeature(
 		"edge/watch", "edge/rooms", "edge/chat", "edge/lobby", "edge/auth", "edge/pass", "actors/tracing",
-		"edge/listing",
+		"edge/listing", "edge/profiles",
 	),
 	"edge": {
 		module: []string{
@@ -419,7 +424,7 @@ func pure(dir string) bool {
 	return allowed(dir, []string{
 		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
 		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure", "actors/reports",
-		"actors/files",
+		"actors/files", "actors/profiles",
 	}) || dir == "edge/request"
 }
 

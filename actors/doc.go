@@ -7,6 +7,7 @@
 //	occupancy       occupancyhost       who is in a room now; Pusher channels
 //	chat            chathost            persistent rooms, their subscribers and events
 //	conversations   conversationshost   conversation lists, consent, and erasure from rooms
+//	profiles        profileshost        users' names and pictures
 //	notify          notifyhost          push notifications
 //	lobby           lobbyhost           lobbies and their codes
 //	directory       directoryhost       lobby lists and quick-joins

@@ -23,6 +23,7 @@ import (
 	"muster/actors/internal/notifyhost"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/internal/profileshost"
 	"muster/actors/internal/reportshost"
 	"muster/actors/link"
 	"muster/actors/lobby"
@@ -151,7 +152,7 @@ func New(cfg Config) (_ *Node, err error) {
 			Catalog:   cataloghost.New(s, cfg.ListedRooms),
 			Directory: directoryhost.New(s, cfg.RoomDefaults, cfg.RoomLocks, &stats.ListStats)})
 		conversationshost.Register(s, quotas, users, rooms)
-		notifyhost.Register(s, users, cfg.Push, n.pushReady)
+		notifyhost.Register(s, users, profileshost.New(s, users, rooms, chats), cfg.Push, n.pushReady)
 		matchhost.Register(s, matchConfig, users)
 		reportshost.Register(s, reportLimits, users.Erasures())
 		fileshost.Register(s, filesConfig, chats, users.Erasures())

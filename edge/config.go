@@ -38,6 +38,8 @@ type Config struct {
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
 	Check       runner.Moderation
 
+	TokenProfiles bool // the claim info of a session's token sets its user's profile
+
 	Subscription func(token string) error // validates a browser's Web Push subscription; nil disables Web Push
 	GameSecrets  []string                 // from which the keys of join tokens are derived; see package pass
 	Files        request.FileStore        // nil disables attachments

@@ -185,7 +185,8 @@ func TestConnectDeclaresResends(t *testing.T) {
 func TestRefreshListsDeniedSubscriptions(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
 		ann := user(w, "ann")
-		ann.asks(`"refresh":{"token":"ann|caps=watch,lobby.list"}`, `"denied":["room.enter","conversations"]`)
+		ann.asks(`"refresh":{"token":"ann|caps=watch,lobby.list"}`,
+			`"denied":["room.enter","conversations","profiles"]`)
 		ann.asks(`"refresh":{"token":"ann"}`, `"refresh"`, "!denied")
 	})
 }

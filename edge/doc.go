@@ -8,6 +8,7 @@
 //	watch     who watches whom, and the fan-out of presence
 //	rooms     entering rooms, and who sees which occupant
 //	chat      entries of persistent rooms, conversations, casts and typing indicators
+//	profiles  users' names and pictures, and who watches them
 //	lobby     joins and lobby lists
 //	listing   pages of rooms, merged from all shards
 //	session   tokens, connect, the dispatch of commands, claims and the outbox

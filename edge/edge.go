@@ -14,6 +14,7 @@ import (
 	"muster/edge/hub"
 	"muster/edge/lobby"
 	"muster/edge/pass"
+	"muster/edge/profiles"
 	"muster/edge/rooms"
 	"muster/edge/session"
 	"muster/edge/watch"
@@ -59,17 +60,19 @@ func New(cfg Config) (*Edge, error) {
 	f := &e.features
 	f.Watch, f.Rooms = watch.New(e.hubs, cfg.MaxWatches), rooms.New(e.hubs)
 	f.Chat = chat.New(chat.Config{Upgraded: cfg.AnyUser, AllowedRooms: session.AllowedRooms}, e.hubs, f.Rooms, f.Watch)
+	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
 	f.Directory = func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
 	f.Lists = lobby.NewLists(f.Directory, conns.Done())
 	e.sessions = session.New(session.Config{
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, AnyUser: cfg.AnyUser, ClientRooms: cfg.ClientRooms,
 		Check: cfg.Check, Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,
 		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Files: cfg.Files, Log: cfg.Log, Tracer: cfg.Tracer,
+		TokenProfiles: cfg.TokenProfiles,
 	}, e.hubs, *f)
 
 	for i, h := range e.hubs.Hubs { // announcements list the features in this order
 		h.Attach(e.sessions.Services[i].Feature(), f.Watch[i].Feature(), f.Rooms[i].Feature(), f.Chat[i].Feature(),
-			hub.Feature{Receive: e.receiveRelay})
+			f.Profiles[i].Feature(), hub.Feature{Receive: e.receiveRelay})
 	}
 	conns.Start(e.sessions, e.hubs)
 	return e, nil

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -53,6 +54,10 @@ func (tokens) Verify(_ context.Context, token string) (auth.Claims, error) {
 		c.Guest, _ = time.ParseDuration(rest[6:])
 	case strings.HasPrefix(rest, "dev="):
 		c.Device = rest[4:]
+	case strings.HasPrefix(rest, "info="): // the time of issue in Unix seconds, then JSON
+		issued, info, _ := strings.Cut(rest[5:], ",")
+		seconds, _ := strconv.ParseInt(issued, 10, 64)
+		c.Issued, c.Info = time.Unix(seconds, 0), []byte(info)
 	case strings.HasPrefix(rest, "jti="):
 		c.ID = rest[4:]
 	}

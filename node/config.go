@@ -54,6 +54,8 @@ type Config struct {
 	Pools        []string `name:"pools" topic:"rooms" default:"" help:"Matchmaking rules, by pool, such as duel:max=2."`
 	Origin       []string `name:"origin" topic:"network" default:"" help:"Origins that browsers may connect from (CORS), such as https://app.example. A host name may contain the wildcard *."`
 
+	TokenProfiles bool `name:"token-profiles" topic:"auth" default:"false" help:"Copy name, picture and data from the info claim of client tokens to the user's public profile."`
+
 	TLSCert      string   `name:"tls-cert" topic:"network" default:"" path:"true" help:"PEM file with the TLS certificate for client connections. Reloaded when it changes."`
 	TLSKey       string   `name:"tls-key" topic:"network" default:"" path:"true" help:"PEM file with the private key of --tls-cert."`
 	TrustedProxy []string `name:"trusted-proxy" topic:"network" default:"" help:"Addresses or CIDR networks of proxies whose X-Forwarded-For and Forwarded headers Muster trusts."`

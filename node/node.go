@@ -309,7 +309,7 @@ func (n *Node) edgeConfig() edge.Config {
 		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
-		Files: n.fileStore(), Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
+		Files: n.fileStore(), TokenProfiles: n.cfg.TokenProfiles, Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
 	}
 }
 

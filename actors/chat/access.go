@@ -178,6 +178,41 @@ func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
 	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli()) && !r.isConcealed(m)
 }
 
+// Shown returns those of some sorted users whom the room shows to a viewer who may read it: to a member, the other
+// members, and to anyone, the users in the part of the log that they can read.
+func (r *Room) Shown(viewer string, users []string, rows core.Rows) (shown []string) {
+	me := core.Read[schema.Member](rows, schema.MemberRow(viewer))
+	_, gameServer := wire.LaunchOf(viewer)
+	add := func(user string, m *schema.Member) {
+		last := max(m.LastEntry, m.LastNamed)
+		if m.IsMember() && (me.IsMember() || gameServer) || last >= max(r.firstReadable(me), r.head.First, 1) {
+			shown = append(shown, user)
+		}
+	}
+	// Most rooms name few users, so a scan is cheaper than a lookup for each of them.
+	scanned, rest := 0, users[:0]
+	for at, m := range schema.ScanMembers(rows, "") {
+		i, found := slices.BinarySearch(users, at.ID)
+		if scanned++; scanned > len(users) {
+			rest = users[i:]
+			break
+		}
+		if found {
+			add(at.ID, m)
+		}
+	}
+	for _, user := range rest {
+		add(user, core.Read[schema.Member](rows, schema.MemberRow(user)))
+	}
+	return shown
+}
+
+// Lists reports whether the room is in a user's conversation list.
+func (r *Room) Lists(user string, rows core.Rows) bool {
+	m := core.Read[schema.Member](rows, schema.MemberRow(user))
+	return r.Exists() && m.IsMember() && !m.LeftOutOfList()
+}
+
 // ShowsTyping reports whether others may see that an occupant is typing: the room is open and the user is not muted.
 func (r *Room) ShowsTyping(now time.Time, user string, rows core.Rows) bool {
 	m := r.members[user]
@@ -195,11 +230,11 @@ func (r *Room) hidesEarlierHistory() bool { return r.settings.History == "since_
 func (r *Room) firstReadable(m *schema.Member) uint64 {
 	switch {
 	case !r.hidesEarlierHistory():
-		return 0
+		return m.FirstUncleared()
 	case !m.IsMember():
 		return r.head.Offset + 1
 	}
-	return m.Since
+	return max(m.Since, m.FirstUncleared())
 }
 
 // isRestricted reports whether some subscribers may not read an entry, and so must not receive its changes.

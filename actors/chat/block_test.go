@@ -52,10 +52,11 @@ func receivedBy(user string, outs ...kernel.Output) (text string) {
 // reload returns everything that a user can read of the room, with the threads of its latest messages.
 func (w *world) reload(user string) string {
 	all := []string{string(w.conversation(user).AppendJSON(nil))}
-	commands := []string{`"history":{}`, `"history":{"messages_only":true,"limit":9}`, `"pins":{}`, `"room.get":{}`}
+	commands := []string{`"history":{}`, `"history":{"messages_only":true,"limit":9}`, `"pins":{}`, `"room.get":{}`,
+		`"threads":{}`}
 	for at := w.last; at > 0 && at+10 > w.last; at-- {
 		commands = append(commands, fmt.Sprintf(`"history":{"reply_to":%d}`, at),
-			fmt.Sprintf(`"receipts":{"offset":%d}`, at))
+			fmt.Sprintf(`"receipts":{"offset":%d}`, at), fmt.Sprintf(`"reactions":{"offset":%d}`, at))
 	}
 	for _, command := range commands {
 		all = append(all, command, replyText(w.step(w.input(user, command))))
@@ -79,6 +80,9 @@ func (s *blockSim) bobsView() (text string) {
 	for _, m := range append(messages, w.do("bob", `"pins":{}`).Reply.Body.GetPins().Messages...) {
 		m.Open = false
 		text += string(m.AppendJSON(nil)) + "\n"
+	}
+	for _, thread := range w.do("bob", `"threads":{}`).Reply.Body.GetThreads().Threads {
+		text += fmt.Sprintln(thread.Offset, thread.Replies, thread.Unread, thread.Last.Offset)
 	}
 	return text + string(c.AppendJSON(nil))
 }

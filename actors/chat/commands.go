@@ -116,7 +116,7 @@ func (s *Step) Execute() kernel.Reply {
 		return kernel.Reject(core.BadRequest, "unknown command")
 	}
 	me := s.Member(s.In.User)
-	if s.room.isConcealed(me) && s.In.Command.GetSend() == nil {
+	if s.room.isConcealed(me) && s.In.Command.GetSend() == nil && s.In.Command.GetRoomOpen() == nil {
 		return s.room.rejectUnknown()
 	}
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {

@@ -78,6 +78,7 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 // initialize gives a new room the default settings of its kind, and then the requested ones.
 func (s *Step) initialize(requested *wire.RoomSettings) {
 	s.head.CreatedAt, s.head.At = s.Now, s.Now
+	s.head.NoPublic, s.head.IndexedFrom = true, 1
 	proto.Merge(s.room.settings, s.Env.Defaults)
 	s.applySettings(requested)
 	s.head.Ephemeral = s.room.IsLobby() && !s.room.settings.Lobby.GetConversation()

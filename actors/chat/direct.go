@@ -21,17 +21,44 @@ import (
 // (Entry.OnlyFor), and their changes to shared entries are stored in Entry.Views. history.Reader.Present applies both,
 // for history and for pushes alike. Views stay private when the block ends.
 
-func init() { messageCleanups = append(messageCleanups, dropPrivateContent) }
+func init() {
+	Register((*wire.Command).GetRoomOpen, Command[*wire.RoomOpen]{
+		Access: func(s *Step, me *schema.Member) bool {
+			return s.room.isDirect() && (s.missingPeer(me) != "" || OwnMembership(s, me))
+		},
+		Handle: handleOpen,
+	})
+	messageCleanups = append(messageCleanups, dropPrivateContent)
+}
 
 // isDirect reports whether the room is the direct room of two users. Its ID is derived from theirs.
 func (r *Room) isDirect() bool { return strings.HasPrefix(r.id, wire.DirectKind+":") }
 
-// missingPeer returns the recipient of the current send command if their direct room must be opened first, or "".
+// missingPeer returns the other user of a send or room.open command if their direct room must be opened first, or "".
 func (s *Step) missingPeer(me *schema.Member) string {
 	if s.head.Members >= 2 {
 		return ""
 	}
-	return cmp.Or(s.In.Command.GetSend().User, me.Peer)
+	return cmp.Or(s.In.Command.GetSend().GetUser(), s.In.Command.GetRoomOpen().GetUser(), me.Peer)
+}
+
+// handleOpen opens a direct room and puts it into its members' lists, as a message from the caller would.
+func handleOpen(s *Step, me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
+	if s.room.settings.GetClosed() {
+		return kernel.Reject(core.Denied, "the room is closed")
+	}
+	if peer := s.missingPeer(me); peer != "" {
+		return s.openDirectRoom(peer)
+	}
+	blocked, known := s.isBlocked(me)
+	if s.Out.Wait = !known; !known {
+		return kernel.Reply{}
+	}
+	if wait, r := relistDirectRoom(s, me, blocked); wait || !r.OK() {
+		s.Out.Wait = wait
+		return r
+	}
+	return s.ReplyWithState()
 }
 
 // undoneMessages is about how many messages it takes to open a direct room and discard it again.

@@ -37,7 +37,8 @@
 //	settings.go, document/      settings and the document
 //	catalog/                    how a room appears in a list of rooms
 //	locks/                      the settings that clients cannot choose
-//	read.go, push.go, unread/   read positions and push rounds
+//	read.go, unread/, threads/  read positions, unread counts, threads and their indexes
+//	push.go                     push rounds
 //	receipts.go, receipts/      delivery and read receipts
 //	direct.go                   direct rooms and blocks
 //	lists.go, erase.go          messages to and from conversation lists; erasing a user

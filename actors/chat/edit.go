@@ -198,6 +198,11 @@ func (s *Step) removeMessage(e *schema.Entry, expired bool) {
 	for _, cleanup := range messageCleanups {
 		cleanup(s, e)
 	}
+	if expired {
+		unindexExpired(s, e)
+	} else {
+		indexDeletion(s, e)
+	}
 	if (!expired || mayAwaitPush(s, e)) && e.Counts() && s.causesPush(e.Message.Mentions) {
 		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)
 	}

@@ -70,6 +70,11 @@ func (s *Step) End() {
 	if h.Search != nil {
 		search.DeleteAll(s.deleteRows)
 	}
+	for _, span := range schema.IndexRanges {
+		if h.HasIndexes {
+			s.deleteRows(span[0], span[1])
+		}
+	}
 	ephemeral, reserved := h.Ephemeral, reservedUntil(s)
 	s.room.reset()
 	h.EndedAt, h.Ephemeral, h.ReservedUntil, s.Effects.RevokedAll = s.Now, ephemeral, reserved, true

@@ -66,6 +66,9 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		s.Write(schema.MemberRow(user), m)
 	} else {
 		s.Write(schema.MemberRow(user), nil)
+		if m.Reactor {
+			s.Write(schema.ReactorRow(m.Number), &schema.Reactor{})
+		}
 	}
 }
 

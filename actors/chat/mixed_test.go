@@ -137,7 +137,7 @@ func (m *mixed) play(history string) {
 	for range 3 {
 		m.pass(100 * 24 * time.Hour)
 	}
-	maps.DeleteFunc(m.rows, func(at core.Row, _ []byte) bool { return strings.IndexByte("smkv", at.Kind) >= 0 })
+	maps.DeleteFunc(m.rows, func(at core.Row, _ []byte) bool { return strings.IndexByte("smNkv", at.Kind) >= 0 })
 	if head := &Restore(m.id, m.rows, 1).head; len(m.rows) != 1 || head.Bytes != 0 || head.Timer != 0 {
 		m.t.Fatalf("a log that is not kept any more leaves %d rows: %v", len(m.rows), head)
 	}

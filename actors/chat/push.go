@@ -1,6 +1,7 @@
 package chat
 
 import (
+	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
 	"muster/actors/notify"
@@ -15,7 +16,10 @@ func (s *Step) causesPush(mentions []string) bool {
 }
 
 func (s *Step) newScanner() *unread.Scanner {
-	return &unread.Scanner{Head: s.head, Rows: s.Rows, Now: s.Now, Epoch: s.room.Epoch(), MentionsOnly: s.room.Large()}
+	return &unread.Scanner{
+		Head: s.head, Rows: s.Rows, Now: s.Now, Epoch: s.room.Epoch(), MentionsOnly: s.room.Large(),
+		Title: document.Title(s.room.publicDocument(s.Rows)),
+	}
 }
 
 // runPushRound starts or continues a push round, if one is due.

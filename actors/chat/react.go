@@ -3,7 +3,6 @@ package chat
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
@@ -23,6 +22,7 @@ func init() {
 	Register((*wire.Command).GetReact, Command[*wire.React]{
 		Access: OwnMembership, Handle: handleReact, Retry: retryReact,
 	})
+	Register((*wire.Command).GetReactions, Command[*wire.Reactions]{Access: Members, Handle: handleReactions})
 	messageCleanups = append(messageCleanups, deleteReactions)
 }
 
@@ -49,21 +49,19 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
 }
 
-// storedKey returns the form of a key that the caller or the message already uses, or else the key. Keyboards differ in
-// whether they add the variation selector U+FE0F to an emoji. An earlier release may have stored both forms, so an
-// exact match comes first.
+// storedKey returns the form of a key that the caller or the message already uses, or else the key. An earlier release
+// may have stored two forms, so an exact match comes first.
 func storedKey(key string, own []string, counts []*wire.Reaction) string {
 	all := make([]string, len(counts))
 	for i, r := range counts {
 		all[i] = r.Key
 	}
-	bare := strings.ReplaceAll(key, "\ufe0f", "")
 	for _, stored := range [][]string{own, all} {
 		if slices.Contains(stored, key) {
 			return key
 		}
 		for _, other := range stored {
-			if strings.ReplaceAll(other, "\ufe0f", "") == bare {
+			if history.SameKey(other, key) {
 				return other
 			}
 		}
@@ -140,12 +138,28 @@ func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []
 	} else {
 		s.Write(at, nil)
 	}
+	if me := s.Member(s.In.User); !me.Reactor {
+		me.Reactor = true
+		s.Write(schema.MemberRow(s.In.User), me)
+		writeIndex(s, schema.ReactorRow(number), &schema.Reactor{User: s.In.User})
+	}
 	target.Message.Reactions = counts
 	for _, v := range target.Views {
 		if v.Member != number && v.Reactions != nil {
 			v.Reactions.Counts = countReaction(v.Reactions.Counts, m)
 		}
 	}
+}
+
+// handleReactions returns a page of the users who reacted to a message.
+func handleReactions(s *Step, me *schema.Member, m *wire.Reactions) kernel.Reply {
+	reader := s.reader(me)
+	target := readPinnable(reader, m.Offset)
+	if target == nil {
+		return rejectNoMessage("reactions.offset")
+	}
+	page := reader.Reactors(target, m.Key, m.After)
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Reactions{Reactions: page}}}
 }
 
 // pendingReactions returns the number of messages in the pending batch.

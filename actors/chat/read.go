@@ -1,10 +1,15 @@
 package chat
 
 import (
+	"cmp"
+	"math"
 	"slices"
+
+	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
+	"muster/actors/chat/threads"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -14,6 +19,16 @@ import (
 func init() {
 	Register((*wire.Command).GetRead, Command[*wire.Read]{
 		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleRead,
+	})
+	Register((*wire.Command).GetRoomClear, Command[*wire.RoomClear]{
+		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleClear,
+		Retry: func(s *Step, me *schema.Member, _ *wire.RoomClear, _ *kernel.DedupeRecord) kernel.Reply {
+			return replyToClear(s, me)
+		},
+	})
+	Register((*wire.Command).GetThreads, Command[*wire.Threads]{Access: Readers, Handle: handleThreads})
+	Register((*wire.Command).GetThreadRead, Command[*wire.ThreadRead]{
+		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleThreadRead,
 	})
 }
 
@@ -27,6 +42,23 @@ func handleRead(s *Step, me *schema.Member, m *wire.Read) kernel.Reply {
 		s.recordReceipt(me, 0, m.Offset)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Read{Read: s.room.summarize(s.In.User, me, s.Rows)}}}
+}
+
+// handleClear raises the first offset that the caller can read, and their read position with it.
+func handleClear(s *Step, me *schema.Member, m *wire.RoomClear) kernel.Reply {
+	if to := min(cmp.Or(m.Offset, s.head.Offset), s.head.Offset); to > me.Cleared {
+		me.Cleared = to
+		unread.MarkRead(s.head, me, s.Rows, to)
+		s.Write(schema.MemberRow(s.In.User), me)
+		s.publishFirst(max(s.head.First, s.room.firstReadable(me)), s.In.User)
+		s.publishReadPosition(me)
+	}
+	return replyToClear(s, me)
+}
+
+func replyToClear(s *Step, me *schema.Member) kernel.Reply {
+	c := s.room.summarize(s.In.User, me, s.Rows)
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomClear{RoomClear: c}}}
 }
 
 // publishReadPosition sends the caller's new read position to their notifier and to all of their devices.
@@ -69,6 +101,7 @@ func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Co
 		Room: r.id, User: m.Peer, Epoch: wire.EpochWord(r.Epoch()), Head: h.Offset,
 		Read: m.Read, Unread: unread.Count(h, m), Mentions: unread.Mentions(h, m),
 		Large: r.Large(), Ticks: r.ticks(user, rows),
+		UnreadVisible: unread.Visible(h, m, rows), Public: r.publicDocument(rows),
 	}
 	// If the receipt lags behind the read position, Acked stays 0, so the client sends an ack that updates it.
 	receipt := r.receiptOf(user, rows)
@@ -97,23 +130,128 @@ func (r *Room) lastMessage(m *schema.Member, rows core.Rows) (last *wire.RoomMes
 	switch {
 	case offset < max(r.firstReadable(m), r.head.First):
 	case private != nil:
-		last = previewOf(history.Reader{Rows: rows, Number: m.Number}.View(offset).GetMessage())
+		last = schema.Preview(history.Reader{Rows: rows, Number: m.Number}.View(offset).GetMessage())
 	default:
 		if r.preview.GetOffset() != offset {
-			r.preview = previewOf(schema.ReadEntry(rows, offset).GetMessage())
+			r.preview = schema.Preview(schema.ReadEntry(rows, offset).GetMessage())
 		}
 		last = r.preview
 	}
 	return last, uint64(sentAt)
 }
 
-// previewOf returns a message as a conversation list shows it, or nil if m is nil.
-func previewOf(m *wire.RoomMessage) *wire.RoomMessage {
-	if m == nil {
-		return nil
+func threadReader(s *Step, me *schema.Member) *threads.Reader {
+	return &threads.Reader{Reader: s.reader(me), Head: s.head, Member: me}
+}
+
+// handleThreads returns a page of threads. The host starts building the index, if that is necessary.
+func handleThreads(s *Step, me *schema.Member, m *wire.Threads) kernel.Reply {
+	if s.Out.Wait = s.room.LacksIndexes(); s.Out.Wait {
+		return kernel.Reply{}
 	}
-	return &wire.RoomMessage{
-		Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted,
-		FromErased: m.FromErased,
+	page := threadReader(s, me).List(m.Before, limits.HistoryBytes)
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Threads{Threads: page}}}
+}
+
+// handleThreadRead advances the caller's read position in a thread.
+func handleThreadRead(s *Step, me *schema.Member, m *wire.ThreadRead) kernel.Reply {
+	reader := threadReader(s, me)
+	t := reader.Thread(m.ReplyTo, m.Offset)
+	if t == nil {
+		return kernel.Reject(core.NotFound, "thread.read.reply_to: the thread does not exist")
+	}
+	if t.Read > reader.Position(m.ReplyTo) {
+		position := &schema.ThreadPosition{CreatedAt: s.head.CreatedAt, Read: t.Read}
+		writeIndex(s, schema.PositionRow(m.ReplyTo, s.memberNumber(s.In.User)), position)
+		s.publish(&wire.Push{Threads: []*wire.RoomThread{t}}, s.In.User)
+	}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ThreadRead{ThreadRead: t}}}
+}
+
+// entriesPerIndexStep is the number of entries that one step of buildIndexes reads.
+const entriesPerIndexStep = 500
+
+// LacksIndexes reports whether the room has entries from a release that did not index deletions and threads. The room
+// indexes them on its next timer.
+func (r *Room) LacksIndexes() bool { return r.Exists() && r.head.IndexedFrom != 1 }
+
+// buildIndexes indexes the next batch of such entries, newest first.
+func buildIndexes(s *Step) {
+	h := s.head
+	if !s.room.LacksIndexes() {
+		return
+	}
+	to := cmp.Or(h.IndexedFrom, h.Offset+1) - 1
+	from := to - min(to, entriesPerIndexStep) + 1
+	for _, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {
+		if indexThread(s, e, nil); e.Message.Deleted {
+			indexDeletion(s, e)
+		}
+	}
+	if h.IndexedFrom = from; from <= h.First {
+		h.IndexedFrom = 1
+		s.fetchRequired = s.fetchRequired || h.LastDeleted != 0 // subscribers have counts that are too high
+	}
+	s.Out.Unfinished = s.Out.Unfinished || s.room.LacksIndexes()
+	s.WriteHead()
+}
+
+// writeIndex stores a row of one of the kinds in schema.IndexRanges.
+func writeIndex(s *Step, at core.Row, value proto.Message) {
+	if s.Write(at, value); !s.head.HasIndexes {
+		s.head.HasIndexes = true
+		s.WriteHead()
+	}
+}
+
+// indexThread updates the index of threads for a message, whose previous threads.LastReplies are given.
+func indexThread(s *Step, parent *schema.Entry, before []uint64) {
+	after := threads.LastReplies(parent)
+	for _, offset := range before {
+		if !slices.Contains(after, offset) {
+			s.Write(schema.ThreadRow(offset), nil)
+		}
+	}
+	for _, offset := range after {
+		if !slices.Contains(before, offset) {
+			writeIndex(s, schema.ThreadRow(offset), &schema.ThreadRef{Parent: parent.Message.Offset})
+		}
+	}
+}
+
+// indexDeletion records a deleted message for unread.Visible.
+func indexDeletion(s *Step, e *schema.Entry) {
+	if !e.Counts() {
+		return
+	}
+	m, author := e.Message, uint32(0)
+	if member := s.Member(m.From); member.IsMember() && member.Read < m.Offset {
+		author = s.memberNumber(m.From)
+	}
+	at, block := schema.DeletedRow(m.Offset), &schema.DeletedBlock{}
+	s.ReadRow(at, block)
+	unread.AddDeleted(s.head, block, m.Offset, author)
+	// One step can delete hundreds of messages, and must not write the block for each.
+	s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
+	writeIndex(s, at, block)
+}
+
+// unindexExpired deletes the index rows that are obsolete once an entry has expired.
+func unindexExpired(s *Step, e *schema.Entry) {
+	offset := e.Message.Offset
+	if !s.head.HasIndexes {
+		return
+	}
+	if (offset+1)%schema.DeletedBlockSize == 0 || offset == s.head.LastDeleted {
+		s.Write(schema.DeletedRow(offset), nil)
+	}
+	if e.Message.ReplyTo != 0 { // it may have been sent in the step in which its parent expired
+		s.Write(schema.ThreadRow(offset), nil)
+	}
+	if lastReplies := threads.LastReplies(e); len(lastReplies) > 0 {
+		for _, last := range lastReplies {
+			s.Write(schema.ThreadRow(last), nil)
+		}
+		s.deleteRows(schema.PositionRow(offset, 0), schema.PositionRow(offset, math.MaxUint32))
 	}
 }

@@ -28,6 +28,7 @@ type Room struct {
 	settings *wire.RoomSettings
 	members  map[string]*schema.Member // recently used rows, including the changes of the current step
 	preview  *wire.RoomMessage         // the last message without its body, or nil; replaced but never modified
+	public   *string                   // the public part of the document, or nil if it has not been read
 	receipts receipts.Tracker
 	idle     kernel.IdleTimer
 
@@ -81,6 +82,17 @@ func (r *Room) Large() bool { return r.head.Members > limits.LargeRoom }
 
 // Epoch identifies the log. It increases when history is lost, and when the room is created again.
 func (r *Room) Epoch() uint64 { return uint64(r.head.CreatedAt)<<16 | r.head.Generation&0xffff }
+
+// publicDocument returns the public part of the room's document.
+func (r *Room) publicDocument(rows core.Rows) string {
+	if r.head.NoPublic && r.head.Ver == 0 {
+		return ""
+	}
+	if r.public == nil {
+		r.public = new(core.Read[wire.RoomDocument](rows, schema.DocumentRow()).Public)
+	}
+	return *r.public
+}
 
 // rejectUnknown is the reply if the room does not exist, or the caller may not know that it does.
 func (r *Room) rejectUnknown() kernel.Reply {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"muster/actors/chat/schema"
+	"muster/actors/chat/threads"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
 	"muster/actors/files"
@@ -132,7 +133,9 @@ func (s *Step) linkReply(me *schema.Member, reply *schema.Entry) {
 	if parent == nil || !parent.IsMessage() || s.reader(me).Hidden(parent) {
 		return
 	}
+	before := threads.LastReplies(parent)
 	parent.LinkReply(reply, s.Member(reply.OnlyFor).Number)
+	indexThread(s, parent, before)
 	s.Write(schema.EntryRow(parent.Message.Offset), parent)
 }
 

@@ -158,6 +158,7 @@ func (s *Step) patchDocument(patches *wire.RoomDocument, role schema.Role) kerne
 	r := document.Patch(d, patches, role)
 	if r.OK() {
 		s.Write(schema.DocumentRow(), d)
+		s.room.public, s.head.NoPublic = new(d.Public), d.Public == ""
 	}
 	return r
 }

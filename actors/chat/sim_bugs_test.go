@@ -62,7 +62,9 @@ func (a aged) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) 
 	a.Rows.Each(from, to, func(at core.Row, read func(proto.Message)) bool {
 		return visit(at, func(m proto.Message) {
 			read(m)
-			m.(*schema.Entry).Message.At -= 10_000
+			if e, ok := m.(*schema.Entry); ok {
+				e.Message.At -= 10_000
+			}
 		})
 	})
 }

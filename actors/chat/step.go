@@ -155,7 +155,7 @@ func (s *Step) Write(at core.Row, v proto.Message) {
 		delete(s.room.members, at.ID)
 	}
 	if e, ok := v.(*schema.Entry); ok && at.Offset == s.head.LastMessage {
-		s.room.preview = previewOf(e.Message)
+		s.room.preview = schema.Preview(e.Message)
 	}
 }
 

@@ -32,6 +32,7 @@ func (s *Step) handleTimer() {
 	}
 	s.announceReactions(nil, false)
 	s.expireStreams()
+	buildIndexes(s)
 	s.runPushRound()
 }
 

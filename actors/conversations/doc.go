@@ -7,7 +7,8 @@
 // # Reading order
 //
 //	conversations.proto  the rows
-//	list.go              the actor, memberships and settings
+//	list.go              the actor and memberships
+//	settings.go          the settings of a conversation; notification levels and quiet hours
 //	quotas.go            how many rooms a user can have, be added to and create
 //	scheduled.go         scheduled messages
 package conversations

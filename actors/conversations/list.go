@@ -29,6 +29,8 @@ type Env struct {
 	IsContact      func(other string) bool
 	AwaitsContacts func() bool
 	Quotas         *Quotas
+	// Zone returns the time zone with a name, or nil if there is none.
+	Zone func(name string) *time.Location
 }
 
 // Effects is a list's Output.Effects.
@@ -42,6 +44,7 @@ const (
 	OfLeft         = 'l' // by room: the room is not in the list, but it still names the user
 	OfCreated      = 'o' // by room: the user created the room, and it has not ended
 	OfScheduled    = 'q' // by client ID
+	OfSettings     = 'n' // the user's notification settings
 )
 
 func conversationRow(room string) core.Row { return core.Row{Kind: OfConversation, ID: room} }
@@ -103,7 +106,11 @@ func (l *list) handleCommand(now time.Time, in *kernel.Input, rows core.Rows, ou
 	case c.GetConversations() != nil:
 		return listConversations(rows)
 	case c.GetConversation() != nil:
-		return l.changeSettings(c.GetConversation(), rows, out)
+		return l.changeSettings(now, c.GetConversation(), rows, out)
+	case c.GetNotifications() != nil:
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Notifications{Notifications: Notifications(rows)}}}
+	case c.GetNotificationsSet() != nil:
+		return l.setNotifications(c.GetNotificationsSet(), kernel.EnvOf[Env](in), out)
 	case c.GetScheduled() != nil:
 		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.handleScheduled(in) })
 	}
@@ -114,6 +121,10 @@ func (l *list) handleCommand(now time.Time, in *kernel.Input, rows core.Rows, ou
 func (l *list) answerRetry(now time.Time, c *wire.Command, rows core.Rows, out *kernel.Output) kernel.Reply {
 	if m := c.GetScheduled(); m != nil {
 		return l.withSchedule(now, rows, out, func(s *schedule) kernel.Reply { return s.page(m) })
+	}
+	if c.GetNotificationsSet() != nil {
+		settings := Notifications(rows)
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_NotificationsSet{NotificationsSet: settings}}}
 	}
 	return kernel.Reply{}
 }
@@ -182,28 +193,4 @@ func (l *list) readConversation(room string, m *schema.Message, env *Env, rows c
 		rows.Get(core.Row{Kind: OfLeft, ID: room}, c)
 	}
 	return c, false
-}
-
-// changeSettings updates the user's settings for a conversation and publishes them to all of their devices.
-func (l *list) changeSettings(m *wire.ConversationSet, rows core.Rows, out *kernel.Output) kernel.Reply {
-	c, room := &Conversation{}, m.Room
-	if m.User != "" {
-		room = wire.DirectRoom(l.user, m.User)
-	}
-	if !rows.Get(conversationRow(room), c) {
-		return kernel.Reject(core.NotFound, "there is no room %s", room)
-	}
-	if m.MutedUntil != nil {
-		c.Settings.MutedUntil = *m.MutedUntil
-	}
-	if m.Hidden != nil {
-		c.Settings.Hidden = *m.Hidden
-	}
-	if m.Marked != nil {
-		c.Settings.Marked = *m.Marked
-	}
-	out.Writes = append(out.Writes, core.Put{Row: conversationRow(room), Value: c})
-	push := &wire.Push{Conversations: []*wire.Conversation{{Room: room, Settings: c.Settings}}}
-	out.Publishes = []kernel.Publish{{Users: []string{l.user}, Push: push}}
-	return kernel.Reply{}
 }

@@ -17,6 +17,7 @@ import (
 	"muster/actors/match"
 	"muster/actors/notify"
 	"muster/actors/presence"
+	"muster/actors/profiles"
 	"muster/actors/reports"
 	"muster/actors/row"
 	"muster/clients/wire"
@@ -100,7 +101,7 @@ var Kinds = []*Kind{
 	OutboxEntry,
 	SenderFloor,
 
-	// A user's conversation list, notifier and seats.
+	// A user's conversation list, public profile, notifier and seats.
 	{Name: "conversation", Place: durable(chat.ListKind, conversations.OfConversation),
 		Value: &conversations.Conversation{}, Erasure: WithOwner, Names: "$owner", Export: "$owner"},
 	{Name: "room reference", Place: durable(chat.ListKind, conversations.OfLeft),
@@ -111,6 +112,10 @@ var Kinds = []*Kind{
 		Value: &conversations.Usage{}, Erasure: WithOwner, Names: "$owner"},
 	{Name: "scheduled message", Place: durable(chat.ListKind, conversations.OfScheduled),
 		Value: &schema.Scheduled{}, Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "notification settings", Place: durable(chat.ListKind, conversations.OfSettings),
+		Value: &wire.NotificationSettings{}, Erasure: WithOwner, Names: "$owner", Export: "$owner"},
+	{Name: "public profile", Place: durable(profiles.KindName, kernel.OfHead), Value: &profiles.Stored{},
+		Erasure: WithOwner, Names: "$owner", Export: "$owner"},
 	{Name: "notifier", Place: durable(notify.NotifierKind, kernel.OfHead), Value: &notify.Head{},
 		Erasure: WithOwner, Names: "$owner"},
 	{Name: "push decision", Place: durable(notify.NotifierKind, 'D'), Value: &notify.Decision{},
@@ -132,6 +137,10 @@ var Kinds = []*Kind{
 		Names: "from user mentions only_for", Export: "from"},
 	{Name: "stream tail", Place: room(schema.OfTail), Value: &schema.StreamTail{}, Erasure: ByActor},
 	{Name: "reactions", Place: room(schema.OfReactions), Value: &schema.ReactionKeys{}, Erasure: ByActor},
+	{Name: "reactor", Place: room(schema.OfReactor), Value: &schema.Reactor{}, Erasure: ByActor, Names: "user"},
+	{Name: "deleted messages", Place: room(schema.OfDeleted), Value: &schema.DeletedBlock{}, Erasure: Anonymous},
+	{Name: "thread", Place: room(schema.OfThread), Value: &schema.ThreadRef{}, Erasure: Anonymous},
+	{Name: "thread position", Place: room(schema.OfPosition), Value: &schema.ThreadPosition{}, Erasure: Anonymous},
 	{Name: "receipts", Place: room(schema.OfReceipts), Value: &receipts.Receipts{}, Erasure: ByActor, Names: "user"},
 	{Name: "search segment", Place: room(search.OfSegment), Value: &search.Segment{}, Erasure: ByActor},
 	{Name: "search page", Place: room(search.OfPage), Value: &search.Page{}, Erasure: ByActor},

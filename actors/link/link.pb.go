@@ -240,6 +240,7 @@ type Up struct {
 	//	*Up_TransferDone
 	//	*Up_Handover
 	//	*Up_Follow
+	//	*Up_ProfileLookup
 	//	*Up_Listed
 	//	*Up_ListWanted
 	Body          isUp_Body `protobuf_oneof:"body"`
@@ -461,6 +462,15 @@ func (x *Up) GetFollow() *Follow {
 	return nil
 }
 
+func (x *Up) GetProfileLookup() *ProfileLookup {
+	if x != nil {
+		if x, ok := x.Body.(*Up_ProfileLookup); ok {
+			return x.ProfileLookup
+		}
+	}
+	return nil
+}
+
 func (x *Up) GetListed() *Listed {
 	if x != nil {
 		if x, ok := x.Body.(*Up_Listed); ok {
@@ -543,6 +553,10 @@ type Up_Follow struct {
 	Follow *Follow `protobuf:"bytes,24,opt,name=follow,proto3,oneof"`
 }
 
+type Up_ProfileLookup struct {
+	ProfileLookup *ProfileLookup `protobuf:"bytes,155,opt,name=profile_lookup,json=profileLookup,proto3,oneof"` // from another shard
+}
+
 type Up_Listed struct {
 	Listed *Listed `protobuf:"bytes,40,opt,name=listed,proto3,oneof"` // from another shard, too
 }
@@ -581,6 +595,8 @@ func (*Up_Handover) isUp_Body() {}
 
 func (*Up_Follow) isUp_Body() {}
 
+func (*Up_ProfileLookup) isUp_Body() {}
+
 func (*Up_Listed) isUp_Body() {}
 
 func (*Up_ListWanted) isUp_Body() {}
@@ -614,6 +630,8 @@ type Down struct {
 	//	*Down_Said
 	//	*Down_Following
 	//	*Down_Admission
+	//	*Down_Profile
+	//	*Down_Cast
 	//	*Down_ChannelEvent
 	//	*Down_Relay
 	Body          isDown_Body `protobuf_oneof:"body"`
@@ -862,6 +880,24 @@ func (x *Down) GetAdmission() *Admission {
 	return nil
 }
 
+func (x *Down) GetProfile() *ProfileChange {
+	if x != nil {
+		if x, ok := x.Body.(*Down_Profile); ok {
+			return x.Profile
+		}
+	}
+	return nil
+}
+
+func (x *Down) GetCast() *EphemeralCast {
+	if x != nil {
+		if x, ok := x.Body.(*Down_Cast); ok {
+			return x.Cast
+		}
+	}
+	return nil
+}
+
 func (x *Down) GetChannelEvent() *ChannelEvent {
 	if x != nil {
 		if x, ok := x.Body.(*Down_ChannelEvent); ok {
@@ -956,6 +992,14 @@ type Down_Admission struct {
 	Admission *Admission `protobuf:"bytes,27,opt,name=admission,proto3,oneof"`
 }
 
+type Down_Profile struct {
+	Profile *ProfileChange `protobuf:"bytes,155,opt,name=profile,proto3,oneof"`
+}
+
+type Down_Cast struct {
+	Cast *EphemeralCast `protobuf:"bytes,156,opt,name=cast,proto3,oneof"`
+}
+
 type Down_ChannelEvent struct {
 	ChannelEvent *ChannelEvent `protobuf:"bytes,90,opt,name=channel_event,json=channelEvent,proto3,oneof"`
 }
@@ -999,6 +1043,10 @@ func (*Down_Said) isDown_Body() {}
 func (*Down_Following) isDown_Body() {}
 
 func (*Down_Admission) isDown_Body() {}
+
+func (*Down_Profile) isDown_Body() {}
+
+func (*Down_Cast) isDown_Body() {}
 
 func (*Down_ChannelEvent) isDown_Body() {}
 
@@ -7215,6 +7263,348 @@ func (x *Admission) GetExpelled() []string {
 	return nil
 }
 
+// ProfilesQuery reads the committed profiles of some users of a shard.
+type ProfilesQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Users         []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfilesQuery) Reset() {
+	*x = ProfilesQuery{}
+	mi := &file_actors_link_link_proto_msgTypes[67]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfilesQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfilesQuery) ProtoMessage() {}
+
+func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[67]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
+func (*ProfilesQuery) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+}
+
+func (x *ProfilesQuery) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+// ProfileChange goes to every edge node after a profile has changed or was erased.
+type ProfileChange struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	Profile       *wire.Profile          `protobuf:"bytes,2,opt,name=profile,proto3" json:"profile,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfileChange) Reset() {
+	*x = ProfileChange{}
+	mi := &file_actors_link_link_proto_msgTypes[68]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfileChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfileChange) ProtoMessage() {}
+
+func (x *ProfileChange) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[68]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
+func (*ProfileChange) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+}
+
+func (x *ProfileChange) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *ProfileChange) GetProfile() *wire.Profile {
+	if x != nil {
+		return x.Profile
+	}
+	return nil
+}
+
+// TokenProfile offers the profile in the token of a session that has just been attached.
+type TokenProfile struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Profile       *wire.Profile          `protobuf:"bytes,1,opt,name=profile,proto3" json:"profile,omitempty"`
+	Iat           int64                  `protobuf:"varint,2,opt,name=iat,proto3" json:"iat,omitempty"` // Unix seconds; 0 if the token has none
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TokenProfile) Reset() {
+	*x = TokenProfile{}
+	mi := &file_actors_link_link_proto_msgTypes[69]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TokenProfile) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TokenProfile) ProtoMessage() {}
+
+func (x *TokenProfile) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[69]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TokenProfile.ProtoReflect.Descriptor instead.
+func (*TokenProfile) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+}
+
+func (x *TokenProfile) GetProfile() *wire.Profile {
+	if x != nil {
+		return x.Profile
+	}
+	return nil
+}
+
+func (x *TokenProfile) GetIat() int64 {
+	if x != nil {
+		return x.Iat
+	}
+	return 0
+}
+
+// ProfileLookup requests a profile from another shard, or answers that request. Either can get lost.
+type ProfileLookup struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // the shard that asks
+	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
+	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	Profile       *wire.Profile          `protobuf:"bytes,4,opt,name=profile,proto3" json:"profile,omitempty"` // set in the answer
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfileLookup) Reset() {
+	*x = ProfileLookup{}
+	mi := &file_actors_link_link_proto_msgTypes[70]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfileLookup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfileLookup) ProtoMessage() {}
+
+func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[70]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfileLookup.ProtoReflect.Descriptor instead.
+func (*ProfileLookup) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+}
+
+func (x *ProfileLookup) GetSource() uint32 {
+	if x != nil {
+		return x.Source
+	}
+	return 0
+}
+
+func (x *ProfileLookup) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *ProfileLookup) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ProfileLookup) GetProfile() *wire.Profile {
+	if x != nil {
+		return x.Profile
+	}
+	return nil
+}
+
+// ShownUsers asks which of some users a viewer can see in any of some rooms of a shard.
+type ShownUsers struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Viewer        string                 `protobuf:"bytes,1,opt,name=viewer,proto3" json:"viewer,omitempty"`
+	Rooms         []string               `protobuf:"bytes,2,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	Users         []string               `protobuf:"bytes,3,rep,name=users,proto3" json:"users,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ShownUsers) Reset() {
+	*x = ShownUsers{}
+	mi := &file_actors_link_link_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ShownUsers) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ShownUsers) ProtoMessage() {}
+
+func (x *ShownUsers) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ShownUsers.ProtoReflect.Descriptor instead.
+func (*ShownUsers) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *ShownUsers) GetViewer() string {
+	if x != nil {
+		return x.Viewer
+	}
+	return ""
+}
+
+func (x *ShownUsers) GetRooms() []string {
+	if x != nil {
+		return x.Rooms
+	}
+	return nil
+}
+
+func (x *ShownUsers) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+// EphemeralCast is a cast in an ephemeral room. It is not a RoomSaid, because older edge nodes would ignore has_sight.
+type EphemeralCast struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	Cast          *wire.CastPush         `protobuf:"bytes,2,opt,name=cast,proto3" json:"cast,omitempty"`
+	HasSight      bool                   `protobuf:"varint,3,opt,name=has_sight,json=hasSight,proto3" json:"has_sight,omitempty"` // not everyone may see the sender; see Occupant.sight
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *EphemeralCast) Reset() {
+	*x = EphemeralCast{}
+	mi := &file_actors_link_link_proto_msgTypes[72]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *EphemeralCast) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*EphemeralCast) ProtoMessage() {}
+
+func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[72]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use EphemeralCast.ProtoReflect.Descriptor instead.
+func (*EphemeralCast) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+}
+
+func (x *EphemeralCast) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *EphemeralCast) GetCast() *wire.CastPush {
+	if x != nil {
+		return x.Cast
+	}
+	return nil
+}
+
+func (x *EphemeralCast) GetHasSight() bool {
+	if x != nil {
+		return x.HasSight
+	}
+	return false
+}
+
 // ListWanted is a directory's wish to hear of a shard's listed lobbies, once a second. Listed answers it.
 type ListWanted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7226,7 +7616,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7238,7 +7628,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7251,7 +7641,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -7283,7 +7673,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7295,7 +7685,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7308,7 +7698,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -7365,7 +7755,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7377,7 +7767,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7390,7 +7780,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Listing) GetApp() string {
@@ -7440,7 +7830,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7452,7 +7842,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7465,7 +7855,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Find) GetUser() string {
@@ -7580,7 +7970,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7592,7 +7982,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7605,7 +7995,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -7647,7 +8037,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7659,7 +8049,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7672,7 +8062,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Found) GetRoom() string {
@@ -7712,7 +8102,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7724,7 +8114,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7737,7 +8127,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -7801,7 +8191,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7813,7 +8203,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7826,7 +8216,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -7862,7 +8252,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7874,7 +8264,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7887,7 +8277,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Channel) GetRoom() string {
@@ -7939,6 +8329,10 @@ type Ask struct {
 	//	*Ask_Consent
 	//	*Ask_Viewers
 	//	*Ask_Vapid
+	//	*Ask_Profiles
+	//	*Ask_TokenProfile
+	//	*Ask_Shown
+	//	*Ask_Cast
 	//	*Ask_Channels
 	//	*Ask_Trigger
 	//	*Ask_Erased
@@ -7959,7 +8353,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7971,7 +8365,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7984,7 +8378,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -8127,6 +8521,42 @@ func (x *Ask) GetVapid() *Vapid {
 	if x != nil {
 		if x, ok := x.What.(*Ask_Vapid); ok {
 			return x.Vapid
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetProfiles() *ProfilesQuery {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Profiles); ok {
+			return x.Profiles
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetTokenProfile() *TokenProfile {
+	if x != nil {
+		if x, ok := x.What.(*Ask_TokenProfile); ok {
+			return x.TokenProfile
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetShown() *ShownUsers {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Shown); ok {
+			return x.Shown
+		}
+	}
+	return nil
+}
+
+func (x *Ask) GetCast() *wire.CastPush {
+	if x != nil {
+		if x, ok := x.What.(*Ask_Cast); ok {
+			return x.Cast
 		}
 	}
 	return nil
@@ -8305,6 +8735,22 @@ type Ask_Vapid struct {
 	Vapid *Vapid `protobuf:"bytes,22,opt,name=vapid,proto3,oneof"`
 }
 
+type Ask_Profiles struct {
+	Profiles *ProfilesQuery `protobuf:"bytes,155,opt,name=profiles,proto3,oneof"`
+}
+
+type Ask_TokenProfile struct {
+	TokenProfile *TokenProfile `protobuf:"bytes,156,opt,name=token_profile,json=tokenProfile,proto3,oneof"`
+}
+
+type Ask_Shown struct {
+	Shown *ShownUsers `protobuf:"bytes,157,opt,name=shown,proto3,oneof"`
+}
+
+type Ask_Cast struct {
+	Cast *wire.CastPush `protobuf:"bytes,158,opt,name=cast,proto3,oneof"` // to an ephemeral room
+}
+
 type Ask_Channels struct {
 	Channels *ChannelQuery `protobuf:"bytes,90,opt,name=channels,proto3,oneof"`
 }
@@ -8383,6 +8829,14 @@ func (*Ask_Viewers) isAsk_What() {}
 
 func (*Ask_Vapid) isAsk_What() {}
 
+func (*Ask_Profiles) isAsk_What() {}
+
+func (*Ask_TokenProfile) isAsk_What() {}
+
+func (*Ask_Shown) isAsk_What() {}
+
+func (*Ask_Cast) isAsk_What() {}
+
 func (*Ask_Channels) isAsk_What() {}
 
 func (*Ask_Trigger) isAsk_What() {}
@@ -8423,7 +8877,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8435,7 +8889,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8448,7 +8902,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -8485,7 +8939,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8497,7 +8951,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8510,7 +8964,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -8558,7 +9012,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8570,7 +9024,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8583,7 +9037,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Relay) GetEdge() string {
@@ -8671,7 +9125,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8683,7 +9137,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8696,7 +9150,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Post) GetApp() string {
@@ -8752,7 +9206,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8764,7 +9218,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8777,7 +9231,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -8809,7 +9263,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8821,7 +9275,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8834,7 +9288,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Counted) GetApp() string {
@@ -8899,7 +9353,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8911,7 +9365,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8924,7 +9378,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Bearer) GetUser() string {
@@ -8966,7 +9420,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8978,7 +9432,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8991,7 +9445,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *Erased) GetUser() string {
@@ -9019,7 +9473,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9031,7 +9485,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9044,7 +9498,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -9071,7 +9525,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9083,7 +9537,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9096,7 +9550,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -9116,7 +9570,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9128,7 +9582,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9141,7 +9595,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -9170,7 +9624,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9182,7 +9636,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9195,7 +9649,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -9231,7 +9685,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9243,7 +9697,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9256,7 +9710,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Consent) GetBy() string {
@@ -9292,7 +9746,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9304,7 +9758,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9317,7 +9771,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Party) GetRoom() string {
@@ -9351,7 +9805,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9363,7 +9817,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9376,7 +9830,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Companion) GetUser() string {
@@ -9404,7 +9858,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9416,7 +9870,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9429,7 +9883,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Naming) GetUser() string {
@@ -9458,7 +9912,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9470,7 +9924,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9483,7 +9937,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -9518,7 +9972,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9530,7 +9984,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9543,7 +9997,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -9578,7 +10032,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9590,7 +10044,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9603,7 +10057,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -9638,7 +10092,7 @@ type LettersPage struct {
 
 func (x *LettersPage) Reset() {
 	*x = LettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9650,7 +10104,7 @@ func (x *LettersPage) String() string {
 func (*LettersPage) ProtoMessage() {}
 
 func (x *LettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9663,7 +10117,7 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
 func (*LettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *LettersPage) GetAfter() uint64 {
@@ -9698,7 +10152,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9710,7 +10164,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9723,7 +10177,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -9800,7 +10254,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9812,7 +10266,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9825,7 +10279,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -9859,7 +10313,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9871,7 +10325,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9884,7 +10338,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Explain) GetUser() string {
@@ -9902,43 +10356,46 @@ func (x *Explain) GetWatcher() string {
 }
 
 type Answer struct {
-	state            protoimpl.MessageState `protogen:"open.v1"`
-	Call             uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
-	Code             Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
-	Message          string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	Rows             []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online page, in id order
-	Counts           map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, rows …
-	Json             string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // explain: a document
-	Contacts         []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
-	More             bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
-	Events           []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
-	First            uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`           // the oldest event kept; a cursor before it has missed some
-	Last             uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`             // events: the newest there is, 0: none ever
-	Generation       uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
-	Sights           []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
-	After            string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
-	Unwilling        []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
-	Friends          []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
-	Viewers          *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
-	Vapid            *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
-	Files            []*wire.Attachment     `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"` // uploads
-	Found            *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
-	Work             uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
-	RoomsExhausted   bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
-	LobbiesExhausted bool                   `protobuf:"varint,43,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"`
-	Rooms            []*wire.RoomSummary    `protobuf:"bytes,175,rep,name=rooms,proto3" json:"rooms,omitempty"` // see RoomQuery
-	Party            []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
-	Channels         []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
-	Self             *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
-	Counted          []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
-	Edges            []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: those that it has links with
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"open.v1"`
+	Call               uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
+	Code               Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
+	Message            string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Rows               []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online page, in id order
+	Counts             map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, rows …
+	Json               string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // explain: a document
+	Contacts           []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
+	More               bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
+	Events             []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
+	First              uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`           // the oldest event kept; a cursor before it has missed some
+	Last               uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`             // events: the newest there is, 0: none ever
+	Generation         uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
+	Sights             []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
+	After              string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
+	Unwilling          []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
+	Friends            []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
+	Viewers            *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
+	Vapid              *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
+	Files              []*wire.Attachment     `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"`                                                       // uploads
+	Profiles           []*wire.Profile        `protobuf:"bytes,155,rep,name=profiles,proto3" json:"profiles,omitempty"`                                                 // one for each requested user
+	Shown              []string               `protobuf:"bytes,156,rep,name=shown,proto3" json:"shown,omitempty"`                                                       // see ShownUsers
+	ShownUnlessBlocked []string               `protobuf:"bytes,157,rep,name=shown_unless_blocked,json=shownUnlessBlocked,proto3" json:"shown_unless_blocked,omitempty"` // occupants who have a sight
+	Found              *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
+	Work               uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
+	RoomsExhausted     bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
+	LobbiesExhausted   bool                   `protobuf:"varint,43,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"`
+	Rooms              []*wire.RoomSummary    `protobuf:"bytes,175,rep,name=rooms,proto3" json:"rooms,omitempty"` // see RoomQuery
+	Party              []*Companion           `protobuf:"bytes,60,rep,name=party,proto3" json:"party,omitempty"`
+	Channels           []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
+	Self               *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
+	Counted            []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
+	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: those that it has links with
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9950,7 +10407,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9963,7 +10420,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -10099,6 +10556,27 @@ func (x *Answer) GetFiles() []*wire.Attachment {
 	return nil
 }
 
+func (x *Answer) GetProfiles() []*wire.Profile {
+	if x != nil {
+		return x.Profiles
+	}
+	return nil
+}
+
+func (x *Answer) GetShown() []string {
+	if x != nil {
+		return x.Shown
+	}
+	return nil
+}
+
+func (x *Answer) GetShownUnlessBlocked() []string {
+	if x != nil {
+		return x.ShownUnlessBlocked
+	}
+	return nil
+}
+
 func (x *Answer) GetFound() *Found {
 	if x != nil {
 		return x.Found
@@ -10173,7 +10651,7 @@ var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xea\a\n" +
+	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xb0\b\n" +
 	"\x02Up\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x14\n" +
@@ -10196,11 +10674,12 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\btransfer\x18\x15 \x01(\v2\x15.muster.link.TransferH\x00R\btransfer\x12@\n" +
 	"\rtransfer_done\x18\x16 \x01(\v2\x19.muster.link.TransferDoneH\x00R\ftransferDone\x123\n" +
 	"\bhandover\x18\x17 \x01(\v2\x15.muster.link.HandoverH\x00R\bhandover\x12-\n" +
-	"\x06follow\x18\x18 \x01(\v2\x13.muster.link.FollowH\x00R\x06follow\x12-\n" +
+	"\x06follow\x18\x18 \x01(\v2\x13.muster.link.FollowH\x00R\x06follow\x12D\n" +
+	"\x0eprofile_lookup\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileLookupH\x00R\rprofileLookup\x12-\n" +
 	"\x06listed\x18( \x01(\v2\x13.muster.link.ListedH\x00R\x06listed\x12:\n" +
 	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
 	"listWantedB\x06\n" +
-	"\x04body\"\x92\t\n" +
+	"\x04body\"\xfe\t\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x10\n" +
@@ -10227,7 +10706,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\aresight\x18\x18 \x01(\v2\x14.muster.link.ResightH\x00R\aresight\x12+\n" +
 	"\x04said\x18\x19 \x01(\v2\x15.muster.link.RoomSaidH\x00R\x04said\x126\n" +
 	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowing\x126\n" +
-	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmission\x12@\n" +
+	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmission\x127\n" +
+	"\aprofile\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileChangeH\x00R\aprofile\x121\n" +
+	"\x04cast\x18\x9c\x01 \x01(\v2\x1a.muster.link.EphemeralCastH\x00R\x04cast\x12@\n" +
 	"\rchannel_event\x18Z \x01(\v2\x19.muster.link.ChannelEventH\x00R\fchannelEvent\x12*\n" +
 	"\x05relay\x18n \x01(\v2\x12.muster.link.RelayH\x00R\x05relayB\x06\n" +
 	"\x04body\";\n" +
@@ -10779,7 +11260,29 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12\x1a\n" +
 	"\badmitted\x18\x03 \x03(\tR\badmitted\x12\x1a\n" +
-	"\bexpelled\x18\x04 \x03(\tR\bexpelled\".\n" +
+	"\bexpelled\x18\x04 \x03(\tR\bexpelled\"%\n" +
+	"\rProfilesQuery\x12\x14\n" +
+	"\x05users\x18\x01 \x03(\tR\x05users\"O\n" +
+	"\rProfileChange\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12,\n" +
+	"\aprofile\x18\x02 \x01(\v2\x12.muster.v1.ProfileR\aprofile\"N\n" +
+	"\fTokenProfile\x12,\n" +
+	"\aprofile\x18\x01 \x01(\v2\x12.muster.v1.ProfileR\aprofile\x12\x10\n" +
+	"\x03iat\x18\x02 \x01(\x03R\x03iat\"{\n" +
+	"\rProfileLookup\x12\x16\n" +
+	"\x06source\x18\x01 \x01(\rR\x06source\x12\x10\n" +
+	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12,\n" +
+	"\aprofile\x18\x04 \x01(\v2\x12.muster.v1.ProfileR\aprofile\"P\n" +
+	"\n" +
+	"ShownUsers\x12\x16\n" +
+	"\x06viewer\x18\x01 \x01(\tR\x06viewer\x12\x14\n" +
+	"\x05rooms\x18\x02 \x03(\tR\x05rooms\x12\x14\n" +
+	"\x05users\x18\x03 \x03(\tR\x05users\"g\n" +
+	"\rEphemeralCast\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12'\n" +
+	"\x04cast\x18\x02 \x01(\v2\x13.muster.v1.CastPushR\x04cast\x12\x1b\n" +
+	"\thas_sight\x18\x03 \x01(\bR\bhasSight\".\n" +
 	"\n" +
 	"ListWanted\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\rR\x02by\x12\x10\n" +
@@ -10830,7 +11333,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\xc1\t\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\x9d\v\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -10848,7 +11351,11 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
 	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
 	"\aviewers\x18\x15 \x01(\tH\x00R\aviewers\x12*\n" +
-	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x127\n" +
+	"\x05vapid\x18\x16 \x01(\v2\x12.muster.link.VapidH\x00R\x05vapid\x129\n" +
+	"\bprofiles\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfilesQueryH\x00R\bprofiles\x12A\n" +
+	"\rtoken_profile\x18\x9c\x01 \x01(\v2\x19.muster.link.TokenProfileH\x00R\ftokenProfile\x120\n" +
+	"\x05shown\x18\x9d\x01 \x01(\v2\x17.muster.link.ShownUsersH\x00R\x05shown\x12*\n" +
+	"\x04cast\x18\x9e\x01 \x01(\v2\x13.muster.v1.CastPushH\x00R\x04cast\x127\n" +
 	"\bchannels\x18Z \x01(\v2\x19.muster.link.ChannelQueryH\x00R\bchannels\x125\n" +
 	"\atrigger\x18[ \x01(\v2\x19.muster.link.ChannelEventH\x00R\atrigger\x12-\n" +
 	"\x06erased\x18\x1e \x01(\v2\x13.muster.link.ErasedH\x00R\x06erased\x12-\n" +
@@ -10968,7 +11475,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xcf\b\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xca\t\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -10991,7 +11498,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12,\n" +
-	"\x05files\x18\xbe\x01 \x03(\v2\x15.muster.v1.AttachmentR\x05files\x12(\n" +
+	"\x05files\x18\xbe\x01 \x03(\v2\x15.muster.v1.AttachmentR\x05files\x12/\n" +
+	"\bprofiles\x18\x9b\x01 \x03(\v2\x12.muster.v1.ProfileR\bprofiles\x12\x15\n" +
+	"\x05shown\x18\x9c\x01 \x03(\tR\x05shown\x121\n" +
+	"\x14shown_unless_blocked\x18\x9d\x01 \x03(\tR\x12shownUnlessBlocked\x12(\n" +
 	"\x05found\x18( \x01(\v2\x12.muster.link.FoundR\x05found\x12\x12\n" +
 	"\x04work\x18) \x01(\rR\x04work\x12'\n" +
 	"\x0frooms_exhausted\x18* \x01(\bR\x0eroomsExhausted\x12+\n" +
@@ -11065,7 +11575,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 102)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 108)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                // 0: muster.link.Code
 	(Cause)(0),               // 1: muster.link.Cause
@@ -11136,52 +11646,60 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Follow)(nil),           // 66: muster.link.Follow
 	(*Following)(nil),        // 67: muster.link.Following
 	(*Admission)(nil),        // 68: muster.link.Admission
-	(*ListWanted)(nil),       // 69: muster.link.ListWanted
-	(*Listed)(nil),           // 70: muster.link.Listed
-	(*Listing)(nil),          // 71: muster.link.Listing
-	(*Find)(nil),             // 72: muster.link.Find
-	(*Quick)(nil),            // 73: muster.link.Quick
-	(*Found)(nil),            // 74: muster.link.Found
-	(*ChannelEvent)(nil),     // 75: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),     // 76: muster.link.ChannelQuery
-	(*Channel)(nil),          // 77: muster.link.Channel
-	(*Ask)(nil),              // 78: muster.link.Ask
-	(*RoomQuery)(nil),        // 79: muster.link.RoomQuery
-	(*Uploads)(nil),          // 80: muster.link.Uploads
-	(*Relay)(nil),            // 81: muster.link.Relay
-	(*Post)(nil),             // 82: muster.link.Post
-	(*Census)(nil),           // 83: muster.link.Census
-	(*Counted)(nil),          // 84: muster.link.Counted
-	(*Bearer)(nil),           // 85: muster.link.Bearer
-	(*Erased)(nil),           // 86: muster.link.Erased
-	(*Settle)(nil),           // 87: muster.link.Settle
-	(*Vapid)(nil),            // 88: muster.link.Vapid
-	(*VapidKey)(nil),         // 89: muster.link.VapidKey
-	(*Viewers)(nil),          // 90: muster.link.Viewers
-	(*Consent)(nil),          // 91: muster.link.Consent
-	(*Party)(nil),            // 92: muster.link.Party
-	(*Companion)(nil),        // 93: muster.link.Companion
-	(*Naming)(nil),           // 94: muster.link.Naming
-	(*Sights)(nil),           // 95: muster.link.Sights
-	(*ContactsPage)(nil),     // 96: muster.link.ContactsPage
-	(*EventsPage)(nil),       // 97: muster.link.EventsPage
-	(*LettersPage)(nil),      // 98: muster.link.LettersPage
-	(*Event)(nil),            // 99: muster.link.Event
-	(*OnlinePage)(nil),       // 100: muster.link.OnlinePage
-	(*Explain)(nil),          // 101: muster.link.Explain
-	(*Answer)(nil),           // 102: muster.link.Answer
-	nil,                      // 103: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),     // 104: muster.v1.Command
-	(*wire.RoomMessage)(nil), // 105: muster.v1.RoomMessage
-	(*wire.Reply)(nil),       // 106: muster.v1.Reply
-	(*wire.Push)(nil),        // 107: muster.v1.Push
-	(*wire.ListedLobby)(nil), // 108: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),   // 109: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),    // 110: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),   // 111: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),    // 112: muster.v1.RoomList
-	(*wire.Attachment)(nil),  // 113: muster.v1.Attachment
-	(*wire.RoomSummary)(nil), // 114: muster.v1.RoomSummary
+	(*ProfilesQuery)(nil),    // 69: muster.link.ProfilesQuery
+	(*ProfileChange)(nil),    // 70: muster.link.ProfileChange
+	(*TokenProfile)(nil),     // 71: muster.link.TokenProfile
+	(*ProfileLookup)(nil),    // 72: muster.link.ProfileLookup
+	(*ShownUsers)(nil),       // 73: muster.link.ShownUsers
+	(*EphemeralCast)(nil),    // 74: muster.link.EphemeralCast
+	(*ListWanted)(nil),       // 75: muster.link.ListWanted
+	(*Listed)(nil),           // 76: muster.link.Listed
+	(*Listing)(nil),          // 77: muster.link.Listing
+	(*Find)(nil),             // 78: muster.link.Find
+	(*Quick)(nil),            // 79: muster.link.Quick
+	(*Found)(nil),            // 80: muster.link.Found
+	(*ChannelEvent)(nil),     // 81: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),     // 82: muster.link.ChannelQuery
+	(*Channel)(nil),          // 83: muster.link.Channel
+	(*Ask)(nil),              // 84: muster.link.Ask
+	(*RoomQuery)(nil),        // 85: muster.link.RoomQuery
+	(*Uploads)(nil),          // 86: muster.link.Uploads
+	(*Relay)(nil),            // 87: muster.link.Relay
+	(*Post)(nil),             // 88: muster.link.Post
+	(*Census)(nil),           // 89: muster.link.Census
+	(*Counted)(nil),          // 90: muster.link.Counted
+	(*Bearer)(nil),           // 91: muster.link.Bearer
+	(*Erased)(nil),           // 92: muster.link.Erased
+	(*Settle)(nil),           // 93: muster.link.Settle
+	(*Vapid)(nil),            // 94: muster.link.Vapid
+	(*VapidKey)(nil),         // 95: muster.link.VapidKey
+	(*Viewers)(nil),          // 96: muster.link.Viewers
+	(*Consent)(nil),          // 97: muster.link.Consent
+	(*Party)(nil),            // 98: muster.link.Party
+	(*Companion)(nil),        // 99: muster.link.Companion
+	(*Naming)(nil),           // 100: muster.link.Naming
+	(*Sights)(nil),           // 101: muster.link.Sights
+	(*ContactsPage)(nil),     // 102: muster.link.ContactsPage
+	(*EventsPage)(nil),       // 103: muster.link.EventsPage
+	(*LettersPage)(nil),      // 104: muster.link.LettersPage
+	(*Event)(nil),            // 105: muster.link.Event
+	(*OnlinePage)(nil),       // 106: muster.link.OnlinePage
+	(*Explain)(nil),          // 107: muster.link.Explain
+	(*Answer)(nil),           // 108: muster.link.Answer
+	nil,                      // 109: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),     // 110: muster.v1.Command
+	(*wire.RoomMessage)(nil), // 111: muster.v1.RoomMessage
+	(*wire.Reply)(nil),       // 112: muster.v1.Reply
+	(*wire.Push)(nil),        // 113: muster.v1.Push
+	(*wire.Profile)(nil),     // 114: muster.v1.Profile
+	(*wire.CastPush)(nil),    // 115: muster.v1.CastPush
+	(*wire.ListedLobby)(nil), // 116: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),   // 117: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),    // 118: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),   // 119: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),    // 120: muster.v1.RoomList
+	(*wire.Attachment)(nil),  // 121: muster.v1.Attachment
+	(*wire.RoomSummary)(nil), // 122: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -11194,157 +11712,169 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	43,  // 7: muster.link.Up.query:type_name -> muster.link.Query
 	55,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
 	59,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	78,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	84,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
 	24,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	29,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	30,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
 	31,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
 	66,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	70,  // 16: muster.link.Up.listed:type_name -> muster.link.Listed
-	69,  // 17: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
-	4,   // 18: muster.link.Down.trace:type_name -> muster.link.Trace
-	8,   // 19: muster.link.Down.attached:type_name -> muster.link.Attached
-	15,  // 20: muster.link.Down.acted:type_name -> muster.link.Acted
-	47,  // 21: muster.link.Down.views:type_name -> muster.link.Views
-	48,  // 22: muster.link.Down.change:type_name -> muster.link.Change
-	49,  // 23: muster.link.Down.remask:type_name -> muster.link.Remask
-	50,  // 24: muster.link.Down.self:type_name -> muster.link.SelfView
-	53,  // 25: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	54,  // 26: muster.link.Down.close:type_name -> muster.link.CloseConn
-	58,  // 27: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	63,  // 28: muster.link.Down.room:type_name -> muster.link.RoomReply
-	64,  // 29: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	102, // 30: muster.link.Down.answer:type_name -> muster.link.Answer
-	26,  // 31: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	19,  // 32: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	51,  // 33: muster.link.Down.resight:type_name -> muster.link.Resight
-	65,  // 34: muster.link.Down.said:type_name -> muster.link.RoomSaid
-	67,  // 35: muster.link.Down.following:type_name -> muster.link.Following
-	68,  // 36: muster.link.Down.admission:type_name -> muster.link.Admission
-	75,  // 37: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	81,  // 38: muster.link.Down.relay:type_name -> muster.link.Relay
-	35,  // 39: muster.link.Attach.claims:type_name -> muster.link.Claim
-	7,   // 40: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 41: muster.link.Attached.code:type_name -> muster.link.Code
-	50,  // 42: muster.link.Attached.self:type_name -> muster.link.SelfView
-	26,  // 43: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 44: muster.link.Detach.cause:type_name -> muster.link.Cause
-	11,  // 45: muster.link.Report.rows:type_name -> muster.link.Active
-	35,  // 46: muster.link.Act.claim:type_name -> muster.link.Claim
-	38,  // 47: muster.link.Act.audience:type_name -> muster.link.Audience
-	39,  // 48: muster.link.Act.relations:type_name -> muster.link.Relations
-	40,  // 49: muster.link.Act.kick:type_name -> muster.link.Kick
-	41,  // 50: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	16,  // 51: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	20,  // 52: muster.link.Act.publish:type_name -> muster.link.Publish
-	22,  // 53: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	23,  // 54: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	17,  // 55: muster.link.Act.import:type_name -> muster.link.Import
-	104, // 56: muster.link.Act.command:type_name -> muster.v1.Command
-	25,  // 57: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	13,  // 58: muster.link.Act.veto:type_name -> muster.link.Veto
-	90,  // 59: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	105, // 60: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	93,  // 61: muster.link.Act.party:type_name -> muster.link.Companion
-	14,  // 62: muster.link.Act.resender:type_name -> muster.link.Resender
-	104, // 63: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 64: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 65: muster.link.Acted.code:type_name -> muster.link.Code
-	21,  // 66: muster.link.Acted.published:type_name -> muster.link.Published
-	18,  // 67: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	106, // 68: muster.link.Acted.reply:type_name -> muster.v1.Reply
-	18,  // 69: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	18,  // 70: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	28,  // 71: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	27,  // 72: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	22,  // 73: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 74: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 75: muster.link.TransferDone.code:type_name -> muster.link.Code
-	32,  // 76: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	34,  // 77: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	33,  // 78: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 79: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 80: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	59,  // 81: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	36,  // 82: muster.link.Audience.rules:type_name -> muster.link.Rule
-	37,  // 83: muster.link.Audience.grants:type_name -> muster.link.Grant
-	44,  // 84: muster.link.View.devices:type_name -> muster.link.Device
-	45,  // 85: muster.link.Row.view:type_name -> muster.link.View
-	46,  // 86: muster.link.Views.rows:type_name -> muster.link.Row
-	45,  // 87: muster.link.Change.views:type_name -> muster.link.View
-	45,  // 88: muster.link.Remask.views:type_name -> muster.link.View
-	45,  // 89: muster.link.SelfView.view:type_name -> muster.link.View
-	35,  // 90: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	38,  // 91: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	6,   // 92: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	56,  // 93: muster.link.Announce.watched:type_name -> muster.link.Watched
-	57,  // 94: muster.link.Announce.seen:type_name -> muster.link.Seen
-	59,  // 95: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	66,  // 96: muster.link.Announce.follows:type_name -> muster.link.Follow
-	61,  // 97: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 98: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	62,  // 99: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	60,  // 100: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	62,  // 101: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 102: muster.link.RoomReply.code:type_name -> muster.link.Code
-	62,  // 103: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	75,  // 104: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	62,  // 105: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	62,  // 106: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	62,  // 107: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	107, // 108: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	107, // 109: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	107, // 110: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 111: muster.link.Following.code:type_name -> muster.link.Code
-	71,  // 112: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	108, // 113: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	109, // 114: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	73,  // 115: muster.link.Find.quick:type_name -> muster.link.Quick
-	110, // 116: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	111, // 117: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	100, // 118: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	101, // 119: muster.link.Ask.explain:type_name -> muster.link.Explain
-	96,  // 120: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	97,  // 121: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	98,  // 122: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	95,  // 123: muster.link.Ask.sights:type_name -> muster.link.Sights
-	94,  // 124: muster.link.Ask.naming:type_name -> muster.link.Naming
-	91,  // 125: muster.link.Ask.consent:type_name -> muster.link.Consent
-	88,  // 126: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	76,  // 127: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	75,  // 128: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	86,  // 129: muster.link.Ask.erased:type_name -> muster.link.Erased
-	87,  // 130: muster.link.Ask.settle:type_name -> muster.link.Settle
-	80,  // 131: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	72,  // 132: muster.link.Ask.find:type_name -> muster.link.Find
-	92,  // 133: muster.link.Ask.party:type_name -> muster.link.Party
-	81,  // 134: muster.link.Ask.relay:type_name -> muster.link.Relay
-	85,  // 135: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	83,  // 136: muster.link.Ask.census:type_name -> muster.link.Census
-	79,  // 137: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	112, // 138: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	102, // 139: muster.link.Relay.answer:type_name -> muster.link.Answer
-	82,  // 140: muster.link.Relay.post:type_name -> muster.link.Post
-	83,  // 141: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 142: muster.link.Answer.code:type_name -> muster.link.Code
-	46,  // 143: muster.link.Answer.rows:type_name -> muster.link.Row
-	103, // 144: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	18,  // 145: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	99,  // 146: muster.link.Answer.events:type_name -> muster.link.Event
-	90,  // 147: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	89,  // 148: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	113, // 149: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	74,  // 150: muster.link.Answer.found:type_name -> muster.link.Found
-	114, // 151: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	93,  // 152: muster.link.Answer.party:type_name -> muster.link.Companion
-	77,  // 153: muster.link.Answer.channels:type_name -> muster.link.Channel
-	50,  // 154: muster.link.Answer.self:type_name -> muster.link.SelfView
-	84,  // 155: muster.link.Answer.counted:type_name -> muster.link.Counted
-	156, // [156:156] is the sub-list for method output_type
-	156, // [156:156] is the sub-list for method input_type
-	156, // [156:156] is the sub-list for extension type_name
-	156, // [156:156] is the sub-list for extension extendee
-	0,   // [0:156] is the sub-list for field type_name
+	72,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
+	76,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
+	75,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	4,   // 19: muster.link.Down.trace:type_name -> muster.link.Trace
+	8,   // 20: muster.link.Down.attached:type_name -> muster.link.Attached
+	15,  // 21: muster.link.Down.acted:type_name -> muster.link.Acted
+	47,  // 22: muster.link.Down.views:type_name -> muster.link.Views
+	48,  // 23: muster.link.Down.change:type_name -> muster.link.Change
+	49,  // 24: muster.link.Down.remask:type_name -> muster.link.Remask
+	50,  // 25: muster.link.Down.self:type_name -> muster.link.SelfView
+	53,  // 26: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	54,  // 27: muster.link.Down.close:type_name -> muster.link.CloseConn
+	58,  // 28: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	63,  // 29: muster.link.Down.room:type_name -> muster.link.RoomReply
+	64,  // 30: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	108, // 31: muster.link.Down.answer:type_name -> muster.link.Answer
+	26,  // 32: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	19,  // 33: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	51,  // 34: muster.link.Down.resight:type_name -> muster.link.Resight
+	65,  // 35: muster.link.Down.said:type_name -> muster.link.RoomSaid
+	67,  // 36: muster.link.Down.following:type_name -> muster.link.Following
+	68,  // 37: muster.link.Down.admission:type_name -> muster.link.Admission
+	70,  // 38: muster.link.Down.profile:type_name -> muster.link.ProfileChange
+	74,  // 39: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
+	81,  // 40: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	87,  // 41: muster.link.Down.relay:type_name -> muster.link.Relay
+	35,  // 42: muster.link.Attach.claims:type_name -> muster.link.Claim
+	7,   // 43: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 44: muster.link.Attached.code:type_name -> muster.link.Code
+	50,  // 45: muster.link.Attached.self:type_name -> muster.link.SelfView
+	26,  // 46: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 47: muster.link.Detach.cause:type_name -> muster.link.Cause
+	11,  // 48: muster.link.Report.rows:type_name -> muster.link.Active
+	35,  // 49: muster.link.Act.claim:type_name -> muster.link.Claim
+	38,  // 50: muster.link.Act.audience:type_name -> muster.link.Audience
+	39,  // 51: muster.link.Act.relations:type_name -> muster.link.Relations
+	40,  // 52: muster.link.Act.kick:type_name -> muster.link.Kick
+	41,  // 53: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	16,  // 54: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	20,  // 55: muster.link.Act.publish:type_name -> muster.link.Publish
+	22,  // 56: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	23,  // 57: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	17,  // 58: muster.link.Act.import:type_name -> muster.link.Import
+	110, // 59: muster.link.Act.command:type_name -> muster.v1.Command
+	25,  // 60: muster.link.Act.ack:type_name -> muster.link.DeviceAck
+	13,  // 61: muster.link.Act.veto:type_name -> muster.link.Veto
+	96,  // 62: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	111, // 63: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	99,  // 64: muster.link.Act.party:type_name -> muster.link.Companion
+	14,  // 65: muster.link.Act.resender:type_name -> muster.link.Resender
+	110, // 66: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 67: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 68: muster.link.Acted.code:type_name -> muster.link.Code
+	21,  // 69: muster.link.Acted.published:type_name -> muster.link.Published
+	18,  // 70: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	112, // 71: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	18,  // 72: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	18,  // 73: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	28,  // 74: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	27,  // 75: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	22,  // 76: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 77: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 78: muster.link.TransferDone.code:type_name -> muster.link.Code
+	32,  // 79: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	34,  // 80: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	33,  // 81: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 82: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 83: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	59,  // 84: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	36,  // 85: muster.link.Audience.rules:type_name -> muster.link.Rule
+	37,  // 86: muster.link.Audience.grants:type_name -> muster.link.Grant
+	44,  // 87: muster.link.View.devices:type_name -> muster.link.Device
+	45,  // 88: muster.link.Row.view:type_name -> muster.link.View
+	46,  // 89: muster.link.Views.rows:type_name -> muster.link.Row
+	45,  // 90: muster.link.Change.views:type_name -> muster.link.View
+	45,  // 91: muster.link.Remask.views:type_name -> muster.link.View
+	45,  // 92: muster.link.SelfView.view:type_name -> muster.link.View
+	35,  // 93: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	38,  // 94: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	6,   // 95: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	56,  // 96: muster.link.Announce.watched:type_name -> muster.link.Watched
+	57,  // 97: muster.link.Announce.seen:type_name -> muster.link.Seen
+	59,  // 98: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	66,  // 99: muster.link.Announce.follows:type_name -> muster.link.Follow
+	61,  // 100: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 101: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	62,  // 102: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	60,  // 103: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	62,  // 104: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 105: muster.link.RoomReply.code:type_name -> muster.link.Code
+	62,  // 106: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	81,  // 107: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	62,  // 108: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	62,  // 109: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	62,  // 110: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	113, // 111: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	113, // 112: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	113, // 113: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 114: muster.link.Following.code:type_name -> muster.link.Code
+	114, // 115: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	114, // 116: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	114, // 117: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	115, // 118: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	77,  // 119: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	116, // 120: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	117, // 121: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	79,  // 122: muster.link.Find.quick:type_name -> muster.link.Quick
+	118, // 123: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	119, // 124: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	106, // 125: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	107, // 126: muster.link.Ask.explain:type_name -> muster.link.Explain
+	102, // 127: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	103, // 128: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	104, // 129: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	101, // 130: muster.link.Ask.sights:type_name -> muster.link.Sights
+	100, // 131: muster.link.Ask.naming:type_name -> muster.link.Naming
+	97,  // 132: muster.link.Ask.consent:type_name -> muster.link.Consent
+	94,  // 133: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	69,  // 134: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	71,  // 135: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	73,  // 136: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	115, // 137: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	82,  // 138: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	81,  // 139: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	92,  // 140: muster.link.Ask.erased:type_name -> muster.link.Erased
+	93,  // 141: muster.link.Ask.settle:type_name -> muster.link.Settle
+	86,  // 142: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	78,  // 143: muster.link.Ask.find:type_name -> muster.link.Find
+	98,  // 144: muster.link.Ask.party:type_name -> muster.link.Party
+	87,  // 145: muster.link.Ask.relay:type_name -> muster.link.Relay
+	91,  // 146: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	89,  // 147: muster.link.Ask.census:type_name -> muster.link.Census
+	85,  // 148: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	120, // 149: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	108, // 150: muster.link.Relay.answer:type_name -> muster.link.Answer
+	88,  // 151: muster.link.Relay.post:type_name -> muster.link.Post
+	89,  // 152: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 153: muster.link.Answer.code:type_name -> muster.link.Code
+	46,  // 154: muster.link.Answer.rows:type_name -> muster.link.Row
+	109, // 155: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	18,  // 156: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	105, // 157: muster.link.Answer.events:type_name -> muster.link.Event
+	96,  // 158: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	95,  // 159: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	121, // 160: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	114, // 161: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	80,  // 162: muster.link.Answer.found:type_name -> muster.link.Found
+	122, // 163: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	99,  // 164: muster.link.Answer.party:type_name -> muster.link.Companion
+	83,  // 165: muster.link.Answer.channels:type_name -> muster.link.Channel
+	50,  // 166: muster.link.Answer.self:type_name -> muster.link.SelfView
+	90,  // 167: muster.link.Answer.counted:type_name -> muster.link.Counted
+	168, // [168:168] is the sub-list for method output_type
+	168, // [168:168] is the sub-list for method input_type
+	168, // [168:168] is the sub-list for extension type_name
+	168, // [168:168] is the sub-list for extension extendee
+	0,   // [0:168] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -11368,6 +11898,7 @@ func file_actors_link_link_proto_init() {
 		(*Up_TransferDone)(nil),
 		(*Up_Handover)(nil),
 		(*Up_Follow)(nil),
+		(*Up_ProfileLookup)(nil),
 		(*Up_Listed)(nil),
 		(*Up_ListWanted)(nil),
 	}
@@ -11390,6 +11921,8 @@ func file_actors_link_link_proto_init() {
 		(*Down_Said)(nil),
 		(*Down_Following)(nil),
 		(*Down_Admission)(nil),
+		(*Down_Profile)(nil),
+		(*Down_Cast)(nil),
 		(*Down_ChannelEvent)(nil),
 		(*Down_Relay)(nil),
 	}
@@ -11428,14 +11961,14 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[70].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[76].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[76].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[82].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -11449,6 +11982,10 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Consent)(nil),
 		(*Ask_Viewers)(nil),
 		(*Ask_Vapid)(nil),
+		(*Ask_Profiles)(nil),
+		(*Ask_TokenProfile)(nil),
+		(*Ask_Shown)(nil),
+		(*Ask_Cast)(nil),
 		(*Ask_Channels)(nil),
 		(*Ask_Trigger)(nil),
 		(*Ask_Erased)(nil),
@@ -11463,7 +12000,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Pools)(nil),
 		(*Ask_Rooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[79].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[85].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -11474,7 +12011,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   102,
+			NumMessages:   108,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

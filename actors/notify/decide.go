@@ -1,8 +1,10 @@
 package notify
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"muster/clients/wire"
 )
@@ -22,6 +24,11 @@ type Reach struct {
 	Conversation func(room string) *wire.ConversationSettings
 	// Blocks reports whether the user has blocked another user. If it is nil, they have blocked nobody.
 	Blocks func(other string) bool
+	// Settings returns the user's notification settings, and the time zone of their quiet hours. It may be nil.
+	Settings func() (*wire.NotificationSettings, *time.Location)
+	// Profile returns a sender's profile, or nil. While that is being fetched from another shard, it returns until when
+	// to wait instead, in Unix ms. It may be nil.
+	Profile func(user string) (p *wire.Profile, waitUntil int64)
 }
 
 // ReadGrace is how long a user whose device has received a message has to read it before a push, in ms.
@@ -46,11 +53,20 @@ type verdict struct {
 
 // decide applies the push rule to an unread message. settings is nil for an outbox entry.
 func (r *Reach) decide(now int64, about string, settings *wire.ConversationSettings, n *Note, t *Teaser) verdict {
+	var own *wire.NotificationSettings
+	var zone *time.Location
+	if r.Settings != nil {
+		own, zone = r.Settings()
+	}
 	switch {
 	case isDirect(about) && r.Blocks != nil && r.Blocks(t.From): // it was sent before the block
 		return verdict{what: dropped, why: "blocked"}
 	case settings.GetMutedUntil() > uint64(now) && !t.Mention:
 		return verdict{what: dropped, why: "muted"}
+	case settings != nil && !passesLevel(settings.Level, own.GetLevel(), isDirect(about), t.Mention):
+		return verdict{what: dropped, why: "level"}
+	case isQuiet(own.GetQuietHours(), zone, now) && t.Class != "critical":
+		return verdict{what: dropped, why: "quiet"}
 	case r.Unknown:
 		return verdict{held, "settling", now + 1000}
 	case r.DND && t.Class != "critical":
@@ -63,6 +79,29 @@ func (r *Reach) decide(now int64, about string, settings *wire.ConversationSetti
 		return verdict{held, "recent", n.PushedAt + pushEvery}
 	}
 	return verdict{what: pushed, why: "away"}
+}
+
+// passesLevel reports whether a message causes a push under a conversation's level, or else under the user's default.
+func passesLevel(level, byDefault string, direct, mention bool) bool {
+	switch cmp.Or(level, byDefault) {
+	case "none":
+		return false
+	case "mentions":
+		return mention || direct && level == ""
+	}
+	return true
+}
+
+// isQuiet reports whether a time, in Unix ms, is within quiet hours, which may be nil. A nil zone means UTC.
+func isQuiet(q *wire.QuietHours, zone *time.Location, now int64) bool {
+	if q == nil {
+		return false
+	}
+	clock := time.UnixMilli(now).In(cmp.Or(zone, time.UTC)).Format(wire.ClockLayout)
+	if q.Start < q.End {
+		return q.Start <= clock && clock < q.End
+	}
+	return q.Start <= clock || clock < q.End
 }
 
 func isDirect(about string) bool { return strings.HasPrefix(about, wire.DirectKind+":") }
@@ -95,7 +134,7 @@ func (r *Reach) withoutErased(t *Teaser) *Teaser {
 // clearPending marks all reported messages as decided. It drops their authors and previews, which are no longer needed.
 func (n *Note) clearPending() {
 	n.Decided, n.Since, n.Why = max(n.Decided, n.Unread.Last.GetOffset()), 0, ""
-	n.Unread.Last, n.Unread.Urgent = nil, nil
+	n.Unread.Last, n.Unread.Urgent, n.Unread.Title = nil, nil, ""
 }
 
 // obsoleteReason returns why a message must no longer be shown, or "" if it is still unread.

@@ -182,6 +182,14 @@ func (s *step) applyReport(about string, n *Note, report *Unread) {
 func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *Note, t *Teaser) string {
 	n.Since = cmp.Or(n.Since, s.now)
 	v := s.reach.decide(s.now, about, settings, n, t)
+	var sender *wire.Profile
+	if v.what == pushed && t.From != "" && s.reach.Profile != nil {
+		var waitUntil int64
+		if sender, waitUntil = s.reach.Profile(t.From); waitUntil != 0 { // too brief to log as a decision
+			s.next = core.Earlier(s.next, waitUntil)
+			return held
+		}
+	}
 	if v.why != n.Why {
 		s.logDecision(about, t.Offset, v.what, v.why)
 	}
@@ -191,6 +199,7 @@ func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *N
 		e := s.newEvent(about, n, t.Offset)
 		s.pushes = append(s.pushes, e)
 		e.From, e.Preview, e.Mention = t.From, t.Preview, t.Mention
+		e.FromName, e.FromPicture, e.Title = sender.GetName(), sender.GetPicture(), n.Unread.Title
 		e.Class, e.ClientID, e.ExpiresAt = cmp.Or(t.Class, "normal"), t.ClientId, t.Expires
 	}
 	return v.what

@@ -131,6 +131,7 @@ type Unread struct {
 	Last          *Teaser                `protobuf:"bytes,4,opt,name=last,proto3" json:"last,omitempty"`     // absent if none of the reported messages is still unread
 	Urgent        *Teaser                `protobuf:"bytes,5,opt,name=urgent,proto3" json:"urgent,omitempty"` // the last message that mentions the user or is critical
 	Deleted       []uint64               `protobuf:"varint,6,rep,packed,name=deleted,proto3" json:"deleted,omitempty"`
+	Title         string                 `protobuf:"bytes,155,opt,name=title,proto3" json:"title,omitempty"` // of the room; set with last
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -205,6 +206,13 @@ func (x *Unread) GetDeleted() []uint64 {
 		return x.Deleted
 	}
 	return nil
+}
+
+func (x *Unread) GetTitle() string {
+	if x != nil {
+		return x.Title
+	}
+	return ""
 }
 
 // Teaser is what a push shows of a message.
@@ -602,14 +610,15 @@ const file_actors_notify_notify_proto_rawDesc = "" +
 	"\x06outbox\x18\n" +
 	" \x01(\bH\x00R\x06outbox\x12\x16\n" +
 	"\x05holds\x18\v \x01(\x03H\x00R\x05holdsB\x06\n" +
-	"\x04what\"\xbc\x01\n" +
+	"\x04what\"\xd3\x01\n" +
 	"\x06Unread\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04read\x18\x02 \x01(\x04R\x04read\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x04R\x05count\x12)\n" +
 	"\x04last\x18\x04 \x01(\v2\x15.muster.notify.TeaserR\x04last\x12-\n" +
 	"\x06urgent\x18\x05 \x01(\v2\x15.muster.notify.TeaserR\x06urgent\x12\x18\n" +
-	"\adeleted\x18\x06 \x03(\x04R\adeleted\"\xc5\x01\n" +
+	"\adeleted\x18\x06 \x03(\x04R\adeleted\x12\x15\n" +
+	"\x05title\x18\x9b\x01 \x01(\tR\x05title\"\xc5\x01\n" +
 	"\x06Teaser\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x18\n" +

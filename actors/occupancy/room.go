@@ -91,6 +91,14 @@ func New(cfg Config, version uint64, settle time.Time) *Room {
 // Version returns the number of the last visible change.
 func (r *Room) Version() uint64 { return r.version }
 
+// Occupant returns a user's current occupancy, and false if they are absent or invisible.
+func (r *Room) Occupant(user string) (Occupant, bool) {
+	if m := r.members[user]; m != nil && m.isVisible() {
+		return m.now, true
+	}
+	return Occupant{}, false
+}
+
 // Settling reports whether some occupants may not have been announced yet.
 func (r *Room) Settling() bool { return !r.settle.IsZero() }
 

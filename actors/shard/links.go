@@ -66,7 +66,7 @@ func (n *Node) Up(m *link.Up) {
 	n.stats.Up.Add(1)
 	switch m.GetBody().(type) {
 	case nil, *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, // these come from shards
-		*link.Up_Listed, *link.Up_ListWanted:
+		*link.Up_Listed, *link.Up_ListWanted, *link.Up_ProfileLookup:
 		n.stats.Malformed.Add(1)
 	default:
 		n.postUp(m)
@@ -77,7 +77,8 @@ func (n *Node) Up(m *link.Up) {
 // not open here is answered MOVING, and its source retries within two seconds. Routed does not block.
 func (n *Node) Routed(m *link.Up) {
 	switch m.GetBody().(type) {
-	case *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, *link.Up_Listed, *link.Up_ListWanted:
+	case *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, *link.Up_Listed, *link.Up_ListWanted,
+		*link.Up_ProfileLookup:
 		n.postUp(m)
 	default:
 		n.stats.Malformed.Add(1)

@@ -187,11 +187,62 @@ func (c Commands) Conversations(ctx context.Context, m *wire.Conversations) (*wi
 	return r.GetConversations(), err
 }
 
-// Conversation mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.
+// Conversation changes the user's own settings for a conversation. Omitted fields keep their values.
 func (c Commands) Conversation(ctx context.Context, m *wire.ConversationSet) (*wire.Empty, error) {
 	m = overlay(new(wire.ConversationSet), m)
 	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
 	return r.GetConversation(), err
+}
+
+// ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`.
+func (c Commands) ProfileSet(ctx context.Context, m *wire.ProfileSet) (*wire.Profile, error) {
+	m = overlay(new(wire.ProfileSet), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_ProfileSet{ProfileSet: m}})
+	return r.GetProfileSet(), err
+}
+
+// Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms.
+func (c Commands) Profiles(ctx context.Context, m *wire.Profiles) (*wire.ProfilesReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Profiles{Profiles: m}})
+	return r.GetProfiles(), err
+}
+
+// Notifications returns the user's notification settings.
+func (c Commands) Notifications(ctx context.Context, m *wire.Notifications) (*wire.NotificationSettings, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Notifications{Notifications: m}})
+	return r.GetNotifications(), err
+}
+
+// NotificationsSet replaces the user's notification settings.
+func (c Commands) NotificationsSet(ctx context.Context, m *wire.NotificationsSet) (*wire.NotificationSettings, error) {
+	m = overlay(new(wire.NotificationsSet), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_NotificationsSet{NotificationsSet: m}})
+	return r.GetNotificationsSet(), err
+}
+
+// RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history.
+func (c Commands) RoomClear(ctx context.Context, m *wire.RoomClear) (*wire.Conversation, error) {
+	m = overlay(new(wire.RoomClear), m)
+	r, err := c.sendWithID(ctx, &m.ClientId, &wire.Command{Method: &wire.Command_RoomClear{RoomClear: m}})
+	return r.GetRoomClear(), err
+}
+
+// Reactions lists the users who reacted to a message, about 100 at a time.
+func (c Commands) Reactions(ctx context.Context, m *wire.Reactions) (*wire.ReactionsReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Reactions{Reactions: m}})
+	return r.GetReactions(), err
+}
+
+// Threads lists the messages of a room that have replies, up to 25 at a time.
+func (c Commands) Threads(ctx context.Context, m *wire.Threads) (*wire.ThreadsReply, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Threads{Threads: m}})
+	return r.GetThreads(), err
+}
+
+// ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's.
+func (c Commands) ThreadRead(ctx context.Context, m *wire.ThreadRead) (*wire.RoomThread, error) {
+	r, err := c.sendIdempotent(ctx, &wire.Command{Method: &wire.Command_ThreadRead{ThreadRead: m}})
+	return r.GetThreadRead(), err
 }
 
 // RoomSet updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part.
@@ -233,7 +284,7 @@ func (c Commands) Delete(ctx context.Context, m *wire.Delete) (*wire.SendReply, 
 	return r.GetDelete(), err
 }
 
-// Cast sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client.
+// Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant.
 func (c Commands) Cast(ctx context.Context, m *wire.Cast) (*wire.Empty, error) {
 	r, err := c.send(ctx, &wire.Command{Method: &wire.Command_Cast{Cast: m}})
 	return r.GetCast(), err

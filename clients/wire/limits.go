@@ -61,6 +61,15 @@ const (
 	MaxText = 128
 	// MaxEmoji is the most bytes of a status emoji. The longest standard sequences have 35.
 	MaxEmoji = 64
+	// MaxName is the maximum number of characters in a profile's name, and in a room's title in a notification.
+	MaxName = 100
+	// MaxPicture and MaxProfileData are the maximum sizes of a profile's picture URL and data, in bytes.
+	MaxPicture     = 1 << 10
+	MaxProfileData = 1 << 10
+	// MaxProfiles is the maximum number of users in each list of the command profiles.
+	MaxProfiles = 200
+	// MaxProfileWatches is the maximum number of profiles that one session can watch.
+	MaxProfileWatches = 5000
 	// MaxClaimID is the most bytes of a claim's id.
 	MaxClaimID = 64
 	// MaxActivity is the most bytes of a claim's activity.

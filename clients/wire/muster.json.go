@@ -88,6 +88,24 @@ func (x *Command) Name() string {
 		return "conversations"
 	case *Command_Conversation:
 		return "conversation"
+	case *Command_ProfileSet:
+		return "profile.set"
+	case *Command_Profiles:
+		return "profiles"
+	case *Command_Notifications:
+		return "notifications"
+	case *Command_NotificationsSet:
+		return "notifications.set"
+	case *Command_RoomOpen:
+		return "room.open"
+	case *Command_RoomClear:
+		return "room.clear"
+	case *Command_Reactions:
+		return "reactions"
+	case *Command_Threads:
+		return "threads"
+	case *Command_ThreadRead:
+		return "thread.read"
 	case *Command_RoomSet:
 		return "room.set"
 	case *Command_RoomEnd:
@@ -389,6 +407,24 @@ func (x *Command) AppendJSON(b []byte) []byte {
 		b = v.Conversations.AppendJSON(putKey(b, start, `"conversations":`))
 	case *Command_Conversation:
 		b = v.Conversation.AppendJSON(putKey(b, start, `"conversation":`))
+	case *Command_ProfileSet:
+		b = v.ProfileSet.AppendJSON(putKey(b, start, `"profile.set":`))
+	case *Command_Profiles:
+		b = v.Profiles.AppendJSON(putKey(b, start, `"profiles":`))
+	case *Command_Notifications:
+		b = v.Notifications.AppendJSON(putKey(b, start, `"notifications":`))
+	case *Command_NotificationsSet:
+		b = v.NotificationsSet.AppendJSON(putKey(b, start, `"notifications.set":`))
+	case *Command_RoomOpen:
+		b = v.RoomOpen.AppendJSON(putKey(b, start, `"room.open":`))
+	case *Command_RoomClear:
+		b = v.RoomClear.AppendJSON(putKey(b, start, `"room.clear":`))
+	case *Command_Reactions:
+		b = v.Reactions.AppendJSON(putKey(b, start, `"reactions":`))
+	case *Command_Threads:
+		b = v.Threads.AppendJSON(putKey(b, start, `"threads":`))
+	case *Command_ThreadRead:
+		b = v.ThreadRead.AppendJSON(putKey(b, start, `"thread.read":`))
 	case *Command_RoomSet:
 		b = v.RoomSet.AppendJSON(putKey(b, start, `"room.set":`))
 	case *Command_RoomEnd:
@@ -676,6 +712,51 @@ func (x *Command) decodeJSON(d *jx.Decoder) error {
 				x.Method = &Command_Conversation{v}
 				f.end("conversation", v.decodeJSON(d))
 			}
+		case "profile.set":
+			if v := new(ProfileSet); f.alone(x.Method == nil, "profile.set") {
+				x.Method = &Command_ProfileSet{v}
+				f.end("profile.set", v.decodeJSON(d))
+			}
+		case "profiles":
+			if v := new(Profiles); f.alone(x.Method == nil, "profiles") {
+				x.Method = &Command_Profiles{v}
+				f.end("profiles", v.decodeJSON(d))
+			}
+		case "notifications":
+			if v := new(Notifications); f.alone(x.Method == nil, "notifications") {
+				x.Method = &Command_Notifications{v}
+				f.end("notifications", v.decodeJSON(d))
+			}
+		case "notifications.set":
+			if v := new(NotificationsSet); f.alone(x.Method == nil, "notifications.set") {
+				x.Method = &Command_NotificationsSet{v}
+				f.end("notifications.set", v.decodeJSON(d))
+			}
+		case "room.open":
+			if v := new(RoomOpen); f.alone(x.Method == nil, "room.open") {
+				x.Method = &Command_RoomOpen{v}
+				f.end("room.open", v.decodeJSON(d))
+			}
+		case "room.clear":
+			if v := new(RoomClear); f.alone(x.Method == nil, "room.clear") {
+				x.Method = &Command_RoomClear{v}
+				f.end("room.clear", v.decodeJSON(d))
+			}
+		case "reactions":
+			if v := new(Reactions); f.alone(x.Method == nil, "reactions") {
+				x.Method = &Command_Reactions{v}
+				f.end("reactions", v.decodeJSON(d))
+			}
+		case "threads":
+			if v := new(Threads); f.alone(x.Method == nil, "threads") {
+				x.Method = &Command_Threads{v}
+				f.end("threads", v.decodeJSON(d))
+			}
+		case "thread.read":
+			if v := new(ThreadRead); f.alone(x.Method == nil, "thread.read") {
+				x.Method = &Command_ThreadRead{v}
+				f.end("thread.read", v.decodeJSON(d))
+			}
 		case "room.set":
 			if v := new(RoomSet); f.alone(x.Method == nil, "room.set") {
 				x.Method = &Command_RoomSet{v}
@@ -948,6 +1029,24 @@ func (x *Reply) AppendJSON(b []byte) []byte {
 		b = v.Conversations.AppendJSON(putKey(b, start, `"conversations":`))
 	case *Reply_Conversation:
 		b = v.Conversation.AppendJSON(putKey(b, start, `"conversation":`))
+	case *Reply_ProfileSet:
+		b = v.ProfileSet.AppendJSON(putKey(b, start, `"profile.set":`))
+	case *Reply_Profiles:
+		b = v.Profiles.AppendJSON(putKey(b, start, `"profiles":`))
+	case *Reply_Notifications:
+		b = v.Notifications.AppendJSON(putKey(b, start, `"notifications":`))
+	case *Reply_NotificationsSet:
+		b = v.NotificationsSet.AppendJSON(putKey(b, start, `"notifications.set":`))
+	case *Reply_RoomOpen:
+		b = v.RoomOpen.AppendJSON(putKey(b, start, `"room.open":`))
+	case *Reply_RoomClear:
+		b = v.RoomClear.AppendJSON(putKey(b, start, `"room.clear":`))
+	case *Reply_Reactions:
+		b = v.Reactions.AppendJSON(putKey(b, start, `"reactions":`))
+	case *Reply_Threads:
+		b = v.Threads.AppendJSON(putKey(b, start, `"threads":`))
+	case *Reply_ThreadRead:
+		b = v.ThreadRead.AppendJSON(putKey(b, start, `"thread.read":`))
 	case *Reply_RoomSet:
 		b = v.RoomSet.AppendJSON(putKey(b, start, `"room.set":`))
 	case *Reply_RoomEnd:
@@ -1240,6 +1339,51 @@ func (x *Reply) decodeJSON(d *jx.Decoder) error {
 			if v := new(Empty); f.alone(x.Body == nil, "conversation") {
 				x.Body = &Reply_Conversation{v}
 				f.end("conversation", v.decodeJSON(d))
+			}
+		case "profile.set":
+			if v := new(Profile); f.alone(x.Body == nil, "profile.set") {
+				x.Body = &Reply_ProfileSet{v}
+				f.end("profile.set", v.decodeJSON(d))
+			}
+		case "profiles":
+			if v := new(ProfilesReply); f.alone(x.Body == nil, "profiles") {
+				x.Body = &Reply_Profiles{v}
+				f.end("profiles", v.decodeJSON(d))
+			}
+		case "notifications":
+			if v := new(NotificationSettings); f.alone(x.Body == nil, "notifications") {
+				x.Body = &Reply_Notifications{v}
+				f.end("notifications", v.decodeJSON(d))
+			}
+		case "notifications.set":
+			if v := new(NotificationSettings); f.alone(x.Body == nil, "notifications.set") {
+				x.Body = &Reply_NotificationsSet{v}
+				f.end("notifications.set", v.decodeJSON(d))
+			}
+		case "room.open":
+			if v := new(RoomState); f.alone(x.Body == nil, "room.open") {
+				x.Body = &Reply_RoomOpen{v}
+				f.end("room.open", v.decodeJSON(d))
+			}
+		case "room.clear":
+			if v := new(Conversation); f.alone(x.Body == nil, "room.clear") {
+				x.Body = &Reply_RoomClear{v}
+				f.end("room.clear", v.decodeJSON(d))
+			}
+		case "reactions":
+			if v := new(ReactionsReply); f.alone(x.Body == nil, "reactions") {
+				x.Body = &Reply_Reactions{v}
+				f.end("reactions", v.decodeJSON(d))
+			}
+		case "threads":
+			if v := new(ThreadsReply); f.alone(x.Body == nil, "threads") {
+				x.Body = &Reply_Threads{v}
+				f.end("threads", v.decodeJSON(d))
+			}
+		case "thread.read":
+			if v := new(RoomThread); f.alone(x.Body == nil, "thread.read") {
+				x.Body = &Reply_ThreadRead{v}
+				f.end("thread.read", v.decodeJSON(d))
 			}
 		case "room.set":
 			if v := new(RoomState); f.alone(x.Body == nil, "room.set") {
@@ -1892,6 +2036,126 @@ func (x *QueryReply) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Profile) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putString(b, start, `"picture":`, x.Picture)
+	b = putRaw(b, start, `"data":`, x.Data)
+	return append(b, '}')
+}
+
+func (x *Profile) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "name":
+			f.str(1, "name", &x.Name)
+		case "picture":
+			f.str(2, "picture", &x.Picture)
+		case "data":
+			f.raw(3, "data", &x.Data)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ProfileSet) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"name":`, x.Name)
+	b = putString(b, start, `"picture":`, x.Picture)
+	b = putRaw(b, start, `"data":`, x.Data)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *ProfileSet) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "name":
+			f.str(0, "name", &x.Name)
+		case "picture":
+			f.str(1, "picture", &x.Picture)
+		case "data":
+			f.raw(2, "data", &x.Data)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Profiles) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putStrings(b, start, `"users":`, x.Users)
+	b = putBool(b, start, `"watch":`, x.Watch)
+	b = putStrings(b, start, `"unwatch":`, x.Unwatch)
+	return append(b, '}')
+}
+
+func (x *Profiles) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "users":
+			f.strings(0, "users", &x.Users)
+		case "watch":
+			f.boolean(1, "watch", &x.Watch)
+		case "unwatch":
+			f.strings(2, "unwatch", &x.Unwatch)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ProfilesReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"profiles":`, x.Profiles)
+	return append(b, '}')
+}
+
+func (x *ProfilesReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "profiles":
+			messages(&f, 0, "profiles", &x.Profiles)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Status) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -2433,6 +2697,69 @@ func (x *RoomCreate) decodeJSON(d *jx.Decoder) error {
 			}
 		case "switch":
 			f.boolean(8, "switch", &x.Switch)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomOpen) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *RoomOpen) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "user":
+			f.str(1, "user", &x.User)
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomClear) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *RoomClear) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "user":
+			f.str(1, "user", &x.User)
+		case "offset":
+			number(&f, 2, "offset", &x.Offset)
+		case "client_id":
+			f.str(3, "client_id", &x.ClientId)
 		default:
 			f.skip()
 		}
@@ -5443,6 +5770,237 @@ func (x *Reaction) decodeJSON(d *jx.Decoder) error {
 }
 
 // AppendJSON appends the message as one JSON object without line breaks.
+func (x *Reactions) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"key":`, x.Key)
+	b = putNumber(b, start, `"after":`, x.After)
+	return append(b, '}')
+}
+
+func (x *Reactions) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "user":
+			f.str(1, "user", &x.User)
+		case "offset":
+			number(&f, 2, "offset", &x.Offset)
+		case "key":
+			f.str(3, "key", &x.Key)
+		case "after":
+			number(&f, 4, "after", &x.After)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ReactionsReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"reactors":`, x.Reactors)
+	b = putNumber(b, start, `"next":`, x.Next)
+	return append(b, '}')
+}
+
+func (x *ReactionsReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "reactors":
+			messages(&f, 0, "reactors", &x.Reactors)
+		case "next":
+			number(&f, 1, "next", &x.Next)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Reactor) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"user":`, x.User)
+	b = putStrings(b, start, `"keys":`, x.Keys)
+	return append(b, '}')
+}
+
+func (x *Reactor) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "user":
+			f.str(0, "user", &x.User)
+		case "keys":
+			f.strings(1, "keys", &x.Keys)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Threads) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"before":`, x.Before)
+	return append(b, '}')
+}
+
+func (x *Threads) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "user":
+			f.str(1, "user", &x.User)
+		case "before":
+			number(&f, 2, "before", &x.Before)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ThreadsReply) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putMessages(b, start, `"threads":`, x.Threads)
+	b = putNumber(b, start, `"next":`, x.Next)
+	return append(b, '}')
+}
+
+func (x *ThreadsReply) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "threads":
+			messages(&f, 0, "threads", &x.Threads)
+		case "next":
+			number(&f, 1, "next", &x.Next)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *ThreadRead) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putString(b, start, `"user":`, x.User)
+	b = putNumber(b, start, `"reply_to":`, x.ReplyTo)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *ThreadRead) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "user":
+			f.str(1, "user", &x.User)
+		case "reply_to":
+			number(&f, 2, "reply_to", &x.ReplyTo)
+		case "offset":
+			number(&f, 3, "offset", &x.Offset)
+		case "client_id":
+			f.str(4, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *RoomThread) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"room":`, x.Room)
+	b = putNumber(b, start, `"offset":`, x.Offset)
+	b = putMessage(b, start, `"message":`, x.Message)
+	b = putNumber(b, start, `"replies":`, x.Replies)
+	b = putMessage(b, start, `"last":`, x.Last)
+	b = putNumber(b, start, `"read":`, x.Read)
+	b = putNumber(b, start, `"unread":`, x.Unread)
+	return append(b, '}')
+}
+
+func (x *RoomThread) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "room":
+			f.str(0, "room", &x.Room)
+		case "offset":
+			number(&f, 1, "offset", &x.Offset)
+		case "message":
+			if v := new(RoomMessage); f.once(2, "message") {
+				x.Message = v
+				f.end("message", v.decodeJSON(d))
+			}
+		case "replies":
+			number(&f, 3, "replies", &x.Replies)
+		case "last":
+			if v := new(RoomMessage); f.once(4, "last") {
+				x.Last = v
+				f.end("last", v.decodeJSON(d))
+			}
+		case "read":
+			number(&f, 5, "read", &x.Read)
+		case "unread":
+			number(&f, 6, "unread", &x.Unread)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
 func (x *Pin) AppendJSON(b []byte) []byte {
 	b = append(b, '{')
 	if x == nil {
@@ -6156,6 +6714,7 @@ func (x *Conversations) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putNumber(b, start, `"before":`, x.Before)
 	b = putNumber(b, start, `"limit":`, x.Limit)
+	b = putChoice(b, start, `"hidden":`, x.Hidden)
 	return append(b, '}')
 }
 
@@ -6167,6 +6726,8 @@ func (x *Conversations) decodeJSON(d *jx.Decoder) error {
 			number(&f, 0, "before", &x.Before)
 		case "limit":
 			number(&f, 1, "limit", &x.Limit)
+		case "hidden":
+			f.choice(2, "hidden", &x.Hidden)
 		default:
 			f.skip()
 		}
@@ -6183,6 +6744,7 @@ func (x *ConversationsReply) AppendJSON(b []byte) []byte {
 	start := len(b)
 	b = putMessages(b, start, `"conversations":`, x.Conversations)
 	b = putBool(b, start, `"more":`, x.More)
+	b = putMessages(b, start, `"pinned":`, x.Pinned)
 	return append(b, '}')
 }
 
@@ -6194,6 +6756,8 @@ func (x *ConversationsReply) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 0, "conversations", &x.Conversations)
 		case "more":
 			f.boolean(1, "more", &x.More)
+		case "pinned":
+			messages(&f, 2, "pinned", &x.Pinned)
 		default:
 			f.skip()
 		}
@@ -6216,6 +6780,8 @@ func (x *Conversation) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"read":`, x.Read)
 	b = putNumber(b, start, `"unread":`, x.Unread)
 	b = putNumber(b, start, `"mentions":`, x.Mentions)
+	b = putNumber(b, start, `"unread_visible":`, x.UnreadVisible)
+	b = putRaw(b, start, `"public":`, x.Public)
 	b = putMessage(b, start, `"settings":`, x.Settings)
 	b = putBool(b, start, `"gone":`, x.Gone)
 	b = putString(b, start, `"user":`, x.User)
@@ -6249,26 +6815,30 @@ func (x *Conversation) decodeJSON(d *jx.Decoder) error {
 			number(&f, 6, "unread", &x.Unread)
 		case "mentions":
 			number(&f, 7, "mentions", &x.Mentions)
+		case "unread_visible":
+			number(&f, 8, "unread_visible", &x.UnreadVisible)
+		case "public":
+			f.raw(9, "public", &x.Public)
 		case "settings":
-			if v := new(ConversationSettings); f.once(8, "settings") {
+			if v := new(ConversationSettings); f.once(10, "settings") {
 				x.Settings = v
 				f.end("settings", v.decodeJSON(d))
 			}
 		case "gone":
-			f.boolean(9, "gone", &x.Gone)
+			f.boolean(11, "gone", &x.Gone)
 		case "user":
-			f.str(10, "user", &x.User)
+			f.str(12, "user", &x.User)
 		case "large":
-			f.boolean(11, "large", &x.Large)
+			f.boolean(13, "large", &x.Large)
 		case "ticks":
-			if v := new(Ticks); f.once(12, "ticks") {
+			if v := new(Ticks); f.once(14, "ticks") {
 				x.Ticks = v
 				f.end("ticks", v.decodeJSON(d))
 			}
 		case "acked":
-			number(&f, 13, "acked", &x.Acked)
+			number(&f, 15, "acked", &x.Acked)
 		case "first":
-			number(&f, 14, "first", &x.First)
+			number(&f, 16, "first", &x.First)
 		default:
 			f.skip()
 		}
@@ -6286,6 +6856,9 @@ func (x *ConversationSettings) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"muted_until":`, x.MutedUntil)
 	b = putBool(b, start, `"hidden":`, x.Hidden)
 	b = putBool(b, start, `"marked":`, x.Marked)
+	b = putNumber(b, start, `"marked_from":`, x.MarkedFrom)
+	b = putNumber(b, start, `"pinned_at":`, x.PinnedAt)
+	b = putString(b, start, `"level":`, x.Level)
 	return append(b, '}')
 }
 
@@ -6299,6 +6872,12 @@ func (x *ConversationSettings) decodeJSON(d *jx.Decoder) error {
 			f.boolean(1, "hidden", &x.Hidden)
 		case "marked":
 			f.boolean(2, "marked", &x.Marked)
+		case "marked_from":
+			number(&f, 3, "marked_from", &x.MarkedFrom)
+		case "pinned_at":
+			number(&f, 4, "pinned_at", &x.PinnedAt)
+		case "level":
+			f.str(5, "level", &x.Level)
 		default:
 			f.skip()
 		}
@@ -6317,6 +6896,9 @@ func (x *ConversationSet) AppendJSON(b []byte) []byte {
 	b = putOptional(b, start, `"muted_until":`, x.MutedUntil)
 	b = putChoice(b, start, `"hidden":`, x.Hidden)
 	b = putChoice(b, start, `"marked":`, x.Marked)
+	b = putNumber(b, start, `"marked_from":`, x.MarkedFrom)
+	b = putChoice(b, start, `"pinned":`, x.Pinned)
+	b = putString(b, start, `"level":`, x.Level)
 	b = putString(b, start, `"user":`, x.User)
 	b = putString(b, start, `"client_id":`, x.ClientId)
 	return append(b, '}')
@@ -6334,10 +6916,126 @@ func (x *ConversationSet) decodeJSON(d *jx.Decoder) error {
 			f.choice(2, "hidden", &x.Hidden)
 		case "marked":
 			f.choice(3, "marked", &x.Marked)
+		case "marked_from":
+			number(&f, 4, "marked_from", &x.MarkedFrom)
+		case "pinned":
+			f.choice(5, "pinned", &x.Pinned)
+		case "level":
+			f.str(6, "level", &x.Level)
 		case "user":
-			f.str(4, "user", &x.User)
+			f.str(7, "user", &x.User)
 		case "client_id":
-			f.str(5, "client_id", &x.ClientId)
+			f.str(8, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *Notifications) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	return append(b, '}')
+}
+
+func (x *Notifications) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *NotificationsSet) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"level":`, x.Level)
+	b = putMessage(b, start, `"quiet_hours":`, x.QuietHours)
+	b = putString(b, start, `"client_id":`, x.ClientId)
+	return append(b, '}')
+}
+
+func (x *NotificationsSet) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "level":
+			f.str(0, "level", &x.Level)
+		case "quiet_hours":
+			if v := new(QuietHours); f.once(1, "quiet_hours") {
+				x.QuietHours = v
+				f.end("quiet_hours", v.decodeJSON(d))
+			}
+		case "client_id":
+			f.str(2, "client_id", &x.ClientId)
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *NotificationSettings) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"level":`, x.Level)
+	b = putMessage(b, start, `"quiet_hours":`, x.QuietHours)
+	return append(b, '}')
+}
+
+func (x *NotificationSettings) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "level":
+			f.str(0, "level", &x.Level)
+		case "quiet_hours":
+			if v := new(QuietHours); f.once(1, "quiet_hours") {
+				x.QuietHours = v
+				f.end("quiet_hours", v.decodeJSON(d))
+			}
+		default:
+			f.skip()
+		}
+	}
+	return f.err
+}
+
+// AppendJSON appends the message as one JSON object without line breaks.
+func (x *QuietHours) AppendJSON(b []byte) []byte {
+	b = append(b, '{')
+	if x == nil {
+		return append(b, '}')
+	}
+	start := len(b)
+	b = putString(b, start, `"start":`, x.Start)
+	b = putString(b, start, `"end":`, x.End)
+	b = putString(b, start, `"time_zone":`, x.TimeZone)
+	return append(b, '}')
+}
+
+func (x *QuietHours) decodeJSON(d *jx.Decoder) error {
+	f := object(d)
+	for f.next() {
+		switch string(f.key()) {
+		case "start":
+			f.str(0, "start", &x.Start)
+		case "end":
+			f.str(1, "end", &x.End)
+		case "time_zone":
+			f.str(2, "time_zone", &x.TimeZone)
 		default:
 			f.skip()
 		}
@@ -7580,6 +8278,9 @@ func (x *Push) AppendJSON(b []byte) []byte {
 	b = putMessages(b, start, `"messages":`, x.Messages)
 	b = putMessages(b, start, `"conversations":`, x.Conversations)
 	b = putMessages(b, start, `"cast":`, x.Cast)
+	b = putMessages(b, start, `"profiles":`, x.Profiles)
+	b = putMessage(b, start, `"notifications":`, x.Notifications)
+	b = putMessages(b, start, `"threads":`, x.Threads)
 	b = putStrings(b, start, `"missed":`, x.Missed)
 	b = putStrings(b, start, `"expelled":`, x.Expelled)
 	b = putMessages(b, start, `"ticks":`, x.Ticks)
@@ -7638,30 +8339,39 @@ func (x *Push) decodeJSON(d *jx.Decoder) error {
 			messages(&f, 10, "conversations", &x.Conversations)
 		case "cast":
 			messages(&f, 11, "cast", &x.Cast)
+		case "profiles":
+			messages(&f, 12, "profiles", &x.Profiles)
+		case "notifications":
+			if v := new(NotificationSettings); f.once(13, "notifications") {
+				x.Notifications = v
+				f.end("notifications", v.decodeJSON(d))
+			}
+		case "threads":
+			messages(&f, 14, "threads", &x.Threads)
 		case "missed":
-			f.strings(12, "missed", &x.Missed)
+			f.strings(15, "missed", &x.Missed)
 		case "expelled":
-			f.strings(13, "expelled", &x.Expelled)
+			f.strings(16, "expelled", &x.Expelled)
 		case "ticks":
-			messages(&f, 14, "ticks", &x.Ticks)
+			messages(&f, 17, "ticks", &x.Ticks)
 		case "reacted":
-			messages(&f, 15, "reacted", &x.Reacted)
+			messages(&f, 18, "reacted", &x.Reacted)
 		case "append":
-			messages(&f, 16, "append", &x.Append)
+			messages(&f, 19, "append", &x.Append)
 		case "lobbies":
-			if v := new(LobbyPage); f.once(17, "lobbies") {
+			if v := new(LobbyPage); f.once(20, "lobbies") {
 				x.Lobbies = v
 				f.end("lobbies", v.decodeJSON(d))
 			}
 		case "ticket":
-			if v := new(Ticket); f.once(18, "ticket") {
+			if v := new(Ticket); f.once(21, "ticket") {
 				x.Ticket = v
 				f.end("ticket", v.decodeJSON(d))
 			}
 		case "trimmed":
-			messages(&f, 19, "trimmed", &x.Trimmed)
+			messages(&f, 22, "trimmed", &x.Trimmed)
 		case "scheduled":
-			f.strings(20, "scheduled", &x.Scheduled)
+			f.strings(23, "scheduled", &x.Scheduled)
 		default:
 			f.skip()
 		}

@@ -270,6 +270,7 @@ const (
 	CommandSpec_USER              CommandSpec_Owner = 2  // the caller's user actor
 	CommandSpec_ROOM              CommandSpec_Owner = 3  // the persistent room in the field `room`, or the caller's direct room with `user`
 	CommandSpec_CONVERSATIONS     CommandSpec_Owner = 4  // the caller's conversation list
+	CommandSpec_PROFILE           CommandSpec_Owner = 10 // the caller's profile
 	CommandSpec_SEATS             CommandSpec_Owner = 5  // the caller's seats actor
 	CommandSpec_QUEUE             CommandSpec_Owner = 6  // the matchmaking queue in the field `pool`
 	CommandSpec_CLUSTER           CommandSpec_Owner = 7  // the shard that stores the cluster's keys
@@ -285,6 +286,7 @@ var (
 		2:  "USER",
 		3:  "ROOM",
 		4:  "CONVERSATIONS",
+		10: "PROFILE",
 		5:  "SEATS",
 		6:  "QUEUE",
 		7:  "CLUSTER",
@@ -297,6 +299,7 @@ var (
 		"USER":              2,
 		"ROOM":              3,
 		"CONVERSATIONS":     4,
+		"PROFILE":           10,
 		"SEATS":             5,
 		"QUEUE":             6,
 		"CLUSTER":           7,
@@ -749,6 +752,15 @@ type Command struct {
 	//	*Command_Read
 	//	*Command_Conversations
 	//	*Command_Conversation
+	//	*Command_ProfileSet
+	//	*Command_Profiles
+	//	*Command_Notifications
+	//	*Command_NotificationsSet
+	//	*Command_RoomOpen
+	//	*Command_RoomClear
+	//	*Command_Reactions
+	//	*Command_Threads
+	//	*Command_ThreadRead
 	//	*Command_RoomSet
 	//	*Command_RoomEnd
 	//	*Command_Upload
@@ -1210,6 +1222,87 @@ func (x *Command) GetConversation() *ConversationSet {
 	if x != nil {
 		if x, ok := x.Method.(*Command_Conversation); ok {
 			return x.Conversation
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetProfileSet() *ProfileSet {
+	if x != nil {
+		if x, ok := x.Method.(*Command_ProfileSet); ok {
+			return x.ProfileSet
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetProfiles() *Profiles {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Profiles); ok {
+			return x.Profiles
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetNotifications() *Notifications {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Notifications); ok {
+			return x.Notifications
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetNotificationsSet() *NotificationsSet {
+	if x != nil {
+		if x, ok := x.Method.(*Command_NotificationsSet); ok {
+			return x.NotificationsSet
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRoomOpen() *RoomOpen {
+	if x != nil {
+		if x, ok := x.Method.(*Command_RoomOpen); ok {
+			return x.RoomOpen
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRoomClear() *RoomClear {
+	if x != nil {
+		if x, ok := x.Method.(*Command_RoomClear); ok {
+			return x.RoomClear
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetReactions() *Reactions {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Reactions); ok {
+			return x.Reactions
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetThreads() *Threads {
+	if x != nil {
+		if x, ok := x.Method.(*Command_Threads); ok {
+			return x.Threads
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetThreadRead() *ThreadRead {
+	if x != nil {
+		if x, ok := x.Method.(*Command_ThreadRead); ok {
+			return x.ThreadRead
 		}
 	}
 	return nil
@@ -1689,6 +1782,42 @@ type Command_Conversation struct {
 	Conversation *ConversationSet `protobuf:"bytes,41,opt,name=conversation,proto3,oneof"`
 }
 
+type Command_ProfileSet struct {
+	ProfileSet *ProfileSet `protobuf:"bytes,155,opt,name=profile_set,json=profile.set,proto3,oneof"`
+}
+
+type Command_Profiles struct {
+	Profiles *Profiles `protobuf:"bytes,156,opt,name=profiles,proto3,oneof"`
+}
+
+type Command_Notifications struct {
+	Notifications *Notifications `protobuf:"bytes,157,opt,name=notifications,proto3,oneof"`
+}
+
+type Command_NotificationsSet struct {
+	NotificationsSet *NotificationsSet `protobuf:"bytes,158,opt,name=notifications_set,json=notifications.set,proto3,oneof"`
+}
+
+type Command_RoomOpen struct {
+	RoomOpen *RoomOpen `protobuf:"bytes,159,opt,name=room_open,json=room.open,proto3,oneof"`
+}
+
+type Command_RoomClear struct {
+	RoomClear *RoomClear `protobuf:"bytes,160,opt,name=room_clear,json=room.clear,proto3,oneof"`
+}
+
+type Command_Reactions struct {
+	Reactions *Reactions `protobuf:"bytes,161,opt,name=reactions,proto3,oneof"`
+}
+
+type Command_Threads struct {
+	Threads *Threads `protobuf:"bytes,162,opt,name=threads,proto3,oneof"`
+}
+
+type Command_ThreadRead struct {
+	ThreadRead *ThreadRead `protobuf:"bytes,163,opt,name=thread_read,json=thread.read,proto3,oneof"`
+}
+
 type Command_RoomSet struct {
 	RoomSet *RoomSet `protobuf:"bytes,34,opt,name=room_set,json=room.set,proto3,oneof"`
 }
@@ -1907,6 +2036,24 @@ func (*Command_Conversations) isCommand_Method() {}
 
 func (*Command_Conversation) isCommand_Method() {}
 
+func (*Command_ProfileSet) isCommand_Method() {}
+
+func (*Command_Profiles) isCommand_Method() {}
+
+func (*Command_Notifications) isCommand_Method() {}
+
+func (*Command_NotificationsSet) isCommand_Method() {}
+
+func (*Command_RoomOpen) isCommand_Method() {}
+
+func (*Command_RoomClear) isCommand_Method() {}
+
+func (*Command_Reactions) isCommand_Method() {}
+
+func (*Command_Threads) isCommand_Method() {}
+
+func (*Command_ThreadRead) isCommand_Method() {}
+
 func (*Command_RoomSet) isCommand_Method() {}
 
 func (*Command_RoomEnd) isCommand_Method() {}
@@ -2025,6 +2172,15 @@ type Reply struct {
 	//	*Reply_Read
 	//	*Reply_Conversations
 	//	*Reply_Conversation
+	//	*Reply_ProfileSet
+	//	*Reply_Profiles
+	//	*Reply_Notifications
+	//	*Reply_NotificationsSet
+	//	*Reply_RoomOpen
+	//	*Reply_RoomClear
+	//	*Reply_Reactions
+	//	*Reply_Threads
+	//	*Reply_ThreadRead
 	//	*Reply_RoomSet
 	//	*Reply_RoomEnd
 	//	*Reply_Upload
@@ -2490,6 +2646,87 @@ func (x *Reply) GetConversation() *Empty {
 	if x != nil {
 		if x, ok := x.Body.(*Reply_Conversation); ok {
 			return x.Conversation
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetProfileSet() *Profile {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_ProfileSet); ok {
+			return x.ProfileSet
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetProfiles() *ProfilesReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Profiles); ok {
+			return x.Profiles
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetNotifications() *NotificationSettings {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Notifications); ok {
+			return x.Notifications
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetNotificationsSet() *NotificationSettings {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_NotificationsSet); ok {
+			return x.NotificationsSet
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetRoomOpen() *RoomState {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_RoomOpen); ok {
+			return x.RoomOpen
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetRoomClear() *Conversation {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_RoomClear); ok {
+			return x.RoomClear
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetReactions() *ReactionsReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Reactions); ok {
+			return x.Reactions
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetThreads() *ThreadsReply {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_Threads); ok {
+			return x.Threads
+		}
+	}
+	return nil
+}
+
+func (x *Reply) GetThreadRead() *RoomThread {
+	if x != nil {
+		if x, ok := x.Body.(*Reply_ThreadRead); ok {
+			return x.ThreadRead
 		}
 	}
 	return nil
@@ -2977,6 +3214,42 @@ type Reply_Conversation struct {
 	Conversation *Empty `protobuf:"bytes,47,opt,name=conversation,proto3,oneof"`
 }
 
+type Reply_ProfileSet struct {
+	ProfileSet *Profile `protobuf:"bytes,155,opt,name=profile_set,json=profile.set,proto3,oneof"`
+}
+
+type Reply_Profiles struct {
+	Profiles *ProfilesReply `protobuf:"bytes,156,opt,name=profiles,proto3,oneof"`
+}
+
+type Reply_Notifications struct {
+	Notifications *NotificationSettings `protobuf:"bytes,157,opt,name=notifications,proto3,oneof"`
+}
+
+type Reply_NotificationsSet struct {
+	NotificationsSet *NotificationSettings `protobuf:"bytes,158,opt,name=notifications_set,json=notifications.set,proto3,oneof"`
+}
+
+type Reply_RoomOpen struct {
+	RoomOpen *RoomState `protobuf:"bytes,159,opt,name=room_open,json=room.open,proto3,oneof"`
+}
+
+type Reply_RoomClear struct {
+	RoomClear *Conversation `protobuf:"bytes,160,opt,name=room_clear,json=room.clear,proto3,oneof"`
+}
+
+type Reply_Reactions struct {
+	Reactions *ReactionsReply `protobuf:"bytes,161,opt,name=reactions,proto3,oneof"`
+}
+
+type Reply_Threads struct {
+	Threads *ThreadsReply `protobuf:"bytes,162,opt,name=threads,proto3,oneof"`
+}
+
+type Reply_ThreadRead struct {
+	ThreadRead *RoomThread `protobuf:"bytes,163,opt,name=thread_read,json=thread.read,proto3,oneof"`
+}
+
 type Reply_RoomSet struct {
 	RoomSet *RoomState `protobuf:"bytes,40,opt,name=room_set,json=room.set,proto3,oneof"`
 }
@@ -3198,6 +3471,24 @@ func (*Reply_Read) isReply_Body() {}
 func (*Reply_Conversations) isReply_Body() {}
 
 func (*Reply_Conversation) isReply_Body() {}
+
+func (*Reply_ProfileSet) isReply_Body() {}
+
+func (*Reply_Profiles) isReply_Body() {}
+
+func (*Reply_Notifications) isReply_Body() {}
+
+func (*Reply_NotificationsSet) isReply_Body() {}
+
+func (*Reply_RoomOpen) isReply_Body() {}
+
+func (*Reply_RoomClear) isReply_Body() {}
+
+func (*Reply_Reactions) isReply_Body() {}
+
+func (*Reply_Threads) isReply_Body() {}
+
+func (*Reply_ThreadRead) isReply_Body() {}
 
 func (*Reply_RoomSet) isReply_Body() {}
 
@@ -3901,8 +4192,8 @@ type RefreshReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// When the new token expires, in Unix milliseconds. 0 if it never expires.
 	ExpAt uint64 `protobuf:"varint,1,opt,name=exp_at,json=expAt,proto3" json:"exp_at,omitempty"`
-	// Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has
-	// lost these subscriptions. Subscribe again when a later token allows them.
+	// Those of `watch`, `room.enter`, `conversations`, `lobby.list` and `profiles` that the new token does not allow. The
+	// session has lost these subscriptions. Subscribe again when a later token allows them.
 	Denied        []string `protobuf:"bytes,140,rep,name=denied,proto3" json:"denied,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4345,6 +4636,265 @@ func (x *QueryReply) GetDone() bool {
 	return false
 }
 
+// Profile is a user's public name and picture. If only `user` is set, the user has no profile.
+type Profile struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The user ID.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The user's display name.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// The URL of the user's picture.
+	Picture string `protobuf:"bytes,3,opt,name=picture,proto3" json:"picture,omitempty"`
+	// Custom public data, as a JSON object.
+	Data          string `protobuf:"bytes,4,opt,name=data,proto3" json:"data,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Profile) Reset() {
+	*x = Profile{}
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Profile) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Profile) ProtoMessage() {}
+
+func (x *Profile) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Profile.ProtoReflect.Descriptor instead.
+func (*Profile) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *Profile) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Profile) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Profile) GetPicture() string {
+	if x != nil {
+		return x.Picture
+	}
+	return ""
+}
+
+func (x *Profile) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+// ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a
+// client can send it only if its token's `caps` include `profile.set`.
+type ProfileSet struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The display name. At most 100 characters, without control characters.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
+	Picture string `protobuf:"bytes,2,opt,name=picture,proto3" json:"picture,omitempty"`
+	// Custom public data: a JSON object of at most 1 KiB.
+	Data string `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfileSet) Reset() {
+	*x = ProfileSet{}
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfileSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfileSet) ProtoMessage() {}
+
+func (x *ProfileSet) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfileSet.ProtoReflect.Descriptor instead.
+func (*ProfileSet) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ProfileSet) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ProfileSet) GetPicture() string {
+	if x != nil {
+		return x.Picture
+	}
+	return ""
+}
+
+func (x *ProfileSet) GetData() string {
+	if x != nil {
+		return x.Data
+	}
+	return ""
+}
+
+func (x *ProfileSet) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the
+// profiles of the members, authors and occupants of its rooms.
+type Profiles struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The users to look up. At most 200.
+	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000 profiles.
+	Watch bool `protobuf:"varint,2,opt,name=watch,proto3" json:"watch,omitempty"`
+	// The users whose profiles to stop watching. At most 200.
+	Unwatch       []string `protobuf:"bytes,3,rep,name=unwatch,proto3" json:"unwatch,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Profiles) Reset() {
+	*x = Profiles{}
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Profiles) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Profiles) ProtoMessage() {}
+
+func (x *Profiles) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
+func (*Profiles) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *Profiles) GetUsers() []string {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Profiles) GetWatch() bool {
+	if x != nil {
+		return x.Watch
+	}
+	return false
+}
+
+func (x *Profiles) GetUnwatch() []string {
+	if x != nil {
+		return x.Unwatch
+	}
+	return nil
+}
+
+// ProfilesReply holds the requested profiles.
+type ProfilesReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The profiles, sorted by user ID. Users without a profile are left out.
+	Profiles      []*Profile `protobuf:"bytes,1,rep,name=profiles,proto3" json:"profiles,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ProfilesReply) Reset() {
+	*x = ProfilesReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ProfilesReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ProfilesReply) ProtoMessage() {}
+
+func (x *ProfilesReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ProfilesReply.ProtoReflect.Descriptor instead.
+func (*ProfilesReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *ProfilesReply) GetProfiles() []*Profile {
+	if x != nil {
+		return x.Profiles
+	}
+	return nil
+}
+
 // Status sets or clears the user's manual status, which is the claim with the source `manual`.
 type Status struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4367,7 +4917,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4379,7 +4929,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4392,7 +4942,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Status) GetState() string {
@@ -4463,7 +5013,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4475,7 +5025,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4488,7 +5038,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Claim) GetId() string {
@@ -4568,7 +5118,7 @@ type ClaimEnd struct {
 
 func (x *ClaimEnd) Reset() {
 	*x = ClaimEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4580,7 +5130,7 @@ func (x *ClaimEnd) String() string {
 func (*ClaimEnd) ProtoMessage() {}
 
 func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4593,7 +5143,7 @@ func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimEnd.ProtoReflect.Descriptor instead.
 func (*ClaimEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ClaimEnd) GetId() string {
@@ -4621,7 +5171,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4633,7 +5183,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4646,7 +5196,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Activity) GetAway() bool {
@@ -4668,7 +5218,7 @@ type ClientState struct {
 
 func (x *ClientState) Reset() {
 	*x = ClientState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4680,7 +5230,7 @@ func (x *ClientState) String() string {
 func (*ClientState) ProtoMessage() {}
 
 func (x *ClientState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4693,7 +5243,7 @@ func (x *ClientState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientState.ProtoReflect.Descriptor instead.
 func (*ClientState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ClientState) GetInactive() bool {
@@ -4717,7 +5267,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4729,7 +5279,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4742,7 +5292,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Rule) GetRule() string {
@@ -4791,7 +5341,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4803,7 +5353,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4816,7 +5366,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Audience) GetState() *Rule {
@@ -4905,7 +5455,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4917,7 +5467,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4930,7 +5480,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Grant) GetTo() string {
@@ -4971,7 +5521,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4983,7 +5533,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4996,7 +5546,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Typing) GetUser() string {
@@ -5046,7 +5596,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5058,7 +5608,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5071,7 +5621,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RoomEnter) GetRoom() string {
@@ -5127,7 +5677,7 @@ type RoomEnterReply struct {
 
 func (x *RoomEnterReply) Reset() {
 	*x = RoomEnterReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5139,7 +5689,7 @@ func (x *RoomEnterReply) String() string {
 func (*RoomEnterReply) ProtoMessage() {}
 
 func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5152,7 +5702,7 @@ func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnterReply.ProtoReflect.Descriptor instead.
 func (*RoomEnterReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RoomEnterReply) GetRoom() string {
@@ -5208,7 +5758,7 @@ type RoomLeave struct {
 
 func (x *RoomLeave) Reset() {
 	*x = RoomLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5220,7 +5770,7 @@ func (x *RoomLeave) String() string {
 func (*RoomLeave) ProtoMessage() {}
 
 func (x *RoomLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5233,7 +5783,7 @@ func (x *RoomLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeave.ProtoReflect.Descriptor instead.
 func (*RoomLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RoomLeave) GetRoom() string {
@@ -5258,7 +5808,7 @@ type RoomWindow struct {
 
 func (x *RoomWindow) Reset() {
 	*x = RoomWindow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5270,7 +5820,7 @@ func (x *RoomWindow) String() string {
 func (*RoomWindow) ProtoMessage() {}
 
 func (x *RoomWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5283,7 +5833,7 @@ func (x *RoomWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindow.ProtoReflect.Descriptor instead.
 func (*RoomWindow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RoomWindow) GetRoom() string {
@@ -5331,7 +5881,7 @@ type RoomWindowReply struct {
 
 func (x *RoomWindowReply) Reset() {
 	*x = RoomWindowReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5343,7 +5893,7 @@ func (x *RoomWindowReply) String() string {
 func (*RoomWindowReply) ProtoMessage() {}
 
 func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5356,7 +5906,7 @@ func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindowReply.ProtoReflect.Descriptor instead.
 func (*RoomWindowReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RoomWindowReply) GetRoom() string {
@@ -5432,7 +5982,7 @@ type RoomCreate struct {
 
 func (x *RoomCreate) Reset() {
 	*x = RoomCreate{}
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5444,7 +5994,7 @@ func (x *RoomCreate) String() string {
 func (*RoomCreate) ProtoMessage() {}
 
 func (x *RoomCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5457,7 +6007,7 @@ func (x *RoomCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCreate.ProtoReflect.Descriptor instead.
 func (*RoomCreate) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RoomCreate) GetKind() string {
@@ -5523,6 +6073,146 @@ func (x *RoomCreate) GetSwitch() bool {
 	return false
 }
 
+// RoomOpen opens the direct conversation of two users without sending a message. Only your backend can call it.
+type RoomOpen struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The ID of an existing direct room, instead of `user`.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The other user of the conversation.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomOpen) Reset() {
+	*x = RoomOpen{}
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomOpen) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomOpen) ProtoMessage() {}
+
+func (x *RoomOpen) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomOpen.ProtoReflect.Descriptor instead.
+func (*RoomOpen) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *RoomOpen) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomOpen) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *RoomOpen) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other
+// members keep their history.
+type RoomClear struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// The offset of the last entry to hide. Defaults to the latest entry.
+	Offset uint64 `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,4,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomClear) Reset() {
+	*x = RoomClear{}
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomClear) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomClear) ProtoMessage() {}
+
+func (x *RoomClear) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomClear.ProtoReflect.Descriptor instead.
+func (*RoomClear) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *RoomClear) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomClear) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *RoomClear) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *RoomClear) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
 // RoomGet returns the state of a persistent room. The user must be a member, or the room must be open to them.
 type RoomGet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -5534,7 +6224,7 @@ type RoomGet struct {
 
 func (x *RoomGet) Reset() {
 	*x = RoomGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5546,7 +6236,7 @@ func (x *RoomGet) String() string {
 func (*RoomGet) ProtoMessage() {}
 
 func (x *RoomGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5559,7 +6249,7 @@ func (x *RoomGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomGet.ProtoReflect.Descriptor instead.
 func (*RoomGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RoomGet) GetRoom() string {
@@ -5614,7 +6304,7 @@ type RoomState struct {
 
 func (x *RoomState) Reset() {
 	*x = RoomState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5626,7 +6316,7 @@ func (x *RoomState) String() string {
 func (*RoomState) ProtoMessage() {}
 
 func (x *RoomState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5639,7 +6329,7 @@ func (x *RoomState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomState.ProtoReflect.Descriptor instead.
 func (*RoomState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RoomState) GetRoom() string {
@@ -5778,7 +6468,7 @@ type RoomDocument struct {
 
 func (x *RoomDocument) Reset() {
 	*x = RoomDocument{}
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5790,7 +6480,7 @@ func (x *RoomDocument) String() string {
 func (*RoomDocument) ProtoMessage() {}
 
 func (x *RoomDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5803,7 +6493,7 @@ func (x *RoomDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomDocument.ProtoReflect.Descriptor instead.
 func (*RoomDocument) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomDocument) GetPublic() string {
@@ -5861,7 +6551,7 @@ type RoomSet struct {
 
 func (x *RoomSet) Reset() {
 	*x = RoomSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5873,7 +6563,7 @@ func (x *RoomSet) String() string {
 func (*RoomSet) ProtoMessage() {}
 
 func (x *RoomSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5886,7 +6576,7 @@ func (x *RoomSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSet.ProtoReflect.Descriptor instead.
 func (*RoomSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomSet) GetRoom() string {
@@ -5975,7 +6665,7 @@ type RoomSettings struct {
 
 func (x *RoomSettings) Reset() {
 	*x = RoomSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5987,7 +6677,7 @@ func (x *RoomSettings) String() string {
 func (*RoomSettings) ProtoMessage() {}
 
 func (x *RoomSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6000,7 +6690,7 @@ func (x *RoomSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSettings.ProtoReflect.Descriptor instead.
 func (*RoomSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RoomSettings) GetSend() string {
@@ -6148,7 +6838,7 @@ type LobbySettings struct {
 
 func (x *LobbySettings) Reset() {
 	*x = LobbySettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6160,7 +6850,7 @@ func (x *LobbySettings) String() string {
 func (*LobbySettings) ProtoMessage() {}
 
 func (x *LobbySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6173,7 +6863,7 @@ func (x *LobbySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySettings.ProtoReflect.Descriptor instead.
 func (*LobbySettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *LobbySettings) GetCapacity() uint32 {
@@ -6363,7 +7053,7 @@ type SeatType struct {
 
 func (x *SeatType) Reset() {
 	*x = SeatType{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6375,7 +7065,7 @@ func (x *SeatType) String() string {
 func (*SeatType) ProtoMessage() {}
 
 func (x *SeatType) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6388,7 +7078,7 @@ func (x *SeatType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatType.ProtoReflect.Descriptor instead.
 func (*SeatType) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *SeatType) GetType() string {
@@ -6433,7 +7123,7 @@ type MemberData struct {
 
 func (x *MemberData) Reset() {
 	*x = MemberData{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6445,7 +7135,7 @@ func (x *MemberData) String() string {
 func (*MemberData) ProtoMessage() {}
 
 func (x *MemberData) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6458,7 +7148,7 @@ func (x *MemberData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberData.ProtoReflect.Descriptor instead.
 func (*MemberData) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *MemberData) GetPublic() string {
@@ -6497,7 +7187,7 @@ type LobbySeat struct {
 
 func (x *LobbySeat) Reset() {
 	*x = LobbySeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6509,7 +7199,7 @@ func (x *LobbySeat) String() string {
 func (*LobbySeat) ProtoMessage() {}
 
 func (x *LobbySeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6522,7 +7212,7 @@ func (x *LobbySeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySeat.ProtoReflect.Descriptor instead.
 func (*LobbySeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *LobbySeat) GetRoom() string {
@@ -6573,7 +7263,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6585,7 +7275,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6598,7 +7288,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Move) GetUser() string {
@@ -6638,7 +7328,7 @@ type LobbyReserve struct {
 
 func (x *LobbyReserve) Reset() {
 	*x = LobbyReserve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6650,7 +7340,7 @@ func (x *LobbyReserve) String() string {
 func (*LobbyReserve) ProtoMessage() {}
 
 func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6663,7 +7353,7 @@ func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReserve.ProtoReflect.Descriptor instead.
 func (*LobbyReserve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *LobbyReserve) GetRoom() string {
@@ -6736,7 +7426,7 @@ type LobbyInvite struct {
 
 func (x *LobbyInvite) Reset() {
 	*x = LobbyInvite{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6748,7 +7438,7 @@ func (x *LobbyInvite) String() string {
 func (*LobbyInvite) ProtoMessage() {}
 
 func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6761,7 +7451,7 @@ func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyInvite.ProtoReflect.Descriptor instead.
 func (*LobbyInvite) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *LobbyInvite) GetRoom() string {
@@ -6864,7 +7554,7 @@ type Lobby struct {
 
 func (x *Lobby) Reset() {
 	*x = Lobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6876,7 +7566,7 @@ func (x *Lobby) String() string {
 func (*Lobby) ProtoMessage() {}
 
 func (x *Lobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6889,7 +7579,7 @@ func (x *Lobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
 func (*Lobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Lobby) GetSeats() []*Seat {
@@ -7048,7 +7738,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7060,7 +7750,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7073,7 +7763,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Seat) GetUser() string {
@@ -7161,7 +7851,7 @@ type LobbyMatch struct {
 
 func (x *LobbyMatch) Reset() {
 	*x = LobbyMatch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7173,7 +7863,7 @@ func (x *LobbyMatch) String() string {
 func (*LobbyMatch) ProtoMessage() {}
 
 func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7186,7 +7876,7 @@ func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMatch.ProtoReflect.Descriptor instead.
 func (*LobbyMatch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *LobbyMatch) GetPool() string {
@@ -7227,7 +7917,7 @@ type MatchDetails struct {
 
 func (x *MatchDetails) Reset() {
 	*x = MatchDetails{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7239,7 +7929,7 @@ func (x *MatchDetails) String() string {
 func (*MatchDetails) ProtoMessage() {}
 
 func (x *MatchDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7252,7 +7942,7 @@ func (x *MatchDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchDetails.ProtoReflect.Descriptor instead.
 func (*MatchDetails) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *MatchDetails) GetPool() string {
@@ -7302,7 +7992,7 @@ type MatchPlayer struct {
 
 func (x *MatchPlayer) Reset() {
 	*x = MatchPlayer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7314,7 +8004,7 @@ func (x *MatchPlayer) String() string {
 func (*MatchPlayer) ProtoMessage() {}
 
 func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7327,7 +8017,7 @@ func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchPlayer.ProtoReflect.Descriptor instead.
 func (*MatchPlayer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *MatchPlayer) GetUser() string {
@@ -7374,7 +8064,7 @@ type LobbyMine struct {
 
 func (x *LobbyMine) Reset() {
 	*x = LobbyMine{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7386,7 +8076,7 @@ func (x *LobbyMine) String() string {
 func (*LobbyMine) ProtoMessage() {}
 
 func (x *LobbyMine) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7399,7 +8089,7 @@ func (x *LobbyMine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
 func (*LobbyMine) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
@@ -7417,7 +8107,7 @@ type LobbyMineReply struct {
 
 func (x *LobbyMineReply) Reset() {
 	*x = LobbyMineReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7429,7 +8119,7 @@ func (x *LobbyMineReply) String() string {
 func (*LobbyMineReply) ProtoMessage() {}
 
 func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7442,7 +8132,7 @@ func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
 func (*LobbyMineReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *LobbyMineReply) GetSeats() []*OwnSeat {
@@ -7479,7 +8169,7 @@ type OwnSeat struct {
 
 func (x *OwnSeat) Reset() {
 	*x = OwnSeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7491,7 +8181,7 @@ func (x *OwnSeat) String() string {
 func (*OwnSeat) ProtoMessage() {}
 
 func (x *OwnSeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7504,7 +8194,7 @@ func (x *OwnSeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
 func (*OwnSeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *OwnSeat) GetRoom() string {
@@ -7550,7 +8240,7 @@ type QueueJoin struct {
 
 func (x *QueueJoin) Reset() {
 	*x = QueueJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7562,7 +8252,7 @@ func (x *QueueJoin) String() string {
 func (*QueueJoin) ProtoMessage() {}
 
 func (x *QueueJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7575,7 +8265,7 @@ func (x *QueueJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
 func (*QueueJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *QueueJoin) GetPool() string {
@@ -7642,7 +8332,7 @@ type QueueLeave struct {
 
 func (x *QueueLeave) Reset() {
 	*x = QueueLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7654,7 +8344,7 @@ func (x *QueueLeave) String() string {
 func (*QueueLeave) ProtoMessage() {}
 
 func (x *QueueLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7667,7 +8357,7 @@ func (x *QueueLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
 func (*QueueLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *QueueLeave) GetPool() string {
@@ -7732,7 +8422,7 @@ type Ticket struct {
 
 func (x *Ticket) Reset() {
 	*x = Ticket{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7744,7 +8434,7 @@ func (x *Ticket) String() string {
 func (*Ticket) ProtoMessage() {}
 
 func (x *Ticket) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7757,7 +8447,7 @@ func (x *Ticket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
 func (*Ticket) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Ticket) GetId() uint64 {
@@ -7892,7 +8582,7 @@ type TicketMember struct {
 
 func (x *TicketMember) Reset() {
 	*x = TicketMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7904,7 +8594,7 @@ func (x *TicketMember) String() string {
 func (*TicketMember) ProtoMessage() {}
 
 func (x *TicketMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7917,7 +8607,7 @@ func (x *TicketMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketMember.ProtoReflect.Descriptor instead.
 func (*TicketMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *TicketMember) GetUser() string {
@@ -7945,7 +8635,7 @@ type QueueStatus struct {
 
 func (x *QueueStatus) Reset() {
 	*x = QueueStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7957,7 +8647,7 @@ func (x *QueueStatus) String() string {
 func (*QueueStatus) ProtoMessage() {}
 
 func (x *QueueStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7970,7 +8660,7 @@ func (x *QueueStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueStatus.ProtoReflect.Descriptor instead.
 func (*QueueStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *QueueStatus) GetPool() string {
@@ -8002,7 +8692,7 @@ type PoolStatus struct {
 
 func (x *PoolStatus) Reset() {
 	*x = PoolStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8014,7 +8704,7 @@ func (x *PoolStatus) String() string {
 func (*PoolStatus) ProtoMessage() {}
 
 func (x *PoolStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8027,7 +8717,7 @@ func (x *PoolStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoolStatus.ProtoReflect.Descriptor instead.
 func (*PoolStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *PoolStatus) GetPool() string {
@@ -8091,7 +8781,7 @@ type Vacancy struct {
 
 func (x *Vacancy) Reset() {
 	*x = Vacancy{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8103,7 +8793,7 @@ func (x *Vacancy) String() string {
 func (*Vacancy) ProtoMessage() {}
 
 func (x *Vacancy) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8116,7 +8806,7 @@ func (x *Vacancy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
 func (*Vacancy) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Vacancy) GetRoom() string {
@@ -8170,7 +8860,7 @@ type QueueClaim struct {
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8182,7 +8872,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8195,7 +8885,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -8236,7 +8926,7 @@ type QueueClaimReply struct {
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8248,7 +8938,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8261,7 +8951,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -8313,7 +9003,7 @@ type QueueCommit struct {
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8325,7 +9015,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8338,7 +9028,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -8398,7 +9088,7 @@ type TicketPick struct {
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8410,7 +9100,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8423,7 +9113,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -8458,7 +9148,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8470,7 +9160,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8483,7 +9173,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -8508,7 +9198,7 @@ type QueueRelease struct {
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8520,7 +9210,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8533,7 +9223,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -8599,7 +9289,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8611,7 +9301,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8624,7 +9314,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -8730,7 +9420,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8742,7 +9432,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8755,7 +9445,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -8799,7 +9489,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8811,7 +9501,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8824,7 +9514,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -8874,7 +9564,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8886,7 +9576,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8899,7 +9589,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -8989,7 +9679,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9001,7 +9691,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9014,7 +9704,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -9055,7 +9745,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9067,7 +9757,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9080,7 +9770,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -9149,7 +9839,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9161,7 +9851,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9174,7 +9864,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -9288,7 +9978,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9300,7 +9990,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9313,7 +10003,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -9347,7 +10037,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9359,7 +10049,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9372,7 +10062,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -9411,7 +10101,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9423,7 +10113,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9436,7 +10126,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -9494,7 +10184,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9506,7 +10196,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9519,7 +10209,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -9590,7 +10280,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9602,7 +10292,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9615,7 +10305,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -9667,7 +10357,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9679,7 +10369,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9692,7 +10382,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -9750,7 +10440,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9762,7 +10452,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9775,7 +10465,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -9839,7 +10529,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9851,7 +10541,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9864,7 +10554,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -9928,7 +10618,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9940,7 +10630,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9953,7 +10643,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -9989,7 +10679,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10001,7 +10691,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10014,7 +10704,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -10095,7 +10785,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10107,7 +10797,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10120,7 +10810,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -10173,7 +10863,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10185,7 +10875,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10198,7 +10888,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -10238,7 +10928,7 @@ type RoomList struct {
 
 func (x *RoomList) Reset() {
 	*x = RoomList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10250,7 +10940,7 @@ func (x *RoomList) String() string {
 func (*RoomList) ProtoMessage() {}
 
 func (x *RoomList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10263,7 +10953,7 @@ func (x *RoomList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomList.ProtoReflect.Descriptor instead.
 func (*RoomList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RoomList) GetKind() string {
@@ -10321,7 +11011,7 @@ type RoomListReply struct {
 
 func (x *RoomListReply) Reset() {
 	*x = RoomListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10333,7 +11023,7 @@ func (x *RoomListReply) String() string {
 func (*RoomListReply) ProtoMessage() {}
 
 func (x *RoomListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10346,7 +11036,7 @@ func (x *RoomListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomListReply.ProtoReflect.Descriptor instead.
 func (*RoomListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *RoomListReply) GetRooms() []*RoomSummary {
@@ -10393,7 +11083,7 @@ type RoomSummary struct {
 
 func (x *RoomSummary) Reset() {
 	*x = RoomSummary{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10405,7 +11095,7 @@ func (x *RoomSummary) String() string {
 func (*RoomSummary) ProtoMessage() {}
 
 func (x *RoomSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10418,7 +11108,7 @@ func (x *RoomSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSummary.ProtoReflect.Descriptor instead.
 func (*RoomSummary) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RoomSummary) GetRoom() string {
@@ -10510,7 +11200,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10522,7 +11212,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10535,7 +11225,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -10586,7 +11276,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10598,7 +11288,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10611,7 +11301,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -10651,7 +11341,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10663,7 +11353,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10676,7 +11366,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -10767,7 +11457,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10779,7 +11469,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10792,7 +11482,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Send) GetRoom() string {
@@ -10890,7 +11580,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10902,7 +11592,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10915,7 +11605,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -10963,7 +11653,7 @@ type Attachment struct {
 
 func (x *Attachment) Reset() {
 	*x = Attachment{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10975,7 +11665,7 @@ func (x *Attachment) String() string {
 func (*Attachment) ProtoMessage() {}
 
 func (x *Attachment) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10988,7 +11678,7 @@ func (x *Attachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attachment.ProtoReflect.Descriptor instead.
 func (*Attachment) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Attachment) GetId() string {
@@ -11041,7 +11731,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11053,7 +11743,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11066,7 +11756,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Upload) GetRoom() string {
@@ -11128,7 +11818,7 @@ type UploadReply struct {
 
 func (x *UploadReply) Reset() {
 	*x = UploadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11140,7 +11830,7 @@ func (x *UploadReply) String() string {
 func (*UploadReply) ProtoMessage() {}
 
 func (x *UploadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11153,7 +11843,7 @@ func (x *UploadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadReply.ProtoReflect.Descriptor instead.
 func (*UploadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *UploadReply) GetFile() *Attachment {
@@ -11197,7 +11887,7 @@ type UploadHeader struct {
 
 func (x *UploadHeader) Reset() {
 	*x = UploadHeader{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11209,7 +11899,7 @@ func (x *UploadHeader) String() string {
 func (*UploadHeader) ProtoMessage() {}
 
 func (x *UploadHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11222,7 +11912,7 @@ func (x *UploadHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadHeader.ProtoReflect.Descriptor instead.
 func (*UploadHeader) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *UploadHeader) GetName() string {
@@ -11255,7 +11945,7 @@ type Download struct {
 
 func (x *Download) Reset() {
 	*x = Download{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11267,7 +11957,7 @@ func (x *Download) String() string {
 func (*Download) ProtoMessage() {}
 
 func (x *Download) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11280,7 +11970,7 @@ func (x *Download) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Download.ProtoReflect.Descriptor instead.
 func (*Download) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Download) GetRoom() string {
@@ -11317,7 +12007,7 @@ type DownloadReply struct {
 
 func (x *DownloadReply) Reset() {
 	*x = DownloadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11329,7 +12019,7 @@ func (x *DownloadReply) String() string {
 func (*DownloadReply) ProtoMessage() {}
 
 func (x *DownloadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11342,7 +12032,7 @@ func (x *DownloadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadReply.ProtoReflect.Descriptor instead.
 func (*DownloadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *DownloadReply) GetFiles() []*DownloadLink {
@@ -11373,7 +12063,7 @@ type DownloadLink struct {
 
 func (x *DownloadLink) Reset() {
 	*x = DownloadLink{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11385,7 +12075,7 @@ func (x *DownloadLink) String() string {
 func (*DownloadLink) ProtoMessage() {}
 
 func (x *DownloadLink) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11398,7 +12088,7 @@ func (x *DownloadLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadLink.ProtoReflect.Descriptor instead.
 func (*DownloadLink) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DownloadLink) GetFile() *Attachment {
@@ -11438,7 +12128,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11450,7 +12140,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11463,7 +12153,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Edit) GetRoom() string {
@@ -11526,7 +12216,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11538,7 +12228,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11551,7 +12241,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Delete) GetRoom() string {
@@ -11599,7 +12289,7 @@ type DeleteAll struct {
 
 func (x *DeleteAll) Reset() {
 	*x = DeleteAll{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11611,7 +12301,7 @@ func (x *DeleteAll) String() string {
 func (*DeleteAll) ProtoMessage() {}
 
 func (x *DeleteAll) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11624,7 +12314,7 @@ func (x *DeleteAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
 func (*DeleteAll) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *DeleteAll) GetRoom() string {
@@ -11659,7 +12349,7 @@ type DeleteAllReply struct {
 
 func (x *DeleteAllReply) Reset() {
 	*x = DeleteAllReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11671,7 +12361,7 @@ func (x *DeleteAllReply) String() string {
 func (*DeleteAllReply) ProtoMessage() {}
 
 func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11684,7 +12374,7 @@ func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
 func (*DeleteAllReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeleteAllReply) GetPending() bool {
@@ -11717,7 +12407,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11729,7 +12419,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11742,7 +12432,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Report) GetRoom() string {
@@ -11798,7 +12488,7 @@ type ReportReply struct {
 
 func (x *ReportReply) Reset() {
 	*x = ReportReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11810,7 +12500,7 @@ func (x *ReportReply) String() string {
 func (*ReportReply) ProtoMessage() {}
 
 func (x *ReportReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11823,7 +12513,7 @@ func (x *ReportReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
 func (*ReportReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ReportReply) GetId() uint64 {
@@ -11846,7 +12536,7 @@ type ReportList struct {
 
 func (x *ReportList) Reset() {
 	*x = ReportList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11858,7 +12548,7 @@ func (x *ReportList) String() string {
 func (*ReportList) ProtoMessage() {}
 
 func (x *ReportList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11871,7 +12561,7 @@ func (x *ReportList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
 func (*ReportList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ReportList) GetAfter() uint64 {
@@ -11901,7 +12591,7 @@ type ReportListReply struct {
 
 func (x *ReportListReply) Reset() {
 	*x = ReportListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11913,7 +12603,7 @@ func (x *ReportListReply) String() string {
 func (*ReportListReply) ProtoMessage() {}
 
 func (x *ReportListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11926,7 +12616,7 @@ func (x *ReportListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
 func (*ReportListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ReportListReply) GetReports() []*OpenReport {
@@ -11954,7 +12644,7 @@ type ReportGet struct {
 
 func (x *ReportGet) Reset() {
 	*x = ReportGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11966,7 +12656,7 @@ func (x *ReportGet) String() string {
 func (*ReportGet) ProtoMessage() {}
 
 func (x *ReportGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11979,7 +12669,7 @@ func (x *ReportGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
 func (*ReportGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ReportGet) GetReport() uint64 {
@@ -12005,7 +12695,7 @@ type ReportResolve struct {
 
 func (x *ReportResolve) Reset() {
 	*x = ReportResolve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12017,7 +12707,7 @@ func (x *ReportResolve) String() string {
 func (*ReportResolve) ProtoMessage() {}
 
 func (x *ReportResolve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12030,7 +12720,7 @@ func (x *ReportResolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
 func (*ReportResolve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ReportResolve) GetReports() []uint64 {
@@ -12085,7 +12775,7 @@ type OpenReport struct {
 
 func (x *OpenReport) Reset() {
 	*x = OpenReport{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12097,7 +12787,7 @@ func (x *OpenReport) String() string {
 func (*OpenReport) ProtoMessage() {}
 
 func (x *OpenReport) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12110,7 +12800,7 @@ func (x *OpenReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
 func (*OpenReport) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *OpenReport) GetId() uint64 {
@@ -12206,7 +12896,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12218,7 +12908,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12231,7 +12921,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *React) GetRoom() string {
@@ -12291,7 +12981,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12303,7 +12993,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12316,7 +13006,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -12356,7 +13046,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12368,7 +13058,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12381,7 +13071,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Reaction) GetKey() string {
@@ -12405,6 +13095,500 @@ func (x *Reaction) GetMine() bool {
 	return false
 }
 
+// Reactions lists the users who reacted to a message, about 100 at a time.
+type Reactions struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// The offset of the message.
+	Offset uint64 `protobuf:"varint,3,opt,name=offset,proto3" json:"offset,omitempty"`
+	// List only the users who reacted with this key.
+	Key string `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"`
+	// The pagination cursor: the `next` value of the previous page.
+	After         uint32 `protobuf:"varint,5,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reactions) Reset() {
+	*x = Reactions{}
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reactions) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reactions) ProtoMessage() {}
+
+func (x *Reactions) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reactions.ProtoReflect.Descriptor instead.
+func (*Reactions) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+}
+
+func (x *Reactions) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Reactions) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Reactions) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *Reactions) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *Reactions) GetAfter() uint32 {
+	if x != nil {
+		return x.After
+	}
+	return 0
+}
+
+// ReactionsReply is one page of the users who reacted to a message.
+type ReactionsReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The users, each with their reactions. Erased users are left out.
+	Reactors []*Reactor `protobuf:"bytes,1,rep,name=reactors,proto3" json:"reactors,omitempty"`
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next          uint32 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReactionsReply) Reset() {
+	*x = ReactionsReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReactionsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReactionsReply) ProtoMessage() {}
+
+func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReactionsReply.ProtoReflect.Descriptor instead.
+func (*ReactionsReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+}
+
+func (x *ReactionsReply) GetReactors() []*Reactor {
+	if x != nil {
+		return x.Reactors
+	}
+	return nil
+}
+
+func (x *ReactionsReply) GetNext() uint32 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+// Reactor is a user who reacted to a message.
+type Reactor struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The user ID.
+	User string `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	// The user's reactions to the message.
+	Keys          []string `protobuf:"bytes,2,rep,name=keys,proto3" json:"keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reactor) Reset() {
+	*x = Reactor{}
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reactor) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reactor) ProtoMessage() {}
+
+func (x *Reactor) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reactor.ProtoReflect.Descriptor instead.
+func (*Reactor) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+}
+
+func (x *Reactor) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Reactor) GetKeys() []string {
+	if x != nil {
+		return x.Keys
+	}
+	return nil
+}
+
+// Threads lists the messages of a room that have replies, up to 25 at a time.
+type Threads struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// The pagination cursor: the `next` value of the previous page.
+	Before        uint64 `protobuf:"varint,3,opt,name=before,proto3" json:"before,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Threads) Reset() {
+	*x = Threads{}
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Threads) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Threads) ProtoMessage() {}
+
+func (x *Threads) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Threads.ProtoReflect.Descriptor instead.
+func (*Threads) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+}
+
+func (x *Threads) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *Threads) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *Threads) GetBefore() uint64 {
+	if x != nil {
+		return x.Before
+	}
+	return 0
+}
+
+// ThreadsReply is one page of a room's threads.
+type ThreadsReply struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The threads, starting with the one that has the most recent reply.
+	Threads []*RoomThread `protobuf:"bytes,1,rep,name=threads,proto3" json:"threads,omitempty"`
+	// The cursor to pass as `before` for the next page. Absent on the last page.
+	Next          uint64 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadsReply) Reset() {
+	*x = ThreadsReply{}
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadsReply) ProtoMessage() {}
+
+func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadsReply.ProtoReflect.Descriptor instead.
+func (*ThreadsReply) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+}
+
+func (x *ThreadsReply) GetThreads() []*RoomThread {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *ThreadsReply) GetNext() uint64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
+// ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read
+// position, which never moves backward and is independent of the room's.
+type ThreadRead struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID. For a direct room, you can set `user` instead.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// Use the direct room with this user, instead of naming a `room`.
+	User string `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	// The offset of the message that started the thread.
+	ReplyTo uint64 `protobuf:"varint,3,opt,name=reply_to,json=replyTo,proto3" json:"reply_to,omitempty"`
+	// The offset of the last reply that the user has seen.
+	Offset uint64 `protobuf:"varint,4,opt,name=offset,proto3" json:"offset,omitempty"`
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+	ClientId      string `protobuf:"bytes,5,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadRead) Reset() {
+	*x = ThreadRead{}
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadRead) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadRead) ProtoMessage() {}
+
+func (x *ThreadRead) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadRead.ProtoReflect.Descriptor instead.
+func (*ThreadRead) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+}
+
+func (x *ThreadRead) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *ThreadRead) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *ThreadRead) GetReplyTo() uint64 {
+	if x != nil {
+		return x.ReplyTo
+	}
+	return 0
+}
+
+func (x *ThreadRead) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *ThreadRead) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// RoomThread is one member's view of a message and its replies.
+type RoomThread struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The room ID.
+	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	// The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// The message that started the thread. Absent if `history` hides it from the user.
+	Message *RoomMessage `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	// The number of replies, including deleted ones.
+	Replies uint64 `protobuf:"varint,4,opt,name=replies,proto3" json:"replies,omitempty"`
+	// The latest reply, without its body.
+	Last *RoomMessage `protobuf:"bytes,5,opt,name=last,proto3" json:"last,omitempty"`
+	// The offset up to which the user has read the thread. Replying to a thread also reads it.
+	Read uint64 `protobuf:"varint,6,opt,name=read,proto3" json:"read,omitempty"`
+	// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted.
+	Unread        uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RoomThread) Reset() {
+	*x = RoomThread{}
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RoomThread) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RoomThread) ProtoMessage() {}
+
+func (x *RoomThread) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RoomThread.ProtoReflect.Descriptor instead.
+func (*RoomThread) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+}
+
+func (x *RoomThread) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *RoomThread) GetOffset() uint64 {
+	if x != nil {
+		return x.Offset
+	}
+	return 0
+}
+
+func (x *RoomThread) GetMessage() *RoomMessage {
+	if x != nil {
+		return x.Message
+	}
+	return nil
+}
+
+func (x *RoomThread) GetReplies() uint64 {
+	if x != nil {
+		return x.Replies
+	}
+	return 0
+}
+
+func (x *RoomThread) GetLast() *RoomMessage {
+	if x != nil {
+		return x.Last
+	}
+	return nil
+}
+
+func (x *RoomThread) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
+func (x *RoomThread) GetUnread() uint64 {
+	if x != nil {
+		return x.Unread
+	}
+	return 0
+}
+
 // Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already
 // pinned changes nothing.
 type Pin struct {
@@ -12424,7 +13608,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12436,7 +13620,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12449,7 +13633,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *Pin) GetRoom() string {
@@ -12498,7 +13682,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12510,7 +13694,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12523,7 +13707,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -12569,7 +13753,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12581,7 +13765,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12594,7 +13778,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Pins) GetRoom() string {
@@ -12631,7 +13815,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12643,7 +13827,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12656,7 +13840,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -12689,7 +13873,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12701,7 +13885,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12714,7 +13898,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -12751,7 +13935,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12763,7 +13947,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12776,7 +13960,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -12809,7 +13993,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12821,7 +14005,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12834,7 +14018,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -12883,7 +14067,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12895,7 +14079,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12908,7 +14092,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Append) GetRoom() string {
@@ -12971,7 +14155,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12983,7 +14167,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12996,7 +14180,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -13024,7 +14208,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13036,7 +14220,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13049,7 +14233,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -13110,7 +14294,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13122,7 +14306,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13135,7 +14319,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -13214,7 +14398,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13226,7 +14410,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13239,7 +14423,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -13269,7 +14453,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13281,7 +14465,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13294,7 +14478,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -13311,8 +14495,9 @@ func (x *ScheduledMessage) GetFailed() string {
 	return ""
 }
 
-// Cast sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A
-// cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client.
+// Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not
+// stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an
+// ephemeral room, the sender must be an occupant.
 type Cast struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID. For a direct room, you can set `user` instead.
@@ -13332,7 +14517,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13344,7 +14529,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13357,7 +14542,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *Cast) GetRoom() string {
@@ -13415,7 +14600,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13427,7 +14612,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13440,7 +14625,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -13505,7 +14690,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13517,7 +14702,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13530,7 +14715,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *History) GetRoom() string {
@@ -13595,7 +14780,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13607,7 +14792,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13620,7 +14805,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -13648,7 +14833,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13660,7 +14845,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13673,7 +14858,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -13704,7 +14889,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13716,7 +14901,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13729,7 +14914,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *Search) GetQuery() string {
@@ -13783,7 +14968,7 @@ type SearchReply struct {
 
 func (x *SearchReply) Reset() {
 	*x = SearchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13795,7 +14980,7 @@ func (x *SearchReply) String() string {
 func (*SearchReply) ProtoMessage() {}
 
 func (x *SearchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13808,7 +14993,7 @@ func (x *SearchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchReply.ProtoReflect.Descriptor instead.
 func (*SearchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *SearchReply) GetMessages() []*RoomMessage {
@@ -13845,7 +15030,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13857,7 +15042,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13870,7 +15055,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -13904,7 +15089,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13916,7 +15101,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13929,7 +15114,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *Read) GetRoom() string {
@@ -13967,14 +15152,16 @@ type Conversations struct {
 	// the `at` of the last conversation that you have.
 	Before uint64 `protobuf:"varint,1,opt,name=before,proto3" json:"before,omitempty"`
 	// The number of conversations in a page. The default and the maximum are 100.
-	Limit         uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit uint32 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
+	// If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.
+	Hidden        *bool `protobuf:"varint,155,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13986,7 +15173,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13999,7 +15186,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -14016,20 +15203,29 @@ func (x *Conversations) GetLimit() uint32 {
 	return 0
 }
 
+func (x *Conversations) GetHidden() bool {
+	if x != nil && x.Hidden != nil {
+		return *x.Hidden
+	}
+	return false
+}
+
 // ConversationsReply is one page of a user's conversation list.
 type ConversationsReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The conversations, most recently active first.
 	Conversations []*Conversation `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"`
 	// True if there is another page.
-	More          bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	More bool `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	// On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.
+	Pinned        []*Conversation `protobuf:"bytes,155,rep,name=pinned,proto3" json:"pinned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14041,7 +15237,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14054,7 +15250,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -14069,6 +15265,13 @@ func (x *ConversationsReply) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *ConversationsReply) GetPinned() []*Conversation {
+	if x != nil {
+		return x.Pinned
+	}
+	return nil
 }
 
 // Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only
@@ -14092,6 +15295,10 @@ type Conversation struct {
 	Unread uint64 `protobuf:"varint,7,opt,name=unread,proto3" json:"unread,omitempty"`
 	// The number of unread messages that mention the user.
 	Mentions uint64 `protobuf:"varint,8,opt,name=mentions,proto3" json:"mentions,omitempty"`
+	// Like `unread`, but without the messages that have been deleted or have expired.
+	UnreadVisible uint64 `protobuf:"varint,155,opt,name=unread_visible,json=unreadVisible,proto3" json:"unread_visible,omitempty"`
+	// The `public` part of the room's document. By convention, its `title` field names the room.
+	Public string `protobuf:"bytes,156,opt,name=public,proto3" json:"public,omitempty"`
 	// The user's own settings for this conversation.
 	Settings *ConversationSettings `protobuf:"bytes,9,opt,name=settings,proto3" json:"settings,omitempty"`
 	// True if the user is no longer a member of the room. No other state is included in that case.
@@ -14115,7 +15322,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14127,7 +15334,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14140,7 +15347,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -14199,6 +15406,20 @@ func (x *Conversation) GetMentions() uint64 {
 	return 0
 }
 
+func (x *Conversation) GetUnreadVisible() uint64 {
+	if x != nil {
+		return x.UnreadVisible
+	}
+	return 0
+}
+
+func (x *Conversation) GetPublic() string {
+	if x != nil {
+		return x.Public
+	}
+	return ""
+}
+
 func (x *Conversation) GetSettings() *ConversationSettings {
 	if x != nil {
 		return x.Settings
@@ -14253,17 +15474,23 @@ type ConversationSettings struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Notifications for the conversation are muted until this time, in Unix milliseconds.
 	MutedUntil uint64 `protobuf:"varint,1,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	// True if the user has hidden the conversation from their list.
+	// True if the user has hidden (archived) the conversation.
 	Hidden bool `protobuf:"varint,2,opt,name=hidden,proto3" json:"hidden,omitempty"`
 	// True if the user has marked the conversation as unread.
-	Marked        bool `protobuf:"varint,3,opt,name=marked,proto3" json:"marked,omitempty"`
+	Marked bool `protobuf:"varint,3,opt,name=marked,proto3" json:"marked,omitempty"`
+	// With `marked`, the offset of the message from which the user has marked it as unread.
+	MarkedFrom uint64 `protobuf:"varint,155,opt,name=marked_from,json=markedFrom,proto3" json:"marked_from,omitempty"`
+	// When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned.
+	PinnedAt uint64 `protobuf:"varint,156,opt,name=pinned_at,json=pinnedAt,proto3" json:"pinned_at,omitempty"`
+	// Which messages cause push notifications. If absent, the user's default level applies.
+	Level         string `protobuf:"bytes,157,opt,name=level,proto3" json:"level,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14275,7 +15502,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14288,7 +15515,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -14312,17 +15539,45 @@ func (x *ConversationSettings) GetMarked() bool {
 	return false
 }
 
-// ConversationSet mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.
+func (x *ConversationSettings) GetMarkedFrom() uint64 {
+	if x != nil {
+		return x.MarkedFrom
+	}
+	return 0
+}
+
+func (x *ConversationSettings) GetPinnedAt() uint64 {
+	if x != nil {
+		return x.PinnedAt
+	}
+	return 0
+}
+
+func (x *ConversationSettings) GetLevel() string {
+	if x != nil {
+		return x.Level
+	}
+	return ""
+}
+
+// ConversationSet changes the user's own settings for a conversation. Omitted fields keep their values.
 type ConversationSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The room ID. For a direct room, you can set `user` instead.
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it.
 	MutedUntil *uint64 `protobuf:"varint,2,opt,name=muted_until,json=mutedUntil,proto3,oneof" json:"muted_until,omitempty"`
-	// Whether the conversation is hidden from the user's list.
+	// Whether the conversation is hidden (archived).
 	Hidden *bool `protobuf:"varint,3,opt,name=hidden,proto3,oneof" json:"hidden,omitempty"`
 	// Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation.
 	Marked *bool `protobuf:"varint,4,opt,name=marked,proto3,oneof" json:"marked,omitempty"`
+	// Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position and the
+	// unread counts stay as they are.
+	MarkedFrom uint64 `protobuf:"varint,155,opt,name=marked_from,json=markedFrom,proto3" json:"marked_from,omitempty"`
+	// Whether the conversation is pinned to the top of the list. A user can pin 50 conversations.
+	Pinned *bool `protobuf:"varint,156,opt,name=pinned,proto3,oneof" json:"pinned,omitempty"`
+	// Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default level.
+	Level string `protobuf:"bytes,157,opt,name=level,proto3" json:"level,omitempty"`
 	// Use the direct room with this user, instead of naming a `room`.
 	User string `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
@@ -14334,7 +15589,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14346,7 +15601,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14359,7 +15614,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -14390,6 +15645,27 @@ func (x *ConversationSet) GetMarked() bool {
 	return false
 }
 
+func (x *ConversationSet) GetMarkedFrom() uint64 {
+	if x != nil {
+		return x.MarkedFrom
+	}
+	return 0
+}
+
+func (x *ConversationSet) GetPinned() bool {
+	if x != nil && x.Pinned != nil {
+		return *x.Pinned
+	}
+	return false
+}
+
+func (x *ConversationSet) GetLevel() string {
+	if x != nil {
+		return x.Level
+	}
+	return ""
+}
+
 func (x *ConversationSet) GetUser() string {
 	if x != nil {
 		return x.User
@@ -14400,6 +15676,228 @@ func (x *ConversationSet) GetUser() string {
 func (x *ConversationSet) GetClientId() string {
 	if x != nil {
 		return x.ClientId
+	}
+	return ""
+}
+
+// Notifications returns the user's notification settings.
+type Notifications struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Notifications) Reset() {
+	*x = Notifications{}
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Notifications) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Notifications) ProtoMessage() {}
+
+func (x *Notifications) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
+func (*Notifications) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+}
+
+// NotificationsSet replaces the user's notification settings.
+type NotificationsSet struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and direct
+	// messages) or `none`.
+	Level string `protobuf:"bytes,1,opt,name=level,proto3" json:"level,omitempty"`
+	// The daily period without push notifications. If absent, there is none.
+	QuietHours *QuietHours `protobuf:"bytes,2,opt,name=quiet_hours,json=quietHours,proto3" json:"quiet_hours,omitempty"`
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a
+	// copy of it arrives late.
+	ClientId      string `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NotificationsSet) Reset() {
+	*x = NotificationsSet{}
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NotificationsSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NotificationsSet) ProtoMessage() {}
+
+func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NotificationsSet.ProtoReflect.Descriptor instead.
+func (*NotificationsSet) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+}
+
+func (x *NotificationsSet) GetLevel() string {
+	if x != nil {
+		return x.Level
+	}
+	return ""
+}
+
+func (x *NotificationsSet) GetQuietHours() *QuietHours {
+	if x != nil {
+		return x.QuietHours
+	}
+	return nil
+}
+
+func (x *NotificationsSet) GetClientId() string {
+	if x != nil {
+		return x.ClientId
+	}
+	return ""
+}
+
+// NotificationSettings holds a user's settings for push notifications. They apply on all of the user's devices.
+type NotificationSettings struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The level for conversations that have none of their own. If absent, it is `all`.
+	Level string `protobuf:"bytes,1,opt,name=level,proto3" json:"level,omitempty"`
+	// The daily period without push notifications.
+	QuietHours    *QuietHours `protobuf:"bytes,2,opt,name=quiet_hours,json=quietHours,proto3" json:"quiet_hours,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NotificationSettings) Reset() {
+	*x = NotificationSettings{}
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NotificationSettings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NotificationSettings) ProtoMessage() {}
+
+func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
+func (*NotificationSettings) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+}
+
+func (x *NotificationSettings) GetLevel() string {
+	if x != nil {
+		return x.Level
+	}
+	return ""
+}
+
+func (x *NotificationSettings) GetQuietHours() *QuietHours {
+	if x != nil {
+		return x.QuietHours
+	}
+	return nil
+}
+
+// QuietHours is a daily period in which only `critical` outbox entries cause push notifications.
+type QuietHours struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// When the period starts, in local time, for example `22:00`.
+	Start string `protobuf:"bytes,1,opt,name=start,proto3" json:"start,omitempty"`
+	// When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day.
+	End string `protobuf:"bytes,2,opt,name=end,proto3" json:"end,omitempty"`
+	// The user's IANA time zone, for example `Europe/Berlin`.
+	TimeZone      string `protobuf:"bytes,3,opt,name=time_zone,json=timeZone,proto3" json:"time_zone,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QuietHours) Reset() {
+	*x = QuietHours{}
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QuietHours) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QuietHours) ProtoMessage() {}
+
+func (x *QuietHours) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
+func (*QuietHours) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+}
+
+func (x *QuietHours) GetStart() string {
+	if x != nil {
+		return x.Start
+	}
+	return ""
+}
+
+func (x *QuietHours) GetEnd() string {
+	if x != nil {
+		return x.End
+	}
+	return ""
+}
+
+func (x *QuietHours) GetTimeZone() string {
+	if x != nil {
+		return x.TimeZone
 	}
 	return ""
 }
@@ -14436,7 +15934,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14448,7 +15946,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14461,7 +15959,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -14618,7 +16116,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14630,7 +16128,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14643,7 +16141,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -14862,7 +16360,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14874,7 +16372,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14887,7 +16385,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -14917,7 +16415,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14929,7 +16427,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14942,7 +16440,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -14972,7 +16470,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14984,7 +16482,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14997,7 +16495,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -15037,7 +16535,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15049,7 +16547,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15062,7 +16560,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -15126,7 +16624,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15138,7 +16636,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15151,7 +16649,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *Contact) GetUser() string {
@@ -15186,7 +16684,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15198,7 +16696,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15211,7 +16709,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -15234,7 +16732,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15246,7 +16744,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15259,7 +16757,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -15289,7 +16787,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15301,7 +16799,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15314,7 +16812,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -15354,7 +16852,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15366,7 +16864,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15379,7 +16877,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -15441,7 +16939,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15453,7 +16951,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15466,7 +16964,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *Block) GetAdd() []string {
@@ -15519,7 +17017,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15531,7 +17029,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15544,7 +17042,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Publish) GetUser() string {
@@ -15609,7 +17107,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15621,7 +17119,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15634,7 +17132,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -15672,7 +17170,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15684,7 +17182,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15697,7 +17195,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -15741,7 +17239,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15753,7 +17251,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15766,7 +17264,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -15806,7 +17304,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15818,7 +17316,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15831,7 +17329,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -15887,7 +17385,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15899,7 +17397,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15912,7 +17410,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *Device) GetProvider() string {
@@ -15953,7 +17451,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15965,7 +17463,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15978,7 +17476,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -15992,7 +17490,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16004,7 +17502,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16017,7 +17515,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -16048,7 +17546,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16060,7 +17558,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16073,7 +17571,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -16127,7 +17625,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16139,7 +17637,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16152,7 +17650,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -16206,7 +17704,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16218,7 +17716,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16231,7 +17729,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -16322,7 +17820,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16334,7 +17832,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16347,7 +17845,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *Occupant) GetUser() string {
@@ -16391,7 +17889,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16403,7 +17901,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16416,7 +17914,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -16471,7 +17969,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16483,7 +17981,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16496,7 +17994,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *Presence) GetUser() string {
@@ -16614,7 +18112,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16626,7 +18124,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16639,7 +18137,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -16689,7 +18187,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16701,7 +18199,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16714,7 +18212,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -16781,7 +18279,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16793,7 +18291,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16806,7 +18304,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -16878,7 +18376,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16890,7 +18388,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16903,7 +18401,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -16936,7 +18434,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16948,7 +18446,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16961,7 +18459,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -17002,7 +18500,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17014,7 +18512,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17027,7 +18525,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -17069,7 +18567,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17081,7 +18579,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17094,7 +18592,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -17132,6 +18630,12 @@ type Push struct {
 	Conversations []*Conversation `protobuf:"bytes,13,rep,name=conversations,proto3" json:"conversations,omitempty"`
 	// Transient data sent to the rooms that the session has entered.
 	Cast []*CastPush `protobuf:"bytes,12,rep,name=cast,proto3" json:"cast,omitempty"`
+	// The new profiles of users whose profiles the session watches. Each replaces the previous one.
+	Profiles []*Profile `protobuf:"bytes,155,rep,name=profiles,proto3" json:"profiles,omitempty"`
+	// The user's notification settings changed. Sent to sessions that subscribe to conversations.
+	Notifications *NotificationSettings `protobuf:"bytes,156,opt,name=notifications,proto3" json:"notifications,omitempty"`
+	// The threads that this user has read, on any device.
+	Threads []*RoomThread `protobuf:"bytes,157,rep,name=threads,proto3" json:"threads,omitempty"`
 	// The persistent rooms that the session has entered and may have missed entries of. Catch up with `history`.
 	Missed []string `protobuf:"bytes,14,rep,name=missed,proto3" json:"missed,omitempty"`
 	// The persistent rooms that the session was removed from because the user no longer has access.
@@ -17157,7 +18661,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17169,7 +18673,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17182,7 +18686,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -17265,6 +18769,27 @@ func (x *Push) GetConversations() []*Conversation {
 func (x *Push) GetCast() []*CastPush {
 	if x != nil {
 		return x.Cast
+	}
+	return nil
+}
+
+func (x *Push) GetProfiles() []*Profile {
+	if x != nil {
+		return x.Profiles
+	}
+	return nil
+}
+
+func (x *Push) GetNotifications() *NotificationSettings {
+	if x != nil {
+		return x.Notifications
+	}
+	return nil
+}
+
+func (x *Push) GetThreads() []*RoomThread {
+	if x != nil {
+		return x.Threads
 	}
 	return nil
 }
@@ -17415,7 +18940,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xfa\x04\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\x87\x05\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -17425,13 +18950,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12*\n" +
 	"\x11ignores_client_id\x18\x05 \x01(\bR\x0fignoresClientId\x12 \n" +
 	"\vsessionless\x18\x06 \x01(\bR\vsessionless\x12\x19\n" +
-	"\bown_user\x18\a \x01(\bR\aownUser\"\x8a\x01\n" +
+	"\bown_user\x18\a \x01(\bR\aownUser\"\x97\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
 	"\x04USER\x10\x02\x12\b\n" +
 	"\x04ROOM\x10\x03\x12\x11\n" +
-	"\rCONVERSATIONS\x10\x04\x12\t\n" +
+	"\rCONVERSATIONS\x10\x04\x12\v\n" +
+	"\aPROFILE\x10\n" +
+	"\x12\t\n" +
 	"\x05SEATS\x10\x05\x12\t\n" +
 	"\x05QUEUE\x10\x06\x12\v\n" +
 	"\aCLUSTER\x10\a\x12\t\n" +
@@ -17464,7 +18991,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xefy\n" +
+	"\x04NONE\x10\x02\"\xad\x88\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
@@ -17574,9 +19101,36 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userH\x00R\x04read\x12\x9f\x02\n" +
 	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xdc\x01\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xc9\x01\n" +
-	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xbd\x01\n" +
-	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB{\x9a\xb5\x18\b\b\x04\x10\x02\x18\x01 \x02\xa2\xb5\x18k\n" +
-	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a1Mute or hide a conversation, or mark it as unreadH\x00R\fconversation\x12\xb3\x02\n" +
+	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xb7\x01\n" +
+	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetBu\x9a\xb5\x18\b\b\x04\x10\x02\x18\x01 \x02\xa2\xb5\x18e\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationH\x00R\fconversation\x12\xcd\x01\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\x90\x01\x9a\xb5\x18\n" +
+	"\b\n" +
+	"\x10\x04\x18\x01 \x028\x01\xa2\xb5\x18~\n" +
+	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userH\x00R\vprofile.set\x12\xb6\x01\n" +
+	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x81\x01\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18o\n" +
+	"\bprofiles\x12\x11POST /v1/profiles\x1a#Get the profiles of up to 200 users\"%Users without a profile are left out.*\x04userH\x00R\bprofiles\x12\xc6\x01\n" +
+	"\rnotifications\x18\x9d\x01 \x01(\v2\x18.muster.v1.NotificationsB\x82\x01\x9a\xb5\x18\n" +
+	"\b\x04\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18p\n" +
+	"\x15notification-settings\x12 GET /v1/users/{id}/notifications\x1a/Get a user's notification level and quiet hours*\x04userH\x00R\rnotifications\x12\xd5\x01\n" +
+	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1b.muster.v1.NotificationsSetB\x86\x01\x9a\xb5\x18\n" +
+	"\b\x04\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18t\n" +
+	"\x19set-notification-settings\x12 PUT /v1/users/{id}/notifications\x1a/Set a user's notification level and quiet hours*\x04userH\x00R\x11notifications.set\x12\x9c\x02\n" +
+	"\troom_open\x18\x9f\x01 \x01(\v2\x13.muster.v1.RoomOpenB\xe5\x01\x9a\xb5\x18\b\b\x03\x10\x05\x18\x01 \x02\xa2\xb5\x18\xd4\x01\n" +
+	"\x10open-direct-room\x12\x1aPOST /v1/users/{id}/direct\x1a,Open a direct conversation between two users\"vCreates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.H\x00R\troom.open\x12\xc1\x01\n" +
+	"\n" +
+	"room_clear\x18\xa0\x01 \x01(\v2\x14.muster.v1.RoomClearB\x87\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18w\n" +
+	"\n" +
+	"clear-room\x12\x1bPOST /v1/rooms/{room}/clear\x1a#Clear a room's history for one user\"%The other members keep their history.0\x01H\x00R\n" +
+	"room.clear\x12\xa3\x01\n" +
+	"\treactions\x18\xa1\x01 \x01(\v2\x14.muster.v1.ReactionsBl\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\\\n" +
+	"\treactions\x120GET /v1/rooms/{room}/messages/{offset}/reactions\x1a\x1dList who reacted to a messageH\x00R\treactions\x12\xdf\x01\n" +
+	"\athreads\x18\xa2\x01 \x01(\v2\x12.muster.v1.ThreadsB\xad\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x9c\x01\n" +
+	"\athreads\x12\x1cGET /v1/rooms/{room}/threads\x1a\x15List a room's threads\"\\Returns the thread with the most recent reply first. With a user, each has its unread count.H\x00R\athreads\x12\xac\x01\n" +
+	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadBp\x9a\xb5\x18\n" +
+	"\b\x03\x10\x02\x18\x01 \x01(\x01\xa2\xb5\x18^\n" +
+	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userH\x00R\vthread.read\x12\xb3\x02\n" +
 	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x80\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xef\x01\n" +
 	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x97\x02\n" +
 	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xe4\x01\x9a\xb5\x18\n" +
@@ -17662,7 +19216,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
-	"\x06method\"\xfb\x1f\n" +
+	"\x06method\"\xaa$\n" +
 	"\x05Reply\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12(\n" +
 	"\x05error\x18\x02 \x01(\v2\x10.muster.v1.ErrorH\x00R\x05error\x123\n" +
@@ -17716,7 +19270,18 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x10.muster.v1.EmptyH\x00R\x0ereport.resolve\x12-\n" +
 	"\x04read\x18- \x01(\v2\x17.muster.v1.ConversationH\x00R\x04read\x12E\n" +
 	"\rconversations\x18. \x01(\v2\x1d.muster.v1.ConversationsReplyH\x00R\rconversations\x126\n" +
-	"\fconversation\x18/ \x01(\v2\x10.muster.v1.EmptyH\x00R\fconversation\x122\n" +
+	"\fconversation\x18/ \x01(\v2\x10.muster.v1.EmptyH\x00R\fconversation\x127\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x12.muster.v1.ProfileH\x00R\vprofile.set\x127\n" +
+	"\bprofiles\x18\x9c\x01 \x01(\v2\x18.muster.v1.ProfilesReplyH\x00R\bprofiles\x12H\n" +
+	"\rnotifications\x18\x9d\x01 \x01(\v2\x1f.muster.v1.NotificationSettingsH\x00R\rnotifications\x12P\n" +
+	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1f.muster.v1.NotificationSettingsH\x00R\x11notifications.set\x125\n" +
+	"\troom_open\x18\x9f\x01 \x01(\v2\x14.muster.v1.RoomStateH\x00R\troom.open\x12:\n" +
+	"\n" +
+	"room_clear\x18\xa0\x01 \x01(\v2\x17.muster.v1.ConversationH\x00R\n" +
+	"room.clear\x12:\n" +
+	"\treactions\x18\xa1\x01 \x01(\v2\x19.muster.v1.ReactionsReplyH\x00R\treactions\x124\n" +
+	"\athreads\x18\xa2\x01 \x01(\v2\x17.muster.v1.ThreadsReplyH\x00R\athreads\x12:\n" +
+	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.RoomThreadH\x00R\vthread.read\x122\n" +
 	"\broom_set\x18( \x01(\v2\x14.muster.v1.RoomStateH\x00R\broom.set\x12.\n" +
 	"\broom_end\x18) \x01(\v2\x10.muster.v1.EmptyH\x00R\broom.end\x121\n" +
 	"\x06upload\x18\xbe\x01 \x01(\v2\x16.muster.v1.UploadReplyH\x00R\x06upload\x127\n" +
@@ -17846,7 +19411,24 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"QueryReply\x121\n" +
 	"\tpresences\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\tpresences\x12\x18\n" +
 	"\apending\x18\x02 \x03(\tR\apending\x12\x12\n" +
-	"\x04done\x18\x03 \x01(\bR\x04done\"\xb9\x01\n" +
+	"\x04done\x18\x03 \x01(\bR\x04done\"k\n" +
+	"\aProfile\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12\x18\n" +
+	"\apicture\x18\x03 \x01(\tR\apicture\x12\x18\n" +
+	"\x04data\x18\x04 \x01(\tB\x04\x88\xb5\x18\x01R\x04data\"q\n" +
+	"\n" +
+	"ProfileSet\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\apicture\x18\x02 \x01(\tR\apicture\x12\x18\n" +
+	"\x04data\x18\x03 \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"P\n" +
+	"\bProfiles\x12\x14\n" +
+	"\x05users\x18\x01 \x03(\tR\x05users\x12\x14\n" +
+	"\x05watch\x18\x02 \x01(\bR\x05watch\x12\x18\n" +
+	"\aunwatch\x18\x03 \x03(\tR\aunwatch\"?\n" +
+	"\rProfilesReply\x12.\n" +
+	"\bprofiles\x18\x01 \x03(\v2\x12.muster.v1.ProfileR\bprofiles\"\xb9\x01\n" +
 	"\x06Status\x12Q\n" +
 	"\x05state\x18\x01 \x01(\tB;\xb2\xb5\x187online away dnd invisible idle xa unavailable busy chatR\x05state\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x14\n" +
@@ -17933,7 +19515,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bdocument\x18\x14 \x01(\v2\x17.muster.v1.RoomDocumentR\bdocument\x12\x12\n" +
 	"\x04type\x18\x15 \x01(\tR\x04type\x12)\n" +
 	"\x04data\x18\x16 \x01(\v2\x15.muster.v1.MemberDataR\x04data\x12\x16\n" +
-	"\x06switch\x18< \x01(\bR\x06switch\"#\n" +
+	"\x06switch\x18< \x01(\bR\x06switch\"O\n" +
+	"\bRoomOpen\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"h\n" +
+	"\tRoomClear\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
+	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x1b\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"#\n" +
 	"\aRoomGet\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xa4\x04\n" +
 	"\tRoomState\x12\x18\n" +
@@ -18517,7 +20108,42 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bReaction\x12\x16\n" +
 	"\x03key\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x03key\x12\x1a\n" +
 	"\x05count\x18\x02 \x01(\rB\x04\xa8\xb5\x18\x01R\x05count\x12\x12\n" +
-	"\x04mine\x18\x03 \x01(\bR\x04mine\"h\n" +
+	"\x04mine\x18\x03 \x01(\bR\x04mine\"y\n" +
+	"\tReactions\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1c\n" +
+	"\x06offset\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x10\n" +
+	"\x03key\x18\x04 \x01(\tR\x03key\x12\x14\n" +
+	"\x05after\x18\x05 \x01(\rR\x05after\"T\n" +
+	"\x0eReactionsReply\x12.\n" +
+	"\breactors\x18\x01 \x03(\v2\x12.muster.v1.ReactorR\breactors\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\rR\x04next\"=\n" +
+	"\aReactor\x12\x18\n" +
+	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x18\n" +
+	"\x04keys\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x04keys\"I\n" +
+	"\aThreads\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x16\n" +
+	"\x06before\x18\x03 \x01(\x04R\x06before\"S\n" +
+	"\fThreadsReply\x12/\n" +
+	"\athreads\x18\x01 \x03(\v2\x15.muster.v1.RoomThreadR\athreads\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\x04R\x04next\"\x90\x01\n" +
+	"\n" +
+	"ThreadRead\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x12\x1f\n" +
+	"\breply_to\x18\x03 \x01(\x04B\x04\xa8\xb5\x18\x01R\areplyTo\x12\x1c\n" +
+	"\x06offset\x18\x04 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x1b\n" +
+	"\tclient_id\x18\x05 \x01(\tR\bclientId\"\xe8\x01\n" +
+	"\n" +
+	"RoomThread\x12\x18\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x120\n" +
+	"\amessage\x18\x03 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x18\n" +
+	"\areplies\x18\x04 \x01(\x04R\areplies\x12*\n" +
+	"\x04last\x18\x05 \x01(\v2\x16.muster.v1.RoomMessageR\x04last\x12\x12\n" +
+	"\x04read\x18\x06 \x01(\x04R\x04read\x12\x16\n" +
+	"\x06unread\x18\a \x01(\x04R\x06unread\"h\n" +
 	"\x03Pin\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
@@ -18622,13 +20248,16 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x12\n" +
 	"\x04user\x18\x03 \x01(\tR\x04user\x12\x1b\n" +
-	"\tclient_id\x18\x04 \x01(\tR\bclientId\"=\n" +
+	"\tclient_id\x18\x04 \x01(\tR\bclientId\"f\n" +
 	"\rConversations\x12\x16\n" +
 	"\x06before\x18\x01 \x01(\x04R\x06before\x12\x14\n" +
-	"\x05limit\x18\x02 \x01(\rR\x05limit\"g\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x1c\n" +
+	"\x06hidden\x18\x9b\x01 \x01(\bH\x00R\x06hidden\x88\x01\x01B\t\n" +
+	"\a_hidden\"\x99\x01\n" +
 	"\x12ConversationsReply\x12=\n" +
 	"\rconversations\x18\x01 \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\"\xa6\x03\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\x120\n" +
+	"\x06pinned\x18\x9b\x01 \x03(\v2\x17.muster.v1.ConversationR\x06pinned\"\xed\x03\n" +
 	"\fConversation\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -18637,7 +20266,9 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04last\x18\x05 \x01(\v2\x16.muster.v1.RoomMessageR\x04last\x12\x12\n" +
 	"\x04read\x18\x06 \x01(\x04R\x04read\x12\x16\n" +
 	"\x06unread\x18\a \x01(\x04R\x06unread\x12\x1a\n" +
-	"\bmentions\x18\b \x01(\x04R\bmentions\x12;\n" +
+	"\bmentions\x18\b \x01(\x04R\bmentions\x12&\n" +
+	"\x0eunread_visible\x18\x9b\x01 \x01(\x04R\runreadVisible\x12\x1d\n" +
+	"\x06public\x18\x9c\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12;\n" +
 	"\bsettings\x18\t \x01(\v2\x1f.muster.v1.ConversationSettingsR\bsettings\x12\x12\n" +
 	"\x04gone\x18\n" +
 	" \x01(\bR\x04gone\x12\x12\n" +
@@ -18645,23 +20276,47 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05large\x18\f \x01(\bR\x05large\x12&\n" +
 	"\x05ticks\x18\r \x01(\v2\x10.muster.v1.TicksR\x05ticks\x12\x14\n" +
 	"\x05acked\x18\x0e \x01(\x04R\x05acked\x12\x15\n" +
-	"\x05first\x18\x8c\x01 \x01(\x04R\x05first\"g\n" +
+	"\x05first\x18\x8c\x01 \x01(\x04R\x05first\"\xd5\x01\n" +
 	"\x14ConversationSettings\x12\x1f\n" +
 	"\vmuted_until\x18\x01 \x01(\x04R\n" +
 	"mutedUntil\x12\x16\n" +
 	"\x06hidden\x18\x02 \x01(\bR\x06hidden\x12\x16\n" +
-	"\x06marked\x18\x03 \x01(\bR\x06marked\"\xe2\x01\n" +
+	"\x06marked\x18\x03 \x01(\bR\x06marked\x12 \n" +
+	"\vmarked_from\x18\x9b\x01 \x01(\x04R\n" +
+	"markedFrom\x12\x1c\n" +
+	"\tpinned_at\x18\x9c\x01 \x01(\x04R\bpinnedAt\x12,\n" +
+	"\x05level\x18\x9d\x01 \x01(\tB\x15\xb2\xb5\x18\x11all mentions noneR\x05level\"\xe3\x02\n" +
 	"\x0fConversationSet\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12$\n" +
 	"\vmuted_until\x18\x02 \x01(\x04H\x00R\n" +
 	"mutedUntil\x88\x01\x01\x12\x1b\n" +
 	"\x06hidden\x18\x03 \x01(\bH\x01R\x06hidden\x88\x01\x01\x12\x1b\n" +
-	"\x06marked\x18\x04 \x01(\bH\x02R\x06marked\x88\x01\x01\x12\x12\n" +
+	"\x06marked\x18\x04 \x01(\bH\x02R\x06marked\x88\x01\x01\x12 \n" +
+	"\vmarked_from\x18\x9b\x01 \x01(\x04R\n" +
+	"markedFrom\x12\x1c\n" +
+	"\x06pinned\x18\x9c\x01 \x01(\bH\x03R\x06pinned\x88\x01\x01\x124\n" +
+	"\x05level\x18\x9d\x01 \x01(\tB\x1d\xb2\xb5\x18\x19default all mentions noneR\x05level\x12\x12\n" +
 	"\x04user\x18\x05 \x01(\tR\x04user\x12\x1b\n" +
 	"\tclient_id\x18\x06 \x01(\tR\bclientIdB\x0e\n" +
 	"\f_muted_untilB\t\n" +
 	"\a_hiddenB\t\n" +
-	"\a_marked\"\xcc\x02\n" +
+	"\a_markedB\t\n" +
+	"\a_pinned\"\x0f\n" +
+	"\rNotifications\"\x94\x01\n" +
+	"\x10NotificationsSet\x12+\n" +
+	"\x05level\x18\x01 \x01(\tB\x15\xb2\xb5\x18\x11all mentions noneR\x05level\x126\n" +
+	"\vquiet_hours\x18\x02 \x01(\v2\x15.muster.v1.QuietHoursR\n" +
+	"quietHours\x12\x1b\n" +
+	"\tclient_id\x18\x03 \x01(\tR\bclientId\"{\n" +
+	"\x14NotificationSettings\x12+\n" +
+	"\x05level\x18\x01 \x01(\tB\x15\xb2\xb5\x18\x11all mentions noneR\x05level\x126\n" +
+	"\vquiet_hours\x18\x02 \x01(\v2\x15.muster.v1.QuietHoursR\n" +
+	"quietHours\"c\n" +
+	"\n" +
+	"QuietHours\x12\x1a\n" +
+	"\x05start\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05start\x12\x16\n" +
+	"\x03end\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03end\x12!\n" +
+	"\ttime_zone\x18\x03 \x01(\tB\x04\xa8\xb5\x18\x01R\btimeZone\"\xcc\x02\n" +
 	"\fHistoryReply\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
 	"\x05epoch\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x05epoch\x12\x18\n" +
@@ -18870,7 +20525,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\treconnect\x18\x03 \x01(\bR\treconnect\x12$\n" +
 	"\x0eretry_after_ms\x18\x04 \x01(\x04R\fretryAfterMs\"2\n" +
 	"\x12SessionRevokedPush\x12\x1c\n" +
-	"\x06reason\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\"\xcd\a\n" +
+	"\x06reason\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x06reason\"\xf8\b\n" +
 	"\x04Push\x12/\n" +
 	"\bpresence\x18\x01 \x03(\v2\x13.muster.v1.PresenceR\bpresence\x12#\n" +
 	"\x04self\x18\x02 \x01(\v2\x0f.muster.v1.SelfR\x04self\x12-\n" +
@@ -18886,7 +20541,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bmessages\x18\n" +
 	" \x03(\v2\x16.muster.v1.RoomMessageR\bmessages\x12=\n" +
 	"\rconversations\x18\r \x03(\v2\x17.muster.v1.ConversationR\rconversations\x12'\n" +
-	"\x04cast\x18\f \x03(\v2\x13.muster.v1.CastPushR\x04cast\x12\x16\n" +
+	"\x04cast\x18\f \x03(\v2\x13.muster.v1.CastPushR\x04cast\x12/\n" +
+	"\bprofiles\x18\x9b\x01 \x03(\v2\x12.muster.v1.ProfileR\bprofiles\x12F\n" +
+	"\rnotifications\x18\x9c\x01 \x01(\v2\x1f.muster.v1.NotificationSettingsR\rnotifications\x120\n" +
+	"\athreads\x18\x9d\x01 \x03(\v2\x15.muster.v1.RoomThreadR\athreads\x12\x16\n" +
 	"\x06missed\x18\x0e \x03(\tR\x06missed\x12\x1a\n" +
 	"\bexpelled\x18\x0f \x03(\tR\bexpelled\x12&\n" +
 	"\x05ticks\x18\x10 \x03(\v2\x10.muster.v1.TicksR\x05ticks\x12,\n" +
@@ -18945,7 +20603,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 }
 
 var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 175)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -18973,164 +20631,181 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(*WatchReply)(nil),                // 23: muster.v1.WatchReply
 	(*Query)(nil),                     // 24: muster.v1.Query
 	(*QueryReply)(nil),                // 25: muster.v1.QueryReply
-	(*Status)(nil),                    // 26: muster.v1.Status
-	(*Claim)(nil),                     // 27: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 28: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 29: muster.v1.Activity
-	(*ClientState)(nil),               // 30: muster.v1.ClientState
-	(*Rule)(nil),                      // 31: muster.v1.Rule
-	(*Audience)(nil),                  // 32: muster.v1.Audience
-	(*Grant)(nil),                     // 33: muster.v1.Grant
-	(*Typing)(nil),                    // 34: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 35: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 36: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 37: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 38: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 39: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 40: muster.v1.RoomCreate
-	(*RoomGet)(nil),                   // 41: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 42: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 43: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 44: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 45: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 46: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 47: muster.v1.SeatType
-	(*MemberData)(nil),                // 48: muster.v1.MemberData
-	(*LobbySeat)(nil),                 // 49: muster.v1.LobbySeat
-	(*Move)(nil),                      // 50: muster.v1.Move
-	(*LobbyReserve)(nil),              // 51: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 52: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 53: muster.v1.Lobby
-	(*Seat)(nil),                      // 54: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 55: muster.v1.LobbyMatch
-	(*MatchDetails)(nil),              // 56: muster.v1.MatchDetails
-	(*MatchPlayer)(nil),               // 57: muster.v1.MatchPlayer
-	(*LobbyMine)(nil),                 // 58: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 59: muster.v1.LobbyMineReply
-	(*OwnSeat)(nil),                   // 60: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 61: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 62: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 63: muster.v1.Ticket
-	(*TicketMember)(nil),              // 64: muster.v1.TicketMember
-	(*QueueStatus)(nil),               // 65: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 66: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 67: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 68: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 69: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 70: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 71: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 72: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 73: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 74: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 75: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 76: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 77: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 78: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 79: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 80: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 81: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 82: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 83: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 84: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 85: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 86: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 87: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 88: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 89: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 90: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 91: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 92: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 93: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 94: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 95: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 96: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 97: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 98: muster.v1.RoomMember
-	(*Send)(nil),                      // 99: muster.v1.Send
-	(*SendReply)(nil),                 // 100: muster.v1.SendReply
-	(*Attachment)(nil),                // 101: muster.v1.Attachment
-	(*Upload)(nil),                    // 102: muster.v1.Upload
-	(*UploadReply)(nil),               // 103: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 104: muster.v1.UploadHeader
-	(*Download)(nil),                  // 105: muster.v1.Download
-	(*DownloadReply)(nil),             // 106: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 107: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 108: muster.v1.Edit
-	(*Delete)(nil),                    // 109: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 110: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 111: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 112: muster.v1.Report
-	(*ReportReply)(nil),               // 113: muster.v1.ReportReply
-	(*ReportList)(nil),                // 114: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 115: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 116: muster.v1.ReportGet
-	(*ReportResolve)(nil),             // 117: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 118: muster.v1.OpenReport
-	(*React)(nil),                     // 119: muster.v1.React
-	(*Reacted)(nil),                   // 120: muster.v1.Reacted
-	(*Reaction)(nil),                  // 121: muster.v1.Reaction
-	(*Pin)(nil),                       // 122: muster.v1.Pin
-	(*Unpin)(nil),                     // 123: muster.v1.Unpin
-	(*Pins)(nil),                      // 124: muster.v1.Pins
-	(*PinsReply)(nil),                 // 125: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 126: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 127: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 128: muster.v1.Ticks
-	(*Append)(nil),                    // 129: muster.v1.Append
-	(*AppendReply)(nil),               // 130: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 131: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 132: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 133: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 134: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 135: muster.v1.Cast
-	(*CastPush)(nil),                  // 136: muster.v1.CastPush
-	(*History)(nil),                   // 137: muster.v1.History
-	(*Histories)(nil),                 // 138: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 139: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 140: muster.v1.Search
-	(*SearchReply)(nil),               // 141: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 142: muster.v1.RoomOffset
-	(*Read)(nil),                      // 143: muster.v1.Read
-	(*Conversations)(nil),             // 144: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 145: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 146: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 147: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 148: muster.v1.ConversationSet
-	(*HistoryReply)(nil),              // 149: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 150: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 151: muster.v1.Reload
-	(*Trimmed)(nil),                   // 152: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 153: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 154: muster.v1.MemberChange
-	(*Contact)(nil),                   // 155: muster.v1.Contact
-	(*ContactReply)(nil),              // 156: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 157: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 158: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 159: muster.v1.ContactRow
-	(*Block)(nil),                     // 160: muster.v1.Block
-	(*Publish)(nil),                   // 161: muster.v1.Publish
-	(*PublishReply)(nil),              // 162: muster.v1.PublishReply
-	(*Ack)(nil),                       // 163: muster.v1.Ack
-	(*RoomAck)(nil),                   // 164: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 165: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 166: muster.v1.Device
-	(*WebpushKey)(nil),                // 167: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 168: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 169: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 170: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 171: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 172: muster.v1.Occupant
-	(*DeviceState)(nil),               // 173: muster.v1.DeviceState
-	(*Presence)(nil),                  // 174: muster.v1.Presence
-	(*Self)(nil),                      // 175: muster.v1.Self
-	(*TypingPush)(nil),                // 176: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 177: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 178: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 179: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 180: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 181: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 182: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 183: google.protobuf.FieldOptions
+	(*Profile)(nil),                   // 26: muster.v1.Profile
+	(*ProfileSet)(nil),                // 27: muster.v1.ProfileSet
+	(*Profiles)(nil),                  // 28: muster.v1.Profiles
+	(*ProfilesReply)(nil),             // 29: muster.v1.ProfilesReply
+	(*Status)(nil),                    // 30: muster.v1.Status
+	(*Claim)(nil),                     // 31: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 32: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 33: muster.v1.Activity
+	(*ClientState)(nil),               // 34: muster.v1.ClientState
+	(*Rule)(nil),                      // 35: muster.v1.Rule
+	(*Audience)(nil),                  // 36: muster.v1.Audience
+	(*Grant)(nil),                     // 37: muster.v1.Grant
+	(*Typing)(nil),                    // 38: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 39: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 40: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 41: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 42: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 43: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 44: muster.v1.RoomCreate
+	(*RoomOpen)(nil),                  // 45: muster.v1.RoomOpen
+	(*RoomClear)(nil),                 // 46: muster.v1.RoomClear
+	(*RoomGet)(nil),                   // 47: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 48: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 49: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 50: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 51: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 52: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 53: muster.v1.SeatType
+	(*MemberData)(nil),                // 54: muster.v1.MemberData
+	(*LobbySeat)(nil),                 // 55: muster.v1.LobbySeat
+	(*Move)(nil),                      // 56: muster.v1.Move
+	(*LobbyReserve)(nil),              // 57: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 58: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 59: muster.v1.Lobby
+	(*Seat)(nil),                      // 60: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 61: muster.v1.LobbyMatch
+	(*MatchDetails)(nil),              // 62: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 63: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 64: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 65: muster.v1.LobbyMineReply
+	(*OwnSeat)(nil),                   // 66: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 67: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 68: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 69: muster.v1.Ticket
+	(*TicketMember)(nil),              // 70: muster.v1.TicketMember
+	(*QueueStatus)(nil),               // 71: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 72: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 73: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 74: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 75: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 76: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 77: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 78: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 79: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 80: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 81: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 82: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 83: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 84: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 85: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 86: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 87: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 88: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 89: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 90: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 91: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 92: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 93: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 94: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 95: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 96: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 97: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 98: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 99: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 100: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 101: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 102: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 103: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 104: muster.v1.RoomMember
+	(*Send)(nil),                      // 105: muster.v1.Send
+	(*SendReply)(nil),                 // 106: muster.v1.SendReply
+	(*Attachment)(nil),                // 107: muster.v1.Attachment
+	(*Upload)(nil),                    // 108: muster.v1.Upload
+	(*UploadReply)(nil),               // 109: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 110: muster.v1.UploadHeader
+	(*Download)(nil),                  // 111: muster.v1.Download
+	(*DownloadReply)(nil),             // 112: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 113: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 114: muster.v1.Edit
+	(*Delete)(nil),                    // 115: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 116: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 117: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 118: muster.v1.Report
+	(*ReportReply)(nil),               // 119: muster.v1.ReportReply
+	(*ReportList)(nil),                // 120: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 121: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 122: muster.v1.ReportGet
+	(*ReportResolve)(nil),             // 123: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 124: muster.v1.OpenReport
+	(*React)(nil),                     // 125: muster.v1.React
+	(*Reacted)(nil),                   // 126: muster.v1.Reacted
+	(*Reaction)(nil),                  // 127: muster.v1.Reaction
+	(*Reactions)(nil),                 // 128: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 129: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 130: muster.v1.Reactor
+	(*Threads)(nil),                   // 131: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 132: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 133: muster.v1.ThreadRead
+	(*RoomThread)(nil),                // 134: muster.v1.RoomThread
+	(*Pin)(nil),                       // 135: muster.v1.Pin
+	(*Unpin)(nil),                     // 136: muster.v1.Unpin
+	(*Pins)(nil),                      // 137: muster.v1.Pins
+	(*PinsReply)(nil),                 // 138: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 139: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 140: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 141: muster.v1.Ticks
+	(*Append)(nil),                    // 142: muster.v1.Append
+	(*AppendReply)(nil),               // 143: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 144: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 145: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 146: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 147: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 148: muster.v1.Cast
+	(*CastPush)(nil),                  // 149: muster.v1.CastPush
+	(*History)(nil),                   // 150: muster.v1.History
+	(*Histories)(nil),                 // 151: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 152: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 153: muster.v1.Search
+	(*SearchReply)(nil),               // 154: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 155: muster.v1.RoomOffset
+	(*Read)(nil),                      // 156: muster.v1.Read
+	(*Conversations)(nil),             // 157: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 158: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 159: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 160: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 161: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 162: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 163: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 164: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 165: muster.v1.QuietHours
+	(*HistoryReply)(nil),              // 166: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 167: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 168: muster.v1.Reload
+	(*Trimmed)(nil),                   // 169: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 170: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 171: muster.v1.MemberChange
+	(*Contact)(nil),                   // 172: muster.v1.Contact
+	(*ContactReply)(nil),              // 173: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 174: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 175: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 176: muster.v1.ContactRow
+	(*Block)(nil),                     // 177: muster.v1.Block
+	(*Publish)(nil),                   // 178: muster.v1.Publish
+	(*PublishReply)(nil),              // 179: muster.v1.PublishReply
+	(*Ack)(nil),                       // 180: muster.v1.Ack
+	(*RoomAck)(nil),                   // 181: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 182: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 183: muster.v1.Device
+	(*WebpushKey)(nil),                // 184: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 185: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 186: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 187: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 188: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 189: muster.v1.Occupant
+	(*DeviceState)(nil),               // 190: muster.v1.DeviceState
+	(*Presence)(nil),                  // 191: muster.v1.Presence
+	(*Self)(nil),                      // 192: muster.v1.Self
+	(*TypingPush)(nil),                // 193: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 194: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 195: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 196: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 197: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 198: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 199: muster.v1.Push
+	(*descriptorpb.FieldOptions)(nil), // 200: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
@@ -19143,293 +20818,322 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	20,  // 7: muster.v1.Command.ping:type_name -> muster.v1.Ping
 	22,  // 8: muster.v1.Command.watch:type_name -> muster.v1.Watch
 	24,  // 9: muster.v1.Command.query:type_name -> muster.v1.Query
-	26,  // 10: muster.v1.Command.status:type_name -> muster.v1.Status
-	27,  // 11: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	28,  // 12: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	29,  // 13: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	30,  // 14: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	32,  // 15: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	34,  // 16: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	35,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	37,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	38,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	155, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	157, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	160, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	161, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	163, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	165, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	166, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
-	40,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	41,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	99,  // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	137, // 30: muster.v1.Command.history:type_name -> muster.v1.History
-	93,  // 31: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	110, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	112, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
-	114, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	116, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	117, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
-	74,  // 37: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	82,  // 38: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	83,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	84,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	96,  // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	143, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
-	144, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	148, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	44,  // 45: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	92,  // 46: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	102, // 47: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	105, // 48: muster.v1.Command.download:type_name -> muster.v1.Download
-	108, // 49: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	109, // 50: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	135, // 51: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	138, // 52: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	140, // 53: muster.v1.Command.search:type_name -> muster.v1.Search
-	119, // 54: muster.v1.Command.react:type_name -> muster.v1.React
-	126, // 55: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	129, // 56: muster.v1.Command.append:type_name -> muster.v1.Append
-	132, // 57: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	91,  // 58: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	85,  // 59: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	86,  // 60: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	87,  // 61: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	88,  // 62: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	89,  // 63: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	49,  // 64: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	51,  // 65: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	52,  // 66: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	167, // 67: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	77,  // 68: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	58,  // 69: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	61,  // 70: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	62,  // 71: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	68,  // 72: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	70,  // 73: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	73,  // 74: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	65,  // 75: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	122, // 76: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	123, // 77: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	124, // 78: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 79: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 80: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 81: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 82: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 83: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 84: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 85: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 86: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 87: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 88: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 89: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 90: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 91: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 92: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	36,  // 93: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 94: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	39,  // 95: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	156, // 96: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	158, // 97: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 98: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	162, // 99: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 100: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 101: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 102: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	182, // 103: muster.v1.Reply.push:type_name -> muster.v1.Push
-	42,  // 104: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	42,  // 105: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	100, // 106: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	149, // 107: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	42,  // 108: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 109: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	42,  // 110: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	42,  // 111: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	97,  // 112: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	94,  // 113: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	111, // 114: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	113, // 115: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	115, // 116: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	118, // 117: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	12,  // 118: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	146, // 119: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	145, // 120: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 121: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	42,  // 122: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 123: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	103, // 124: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	106, // 125: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	100, // 126: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	100, // 127: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 128: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	139, // 129: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	141, // 130: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	120, // 131: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	127, // 132: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	130, // 133: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	133, // 134: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 135: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	42,  // 136: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	42,  // 137: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	42,  // 138: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	42,  // 139: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	90,  // 140: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 141: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	42,  // 142: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 143: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	168, // 144: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	79,  // 145: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	59,  // 146: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	63,  // 147: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 148: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	69,  // 149: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	72,  // 150: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 151: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	66,  // 152: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	12,  // 153: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 154: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	125, // 155: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	80,  // 156: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 157: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	35,  // 158: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 159: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	174, // 160: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	36,  // 161: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	175, // 162: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	169, // 163: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	145, // 164: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	174, // 165: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	174, // 166: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	31,  // 167: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	31,  // 168: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	31,  // 169: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	31,  // 170: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	31,  // 171: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	31,  // 172: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	31,  // 173: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	33,  // 174: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	31,  // 175: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	172, // 176: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 177: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	172, // 178: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	45,  // 179: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	43,  // 180: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	48,  // 181: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	45,  // 182: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	43,  // 183: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	53,  // 184: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	56,  // 185: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	45,  // 186: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	43,  // 187: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	46,  // 188: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	47,  // 189: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	50,  // 190: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	48,  // 191: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	54,  // 192: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	55,  // 193: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	57,  // 194: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	60,  // 195: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	63,  // 196: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	63,  // 197: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	64,  // 198: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	81,  // 199: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	64,  // 200: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	63,  // 201: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	67,  // 202: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	71,  // 203: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	48,  // 204: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	75,  // 205: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	77,  // 206: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	78,  // 207: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	76,  // 208: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	45,  // 209: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	43,  // 210: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	78,  // 211: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	80,  // 212: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	81,  // 213: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	95,  // 214: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	45,  // 215: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	98,  // 216: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	101, // 217: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	104, // 218: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	107, // 219: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	101, // 220: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	118, // 221: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	150, // 222: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	121, // 223: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	150, // 224: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	134, // 225: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	99,  // 226: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	142, // 227: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	149, // 228: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	150, // 229: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	146, // 230: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	150, // 231: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	147, // 232: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	128, // 233: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	150, // 234: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 235: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	128, // 236: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	154, // 237: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	101, // 238: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	153, // 239: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	121, // 240: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	120, // 241: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	53,  // 242: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	151, // 243: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	45,  // 244: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	43,  // 245: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	54,  // 246: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	159, // 247: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	159, // 248: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	164, // 249: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	171, // 250: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	170, // 251: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 252: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 253: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 254: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 255: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 256: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	173, // 257: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 258: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	174, // 259: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	27,  // 260: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	32,  // 261: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	172, // 262: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	172, // 263: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	178, // 264: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 265: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	174, // 266: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	175, // 267: muster.v1.Push.self:type_name -> muster.v1.Self
-	176, // 268: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	177, // 269: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	179, // 270: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	180, // 271: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	181, // 272: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	169, // 273: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	159, // 274: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	150, // 275: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	146, // 276: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	136, // 277: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	128, // 278: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	120, // 279: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	131, // 280: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	79,  // 281: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	63,  // 282: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	152, // 283: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	183, // 284: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	183, // 285: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	183, // 286: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	183, // 287: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	183, // 288: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	183, // 289: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 290: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 291: muster.v1.http:type_name -> muster.v1.Route
-	292, // [292:292] is the sub-list for method output_type
-	292, // [292:292] is the sub-list for method input_type
-	290, // [290:292] is the sub-list for extension type_name
-	284, // [284:290] is the sub-list for extension extendee
-	0,   // [0:284] is the sub-list for field type_name
+	30,  // 10: muster.v1.Command.status:type_name -> muster.v1.Status
+	31,  // 11: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	32,  // 12: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	33,  // 13: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	34,  // 14: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	36,  // 15: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	38,  // 16: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	39,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	41,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	42,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	172, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	174, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	177, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
+	178, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	180, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	182, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	183, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
+	44,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	47,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	105, // 29: muster.v1.Command.send:type_name -> muster.v1.Send
+	150, // 30: muster.v1.Command.history:type_name -> muster.v1.History
+	99,  // 31: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	116, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	118, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
+	120, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	122, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	123, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	80,  // 37: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	88,  // 38: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	89,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	90,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	102, // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	156, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
+	157, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	161, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	27,  // 45: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
+	28,  // 46: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
+	162, // 47: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	163, // 48: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	45,  // 49: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
+	46,  // 50: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
+	128, // 51: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	131, // 52: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	133, // 53: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	50,  // 54: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	98,  // 55: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	108, // 56: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	111, // 57: muster.v1.Command.download:type_name -> muster.v1.Download
+	114, // 58: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	115, // 59: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	148, // 60: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	151, // 61: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	153, // 62: muster.v1.Command.search:type_name -> muster.v1.Search
+	125, // 63: muster.v1.Command.react:type_name -> muster.v1.React
+	139, // 64: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	142, // 65: muster.v1.Command.append:type_name -> muster.v1.Append
+	145, // 66: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	97,  // 67: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	91,  // 68: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	92,  // 69: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	93,  // 70: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	94,  // 71: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	95,  // 72: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	55,  // 73: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	57,  // 74: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	58,  // 75: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	184, // 76: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	83,  // 77: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	64,  // 78: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	67,  // 79: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	68,  // 80: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	74,  // 81: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	76,  // 82: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	79,  // 83: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	71,  // 84: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	135, // 85: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	136, // 86: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	137, // 87: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	13,  // 88: muster.v1.Reply.error:type_name -> muster.v1.Error
+	16,  // 89: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	18,  // 90: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	12,  // 91: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	21,  // 92: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	23,  // 93: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	25,  // 94: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	12,  // 95: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	12,  // 96: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	12,  // 97: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	12,  // 98: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	12,  // 99: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	12,  // 100: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	12,  // 101: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	40,  // 102: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	12,  // 103: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	43,  // 104: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	173, // 105: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	175, // 106: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	12,  // 107: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	179, // 108: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	12,  // 109: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	12,  // 110: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	12,  // 111: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	199, // 112: muster.v1.Reply.push:type_name -> muster.v1.Push
+	48,  // 113: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	48,  // 114: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	106, // 115: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	166, // 116: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	48,  // 117: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	12,  // 118: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	48,  // 119: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	48,  // 120: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	103, // 121: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	100, // 122: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	117, // 123: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	119, // 124: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	121, // 125: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	124, // 126: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	12,  // 127: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	159, // 128: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	158, // 129: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	12,  // 130: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	26,  // 131: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	29,  // 132: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	164, // 133: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	164, // 134: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	48,  // 135: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	159, // 136: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	129, // 137: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	132, // 138: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	134, // 139: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	48,  // 140: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	12,  // 141: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	109, // 142: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	112, // 143: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	106, // 144: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	106, // 145: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	12,  // 146: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	152, // 147: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	154, // 148: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	126, // 149: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	140, // 150: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	143, // 151: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	146, // 152: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	12,  // 153: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	48,  // 154: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	48,  // 155: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	48,  // 156: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	48,  // 157: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	96,  // 158: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	12,  // 159: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	48,  // 160: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	12,  // 161: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	185, // 162: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	85,  // 163: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	65,  // 164: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	69,  // 165: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	12,  // 166: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	75,  // 167: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	78,  // 168: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	12,  // 169: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	72,  // 170: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	12,  // 171: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	12,  // 172: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	138, // 173: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	86,  // 174: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 175: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	39,  // 176: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	15,  // 177: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	191, // 178: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	40,  // 179: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	192, // 180: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	186, // 181: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	158, // 182: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	191, // 183: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	191, // 184: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	26,  // 185: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	35,  // 186: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	35,  // 187: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	35,  // 188: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	35,  // 189: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	35,  // 190: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	35,  // 191: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	35,  // 192: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	37,  // 193: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	35,  // 194: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	189, // 195: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	13,  // 196: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	189, // 197: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	51,  // 198: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	49,  // 199: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	54,  // 200: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	51,  // 201: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	49,  // 202: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	59,  // 203: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	62,  // 204: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	51,  // 205: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	49,  // 206: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	52,  // 207: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	53,  // 208: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	56,  // 209: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	54,  // 210: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	60,  // 211: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	61,  // 212: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	63,  // 213: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	66,  // 214: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	69,  // 215: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	69,  // 216: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	70,  // 217: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	87,  // 218: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	70,  // 219: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	69,  // 220: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	73,  // 221: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	77,  // 222: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	54,  // 223: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	81,  // 224: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	83,  // 225: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	84,  // 226: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	82,  // 227: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	51,  // 228: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	49,  // 229: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	84,  // 230: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	86,  // 231: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	87,  // 232: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	101, // 233: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	51,  // 234: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	104, // 235: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	107, // 236: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	110, // 237: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	113, // 238: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	107, // 239: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	124, // 240: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	167, // 241: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	127, // 242: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	130, // 243: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	134, // 244: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	167, // 245: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	167, // 246: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	167, // 247: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	147, // 248: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	105, // 249: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	155, // 250: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	166, // 251: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	167, // 252: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	159, // 253: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	159, // 254: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	167, // 255: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	160, // 256: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	141, // 257: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	165, // 258: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	165, // 259: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	167, // 260: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	13,  // 261: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	141, // 262: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	171, // 263: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	107, // 264: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	170, // 265: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	127, // 266: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	126, // 267: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	59,  // 268: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	168, // 269: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	51,  // 270: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	49,  // 271: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	60,  // 272: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	176, // 273: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	176, // 274: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	181, // 275: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	188, // 276: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	187, // 277: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 278: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 279: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 280: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 281: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 282: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	190, // 283: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 284: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	191, // 285: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	31,  // 286: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	36,  // 287: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	189, // 288: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	189, // 289: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	195, // 290: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 291: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	191, // 292: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	192, // 293: muster.v1.Push.self:type_name -> muster.v1.Self
+	193, // 294: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	194, // 295: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	196, // 296: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	197, // 297: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	198, // 298: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	186, // 299: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	176, // 300: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	167, // 301: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	159, // 302: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	149, // 303: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	26,  // 304: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	164, // 305: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	134, // 306: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	141, // 307: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	126, // 308: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	144, // 309: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	85,  // 310: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	69,  // 311: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	169, // 312: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	200, // 313: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	200, // 314: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	200, // 315: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	200, // 316: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	200, // 317: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	200, // 318: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	8,   // 319: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 320: muster.v1.http:type_name -> muster.v1.Route
+	321, // [321:321] is the sub-list for method output_type
+	321, // [321:321] is the sub-list for method input_type
+	319, // [319:321] is the sub-list for extension type_name
+	313, // [313:319] is the sub-list for extension extendee
+	0,   // [0:313] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -19480,6 +21184,15 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Read)(nil),
 		(*Command_Conversations)(nil),
 		(*Command_Conversation)(nil),
+		(*Command_ProfileSet)(nil),
+		(*Command_Profiles)(nil),
+		(*Command_Notifications)(nil),
+		(*Command_NotificationsSet)(nil),
+		(*Command_RoomOpen)(nil),
+		(*Command_RoomClear)(nil),
+		(*Command_Reactions)(nil),
+		(*Command_Threads)(nil),
+		(*Command_ThreadRead)(nil),
 		(*Command_RoomSet)(nil),
 		(*Command_RoomEnd)(nil),
 		(*Command_Upload)(nil),
@@ -19559,6 +21272,15 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Read)(nil),
 		(*Reply_Conversations)(nil),
 		(*Reply_Conversation)(nil),
+		(*Reply_ProfileSet)(nil),
+		(*Reply_Profiles)(nil),
+		(*Reply_Notifications)(nil),
+		(*Reply_NotificationsSet)(nil),
+		(*Reply_RoomOpen)(nil),
+		(*Reply_RoomClear)(nil),
+		(*Reply_Reactions)(nil),
+		(*Reply_Threads)(nil),
+		(*Reply_ThreadRead)(nil),
 		(*Reply_RoomSet)(nil),
 		(*Reply_RoomEnd)(nil),
 		(*Reply_Upload)(nil),
@@ -19596,21 +21318,22 @@ func file_clients_wire_muster_proto_init() {
 	}
 	file_clients_wire_muster_proto_msgTypes[6].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[14].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[19].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[25].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[37].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[38].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[58].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[80].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[129].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[140].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[29].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[43].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[44].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[64].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[86].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[142].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[149].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[153].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   175,
+			NumMessages:   192,
 			NumExtensions: 6,
 			NumServices:   0,
 		},

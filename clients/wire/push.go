@@ -9,6 +9,9 @@ const (
 // OutboxKey is the collapse key of pushes for entries of the outbox. That of a room is its id, which has a colon.
 const OutboxKey = "outbox"
 
+// ClockLayout is the format of the start and end of quiet hours, for package time.
+const ClockLayout = "15:04"
+
 // PushEvent asks for a notification on the devices of a user, or takes one back.
 type PushEvent struct {
 	Devices     []PushDevice `json:"devices"`
@@ -26,6 +29,10 @@ type PushEvent struct {
 	Class     string `json:"class,omitempty"`      // normal, critical or presence
 	ClientID  string `json:"client_id,omitempty"`  // of an entry of the outbox, …
 	ExpiresAt int64  `json:"expires_at,omitempty"` // … and its end, Unix ms
+
+	FromName    string `json:"from_name,omitempty"`    // from the sender's profile
+	FromPicture string `json:"from_picture,omitempty"` // likewise
+	Title       string `json:"title,omitempty"`        // of the room
 
 	Reason string `json:"reason,omitempty"` // of a cancel: read, deleted or gone
 }

@@ -96,6 +96,7 @@ type conversationsRequest struct {
 	UserPath
 	Before uint64 `query:"before" doc:"Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the at value of the last conversation that you have."`
 	Limit  uint32 `query:"limit" maximum:"100" default:"100" doc:"The number of conversations in a page."`
+	Hidden string `query:"hidden" enum:"true,false" doc:"Return only hidden (archived) conversations, or only others."`
 }
 
 // conversations reads the user's conversation list, and then the state of each room from the room's shard.
@@ -126,6 +127,10 @@ func (a *API) conversations(
 		request.Stand(all, request.Followed(f))
 		err = cmp.Or(err, failed, coreError(f.GetCode(), f.GetMessage()))
 	})
-	out.of = request.Page(&wire.Conversations{Before: in.Before, Limit: in.Limit}, all)
+	page := &wire.Conversations{Before: in.Before, Limit: in.Limit}
+	if in.Hidden != "" {
+		page.Hidden = new(in.Hidden == "true")
+	}
+	out.of = request.Page(page, all)
 	return out, err
 }

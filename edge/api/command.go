@@ -50,6 +50,8 @@ func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *ht
 	case c.GetRoomList() != nil:
 		page, err := listing.Rooms(a.directory(ctx), from, c.GetRoomList())
 		x.Finish(&wire.Reply{Body: &wire.Reply_RoomList{RoomList: page}}, err)
+	case c.GetProfiles() != nil:
+		x.ReadProfiles(from)
 	case lobby.Handles(c):
 		(&lobby.Join{Run: &x.Run, From: from, Directory: a.directory(ctx)}).Start()
 	case c.GetSearch() != nil:

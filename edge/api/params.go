@@ -36,6 +36,12 @@ type RoomPath struct {
 	Room string `path:"room" pattern:"^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$" patternDescription:"the ID of a persistent room, such as team:general" doc:"The ID of a persistent room, for example team:general."`
 }
 
+// AnyRoomPath is a RoomPath that also accepts an ephemeral room.
+type AnyRoomPath struct {
+	AsUser
+	Room string `path:"room" maxLength:"128" doc:"The ID of a persistent or ephemeral room."`
+}
+
 // OffsetPath names a message in a room.
 type OffsetPath struct {
 	Offset uint64 `path:"offset" minimum:"1" doc:"The message's offset in the room's log."`

@@ -314,7 +314,7 @@ func (a *API) addCommandRoutes() {
 
 	handle(a, huma.Operation{
 		OperationID: "conversation", Method: "POST", Path: "/v1/users/{id}/conversations/{room}", Tags: []string{"persistent rooms"},
-		Summary:     "Mute or hide a conversation, or mark it as unread",
+		Summary:     "Change a user's settings for a conversation",
 		Description: "",
 		RequestBody: commandBody(new(wire.ConversationSet), "room", "user"),
 	}, func(ctx context.Context, in *struct {
@@ -326,6 +326,140 @@ func (a *API) addCommandRoutes() {
 		m.Room = in.Room
 		_, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Conversation{Conversation: m}})
 		return empty{}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "set-profile", Method: "PUT", Path: "/v1/users/{id}/profile", Tags: []string{"user"},
+		Summary:     "Set a user's profile",
+		Description: "Replaces the whole profile. An empty object removes it.",
+		RequestBody: commandBody(new(wire.ProfileSet)),
+	}, func(ctx context.Context, in *struct {
+		UserPath
+		Body command[wire.ProfileSet, *wire.ProfileSet]
+	}) (reply[wire.Profile, *wire.Profile], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_ProfileSet{ProfileSet: m}})
+		return reply[wire.Profile, *wire.Profile]{r.GetProfileSet()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "profiles", Method: "POST", Path: "/v1/profiles", Tags: []string{"user"},
+		Summary:     "Get the profiles of up to 200 users",
+		Description: "Users without a profile are left out.",
+		RequestBody: commandBody(new(wire.Profiles)),
+	}, func(ctx context.Context, in *struct {
+		AsUser
+		Body command[wire.Profiles, *wire.Profiles]
+	}) (reply[wire.ProfilesReply, *wire.ProfilesReply], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Profiles{Profiles: m}})
+		return reply[wire.ProfilesReply, *wire.ProfilesReply]{r.GetProfiles()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "notification-settings", Method: "GET", Path: "/v1/users/{id}/notifications", Tags: []string{"user"},
+		Summary:     "Get a user's notification level and quiet hours",
+		Description: "",
+	}, func(ctx context.Context, in *struct {
+		UserPath
+	}) (reply[wire.NotificationSettings, *wire.NotificationSettings], error) {
+		m := new(wire.Notifications)
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_Notifications{Notifications: m}})
+		return reply[wire.NotificationSettings, *wire.NotificationSettings]{r.GetNotifications()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "set-notification-settings", Method: "PUT", Path: "/v1/users/{id}/notifications", Tags: []string{"user"},
+		Summary:     "Set a user's notification level and quiet hours",
+		Description: "",
+		RequestBody: commandBody(new(wire.NotificationsSet)),
+	}, func(ctx context.Context, in *struct {
+		UserPath
+		Body command[wire.NotificationsSet, *wire.NotificationsSet]
+	}) (reply[wire.NotificationSettings, *wire.NotificationSettings], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_NotificationsSet{NotificationsSet: m}})
+		return reply[wire.NotificationSettings, *wire.NotificationSettings]{r.GetNotificationsSet()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "open-direct-room", Method: "POST", Path: "/v1/users/{id}/direct", Tags: []string{"persistent rooms"},
+		Summary:     "Open a direct conversation between two users",
+		Description: "Creates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.",
+		RequestBody: commandBody(new(wire.RoomOpen)),
+	}, func(ctx context.Context, in *struct {
+		UserPath
+		Body command[wire.RoomOpen, *wire.RoomOpen]
+	}) (reply[wire.RoomState, *wire.RoomState], error) {
+		m := in.Body.message()
+		r, err := a.sendCommand(ctx, in.ID, &wire.Command{Method: &wire.Command_RoomOpen{RoomOpen: m}})
+		return reply[wire.RoomState, *wire.RoomState]{r.GetRoomOpen()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "clear-room", Method: "POST", Path: "/v1/rooms/{room}/clear", Tags: []string{"persistent rooms"},
+		Summary:     "Clear a room's history for one user",
+		Description: "The other members keep their history.",
+		RequestBody: commandBody(new(wire.RoomClear), "room", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Body *command[wire.RoomClear, *wire.RoomClear]
+	}) (reply[wire.Conversation, *wire.Conversation], error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomClear{RoomClear: m}})
+		return reply[wire.Conversation, *wire.Conversation]{r.GetRoomClear()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "reactions", Method: "GET", Path: "/v1/rooms/{room}/messages/{offset}/reactions", Tags: []string{"persistent rooms"},
+		Summary:     "List who reacted to a message",
+		Description: "",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		OffsetPath
+		Key   string `query:"key" doc:"List only the users who reacted with this key."`
+		After uint32 `query:"after" doc:"The pagination cursor: the next value of the previous page."`
+	}) (reply[wire.ReactionsReply, *wire.ReactionsReply], error) {
+		m := new(wire.Reactions)
+		m.Room = in.Room
+		m.Offset = in.Offset
+		m.Key = in.Key
+		m.After = in.After
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Reactions{Reactions: m}})
+		return reply[wire.ReactionsReply, *wire.ReactionsReply]{r.GetReactions()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "threads", Method: "GET", Path: "/v1/rooms/{room}/threads", Tags: []string{"persistent rooms"},
+		Summary:     "List a room's threads",
+		Description: "Returns the thread with the most recent reply first. With a user, each has its unread count.",
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		Before uint64 `query:"before" doc:"The pagination cursor: the next value of the previous page."`
+	}) (reply[wire.ThreadsReply, *wire.ThreadsReply], error) {
+		m := new(wire.Threads)
+		m.Room = in.Room
+		m.Before = in.Before
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_Threads{Threads: m}})
+		return reply[wire.ThreadsReply, *wire.ThreadsReply]{r.GetThreads()}, err
+	})
+
+	handle(a, huma.Operation{
+		OperationID: "read-thread", Method: "POST", Path: "/v1/rooms/{room}/threads/{reply_to}/read", Tags: []string{"persistent rooms"},
+		Summary:     "Mark a thread as read for a user",
+		Description: "",
+		RequestBody: commandBody(new(wire.ThreadRead), "room", "reply_to", "user"),
+	}, func(ctx context.Context, in *struct {
+		RoomPath
+		ReplyTo uint64 `path:"reply_to" doc:"The offset of the message that started the thread."`
+		Body    command[wire.ThreadRead, *wire.ThreadRead]
+	}) (reply[wire.RoomThread, *wire.RoomThread], error) {
+		m := in.Body.message()
+		m.Room = in.Room
+		m.ReplyTo = in.ReplyTo
+		r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_ThreadRead{ThreadRead: m}})
+		return reply[wire.RoomThread, *wire.RoomThread]{r.GetThreadRead()}, err
 	})
 
 	handle(a, huma.Operation{
@@ -412,7 +546,7 @@ func (a *API) addCommandRoutes() {
 		Description: "A cast is not stored. Each occupant receives it at most once.",
 		RequestBody: commandBody(new(wire.Cast), "room", "user"),
 	}, func(ctx context.Context, in *struct {
-		RoomPath
+		AnyRoomPath
 		Body command[wire.Cast, *wire.Cast]
 	}) (empty, error) {
 		m := in.Body.message()

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/conn"
 	"muster/edge/rooms"
@@ -32,6 +33,23 @@ func (sv *Service) deliverCast(r *rooms.Room, app string, m *wire.CastPush) {
 	default:
 		sv.rooms.Broadcast(r, sv.renderCasts([]*wire.CastPush{m}))
 	}
+}
+
+// deliverEphemeralCast is deliverCast for an ephemeral room, where blocked users do not see each other.
+func (sv *Service) deliverEphemeralCast(shard uint32, m *link.EphemeralCast) {
+	cast := m.GetCast()
+	r := sv.rooms.Room(shard, rooms.Key{App: m.GetApp(), ID: cast.GetRoom()})
+	if r == nil || !m.HasSight {
+		sv.deliverCast(r, m.GetApp(), cast)
+		return
+	}
+	render := sv.renderCasts([]*wire.CastPush{cast})
+	sv.rooms.Broadcast(r, func(sub *rooms.Subscription, s *conn.Socket) []byte {
+		if cast.To != "" && cast.To != sub.User() || !sub.HasSightOf(cast.From) {
+			return nil
+		}
+		return render(sub, s)
+	})
 }
 
 // batchCast keeps a cast for a large room's next frame of casts.

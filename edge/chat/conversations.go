@@ -163,7 +163,7 @@ func (sv *Service) deliverListChange(m *link.RoomSaid) {
 			if !s.Is(NoTickets) {
 				s.Push(m.Push)
 			}
-		case !s.Is(followsConversations) || !allowed.Has(room):
+		case !s.Is(followsConversations) || !allowed.Has(room) && m.Push.GetNotifications() == nil:
 		case m.Joined != "":
 			key := rooms.KeyFor(s, room)
 			sv.hub.Pass(key.Shard(), func() { sv.peers.Of(key.Shard()).followJoined(s, key) })

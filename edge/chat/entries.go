@@ -121,6 +121,8 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
 		for _, e := range entries {
 			if sv.dismissFollowers(f, e); m.Large {
 				sv.notifyMentioned(f, e)
+			} else if e.Deleted {
+				sv.refreshSoon(f)
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -19,6 +20,7 @@ type followedRoom struct {
 	shard     uint32
 	slot      uint8 // in a large room, the slot of the rotation that was notified last
 	slotsLeft uint8 // and how many more will be
+	outdated  bool  // see refreshSoon
 	followers []follower
 }
 
@@ -199,6 +201,21 @@ func (sv *Service) applyAnnounced(shard uint32, m *link.Following) {
 			sv.admitFollower(shard, s, states)
 			s.Push(&wire.Push{Conversations: states})
 		}
+	}
+}
+
+// refreshDelay limits how often deletions make a room's followers fetch the conversation.
+const refreshDelay = time.Second
+
+// refreshSoon sends the state of a conversation to its followers after a deletion. They cannot tell whether the message
+// was among their unread ones.
+func (sv *Service) refreshSoon(f *followedRoom) {
+	if !f.outdated {
+		f.outdated = true
+		sv.hub.After(refreshDelay, func() {
+			f.outdated = false
+			sv.refreshFollowers(f.shard, f.key)
+		})
 	}
 }
 

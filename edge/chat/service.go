@@ -76,6 +76,8 @@ func (sv *Service) receive(m *link.Down) bool {
 	case *link.Down_Admission:
 		key := rooms.Key{App: b.Admission.App, ID: b.Admission.Room}
 		sv.rooms.ApplyAdmission(m.Shard, b.Admission, func(s *conn.Socket) { sv.markMissed(key, s) })
+	case *link.Down_Cast:
+		sv.deliverEphemeralCast(m.Shard, b.Cast)
 	case *link.Down_Typing:
 		sv.deliverTyping(m.Shard, b.Typing)
 	default:

@@ -98,7 +98,7 @@ func (l *Command) Messages(from Caller, c *wire.Command) []*link.Up {
 	var list []*link.Up
 	for _, ask := range l.asks {
 		up := ask(from, c)
-		switch room := up.GetAct().GetRoom(); {
+		switch room := cmp.Or(up.GetAct().GetRoom(), up.GetAsk().GetCast().GetRoom()); {
 		case up == nil:
 			continue
 		case room != "":

@@ -40,6 +40,7 @@ func TestRoomIsAlwaysValidated(t *testing.T) {
 		if !entry.namesRoom() {
 			continue
 		}
+		from.Backend = entry.Spec.Permission == wire.CommandSpec_BACKEND
 		for room, valid := range map[string]bool{"team:a": true, "": false, "no kind": false} {
 			c := &wire.Command{}
 			if err := wire.Decode(fmt.Appendf(nil, `{%q:{"room":%q}}`, entry.Name, room), c); err != nil {

@@ -3,6 +3,7 @@ package request
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -42,11 +43,12 @@ func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
 	}
 }
 
-// Page returns one page of a user's conversations, most recently active first.
+// Page returns one page of a user's conversations, most recently active first. m may be nil.
 func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.ConversationsReply {
 	r := &wire.ConversationsReply{}
 	for _, c := range all {
-		if m.GetBefore() == 0 || c.At < m.GetBefore() {
+		excluded := m != nil && m.Hidden != nil && *m.Hidden != c.Settings.GetHidden()
+		if !excluded && (m.GetBefore() == 0 || c.At < m.GetBefore()) {
 			r.Conversations = append(r.Conversations, c)
 		}
 	}
@@ -58,7 +60,27 @@ func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.Conver
 		n++ // the next page begins before that time
 	}
 	if len(r.Conversations) > n {
+		for _, c := range r.Conversations[n:] {
+			if m.GetBefore() == 0 && c.Settings.GetPinnedAt() != 0 {
+				r.Pinned = append(r.Pinned, c)
+			}
+		}
 		r.Conversations, r.More = r.Conversations[:n], true
 	}
 	return r
+}
+
+func checkNotificationsSet(_ Caller, m *wire.NotificationsSet) *Fault {
+	isClock := func(text string) bool {
+		t, err := time.Parse(wire.ClockLayout, text)
+		return err == nil && t.Format(wire.ClockLayout) == text
+	}
+	switch q := m.QuietHours; {
+	case q == nil:
+	case !isClock(q.Start) || !isClock(q.End) || q.Start == q.End:
+		return Bad("notifications.set.quiet_hours: start and end must be different times from 00:00 to 23:59")
+	case len(q.TimeZone) > wire.MaxID:
+		return Bad("notifications.set.quiet_hours.time_zone: must be an IANA time zone, such as Europe/Berlin")
+	}
+	return oneOf(m.Level, "all", "mentions", "none").In("notifications.set.level")
 }

@@ -18,6 +18,13 @@ func checkReact(from Caller, m *wire.React) *Fault {
 	return nil
 }
 
+func checkReactions(_ Caller, m *wire.Reactions) *Fault {
+	if len(m.Key) > wire.MaxReactionKey {
+		return Bad("reactions.key: must be at most %d bytes", wire.MaxReactionKey)
+	}
+	return nil
+}
+
 func checkAppend(_ Caller, m *wire.Append) *Fault {
 	if len(m.Text) > wire.MaxGrown {
 		return Over("append.text: must be at most %d bytes", wire.MaxGrown)

@@ -48,6 +48,8 @@ func (o Only) allows(from Caller, c *wire.Command) bool {
 	switch m := c.Method.(type) {
 	case *wire.Command_Connect:
 		return len(m.Connect.Watch) == 0 && !m.Connect.Contacts // its rooms are checked one by one
+	case *wire.Command_Profiles:
+		return true // package profiles leaves out the users who are not in the token's rooms
 	case *wire.Command_RoomEnter:
 		return o.Has(m.RoomEnter.Room)
 	case *wire.Command_RoomWindow:

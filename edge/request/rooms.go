@@ -47,7 +47,7 @@ func checkRoomCreate(from Caller, m *wire.RoomCreate) *Fault {
 	case m.Room == "" && (!wire.ValidID(m.Kind) || len(m.Kind) > wire.MaxRoomKind):
 		return Bad("room.create.kind: " + wantKind)
 	case m.Kind == wire.DirectKind || strings.HasPrefix(m.Room, wire.DirectKind+":"):
-		return Bad("room.create: a direct room is created by its first message; use send.user")
+		return Bad("room.create: a direct room is created by its first message; use send.user, or room.open")
 	case m.Room != "" && m.Kind != "" && m.Kind != wire.KindOf(m.Room):
 		return Bad("room.create.kind: must be the kind of room, or be omitted")
 	case m.Type != "" && from.User == "":
@@ -167,9 +167,14 @@ func checkCast(from Caller, m *wire.Cast) *Fault {
 		return Bad("cast.key: must be at most %d bytes", wire.MaxCastKey)
 	case len(m.Body) > most:
 		return &Fault{Code: wire.CodeTooLarge, Message: fmt.Sprintf("cast.body: must be at most %d bytes", most)}
+	case isEphemeralCast(m):
+		return checkBody(from, m.Body).In("cast.body")
 	}
 	return cmp.Or(checkRoomOrUser(from, m.Room, m.User).In("cast"), checkBody(from, m.Body).In("cast.body"))
 }
+
+// isEphemeralCast reports whether a cast, which may be nil, is for an ephemeral room.
+func isEphemeralCast(m *wire.Cast) bool { return m != nil && m.User == "" && wire.ValidID(m.Room) }
 
 // checkBody validates the JSON body of a message.
 func checkBody(from Caller, text string) *Fault {
@@ -209,7 +214,11 @@ func checkHistories(from Caller, m *wire.Histories) *Fault {
 }
 
 func checkConversationSet(from Caller, m *wire.ConversationSet) *Fault {
-	return checkRoomOrUser(from, m.Room, m.User).In("conversation")
+	if m.MarkedFrom != 0 && m.Marked != nil && !*m.Marked {
+		return Bad("conversation.marked_from: cannot be used with marked set to false")
+	}
+	return cmp.Or(checkRoomOrUser(from, m.Room, m.User).In("conversation"),
+		oneOf(m.Level, "default", "all", "mentions", "none").In("conversation.level"))
 }
 
 // checkOwnCommand validates a command that a user gives about themselves.

@@ -57,6 +57,10 @@ func askContacts(from Caller, c *wire.Command) *link.Up {
 
 // forward wraps a command for the actor that owns it. The command must not be modified afterwards.
 func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
+	if m := c.GetCast(); isEphemeralCast(m) {
+		cast := &wire.CastPush{Room: m.Room, From: from.User, Key: m.Key, To: m.To, Body: m.Body}
+		return &link.Up{Body: &link.Up_Ask{Ask: &link.Ask{App: from.App, What: &link.Ask_Cast{Cast: cast}}}}
+	}
 	a := &link.Act{
 		App: from.App, User: from.User, Session: from.Session, Conn: from.Conn,
 		What: &link.Act_Command{Command: c}, Attributes: from.attributesFor(c), Sessionless: from.Sessionless,
@@ -64,7 +68,8 @@ func (l *Command) forward(from Caller, c *wire.Command) *link.Up {
 	room, clientID := l.address(from, c)
 	a.Id, a.Resender = encodeID(clientID), from.Resender
 	scheduled := c.GetSend().GetDue() != 0 // it waits in the sender's conversation list
-	if owner := l.Spec.Owner; scheduled || owner == wire.CommandSpec_CONVERSATIONS || owner == wire.CommandSpec_SEATS {
+	if owner := l.Spec.Owner; scheduled || owner == wire.CommandSpec_CONVERSATIONS || owner == wire.CommandSpec_SEATS ||
+		owner == wire.CommandSpec_PROFILE {
 		a.List = true
 	} else {
 		a.Room = room
@@ -161,10 +166,10 @@ func directUser(m any) (user string, can bool) {
 	return to.GetUser(), true
 }
 
-// checkRoom validates the room that a command addresses. room.create and room.join need not name one, so their own
-// validators do this.
+// checkRoom validates the room that a command addresses. room.create and room.join need not name one, and a cast can
+// name an ephemeral one, so their own validators do this.
 func (l *Command) checkRoom(from Caller, c *wire.Command) *Fault {
-	if !l.namesRoom() || c.GetRoomCreate() != nil || c.GetRoomJoin() != nil {
+	if !l.namesRoom() || c.GetRoomCreate() != nil || c.GetRoomJoin() != nil || c.GetCast() != nil {
 		return nil
 	}
 	m := l.message(c)

@@ -19,6 +19,8 @@ func Work(c *wire.Command) int {
 		return link.WorkPerLookup * len(m.Query.Users)
 	case *wire.Command_Send:
 		return link.WorkPerFile * len(m.Send.Files)
+	case *wire.Command_Profiles:
+		return link.WorkPerLookup * len(m.Profiles.Users)
 	case *wire.Command_Ack:
 		return link.WorkPerRoom * len(m.Ack.Rooms)
 	case *wire.Command_Histories:

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"muster/actors/link"
+	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/conn"
 	"muster/edge/hub"
@@ -135,6 +136,11 @@ func (sub *Subscription) SeesTyping(user string) bool {
 	return !hasSight || last.Typing()
 }
 
+// HasSightOf reports whether the subscriber is known to see an occupant who does not look the same to everyone.
+func (sub *Subscription) HasSightOf(user string) bool {
+	return sub.sights[user].Sight != presence.SightNone
+}
+
 // command returns a request about the subscription, without its What.
 func (sub *Subscription) command(key Key) *link.RoomCommand {
 	return &link.RoomCommand{
@@ -203,6 +209,14 @@ func Reserve(s *conn.Socket, room string) bool {
 func Unreserve(s *conn.Socket, room string) {
 	all := visitsOf(s)
 	all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.room == room && v.enterID == 0 })
+}
+
+// Visited returns the rooms that a session is in or is entering. Call it in the socket's home hub.
+func Visited(s *conn.Socket) (ids []string) {
+	for _, v := range visitsOf(s).list {
+		ids = append(ids, v.room)
+	}
+	return ids
 }
 
 // Occupies reports whether a session has entered a room as an occupant. Call it in the socket's home hub.

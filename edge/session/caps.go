@@ -10,6 +10,7 @@ import (
 	"muster/edge/conn"
 	"muster/edge/hub"
 	"muster/edge/lobby"
+	"muster/edge/profiles"
 	"muster/edge/request"
 	"muster/edge/watch"
 )
@@ -26,6 +27,7 @@ func (d *Dispatcher) setCaps(s *conn.Socket, claims *auth.Claims) {
 	s.Set(watch.NoContacts, restricted || !d.allowsAny(s, "contacts", "contact", "block", "watch"))
 	s.Set(chat.NoTickets, restricted || !d.allowsAny(s, "lobby.mine", "queue.join", "queue.leave", "room.join"))
 	s.Set(lobby.NoLists, !d.allowsAny(s, "lobby.list"))
+	s.Set(profiles.Denied, caps != nil && !d.allowsAny(s, "profiles"))
 }
 
 // allowsAny reports whether a socket's current token allows one of the commands. It may be called from any goroutine.
@@ -69,6 +71,9 @@ func (sv *Service) enforceCaps(s *conn.Socket, then func()) {
 	if !d.allowsAny(s, "lobby.list") {
 		d.features.Lists.EndWatches(s)
 	}
+	if !d.allowsAny(s, "profiles") {
+		sv.profiles.EndWatches(s)
+	}
 	if !d.allowsAny(s, "claim") {
 		sv.endClaims(g, d.allowsAny(s, "status"))
 	}
@@ -77,7 +82,7 @@ func (sv *Service) enforceCaps(s *conn.Socket, then func()) {
 
 // deniedSubscriptions returns the commands whose subscriptions enforceCaps ends for a socket.
 func (d *Dispatcher) deniedSubscriptions(s *conn.Socket) []string {
-	all := []string{"watch", "room.enter", "conversations", "lobby.list"}
+	all := []string{"watch", "room.enter", "conversations", "lobby.list", "profiles"}
 	return slices.DeleteFunc(all, func(name string) bool { return d.allowsAny(s, name) })
 }
 

@@ -85,6 +85,7 @@ func (sv *Service) commandTable() map[string]commandHandler {
 		"conversations": sv.chat.ConversationsCommand,
 		"histories":     sv.historiesCommand,
 		"search":        sv.searchCommand,
+		"profiles":      sv.profiles.Command,
 		"lobby.list":    sv.lobbyListCommand,
 	}
 }

@@ -29,6 +29,7 @@ type opener struct {
 	command *wire.Command
 	expires uint64 // of the token, in Unix ms
 	span    *tracing.Span
+	profile *wire.Profile   // in the token, or nil
 	waiting []*wire.Command // those that the client has sent meanwhile
 
 	started int64 // clock ms; 0 while it waits in the connectQueue
@@ -89,6 +90,7 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 	if s.JoinUser(user, conn.Opening) {
 		s.ChargeWork(request.Work(c))
 		sv, o := d.home(s), &opener{socket: s, command: c, expires: expiryOf(claims), span: d.startSpan(s, c)}
+		o.profile = d.profileOf(claims)
 		sv.hub.Send(func() { sv.queueConnect(o) })
 	}
 }
@@ -209,6 +211,9 @@ func (sv *Service) startSession(o *opener) {
 	sv.resumeIdle(s, a)
 	s.Set(conn.Attached, true)
 	sv.all.Count.Sessions.Add(1)
+	if o.profile != nil {
+		sv.profiles.OfferToken(s, o.profile, stateOf(s).issuedAt)
+	}
 	watch.InitHidden(s.User, a.Hidden)
 	if a.Self != nil && sv.applySelf(s.User, o.attached.Term, a.Self) && len(s.User.Sockets()) > 1 {
 		userOf(s.User).selfSum = 0 // the other devices have not seen this view

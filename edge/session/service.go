@@ -17,6 +17,7 @@ import (
 	"muster/edge/hub"
 	"muster/edge/lobby"
 	"muster/edge/pass"
+	"muster/edge/profiles"
 	"muster/edge/request"
 	"muster/edge/request/runner"
 	"muster/edge/rooms"
@@ -35,6 +36,8 @@ type Config struct {
 	Files        request.FileStore
 	MaxWatches   int
 
+	TokenProfiles bool
+
 	PingInterval, IdleAfter, AttachTimeout time.Duration
 
 	Log    *slog.Logger
@@ -46,6 +49,7 @@ type Features struct {
 	Watch     hub.PerHub[*watch.Service]
 	Rooms     hub.PerHub[*rooms.Service]
 	Chat      hub.PerHub[*chat.Service]
+	Profiles  hub.PerHub[*profiles.Service]
 	Directory lobby.Directory
 	Lists     *lobby.Lists
 }
@@ -74,13 +78,14 @@ type Counters struct {
 // answered, and in extra.held while an earlier command holds them back. A socket is marked as attached from the core
 // node's confirmation until endSession, and exactly the attached sockets are announced.
 type Service struct {
-	all   *Dispatcher
-	cfg   *Config
-	hub   *hub.Hub
-	watch *watch.Service
-	rooms *rooms.Service
-	chat  *chat.Service
-	joins lobby.Gate // for the rooms of this hub's shards
+	all      *Dispatcher
+	cfg      *Config
+	hub      *hub.Hub
+	watch    *watch.Service
+	rooms    *rooms.Service
+	chat     *chat.Service
+	profiles *profiles.Service
+	joins    lobby.Gate // for the rooms of this hub's shards
 
 	commands map[string]commandHandler
 	openers  map[uint64]*opener // by socket ID
@@ -95,8 +100,9 @@ func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 		sv := &Service{
 			all: d, cfg: &d.cfg, hub: h, watch: f.Watch[h.Index], rooms: f.Rooms[h.Index], chat: f.Chat[h.Index],
 			// A join may wait as long as a connect, because clients have the same timeout for both.
-			joins:   lobby.Gate{Clock: h.Now, MaxWait: maxConnectWait, Later: h.Send},
-			openers: map[uint64]*opener{},
+			joins:    lobby.Gate{Clock: h.Now, MaxWait: maxConnectWait, Later: h.Send},
+			openers:  map[uint64]*opener{},
+			profiles: f.Profiles[h.Index],
 		}
 		sv.commands = sv.commandTable()
 		sv.watch.OnSettled(sv.retryWatch)

@@ -12,6 +12,7 @@ import (
 	"muster/edge/auth"
 	"muster/edge/conn"
 	"muster/edge/pass"
+	"muster/edge/profiles"
 	"muster/edge/publish"
 	"muster/edge/request"
 )
@@ -87,6 +88,19 @@ func (d *Dispatcher) setToken(s *conn.Socket, claims *auth.Claims) {
 	s.SetExpiry(expires)
 }
 
+// profileOf returns the profile in a token, if the operator has enabled that. An invalid one does not make the token
+// invalid, because the claim is older than profiles.
+func (d *Dispatcher) profileOf(claims *auth.Claims) *wire.Profile {
+	if !d.cfg.TokenProfiles || claims.Info == nil {
+		return nil
+	}
+	p, err := profiles.ParseInfo(claims.User, claims.Info)
+	if err != nil {
+		d.cfg.Log.Warn("ignoring the profile in a token's info claim", "user", claims.User, "error", err)
+	}
+	return p
+}
+
 // expiryOf returns when a token expires in Unix ms, or 0 for never.
 func expiryOf(claims *auth.Claims) uint64 {
 	if claims.Expires.IsZero() {
@@ -127,6 +141,9 @@ func (sv *Service) reattach(s *conn.Socket, id uint64, claims *auth.Claims) {
 		sv.enforceCaps(s, func() { sv.replyToRefresh(s, id, claims, d.GetAttached()) })
 		if a := d.GetAttached(); a != nil && a.Code == link.Code_OK {
 			sv.postOutbox(s, a.Outbox)
+			if p := sv.all.profileOf(claims); p != nil {
+				sv.profiles.OfferToken(s, p, stateOf(s).issuedAt)
+			}
 		}
 	})
 }

@@ -58,6 +58,7 @@ type payload struct {
 type notification struct {
 	Title    string `json:"title"`
 	Body     string `json:"body,omitempty"`
+	Icon     string `json:"icon,omitempty"`
 	Navigate string `json:"navigate"`
 	Tag      string `json:"tag"`
 	Data     about  `json:"data"`
@@ -73,9 +74,10 @@ type about struct {
 
 // title has the count, since only the last push of a conversation is shown.
 func (p *push) title() string {
-	title := cmp.Or(p.From, p.Room, "New message")
+	room := cmp.Or(p.Title, p.Room)
+	title := cmp.Or(p.FromName, p.From, room, "New message")
 	if p.From != "" && p.Room != "" && !p.Direct {
-		title += " · " + p.Room
+		title += " · " + room
 	}
 	if p.Unread > 1 {
 		title += fmt.Sprintf(" (%d)", p.Unread)
@@ -85,15 +87,18 @@ func (p *push) title() string {
 
 // text is the payload with as much of the preview as fits into most bytes; it is longer if none does.
 func (p *push) text(most int) []byte {
+	icon := p.FromPicture
 	with := func(preview string) []byte {
 		text, _ := json.Marshal(payload{8030, notification{ // strings and numbers cannot fail
-			Title: p.title(), Body: preview, Navigate: p.to.page(p.Room), Tag: "muster:" + p.CollapseKey,
+			Title: p.title(), Body: preview, Icon: icon, Navigate: p.to.page(p.Room), Tag: "muster:" + p.CollapseKey,
 			Data: about{p.Room, p.Offset, p.From, p.Mention, p.Unread},
 		}, p.UnreadTotal})
 		return text
 	}
-	if text := with(p.Preview); len(text) <= most {
-		return text
+	for _, icon = range []string{icon, ""} { // the preview matters more than the picture
+		if text := with(p.Preview); len(text) <= most {
+			return text
+		}
 	}
 	characters := []rune(p.Preview)
 	cut := func(n int) []byte { return with(string(characters[:n]) + "…") }

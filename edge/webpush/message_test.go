@@ -29,6 +29,26 @@ func TestAPushArrivesDeclarativeAndSigned(t *testing.T) {
 	})
 }
 
+func TestPushShowsNameTitleAndPicture(t *testing.T) {
+	inBubble(t, func(r *rig) {
+		b := r.subscribe(r.google)
+		long := "https://a.example/?" + strings.Repeat("&", 1000)
+		for i, picture := range []string{"https://a.example/ann.png", long} {
+			r.push(0, wire.PushEvent{
+				Room: "team:a", Offset: uint64(i + 1), From: "ann", Preview: "hi",
+				FromName: "Ann", FromPicture: picture, Title: "Lunch",
+			}, b)
+			r.got(b, []uint64{1, 2}[:i+1]...)
+		}
+		for i, want := range []string{`"icon":"https://a.example/ann.png"`, `"navigate"`} { // the second does not fit
+			got := string(b.Messages()[i].Payload)
+			if !strings.Contains(got, `"title":"Ann · Lunch","body":"hi",`+want) {
+				r.t.Errorf("the payload is %s", got)
+			}
+		}
+	})
+}
+
 func TestWhatIsNotSent(t *testing.T) {
 	inBubble(t, func(r *rig) {
 		b, stale := r.subscribe(r.google), r.google.Subscribe("another-key")

@@ -19,6 +19,7 @@ type room struct {
 	messages []*message
 	uploads  []*upload
 	readUpTo map[*user]int64 // the highest offset at which each user has read or written
+	cleared  map[*user]int64 // the offset up to which each user has cleared the room
 	code     *marker
 
 	hadBlock  bool  // a blocked user has sent a command to this direct room
@@ -112,9 +113,10 @@ func (m *room) messageAt(offset int64) *message {
 	return first(m.messages, func(sent *message) bool { return sent.offset == offset })
 }
 
-// beforeJoin reports whether since_join hides a message from a user's history.
+// beforeJoin reports whether since_join or room.clear hides a message from a user's history.
 func (m *room) beforeJoin(u *user, sent *message) bool {
-	return m.view.setting("history") == "since_join" && sent.offset < m.view.members[u.id].num("since")
+	return sent.offset <= m.cleared[u] ||
+		m.view.setting("history") == "since_join" && sent.offset < m.view.members[u.id].num("since")
 }
 
 // visibleMessages returns the messages that a member's history must contain, oldest first.

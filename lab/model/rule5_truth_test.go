@@ -100,6 +100,8 @@ func (r *run) readAccount(u *user) object {
 		"conversation settings": settings,
 		"contacts":              u.reader.call("contacts", object{}).object,
 		"scheduled messages":    u.reader.call("scheduled", object{}).object,
+		"profile":               u.reader.call("profiles", object{"users": []string{u.id}}).object,
+		"notification settings": u.reader.call("notifications", object{}).object,
 		"tickets":               project(r.tickets(u), "id"),
 		"privacy rules":         r.get("/v1/explain/" + u.id).get("activation.rules"),
 	}
@@ -166,7 +168,7 @@ func (m *message) differenceFrom(entry object, c *content, reader *user) (part, 
 }
 
 // harmlessLate are the commands that need no deduplication, because a copy does nothing however late it arrives.
-var harmlessLate = []string{"read", "append", "delete", "room.end", "queue.release"}
+var harmlessLate = []string{"read", "append", "delete", "room.end", "queue.release", "thread.read"}
 
 // isRepeatable reports whether a delayed copy of the step's command must have no effect. A refusal that is retryable or
 // due to the token is not final.

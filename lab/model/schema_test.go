@@ -54,7 +54,7 @@ func actsAsUser(method string) bool {
 	spec := wire.SpecOf(method)
 	switch spec.GetOwner() {
 	case wire.CommandSpec_ROOM, wire.CommandSpec_QUEUE, wire.CommandSpec_REPORTS, wire.CommandSpec_FILES:
-		return spec.GetPermission() != wire.CommandSpec_BACKEND
+		return spec.GetPermission() != wire.CommandSpec_BACKEND || isUserRoute(routesOf(method)[0])
 	}
 	return isUserRoute(routesOf(method)[0])
 }

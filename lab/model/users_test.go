@@ -75,6 +75,7 @@ type user struct {
 	reader  *socket // reads what the user can see, always with all rights
 
 	blocks        map[*user]bool
+	name          string // in their profile
 	hidesStatus   bool
 	refusesAdding bool
 	scheduled     []*scheduledMessage

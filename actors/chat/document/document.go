@@ -3,6 +3,8 @@
 package document
 
 import (
+	"encoding/json"
+
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
@@ -55,4 +57,18 @@ func Patch(d, patches *wire.RoomDocument, role schema.Role) kernel.Reply {
 		}
 	}
 	return kernel.Reply{}
+}
+
+// Title returns the string `title` of a document's public part, cut to wire.MaxName characters, or "" if there is none.
+func Title(public string) string {
+	if public == "" {
+		return ""
+	}
+	var fields map[string]json.RawMessage
+	var title string
+	if json.Unmarshal([]byte(public), &fields) != nil || json.Unmarshal(fields["title"], &title) != nil {
+		return ""
+	}
+	characters := []rune(title)
+	return string(characters[:min(len(characters), wire.MaxName)])
 }

@@ -2,7 +2,8 @@
 //
 // # Reading order
 //
-//	reader.go  what a caller may see of an entry
-//	page.go    pages of the log and of threads
-//	event.go   entries as events for the backend
+//	reader.go    what a caller may see of an entry
+//	page.go      pages of the log and of threads
+//	reactors.go  who reacted to a message
+//	event.go     entries as events for the backend
 package history

@@ -72,6 +72,17 @@ func Placeholder(m *wire.RoomMessage) *wire.RoomMessage {
 	return &wire.RoomMessage{Room: m.Room, Offset: m.Offset, At: m.At, Count: m.Count, Reload: m.Reload}
 }
 
+// Preview returns a message as a list shows it, without its body. It returns nil if m is nil.
+func Preview(m *wire.RoomMessage) *wire.RoomMessage {
+	if m == nil {
+		return nil
+	}
+	return &wire.RoomMessage{
+		Room: m.Room, Offset: m.Offset, From: m.From, At: m.At, Count: m.Count, Preview: m.Preview, Deleted: m.Deleted,
+		FromErased: m.FromErased,
+	}
+}
+
 // CopyContent gives a message, or an entry that edits it, the content of src. That closes a streamed message.
 func CopyContent(dst, src *wire.RoomMessage) {
 	dst.Body, dst.Preview, dst.Deleted, dst.EditedAt = src.Body, src.Preview, src.Deleted, src.EditedAt

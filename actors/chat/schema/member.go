@@ -31,6 +31,14 @@ func (m *Member) IsMember() bool { return m.Role != NoRole }
 // LeftOutOfList reports whether a direct room is known to be missing from the member's conversation list.
 func (m *Member) LeftOutOfList() bool { return m.Unlisted && m.BlocksKnown }
 
+// FirstUncleared returns the first offset that the user has not cleared, or 0 if they have never cleared the room.
+func (m *Member) FirstUncleared() uint64 {
+	if m.Cleared == 0 {
+		return 0
+	}
+	return m.Cleared + 1
+}
+
 // InAudience reports whether the user is covered by the value of a setting such as `enter` or `send`.
 func (m *Member) InAudience(audience string, now int64) bool {
 	switch audience {

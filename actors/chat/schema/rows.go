@@ -3,6 +3,7 @@ package schema
 import (
 	"fmt"
 	"iter"
+	"math"
 
 	"muster/actors/core"
 )
@@ -17,6 +18,10 @@ const (
 	OfEntry     = 'E' // by offset
 	OfReactions = 'r' // by offset and Member.Number
 	OfTail      = 'T' // by offset
+	OfReactor   = 'N' // by Member.Number
+	OfDeleted   = 'X' // by offset / DeletedBlockSize
+	OfThread    = 'H' // by the offset of the last reply, in descending order
+	OfPosition  = 'h' // by the offset of a thread's parent and Member.Number
 	OfNothing   = '-' // never stored; deleting it gives a step the write that its messages need
 )
 
@@ -41,6 +46,35 @@ func TailRow(offset uint64) core.Row { return core.Row{Kind: OfTail, Offset: off
 // ReactionsRow returns the row of a member's ReactionKeys for a message.
 func ReactionsRow(offset uint64, member uint32) core.Row {
 	return core.Row{Kind: OfReactions, ID: fmt.Sprintf("%016x%08x", offset, member)}
+}
+
+// ReactorRow returns the row of a Reactor.
+func ReactorRow(member uint32) core.Row { return core.Row{Kind: OfReactor, Offset: uint64(member)} }
+
+// DeletedBlockSize is the number of offsets that one DeletedBlock covers.
+const DeletedBlockSize = 1024
+
+// DeletedRow returns the row of the DeletedBlock that covers an offset.
+func DeletedRow(offset uint64) core.Row {
+	return core.Row{Kind: OfDeleted, Offset: offset / DeletedBlockSize}
+}
+
+// ThreadRow returns the row of the ThreadRef for the thread that ends with a reply. Later replies sort first.
+func ThreadRow(lastReply uint64) core.Row {
+	return core.Row{Kind: OfThread, Offset: math.MaxUint64 - lastReply}
+}
+
+// PositionRow returns the row of a member's ThreadPosition.
+func PositionRow(parent uint64, member uint32) core.Row {
+	return core.Row{Kind: OfPosition, ID: fmt.Sprintf("%016x%08x", parent, member)}
+}
+
+// IndexRanges are the first and last rows of the kinds that exist only with Head.HasIndexes.
+var IndexRanges = [][2]core.Row{
+	{ReactorRow(0), ReactorRow(math.MaxUint32)},
+	{DeletedRow(0), DeletedRow(math.MaxUint64)},
+	{ThreadRow(math.MaxUint64), ThreadRow(0)},
+	{PositionRow(0, 0), PositionRow(math.MaxUint64, 0)},
 }
 
 // ReadEntry returns the entry at an offset, or nil if it is not retained.

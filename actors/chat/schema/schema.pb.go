@@ -76,46 +76,51 @@ func (Creation) EnumDescriptor() ([]byte, []int) {
 
 // Head summarizes a room. It is written with every log entry.
 type Head struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	CreatedAt      int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // 0 if the room does not exist
-	EndedAt        int64                  `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`      // an ended room keeps little else than this and its timer
-	Generation     uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                // the shard's generation when this row was written
-	Began          uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                          // the last offset at the start of that generation
-	Ephemeral      bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
-	IdsFrom        int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
-	Offset         uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
-	At             int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
-	Count          uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
-	LastMessage    uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
-	First          uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
-	Trimmed        uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // the number of messages before first
-	Bytes          uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // the size of the retained entries
-	Ver            uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the last entry that changed the settings or the document
-	Mentions       []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention everyone
-	Reacted        []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
-	ReactedAt      int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
-	Streams        []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
-	Pins           []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`       // most recently pinned first
-	Private        []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"` // in a direct room: one for each member who has acted while blocked
-	Search         *SearchIndex           `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`  // absent if the room has no search index
-	Members        uint32                 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Owner          string                 `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
-	LastJoin       uint64                 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
-	JoinRequests   uint32                 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
-	Numbers        uint32                 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
-	HasReceipts    bool                   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
-	ClientTimeouts bool                   `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"` // a client has extended how long the lobby survives without connected members
-	ClosedFinal    bool                   `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`          // only the backend can reopen the room; ignored while it is open
-	HadFinal       bool                   `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                   // the room has had a final ban, mute or closure
-	ReservedUntil  int64                  `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`    // an ended room keeps its ID at least until this time
-	Timer          int64                  `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                         // the timer that the shard has stored: the earliest of all times in this row
-	MaintenanceAt  int64                  `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`    // when to trim the log, or to update the next batch of conversation lists
-	ListCursor     string                 `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`              // the lists of members from this ID on do not know yet that the room closed or opened
-	NextRound      *Round                 `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                 // the planned push round
-	Round          *Round                 `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                          // the push round in progress
-	RoundAt        int64                  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                      // when the last push round began
-	Deletions      []*Deletion            `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                 // the unfinished work of delete_all, in the order of its next steps
-	DeletionAt     int64                  `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`            // when that continues
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	CreatedAt   int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // 0 if the room does not exist
+	EndedAt     int64                  `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`      // an ended room keeps little else than this and its timer
+	Generation  uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                // the shard's generation when this row was written
+	Began       uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                          // the last offset at the start of that generation
+	Ephemeral   bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
+	IdsFrom     int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
+	Offset      uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
+	At          int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
+	Count       uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
+	LastMessage uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
+	First       uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
+	Trimmed     uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // the number of messages before first
+	Bytes       uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // the size of the retained entries
+	Ver         uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the last entry that changed the settings or the document
+	Mentions    []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention everyone
+	Reacted     []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
+	ReactedAt   int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
+	Streams     []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
+	Pins        []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`                                    // most recently pinned first
+	Private     []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"`                              // in a direct room: one for each member who has acted while blocked
+	NoPublic    bool                   `protobuf:"varint,155,opt,name=no_public,json=noPublic,proto3" json:"no_public,omitempty"`          // the room was created without a public document; valid while ver is 0
+	LastDeleted uint64                 `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"` // the highest offset in a DeletedBlock
+	IndexedFrom uint64                 `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"` // deletions and threads are indexed from this offset on; 0 if an earlier release
+	// created the room and indexing has not begun
+	HasIndexes     bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"` // the room may have rows of the kinds in IndexRanges
+	Search         *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                            // absent if the room has no search index
+	Members        uint32       `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
+	Owner          string       `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
+	LastJoin       uint64       `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
+	JoinRequests   uint32       `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
+	Numbers        uint32       `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
+	HasReceipts    bool         `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	ClientTimeouts bool         `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"` // a client has extended how long the lobby survives without connected members
+	ClosedFinal    bool         `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`          // only the backend can reopen the room; ignored while it is open
+	HadFinal       bool         `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                   // the room has had a final ban, mute or closure
+	ReservedUntil  int64        `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`    // an ended room keeps its ID at least until this time
+	Timer          int64        `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                         // the timer that the shard has stored: the earliest of all times in this row
+	MaintenanceAt  int64        `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`    // when to trim the log, or to update the next batch of conversation lists
+	ListCursor     string       `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`              // the lists of members from this ID on do not know yet that the room closed or opened
+	NextRound      *Round       `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                 // the planned push round
+	Round          *Round       `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                          // the push round in progress
+	RoundAt        int64        `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                      // when the last push round began
+	Deletions      []*Deletion  `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                 // the unfinished work of delete_all, in the order of its next steps
+	DeletionAt     int64        `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`            // when that continues
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -288,6 +293,34 @@ func (x *Head) GetPrivate() []*PrivateLog {
 		return x.Private
 	}
 	return nil
+}
+
+func (x *Head) GetNoPublic() bool {
+	if x != nil {
+		return x.NoPublic
+	}
+	return false
+}
+
+func (x *Head) GetLastDeleted() uint64 {
+	if x != nil {
+		return x.LastDeleted
+	}
+	return 0
+}
+
+func (x *Head) GetIndexedFrom() uint64 {
+	if x != nil {
+		return x.IndexedFrom
+	}
+	return 0
+}
+
+func (x *Head) GetHasIndexes() bool {
+	if x != nil {
+		return x.HasIndexes
+	}
+	return false
 }
 
 func (x *Head) GetSearch() *SearchIndex {
@@ -562,6 +595,8 @@ type Member struct {
 	ReadSent       uint64                 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`                    // how many of those the user sent
 	Mentions       []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`                             // the latest messages after the read position that mention the user
 	Notified       uint64                 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                                    // the last message that the user's notifier knows to be unread
+	Cleared        uint64                 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`                                     // the user has hidden the entries up to this offset from themselves
+	Reactor        bool                   `protobuf:"varint,156,opt,name=reactor,proto3" json:"reactor,omitempty"`                                     // the room has a Reactor row for the user's number
 	Peer           string                 `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                             // in a direct room: the other user
 	Blocks         bool                   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                                        // this user has blocked the peer
 	BlocksKnown    bool                   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"`           // the user's conversation list has reported blocks
@@ -787,6 +822,20 @@ func (x *Member) GetNotified() uint64 {
 		return x.Notified
 	}
 	return 0
+}
+
+func (x *Member) GetCleared() uint64 {
+	if x != nil {
+		return x.Cleared
+	}
+	return 0
+}
+
+func (x *Member) GetReactor() bool {
+	if x != nil {
+		return x.Reactor
+	}
+	return false
 }
 
 func (x *Member) GetPeer() string {
@@ -1304,6 +1353,210 @@ func (x *Deletion) GetFloor() uint64 {
 	return 0
 }
 
+// Reactor maps a Member.number back to its user, so that the room can list who reacted.
+type Reactor struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // empty once the user is erased
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Reactor) Reset() {
+	*x = Reactor{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Reactor) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Reactor) ProtoMessage() {}
+
+func (x *Reactor) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Reactor.ProtoReflect.Descriptor instead.
+func (*Reactor) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *Reactor) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+// DeletedBlock lists the deleted messages among DeletedBlockSize consecutive offsets.
+type DeletedBlock struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // of the room, because an earlier release leaves this row behind when the room ends
+	Positions     []uint32               `protobuf:"varint,2,rep,packed,name=positions,proto3" json:"positions,omitempty"`           // within the block, ascending
+	Authors       []uint32               `protobuf:"varint,3,rep,packed,name=authors,proto3" json:"authors,omitempty"`               // for each position, the Member.number of an author who had not read that far, or 0
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DeletedBlock) Reset() {
+	*x = DeletedBlock{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DeletedBlock) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DeletedBlock) ProtoMessage() {}
+
+func (x *DeletedBlock) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DeletedBlock.ProtoReflect.Descriptor instead.
+func (*DeletedBlock) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *DeletedBlock) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *DeletedBlock) GetPositions() []uint32 {
+	if x != nil {
+		return x.Positions
+	}
+	return nil
+}
+
+func (x *DeletedBlock) GetAuthors() []uint32 {
+	if x != nil {
+		return x.Authors
+	}
+	return nil
+}
+
+// ThreadRef is an entry of the index of threads. Its row is keyed by the thread's last reply.
+type ThreadRef struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Parent        uint64                 `protobuf:"varint,1,opt,name=parent,proto3" json:"parent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadRef) Reset() {
+	*x = ThreadRef{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadRef) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadRef) ProtoMessage() {}
+
+func (x *ThreadRef) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadRef.ProtoReflect.Descriptor instead.
+func (*ThreadRef) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *ThreadRef) GetParent() uint64 {
+	if x != nil {
+		return x.Parent
+	}
+	return 0
+}
+
+// ThreadPosition is how far one member has read one thread.
+type ThreadPosition struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // as in DeletedBlock
+	Read          uint64                 `protobuf:"varint,2,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ThreadPosition) Reset() {
+	*x = ThreadPosition{}
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ThreadPosition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ThreadPosition) ProtoMessage() {}
+
+func (x *ThreadPosition) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ThreadPosition.ProtoReflect.Descriptor instead.
+func (*ThreadPosition) Descriptor() ([]byte, []int) {
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *ThreadPosition) GetCreatedAt() int64 {
+	if x != nil {
+		return x.CreatedAt
+	}
+	return 0
+}
+
+func (x *ThreadPosition) GetRead() uint64 {
+	if x != nil {
+		return x.Read
+	}
+	return 0
+}
+
 // Pin is a pinned message.
 type Pin struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1315,7 +1568,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1327,7 +1580,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[9]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1340,7 +1593,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{9}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Pin) GetOffset() uint64 {
@@ -1369,7 +1622,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1381,7 +1634,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[10]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1394,7 +1647,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{10}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Stream) GetOffset() uint64 {
@@ -1429,7 +1682,7 @@ type StreamTail struct {
 
 func (x *StreamTail) Reset() {
 	*x = StreamTail{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1441,7 +1694,7 @@ func (x *StreamTail) String() string {
 func (*StreamTail) ProtoMessage() {}
 
 func (x *StreamTail) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[11]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1454,7 +1707,7 @@ func (x *StreamTail) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamTail.ProtoReflect.Descriptor instead.
 func (*StreamTail) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{11}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *StreamTail) GetText() string {
@@ -1484,7 +1737,7 @@ type Round struct {
 
 func (x *Round) Reset() {
 	*x = Round{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1496,7 +1749,7 @@ func (x *Round) String() string {
 func (*Round) ProtoMessage() {}
 
 func (x *Round) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[12]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1509,7 +1762,7 @@ func (x *Round) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Round.ProtoReflect.Descriptor instead.
 func (*Round) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{12}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Round) GetAt() int64 {
@@ -1565,7 +1818,7 @@ type Message struct {
 
 func (x *Message) Reset() {
 	*x = Message{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1577,7 +1830,7 @@ func (x *Message) String() string {
 func (*Message) ProtoMessage() {}
 
 func (x *Message) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[13]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1590,7 +1843,7 @@ func (x *Message) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Message.ProtoReflect.Descriptor instead.
 func (*Message) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{13}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Message) GetWhat() isMessage_What {
@@ -1739,7 +1992,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1751,7 +2004,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_chat_schema_schema_proto_msgTypes[14]
+	mi := &file_actors_chat_schema_schema_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1764,7 +2017,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{14}
+	return file_actors_chat_schema_schema_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Scheduled) GetMessage() *wire.ScheduledMessage {
@@ -1785,7 +2038,8 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xe5\t\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xed\n" +
+	"\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -1811,7 +2065,12 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12-\n" +
 	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12$\n" +
 	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x121\n" +
-	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x121\n" +
+	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x12\x1c\n" +
+	"\tno_public\x18\x9b\x01 \x01(\bR\bnoPublic\x12\"\n" +
+	"\flast_deleted\x18\x9c\x01 \x01(\x04R\vlastDeleted\x12\"\n" +
+	"\findexed_from\x18\x9d\x01 \x01(\x04R\vindexedFrom\x12 \n" +
+	"\vhas_indexes\x18\x9e\x01 \x01(\bR\n" +
+	"hasIndexes\x121\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexR\x06search\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +
 	"\x05owner\x18\r \x01(\tR\x05owner\x12\x1b\n" +
@@ -1844,7 +2103,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bindex_at\x18\a \x01(\x03R\aindexAt\x12\x19\n" +
 	"\bclean_at\x18\b \x01(\x03R\acleanAt\x12\x1d\n" +
 	"\n" +
-	"clean_from\x18\t \x01(\x04R\tcleanFrom\"\xe3\x06\n" +
+	"clean_from\x18\t \x01(\x04R\tcleanFrom\"\x99\a\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
@@ -1881,7 +2140,9 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\tread_sent\x18\n" +
 	" \x01(\x04R\breadSent\x12\x1a\n" +
 	"\bmentions\x18\v \x03(\x04R\bmentions\x12\x1a\n" +
-	"\bnotified\x18\x16 \x01(\x04R\bnotified\x12\x12\n" +
+	"\bnotified\x18\x16 \x01(\x04R\bnotified\x12\x19\n" +
+	"\acleared\x18\x9b\x01 \x01(\x04R\acleared\x12\x19\n" +
+	"\areactor\x18\x9c\x01 \x01(\bR\areactor\x12\x12\n" +
 	"\x04peer\x18\f \x01(\tR\x04peer\x12\x16\n" +
 	"\x06blocks\x18\r \x01(\bR\x06blocks\x12!\n" +
 	"\fblocks_known\x18\x0e \x01(\bR\vblocksKnown\x12\x1a\n" +
@@ -1930,7 +2191,20 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bDeletion\x12\x16\n" +
 	"\x06author\x18\x01 \x01(\rR\x06author\x12\x12\n" +
 	"\x04next\x18\x02 \x01(\x04R\x04next\x12\x14\n" +
-	"\x05floor\x18\x03 \x01(\x04R\x05floor\"8\n" +
+	"\x05floor\x18\x03 \x01(\x04R\x05floor\"\x1d\n" +
+	"\aReactor\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\"e\n" +
+	"\fDeletedBlock\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1c\n" +
+	"\tpositions\x18\x02 \x03(\rR\tpositions\x12\x18\n" +
+	"\aauthors\x18\x03 \x03(\rR\aauthors\"#\n" +
+	"\tThreadRef\x12\x16\n" +
+	"\x06parent\x18\x01 \x01(\x04R\x06parent\"C\n" +
+	"\x0eThreadPosition\x12\x1d\n" +
+	"\n" +
+	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x12\n" +
+	"\x04read\x18\x02 \x01(\x04R\x04read\"8\n" +
 	"\x03Pin\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x19\n" +
 	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"Q\n" +
@@ -1983,7 +2257,7 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(Creation)(0),                 // 0: muster.chat.Creation
 	(*Head)(nil),                  // 1: muster.chat.Head
@@ -1995,33 +2269,37 @@ var file_actors_chat_schema_schema_proto_goTypes = []any{
 	(*PrivateReactions)(nil),      // 7: muster.chat.PrivateReactions
 	(*ReactionKeys)(nil),          // 8: muster.chat.ReactionKeys
 	(*Deletion)(nil),              // 9: muster.chat.Deletion
-	(*Pin)(nil),                   // 10: muster.chat.Pin
-	(*Stream)(nil),                // 11: muster.chat.Stream
-	(*StreamTail)(nil),            // 12: muster.chat.StreamTail
-	(*Round)(nil),                 // 13: muster.chat.Round
-	(*Message)(nil),               // 14: muster.chat.Message
-	(*Scheduled)(nil),             // 15: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 16: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),         // 17: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil), // 18: muster.v1.ScheduledMessage
+	(*Reactor)(nil),               // 10: muster.chat.Reactor
+	(*DeletedBlock)(nil),          // 11: muster.chat.DeletedBlock
+	(*ThreadRef)(nil),             // 12: muster.chat.ThreadRef
+	(*ThreadPosition)(nil),        // 13: muster.chat.ThreadPosition
+	(*Pin)(nil),                   // 14: muster.chat.Pin
+	(*Stream)(nil),                // 15: muster.chat.Stream
+	(*StreamTail)(nil),            // 16: muster.chat.StreamTail
+	(*Round)(nil),                 // 17: muster.chat.Round
+	(*Message)(nil),               // 18: muster.chat.Message
+	(*Scheduled)(nil),             // 19: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),      // 20: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),         // 21: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil), // 22: muster.v1.ScheduledMessage
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
-	11, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
-	10, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
+	15, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
+	14, // 1: muster.chat.Head.pins:type_name -> muster.chat.Pin
 	5,  // 2: muster.chat.Head.private:type_name -> muster.chat.PrivateLog
 	2,  // 3: muster.chat.Head.search:type_name -> muster.chat.SearchIndex
-	13, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
-	13, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
+	17, // 4: muster.chat.Head.next_round:type_name -> muster.chat.Round
+	17, // 5: muster.chat.Head.round:type_name -> muster.chat.Round
 	9,  // 6: muster.chat.Head.deletions:type_name -> muster.chat.Deletion
-	16, // 7: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
+	20, // 7: muster.chat.Entry.message:type_name -> muster.v1.RoomMessage
 	6,  // 8: muster.chat.Entry.views:type_name -> muster.chat.View
-	16, // 9: muster.chat.View.content:type_name -> muster.v1.RoomMessage
+	20, // 9: muster.chat.View.content:type_name -> muster.v1.RoomMessage
 	7,  // 10: muster.chat.View.reactions:type_name -> muster.chat.PrivateReactions
-	17, // 11: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
-	15, // 12: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
-	15, // 13: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
+	21, // 11: muster.chat.PrivateReactions.counts:type_name -> muster.v1.Reaction
+	19, // 12: muster.chat.Message.scheduled:type_name -> muster.chat.Scheduled
+	19, // 13: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
 	0,  // 14: muster.chat.Message.created:type_name -> muster.chat.Creation
-	18, // 15: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
+	22, // 15: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
 	16, // [16:16] is the sub-list for method output_type
 	16, // [16:16] is the sub-list for method input_type
 	16, // [16:16] is the sub-list for extension type_name
@@ -2034,7 +2312,7 @@ func file_actors_chat_schema_schema_proto_init() {
 	if File_actors_chat_schema_schema_proto != nil {
 		return
 	}
-	file_actors_chat_schema_schema_proto_msgTypes[13].OneofWrappers = []any{
+	file_actors_chat_schema_schema_proto_msgTypes[17].OneofWrappers = []any{
 		(*Message_Member)(nil),
 		(*Message_Blocks)(nil),
 		(*Message_Erased)(nil),
@@ -2047,7 +2325,7 @@ func file_actors_chat_schema_schema_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   15,
+			NumMessages:   19,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

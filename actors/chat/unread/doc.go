@@ -8,6 +8,7 @@
 //
 // # Reading order
 //
-//	counts.go  read positions, unread counts and mentions
-//	rounds.go  push rounds
+//	counts.go   read positions, unread counts and mentions
+//	deleted.go  the count without deleted messages
+//	rounds.go   push rounds
 package unread

@@ -63,6 +63,7 @@ type Scanner struct {
 	Now          int64 // Unix ms
 	Epoch        uint64
 	MentionsOnly bool
+	Title        string
 
 	entries map[uint64]*schema.Entry
 }
@@ -91,7 +92,7 @@ func (s *Scanner) NeedsReport(round *schema.Round, user string, m *schema.Member
 func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, deleted []uint64) *notify.Unread {
 	u := &notify.Unread{Epoch: s.Epoch, Read: m.Read, Deleted: deleted}
 	if u.Last = s.lastMessage(user, m, m.Read, upTo); u.Last != nil {
-		u.Count, u.Urgent = Count(s.Head, m), s.lastMention(user, m, m.Read, upTo)
+		u.Count, u.Urgent, u.Title = Count(s.Head, m), s.lastMention(user, m, m.Read, upTo), s.Title
 	}
 	m.Notified = u.Last.GetOffset()
 	return u

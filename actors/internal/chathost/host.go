@@ -34,6 +34,9 @@ type Room interface {
 	Admits(now time.Time, user string, rows core.Rows) bool
 	ShowsTyping(now time.Time, user string, rows core.Rows) bool
 	Conversation(user string, rows core.Rows) *wire.Conversation
+	Lists(user string, rows core.Rows) bool
+	Shown(viewer string, users []string, rows core.Rows) []string
+	LacksIndexes() bool
 	Large() bool
 	AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) kernel.Reply
 	Head() *schema.Head
@@ -100,6 +103,15 @@ func (h *Host) Peek(k core.Key) kernel.Actor {
 		sub.cached = h.rooms.Restore(k)
 	}
 	return sub.cached
+}
+
+// Shown returns those of some sorted users whom a viewer can see in a room, and whether they may see its occupants.
+func (h *Host) Shown(k core.Key, viewer string, users []string, now time.Time) (shown []string, admitted bool) {
+	room, rows := h.Peek(k).(Room), h.rooms.Rows(k)
+	if admitted = room.Admits(now, viewer, rows); admitted || room.Lists(viewer, rows) {
+		shown = room.Shown(viewer, users, rows)
+	}
+	return shown, admitted
 }
 
 // Env returns what a room needs to know for a step.

@@ -42,7 +42,11 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 			} else if !f.Once && !slices.Contains(sub.edges, e) {
 				sub.edges = append(sub.edges, e)
 			}
-			push.Conversations = append(push.Conversations, h.Peek(k).(Room).Conversation(f.User, h.rooms.Rows(k)))
+			room := h.Peek(k).(Room)
+			c := room.Conversation(f.User, h.rooms.Rows(k))
+			if push.Conversations = append(push.Conversations, c); c.Unread > 0 && room.LacksIndexes() {
+				defer h.buildIndexes(k)
+			}
 			uncommitted = uncommitted || h.shard.Storage.Queue(h.rooms.Actor(k)) != nil
 		}
 	}
@@ -55,6 +59,13 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 		h.shard.Storage.SendAfterCommit(e, answer)
 	} else {
 		h.shard.Send(e, answer)
+	}
+}
+
+// buildIndexes has a room of an earlier release index its deletions. Under load, that is left to a later request.
+func (h *Host) buildIndexes(k core.Key) {
+	if h.shard.Storage.KeepsUp() {
+		h.rooms.FireTimer(k, h.shard.Now())
 	}
 }
 

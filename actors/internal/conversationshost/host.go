@@ -60,6 +60,7 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	step.In.Env = &conversations.Env{
 		ErasedAt:       h.users.Erasures().Tombstones.Find(step.Key).GetAt(),
 		Quotas:         h.quotas,
+		Zone:           Zone,
 		Blocks:         func(other string) bool { return h.users.Peek(step.Key, now).Blocks(other) },
 		IsContact:      func(other string) bool { return h.users.Peek(step.Key, now).IsContact(other) },
 		AwaitsContacts: func() bool { return h.users.AwaitsContacts(step.Key, now) },

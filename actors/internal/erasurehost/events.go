@@ -152,7 +152,7 @@ func (r *redaction) apply() (whole bool) {
 	case r.Type == wire.EventPushRequest && r.find(from).CoversMessage(r.At):
 		return true
 	case r.erased(from, false):
-		r.remove(r.data, "from", "client_id")
+		r.remove(r.data, "from", "from_name", "from_picture", "client_id")
 	}
 	return r.erased(r.User, strings.HasPrefix(r.Type, "lobby.") && r.data.has("reason"))
 }

@@ -89,6 +89,9 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 		}
 		in.Backend = in.Backend && !join.Seeks() // a join that searched for its lobby has only its user's rights
 	}
+	if in.Command.GetThreads() != nil && !in.Resumed && room.LacksIndexes() && !s.Storage.Status().Full {
+		step.RunFirst(kernel.Input{Timer: true}, now)
+	}
 	if in.Env = env; !room.IsLobby() && in.Command.GetSend() != nil {
 		return // a message cannot make it a lobby
 	}

@@ -10,6 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/internal/profileshost"
 	"muster/actors/inventory"
 	"muster/actors/kernel"
 	"muster/actors/link"
@@ -22,14 +23,15 @@ import (
 type host struct {
 	shard     *shard.Shard
 	users     *presencehost.Host
+	profiles  *profileshost.Host
 	notifiers *shard.DurableKind
 	tokens    *shard.DurableKind
 }
 
 // Register adds push notifications to a shard. enabled is the setting. ready also requires that every node understands
 // the messages of notifiers.
-func Register(s *shard.Shard, users *presencehost.Host, enabled bool, ready func() bool) {
-	h := &host{shard: s, users: users}
+func Register(s *shard.Shard, users *presencehost.Host, profiles *profileshost.Host, enabled bool, ready func() bool) {
+	h := &host{shard: s, users: users, profiles: profiles}
 	h.notifiers = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind:    notify.Notifiers,
 		Prepare: func(step *shard.DurableStep, now time.Time) { step.In.Env = h.reachOf(step.Key, now) },
@@ -68,6 +70,14 @@ func (h *host) reachOf(k core.Key, now time.Time) *notify.Reach {
 		},
 		Conversation: func(room string) *wire.ConversationSettings {
 			return conversations.Find(h.shard.Storage.Rows(conversationshost.List(k)), room)
+		},
+		Settings: func() (*wire.NotificationSettings, *time.Location) {
+			settings := conversations.Notifications(h.shard.Storage.Rows(conversationshost.List(k)))
+			return settings, conversationshost.Zone(settings.QuietHours.GetTimeZone())
+		},
+		Profile: func(user string) (*wire.Profile, int64) {
+			retry := func(now time.Time) { h.notifiers.FireTimer(k, now) }
+			return h.profiles.Lookup(core.Key{App: k.App, User: user}, retry, now)
 		},
 		Outbox: &notify.Unread{
 			Epoch: o.Epoch, Read: o.Acked, Count: o.Count, Last: teaserOf(o.Last), Urgent: teaserOf(o.Critical),

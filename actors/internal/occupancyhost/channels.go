@@ -32,6 +32,8 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 		if h.checkChannel(q, w.Channels.GetRoom()) {
 			h.listChannels(q, w.Channels)
 		}
+	case *link.Ask_Cast:
+		h.cast(q, w.Cast)
 	case *link.Ask_Trigger:
 		h.trigger(q, w.Trigger, now)
 	default:

@@ -72,6 +72,27 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	return link.Code_OK, ""
 }
 
+// cast sends transient data to the subscribers of an ephemeral room. A user must be an occupant. If they are invisible,
+// their cast is dropped, like their typing indicator.
+func (h *Host) cast(q *shard.Query, m *wire.CastPush) {
+	k := q.Key(m.GetRoom())
+	switch room := h.Room(k); {
+	case !wire.ValidID(k.User) || !q.Holds(k, link.KindRoom):
+		q.SetCode(link.Code_BAD_REQUEST, "no such ephemeral room in this shard")
+	case room != nil && (m.From == "" || room.Occupies(m.From)):
+		if sender, visible := room.Occupant(m.From); visible || m.From == "" {
+			cast := &link.EphemeralCast{App: k.App, Cast: m, HasSight: sender.Sight != 0}
+			for _, e := range room.Edges() {
+				h.shard.Send(e, &link.Down{Body: &link.Down_Cast{Cast: cast}})
+			}
+		}
+	case h.settling:
+		q.SetCode(link.Code_UNAVAILABLE, presencehost.Recovering)
+	case m.From != "":
+		q.SetCode(link.Code_DENIED, "cast: the user has not entered the room")
+	}
+}
+
 // decodeCommand returns nil if the command is empty.
 func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
 	switch w := c.GetWhat().(type) {

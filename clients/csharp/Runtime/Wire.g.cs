@@ -84,6 +84,15 @@ namespace Muster {
 		public Read Read;
 		public Conversations Conversations;
 		public ConversationSet Conversation;
+		public ProfileSet ProfileSet;
+		public Profiles Profiles;
+		public Notifications Notifications;
+		public NotificationsSet NotificationsSet;
+		public RoomOpen RoomOpen;
+		public RoomClear RoomClear;
+		public Reactions Reactions;
+		public Threads Threads;
+		public ThreadRead ThreadRead;
 		public RoomSet RoomSet;
 		public RoomEnd RoomEnd;
 		public Upload Upload;
@@ -164,6 +173,15 @@ namespace Muster {
 			Read = Muster.Read.FromJson(json["read"]),
 			Conversations = Muster.Conversations.FromJson(json["conversations"]),
 			Conversation = Muster.ConversationSet.FromJson(json["conversation"]),
+			ProfileSet = Muster.ProfileSet.FromJson(json["profile.set"]),
+			Profiles = Muster.Profiles.FromJson(json["profiles"]),
+			Notifications = Muster.Notifications.FromJson(json["notifications"]),
+			NotificationsSet = Muster.NotificationsSet.FromJson(json["notifications.set"]),
+			RoomOpen = Muster.RoomOpen.FromJson(json["room.open"]),
+			RoomClear = Muster.RoomClear.FromJson(json["room.clear"]),
+			Reactions = Muster.Reactions.FromJson(json["reactions"]),
+			Threads = Muster.Threads.FromJson(json["threads"]),
+			ThreadRead = Muster.ThreadRead.FromJson(json["thread.read"]),
 			RoomSet = Muster.RoomSet.FromJson(json["room.set"]),
 			RoomEnd = Muster.RoomEnd.FromJson(json["room.end"]),
 			Upload = Muster.Upload.FromJson(json["upload"]),
@@ -245,6 +263,15 @@ namespace Muster {
 			Codec.Put(json, "read", Read);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "conversation", Conversation);
+			Codec.Put(json, "profile.set", ProfileSet);
+			Codec.Put(json, "profiles", Profiles);
+			Codec.Put(json, "notifications", Notifications);
+			Codec.Put(json, "notifications.set", NotificationsSet);
+			Codec.Put(json, "room.open", RoomOpen);
+			Codec.Put(json, "room.clear", RoomClear);
+			Codec.Put(json, "reactions", Reactions);
+			Codec.Put(json, "threads", Threads);
+			Codec.Put(json, "thread.read", ThreadRead);
 			Codec.Put(json, "room.set", RoomSet);
 			Codec.Put(json, "room.end", RoomEnd);
 			Codec.Put(json, "upload", Upload);
@@ -330,6 +357,15 @@ namespace Muster {
 		public Conversation Read;
 		public ConversationsReply Conversations;
 		public Empty Conversation;
+		public Profile ProfileSet;
+		public ProfilesReply Profiles;
+		public NotificationSettings Notifications;
+		public NotificationSettings NotificationsSet;
+		public RoomState RoomOpen;
+		public Conversation RoomClear;
+		public ReactionsReply Reactions;
+		public ThreadsReply Threads;
+		public RoomThread ThreadRead;
 		public RoomState RoomSet;
 		public Empty RoomEnd;
 		public UploadReply Upload;
@@ -410,6 +446,15 @@ namespace Muster {
 			Read = Muster.Conversation.FromJson(json["read"]),
 			Conversations = Muster.ConversationsReply.FromJson(json["conversations"]),
 			Conversation = Muster.Empty.FromJson(json["conversation"]),
+			ProfileSet = Muster.Profile.FromJson(json["profile.set"]),
+			Profiles = Muster.ProfilesReply.FromJson(json["profiles"]),
+			Notifications = Muster.NotificationSettings.FromJson(json["notifications"]),
+			NotificationsSet = Muster.NotificationSettings.FromJson(json["notifications.set"]),
+			RoomOpen = Muster.RoomState.FromJson(json["room.open"]),
+			RoomClear = Muster.Conversation.FromJson(json["room.clear"]),
+			Reactions = Muster.ReactionsReply.FromJson(json["reactions"]),
+			Threads = Muster.ThreadsReply.FromJson(json["threads"]),
+			ThreadRead = Muster.RoomThread.FromJson(json["thread.read"]),
 			RoomSet = Muster.RoomState.FromJson(json["room.set"]),
 			RoomEnd = Muster.Empty.FromJson(json["room.end"]),
 			Upload = Muster.UploadReply.FromJson(json["upload"]),
@@ -491,6 +536,15 @@ namespace Muster {
 			Codec.Put(json, "read", Read);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "conversation", Conversation);
+			Codec.Put(json, "profile.set", ProfileSet);
+			Codec.Put(json, "profiles", Profiles);
+			Codec.Put(json, "notifications", Notifications);
+			Codec.Put(json, "notifications.set", NotificationsSet);
+			Codec.Put(json, "room.open", RoomOpen);
+			Codec.Put(json, "room.clear", RoomClear);
+			Codec.Put(json, "reactions", Reactions);
+			Codec.Put(json, "threads", Threads);
+			Codec.Put(json, "thread.read", ThreadRead);
 			Codec.Put(json, "room.set", RoomSet);
 			Codec.Put(json, "room.end", RoomEnd);
 			Codec.Put(json, "upload", Upload);
@@ -777,7 +831,7 @@ namespace Muster {
 	public sealed class RefreshReply : Message {
 		/// <summary>When the new token expires, in Unix milliseconds. 0 if it never expires.</summary>
 		public ulong ExpAt;
-		/// <summary>Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them.</summary>
+		/// <summary>Those of `watch`, `room.enter`, `conversations`, `lobby.list` and `profiles` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them.</summary>
 		public List<string> Denied = new List<string>();
 
 		public static RefreshReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new RefreshReply {
@@ -933,6 +987,105 @@ namespace Muster {
 			Codec.Put(json, "presences", Presences);
 			Codec.Put(json, "pending", Pending);
 			Codec.Put(json, "done", Done);
+			return json;
+		}
+	}
+
+	/// <summary>Profile is a user's public name and picture. If only `user` is set, the user has no profile.</summary>
+	public sealed class Profile : Message {
+		/// <summary>The user ID.</summary>
+		public string User = "";
+		/// <summary>The user's display name.</summary>
+		public string Name = "";
+		/// <summary>The URL of the user's picture.</summary>
+		public string Picture = "";
+		/// <summary>Custom public data, as a JSON object.</summary>
+		public JsonValue Data = JsonValue.Null;
+
+		public static Profile FromJson(JsonValue json) => !Codec.Has(json) ? null : new Profile {
+			User = Codec.String(json["user"]),
+			Name = Codec.String(json["name"]),
+			Picture = Codec.String(json["picture"]),
+			Data = json["data"],
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "picture", Picture);
+			Codec.Put(json, "data", Data);
+			return json;
+		}
+	}
+
+	/// <summary>ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`.</summary>
+	public sealed class ProfileSet : Request<Profile> {
+		/// <summary>The display name. At most 100 characters, without control characters.</summary>
+		public string Name = "";
+		/// <summary>The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.</summary>
+		public string Picture = "";
+		/// <summary>Custom public data: a JSON object of at most 1 KiB.</summary>
+		public JsonValue Data = JsonValue.Null;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "profile.set";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
+		internal override Profile AnswerIn(Reply reply) => reply.ProfileSet;
+		public static ProfileSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ProfileSet {
+			Name = Codec.String(json["name"]),
+			Picture = Codec.String(json["picture"]),
+			Data = json["data"],
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "name", Name);
+			Codec.Put(json, "picture", Picture);
+			Codec.Put(json, "data", Data);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms.</summary>
+	public sealed class Profiles : Request<ProfilesReply> {
+		/// <summary>The users to look up. At most 200.</summary>
+		public List<string> Users = new List<string>();
+		/// <summary>If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000 profiles.</summary>
+		public bool Watch;
+		/// <summary>The users whose profiles to stop watching. At most 200.</summary>
+		public List<string> Unwatch = new List<string>();
+
+		internal override string Method => "profiles";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override ProfilesReply AnswerIn(Reply reply) => reply.Profiles;
+		public static Profiles FromJson(JsonValue json) => !Codec.Has(json) ? null : new Profiles {
+			Users = Codec.List(json["users"], v => Codec.String(v)),
+			Watch = Codec.Bool(json["watch"]),
+			Unwatch = Codec.List(json["unwatch"], v => Codec.String(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "users", Users);
+			Codec.Put(json, "watch", Watch);
+			Codec.Put(json, "unwatch", Unwatch);
+			return json;
+		}
+	}
+
+	/// <summary>ProfilesReply holds the requested profiles.</summary>
+	public sealed class ProfilesReply : Message {
+		/// <summary>The profiles, sorted by user ID. Users without a profile are left out.</summary>
+		public List<Profile> Profiles = new List<Profile>();
+
+		public static ProfilesReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ProfilesReply {
+			Profiles = Codec.List(json["profiles"], v => Muster.Profile.FromJson(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "profiles", Profiles);
 			return json;
 		}
 	}
@@ -1400,6 +1553,64 @@ namespace Muster {
 			Codec.Put(json, "type", Type);
 			Codec.Put(json, "data", Data);
 			Codec.Put(json, "switch", Switch);
+			return json;
+		}
+	}
+
+	/// <summary>RoomOpen opens the direct conversation of two users without sending a message. Only your backend can call it.</summary>
+	public sealed class RoomOpen : Request<RoomState> {
+		/// <summary>The ID of an existing direct room, instead of `user`.</summary>
+		public string Room = "";
+		/// <summary>The other user of the conversation.</summary>
+		public string User = "";
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "room.open";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
+		internal override RoomState AnswerIn(Reply reply) => reply.RoomOpen;
+		public static RoomOpen FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomOpen {
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history.</summary>
+	public sealed class RoomClear : Request<Conversation> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>The offset of the last entry to hide. Defaults to the latest entry.</summary>
+		public ulong Offset;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "room.clear";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
+		internal override Conversation AnswerIn(Reply reply) => reply.RoomClear;
+		public static RoomClear FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomClear {
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			Offset = Codec.Uint64(json["offset"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "client_id", ClientId);
 			return json;
 		}
 	}
@@ -4097,6 +4308,197 @@ namespace Muster {
 		}
 	}
 
+	/// <summary>Reactions lists the users who reacted to a message, about 100 at a time.</summary>
+	public sealed class Reactions : Request<ReactionsReply> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>The offset of the message.</summary>
+		public ulong Offset;
+		/// <summary>List only the users who reacted with this key.</summary>
+		public string Key = "";
+		/// <summary>The pagination cursor: the `next` value of the previous page.</summary>
+		public uint After;
+
+		internal override string Method => "reactions";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override ReactionsReply AnswerIn(Reply reply) => reply.Reactions;
+		public static Reactions FromJson(JsonValue json) => !Codec.Has(json) ? null : new Reactions {
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			Offset = Codec.Uint64(json["offset"]),
+			Key = Codec.String(json["key"]),
+			After = Codec.Uint32(json["after"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "key", Key);
+			Codec.Put(json, "after", After);
+			return json;
+		}
+	}
+
+	/// <summary>ReactionsReply is one page of the users who reacted to a message.</summary>
+	public sealed class ReactionsReply : Message {
+		/// <summary>The users, each with their reactions. Erased users are left out.</summary>
+		public List<Reactor> Reactors = new List<Reactor>();
+		/// <summary>The cursor to pass as `after` for the next page. Absent on the last page.</summary>
+		public uint Next;
+
+		public static ReactionsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReactionsReply {
+			Reactors = Codec.List(json["reactors"], v => Muster.Reactor.FromJson(v)),
+			Next = Codec.Uint32(json["next"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "reactors", Reactors);
+			Codec.Put(json, "next", Next);
+			return json;
+		}
+	}
+
+	/// <summary>Reactor is a user who reacted to a message.</summary>
+	public sealed class Reactor : Message {
+		/// <summary>The user ID.</summary>
+		public string User = "";
+		/// <summary>The user's reactions to the message.</summary>
+		public List<string> Keys = new List<string>();
+
+		public static Reactor FromJson(JsonValue json) => !Codec.Has(json) ? null : new Reactor {
+			User = Codec.String(json["user"]),
+			Keys = Codec.List(json["keys"], v => Codec.String(v)),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "keys", Keys);
+			return json;
+		}
+	}
+
+	/// <summary>Threads lists the messages of a room that have replies, up to 25 at a time.</summary>
+	public sealed class Threads : Request<ThreadsReply> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>The pagination cursor: the `next` value of the previous page.</summary>
+		public ulong Before;
+
+		internal override string Method => "threads";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override ThreadsReply AnswerIn(Reply reply) => reply.Threads;
+		public static Threads FromJson(JsonValue json) => !Codec.Has(json) ? null : new Threads {
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			Before = Codec.Uint64(json["before"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "before", Before);
+			return json;
+		}
+	}
+
+	/// <summary>ThreadsReply is one page of a room's threads.</summary>
+	public sealed class ThreadsReply : Message {
+		/// <summary>The threads, starting with the one that has the most recent reply.</summary>
+		public List<RoomThread> Threads = new List<RoomThread>();
+		/// <summary>The cursor to pass as `before` for the next page. Absent on the last page.</summary>
+		public ulong Next;
+
+		public static ThreadsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ThreadsReply {
+			Threads = Codec.List(json["threads"], v => Muster.RoomThread.FromJson(v)),
+			Next = Codec.Uint64(json["next"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "threads", Threads);
+			Codec.Put(json, "next", Next);
+			return json;
+		}
+	}
+
+	/// <summary>ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's.</summary>
+	public sealed class ThreadRead : Request<RoomThread> {
+		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
+		public string Room = "";
+		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
+		public string User = "";
+		/// <summary>The offset of the message that started the thread.</summary>
+		public ulong ReplyTo;
+		/// <summary>The offset of the last reply that the user has seen.</summary>
+		public ulong Offset;
+		/// <summary>An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "thread.read";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override bool Writes => true;
+		internal override RoomThread AnswerIn(Reply reply) => reply.ThreadRead;
+		public static ThreadRead FromJson(JsonValue json) => !Codec.Has(json) ? null : new ThreadRead {
+			Room = Codec.String(json["room"]),
+			User = Codec.String(json["user"]),
+			ReplyTo = Codec.Uint64(json["reply_to"]),
+			Offset = Codec.Uint64(json["offset"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "user", User);
+			Codec.Put(json, "reply_to", ReplyTo);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>RoomThread is one member's view of a message and its replies.</summary>
+	public sealed class RoomThread : Message {
+		/// <summary>The room ID.</summary>
+		public string Room = "";
+		/// <summary>The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.</summary>
+		public ulong Offset;
+		/// <summary>The message that started the thread. Absent if `history` hides it from the user.</summary>
+		public RoomMessage Message;
+		/// <summary>The number of replies, including deleted ones.</summary>
+		public ulong Replies;
+		/// <summary>The latest reply, without its body.</summary>
+		public RoomMessage Last;
+		/// <summary>The offset up to which the user has read the thread. Replying to a thread also reads it.</summary>
+		public ulong Read;
+		/// <summary>The number of replies after `read` that are not deleted. Only the latest 100 replies are counted.</summary>
+		public ulong Unread;
+
+		public static RoomThread FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomThread {
+			Room = Codec.String(json["room"]),
+			Offset = Codec.Uint64(json["offset"]),
+			Message = Muster.RoomMessage.FromJson(json["message"]),
+			Replies = Codec.Uint64(json["replies"]),
+			Last = Muster.RoomMessage.FromJson(json["last"]),
+			Read = Codec.Uint64(json["read"]),
+			Unread = Codec.Uint64(json["unread"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "room", Room);
+			Codec.Put(json, "offset", Offset);
+			Codec.Put(json, "message", Message);
+			Codec.Put(json, "replies", Replies);
+			Codec.Put(json, "last", Last);
+			Codec.Put(json, "read", Read);
+			Codec.Put(json, "unread", Unread);
+			return json;
+		}
+	}
+
 	/// <summary>Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing.</summary>
 	public sealed class Pin : Request<Empty> {
 		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
@@ -4446,7 +4848,7 @@ namespace Muster {
 		}
 	}
 
-	/// <summary>Cast sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client.</summary>
+	/// <summary>Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant.</summary>
 	public sealed class Cast : Request<Empty> {
 		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
 		public string Room = "";
@@ -4703,6 +5105,8 @@ namespace Muster {
 		public ulong Before;
 		/// <summary>The number of conversations in a page. The default and the maximum are 100.</summary>
 		public uint Limit;
+		/// <summary>If true, return only hidden (archived) conversations. If false, leave them out. By default, return both.</summary>
+		public bool? Hidden;
 
 		internal override string Method => "conversations";
 		internal override Repeat Repeat => Repeat.Never;
@@ -4710,11 +5114,13 @@ namespace Muster {
 		public static Conversations FromJson(JsonValue json) => !Codec.Has(json) ? null : new Conversations {
 			Before = Codec.Uint64(json["before"]),
 			Limit = Codec.Uint32(json["limit"]),
+			Hidden = json["hidden"].IsNull ? (bool?)null : Codec.Bool(json["hidden"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "before", Before);
 			Codec.Put(json, "limit", Limit);
+			Codec.Put(json, "hidden", Hidden);
 			return json;
 		}
 	}
@@ -4725,15 +5131,19 @@ namespace Muster {
 		public List<Conversation> Conversations = new List<Conversation>();
 		/// <summary>True if there is another page.</summary>
 		public bool More;
+		/// <summary>On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.</summary>
+		public List<Conversation> Pinned = new List<Conversation>();
 
 		public static ConversationsReply FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationsReply {
 			Conversations = Codec.List(json["conversations"], v => Muster.Conversation.FromJson(v)),
 			More = Codec.Bool(json["more"]),
+			Pinned = Codec.List(json["pinned"], v => Muster.Conversation.FromJson(v)),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "more", More);
+			Codec.Put(json, "pinned", Pinned);
 			return json;
 		}
 	}
@@ -4756,6 +5166,10 @@ namespace Muster {
 		public ulong Unread;
 		/// <summary>The number of unread messages that mention the user.</summary>
 		public ulong Mentions;
+		/// <summary>Like `unread`, but without the messages that have been deleted or have expired.</summary>
+		public ulong UnreadVisible;
+		/// <summary>The `public` part of the room's document. By convention, its `title` field names the room.</summary>
+		public JsonValue Public = JsonValue.Null;
 		/// <summary>The user's own settings for this conversation.</summary>
 		public ConversationSettings Settings;
 		/// <summary>True if the user is no longer a member of the room. No other state is included in that case.</summary>
@@ -4780,6 +5194,8 @@ namespace Muster {
 			Read = Codec.Uint64(json["read"]),
 			Unread = Codec.Uint64(json["unread"]),
 			Mentions = Codec.Uint64(json["mentions"]),
+			UnreadVisible = Codec.Uint64(json["unread_visible"]),
+			Public = json["public"],
 			Settings = Muster.ConversationSettings.FromJson(json["settings"]),
 			Gone = Codec.Bool(json["gone"]),
 			User = Codec.String(json["user"]),
@@ -4798,6 +5214,8 @@ namespace Muster {
 			Codec.Put(json, "read", Read);
 			Codec.Put(json, "unread", Unread);
 			Codec.Put(json, "mentions", Mentions);
+			Codec.Put(json, "unread_visible", UnreadVisible);
+			Codec.Put(json, "public", Public);
 			Codec.Put(json, "settings", Settings);
 			Codec.Put(json, "gone", Gone);
 			Codec.Put(json, "user", User);
@@ -4813,35 +5231,53 @@ namespace Muster {
 	public sealed class ConversationSettings : Message {
 		/// <summary>Notifications for the conversation are muted until this time, in Unix milliseconds.</summary>
 		public ulong MutedUntil;
-		/// <summary>True if the user has hidden the conversation from their list.</summary>
+		/// <summary>True if the user has hidden (archived) the conversation.</summary>
 		public bool Hidden;
 		/// <summary>True if the user has marked the conversation as unread.</summary>
 		public bool Marked;
+		/// <summary>With `marked`, the offset of the message from which the user has marked it as unread.</summary>
+		public ulong MarkedFrom;
+		/// <summary>When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned.</summary>
+		public ulong PinnedAt;
+		/// <summary>Which messages cause push notifications. If absent, the user's default level applies.</summary>
+		public string Level = "";
 
 		public static ConversationSettings FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationSettings {
 			MutedUntil = Codec.Uint64(json["muted_until"]),
 			Hidden = Codec.Bool(json["hidden"]),
 			Marked = Codec.Bool(json["marked"]),
+			MarkedFrom = Codec.Uint64(json["marked_from"]),
+			PinnedAt = Codec.Uint64(json["pinned_at"]),
+			Level = Codec.String(json["level"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
 			Codec.Put(json, "muted_until", MutedUntil);
 			Codec.Put(json, "hidden", Hidden);
 			Codec.Put(json, "marked", Marked);
+			Codec.Put(json, "marked_from", MarkedFrom);
+			Codec.Put(json, "pinned_at", PinnedAt);
+			Codec.Put(json, "level", Level);
 			return json;
 		}
 	}
 
-	/// <summary>ConversationSet mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.</summary>
+	/// <summary>ConversationSet changes the user's own settings for a conversation. Omitted fields keep their values.</summary>
 	public sealed class ConversationSet : Request<Empty> {
 		/// <summary>The room ID. For a direct room, you can set `user` instead.</summary>
 		public string Room = "";
 		/// <summary>Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it.</summary>
 		public ulong? MutedUntil;
-		/// <summary>Whether the conversation is hidden from the user's list.</summary>
+		/// <summary>Whether the conversation is hidden (archived).</summary>
 		public bool? Hidden;
 		/// <summary>Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation.</summary>
 		public bool? Marked;
+		/// <summary>Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position and the unread counts stay as they are.</summary>
+		public ulong MarkedFrom;
+		/// <summary>Whether the conversation is pinned to the top of the list. A user can pin 50 conversations.</summary>
+		public bool? Pinned;
+		/// <summary>Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default level.</summary>
+		public string Level = "";
 		/// <summary>Use the direct room with this user, instead of naming a `room`.</summary>
 		public string User = "";
 		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
@@ -4856,6 +5292,9 @@ namespace Muster {
 			MutedUntil = json["muted_until"].IsNull ? (ulong?)null : Codec.Uint64(json["muted_until"]),
 			Hidden = json["hidden"].IsNull ? (bool?)null : Codec.Bool(json["hidden"]),
 			Marked = json["marked"].IsNull ? (bool?)null : Codec.Bool(json["marked"]),
+			MarkedFrom = Codec.Uint64(json["marked_from"]),
+			Pinned = json["pinned"].IsNull ? (bool?)null : Codec.Bool(json["pinned"]),
+			Level = Codec.String(json["level"]),
 			User = Codec.String(json["user"]),
 			ClientId = Codec.String(json["client_id"]),
 		};
@@ -4865,8 +5304,94 @@ namespace Muster {
 			Codec.Put(json, "muted_until", MutedUntil);
 			Codec.Put(json, "hidden", Hidden);
 			Codec.Put(json, "marked", Marked);
+			Codec.Put(json, "marked_from", MarkedFrom);
+			Codec.Put(json, "pinned", Pinned);
+			Codec.Put(json, "level", Level);
 			Codec.Put(json, "user", User);
 			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>Notifications returns the user's notification settings.</summary>
+	public sealed class Notifications : Request<NotificationSettings> {
+
+		internal override string Method => "notifications";
+		internal override Repeat Repeat => Repeat.AsItIs;
+		internal override NotificationSettings AnswerIn(Reply reply) => reply.Notifications;
+		public static Notifications FromJson(JsonValue json) => !Codec.Has(json) ? null : new Notifications {
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			return json;
+		}
+	}
+
+	/// <summary>NotificationsSet replaces the user's notification settings.</summary>
+	public sealed class NotificationsSet : Request<NotificationSettings> {
+		/// <summary>The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and direct messages) or `none`.</summary>
+		public string Level = "";
+		/// <summary>The daily period without push notifications. If absent, there is none.</summary>
+		public QuietHours QuietHours;
+		/// <summary>An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late.</summary>
+		public string ClientId = "";
+
+		internal override string Method => "notifications.set";
+		internal override Repeat Repeat => Repeat.UnderOneId;
+		internal override bool Writes => true;
+		internal override NotificationSettings AnswerIn(Reply reply) => reply.NotificationsSet;
+		public static NotificationsSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotificationsSet {
+			Level = Codec.String(json["level"]),
+			QuietHours = Muster.QuietHours.FromJson(json["quiet_hours"]),
+			ClientId = Codec.String(json["client_id"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "level", Level);
+			Codec.Put(json, "quiet_hours", QuietHours);
+			Codec.Put(json, "client_id", ClientId);
+			return json;
+		}
+	}
+
+	/// <summary>NotificationSettings holds a user's settings for push notifications. They apply on all of the user's devices.</summary>
+	public sealed class NotificationSettings : Message {
+		/// <summary>The level for conversations that have none of their own. If absent, it is `all`.</summary>
+		public string Level = "";
+		/// <summary>The daily period without push notifications.</summary>
+		public QuietHours QuietHours;
+
+		public static NotificationSettings FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotificationSettings {
+			Level = Codec.String(json["level"]),
+			QuietHours = Muster.QuietHours.FromJson(json["quiet_hours"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "level", Level);
+			Codec.Put(json, "quiet_hours", QuietHours);
+			return json;
+		}
+	}
+
+	/// <summary>QuietHours is a daily period in which only `critical` outbox entries cause push notifications.</summary>
+	public sealed class QuietHours : Message {
+		/// <summary>When the period starts, in local time, for example `22:00`.</summary>
+		public string Start = "";
+		/// <summary>When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day.</summary>
+		public string End = "";
+		/// <summary>The user's IANA time zone, for example `Europe/Berlin`.</summary>
+		public string TimeZone = "";
+
+		public static QuietHours FromJson(JsonValue json) => !Codec.Has(json) ? null : new QuietHours {
+			Start = Codec.String(json["start"]),
+			End = Codec.String(json["end"]),
+			TimeZone = Codec.String(json["time_zone"]),
+		};
+		public override JsonValue ToJson() {
+			var json = new JsonValue();
+			Codec.Put(json, "start", Start);
+			Codec.Put(json, "end", End);
+			Codec.Put(json, "time_zone", TimeZone);
 			return json;
 		}
 	}
@@ -5926,6 +6451,12 @@ namespace Muster {
 		public List<Conversation> Conversations = new List<Conversation>();
 		/// <summary>Transient data sent to the rooms that the session has entered.</summary>
 		public List<CastPush> Cast = new List<CastPush>();
+		/// <summary>The new profiles of users whose profiles the session watches. Each replaces the previous one.</summary>
+		public List<Profile> Profiles = new List<Profile>();
+		/// <summary>The user's notification settings changed. Sent to sessions that subscribe to conversations.</summary>
+		public NotificationSettings Notifications;
+		/// <summary>The threads that this user has read, on any device.</summary>
+		public List<RoomThread> Threads = new List<RoomThread>();
 		/// <summary>The persistent rooms that the session has entered and may have missed entries of. Catch up with `history`.</summary>
 		public List<string> Missed = new List<string>();
 		/// <summary>The persistent rooms that the session was removed from because the user no longer has access.</summary>
@@ -5958,6 +6489,9 @@ namespace Muster {
 			Messages = Codec.List(json["messages"], v => Muster.RoomMessage.FromJson(v)),
 			Conversations = Codec.List(json["conversations"], v => Muster.Conversation.FromJson(v)),
 			Cast = Codec.List(json["cast"], v => Muster.CastPush.FromJson(v)),
+			Profiles = Codec.List(json["profiles"], v => Muster.Profile.FromJson(v)),
+			Notifications = Muster.NotificationSettings.FromJson(json["notifications"]),
+			Threads = Codec.List(json["threads"], v => Muster.RoomThread.FromJson(v)),
 			Missed = Codec.List(json["missed"], v => Codec.String(v)),
 			Expelled = Codec.List(json["expelled"], v => Codec.String(v)),
 			Ticks = Codec.List(json["ticks"], v => Muster.Ticks.FromJson(v)),
@@ -5982,6 +6516,9 @@ namespace Muster {
 			Codec.Put(json, "messages", Messages);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "cast", Cast);
+			Codec.Put(json, "profiles", Profiles);
+			Codec.Put(json, "notifications", Notifications);
+			Codec.Put(json, "threads", Threads);
 			Codec.Put(json, "missed", Missed);
 			Codec.Put(json, "expelled", Expelled);
 			Codec.Put(json, "ticks", Ticks);

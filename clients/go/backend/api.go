@@ -364,6 +364,15 @@ func (c *Client) Presence(ctx context.Context, r PresenceRequest) (PresenceReply
 	})
 }
 
+// Profiles calls POST /v1/profiles. Get the profiles of up to 200 users. Users without a profile are left out.
+func (c *Client) Profiles(ctx context.Context, r ProfilesRequest) (ProfilesReply, error) {
+	return ask[ProfilesReply](ctx, c, call{
+		method: "POST", path: "/v1/profiles",
+		body:   &r,
+		asUser: true,
+	})
+}
+
 // publish calls POST /v1/publish. Publish an entry to the outboxes of up to 1,000 users. A result without an
 // error means that the entry is durably stored. If you publish faster than the cluster can store, some results
 // have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a
@@ -498,6 +507,18 @@ func (c *Client) Cast(ctx context.Context, room string, r CastRequest) error {
 		body:   &r,
 		asUser: true,
 		once:   true,
+	})
+}
+
+// ClearRoom calls POST /v1/rooms/{room}/clear. Clear a room's history for one user. The other members keep
+// their history.
+func (c *Client) ClearRoom(ctx context.Context, room string, r ClearRoomRequest) (Conversation, error) {
+	return ask[Conversation](ctx, c, call{
+		method: "POST", path: "/v1/rooms/{room}/clear",
+		args:   []any{room},
+		body:   &r,
+		id:     &r.ClientID,
+		asUser: true,
 	})
 }
 
@@ -681,6 +702,16 @@ func (c *Client) PinMessage(ctx context.Context, room string, offset int64, r Pi
 	})
 }
 
+// Reactions calls GET /v1/rooms/{room}/messages/{offset}/reactions. List who reacted to a message.
+func (c *Client) Reactions(ctx context.Context, room string, offset int64, r ReactionsRequest) (ReactionsReply, error) {
+	return ask[ReactionsReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms/{room}/messages/{offset}/reactions",
+		args:   []any{room, offset},
+		query:  map[string]any{"key": r.Key, "after": r.After},
+		asUser: true,
+	})
+}
+
 // React calls POST /v1/rooms/{room}/messages/{offset}/reactions. Add or remove a reaction.
 func (c *Client) React(ctx context.Context, room string, offset int64, r ReactRequest) (Reacted, error) {
 	return ask[Reacted](ctx, c, call{
@@ -765,6 +796,27 @@ func (c *Client) Seat(ctx context.Context, room string, r SeatRequest) error {
 		args:   []any{room},
 		body:   &r,
 		id:     &r.ClientID,
+		asUser: true,
+	})
+}
+
+// Threads calls GET /v1/rooms/{room}/threads. List a room's threads. Returns the thread with the most recent
+// reply first. With a user, each has its unread count.
+func (c *Client) Threads(ctx context.Context, room string, r ThreadsRequest) (ThreadsReply, error) {
+	return ask[ThreadsReply](ctx, c, call{
+		method: "GET", path: "/v1/rooms/{room}/threads",
+		args:   []any{room},
+		query:  map[string]any{"before": r.Before},
+		asUser: true,
+	})
+}
+
+// ReadThread calls POST /v1/rooms/{room}/threads/{reply_to}/read. Mark a thread as read for a user.
+func (c *Client) ReadThread(ctx context.Context, room string, reply_to int64, r ReadThreadRequest) (RoomThread, error) {
+	return ask[RoomThread](ctx, c, call{
+		method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/read",
+		args:   []any{room, reply_to},
+		body:   &r,
 		asUser: true,
 	})
 }
@@ -903,12 +955,11 @@ func (c *Client) Conversations(ctx context.Context, user string, r Conversations
 	return ask[ConversationsReply](ctx, c, call{
 		method: "GET", path: "/v1/users/{id}/conversations",
 		args:  []any{user},
-		query: map[string]any{"before": r.Before, "limit": r.Limit},
+		query: map[string]any{"before": r.Before, "limit": r.Limit, "hidden": r.Hidden},
 	})
 }
 
-// Conversation calls POST /v1/users/{id}/conversations/{room}. Mute or hide a conversation, or mark it as
-// unread.
+// Conversation calls POST /v1/users/{id}/conversations/{room}. Change a user's settings for a conversation.
 func (c *Client) Conversation(ctx context.Context, user string, room string, r ConversationRequest) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/conversations/{room}",
@@ -923,6 +974,17 @@ func (c *Client) Device(ctx context.Context, user string, device string, r Devic
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/devices/{device}",
 		args: []any{user, device},
+		body: &r,
+		id:   &r.ClientID,
+	})
+}
+
+// OpenDirectRoom calls POST /v1/users/{id}/direct. Open a direct conversation between two users. Creates the
+// direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.
+func (c *Client) OpenDirectRoom(ctx context.Context, user string, r OpenDirectRoomRequest) (RoomState, error) {
+	return ask[RoomState](ctx, c, call{
+		method: "POST", path: "/v1/users/{id}/direct",
+		args: []any{user},
 		body: &r,
 		id:   &r.ClientID,
 	})
@@ -946,6 +1008,26 @@ func (c *Client) InvalidateGraph(ctx context.Context, user string) error {
 	return c.act(ctx, call{
 		method: "POST", path: "/v1/users/{id}/graph/invalidate",
 		args: []any{user},
+	})
+}
+
+// NotificationSettings calls GET /v1/users/{id}/notifications. Get a user's notification level and quiet
+// hours.
+func (c *Client) NotificationSettings(ctx context.Context, user string) (NotificationSettings, error) {
+	return ask[NotificationSettings](ctx, c, call{
+		method: "GET", path: "/v1/users/{id}/notifications",
+		args: []any{user},
+	})
+}
+
+// SetNotificationSettings calls PUT /v1/users/{id}/notifications. Set a user's notification level and quiet
+// hours.
+func (c *Client) SetNotificationSettings(ctx context.Context, user string, r SetNotificationSettingsRequest) (NotificationSettings, error) {
+	return ask[NotificationSettings](ctx, c, call{
+		method: "PUT", path: "/v1/users/{id}/notifications",
+		args: []any{user},
+		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -977,6 +1059,17 @@ func (c *Client) PurgeOutbox(ctx context.Context, user string) (PurgeReply, erro
 	return ask[PurgeReply](ctx, c, call{
 		method: "POST", path: "/v1/users/{id}/outbox/purge",
 		args: []any{user},
+	})
+}
+
+// SetProfile calls PUT /v1/users/{id}/profile. Set a user's profile. Replaces the whole profile. An empty
+// object removes it.
+func (c *Client) SetProfile(ctx context.Context, user string, r SetProfileRequest) (Profile, error) {
+	return ask[Profile](ctx, c, call{
+		method: "PUT", path: "/v1/users/{id}/profile",
+		args: []any{user},
+		body: &r,
+		id:   &r.ClientID,
 	})
 }
 
@@ -1204,6 +1297,15 @@ type ClaimTicketsRequest struct {
 	Limit int64 `json:"limit,omitzero"`
 }
 
+// ClearRoomRequest holds the parameters of ClearRoom.
+type ClearRoomRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// The offset of the last entry to hide. Defaults to the latest entry.
+	Offset int64 `json:"offset,omitzero"`
+}
+
 // ClusterActionsRequest holds the parameters of ClusterActions.
 type ClusterActionsRequest struct {
 	// Pagination cursor: the before value of the previous page.
@@ -1323,6 +1425,8 @@ type Conversation struct {
 	Last *RoomMessage `json:"last,omitzero"`
 	// The number of unread messages that mention the user.
 	Mentions int64 `json:"mentions,omitzero"`
+	// The `public` part of the room's document. By convention, its `title` field names the room.
+	Public json.RawMessage `json:"public,omitzero"`
 	// The offset up to which the user has read the room.
 	Read int64 `json:"read,omitzero"`
 	// The room ID.
@@ -1333,6 +1437,8 @@ type Conversation struct {
 	Ticks *Ticks `json:"ticks,omitzero"`
 	// The number of messages from others after the user's read position.
 	Unread int64 `json:"unread,omitzero"`
+	// Like `unread`, but without the messages that have been deleted or have expired.
+	UnreadVisible int64 `json:"unread_visible,omitzero"`
 	// For a direct room, the other user.
 	User string `json:"user,omitzero"`
 }
@@ -1342,24 +1448,39 @@ type ConversationRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
 	// if a copy of it arrives late.
 	ClientID string `json:"client_id,omitzero"`
-	// Whether the conversation is hidden from the user's list.
+	// Whether the conversation is hidden (archived).
 	Hidden *bool `json:"hidden,omitzero"`
+	// Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default
+	// level. One of default, all, mentions, none.
+	Level string `json:"level,omitzero"`
 	// Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the
 	// conversation.
 	Marked *bool `json:"marked,omitzero"`
+	// Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position
+	// and the unread counts stay as they are.
+	MarkedFrom int64 `json:"marked_from,omitzero"`
 	// Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it.
 	MutedUntil *int64 `json:"muted_until,omitzero"`
+	// Whether the conversation is pinned to the top of the list. A user can pin 50 conversations.
+	Pinned *bool `json:"pinned,omitzero"`
 }
 
 // ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's
 // devices.
 type ConversationSettings struct {
-	// True if the user has hidden the conversation from their list.
+	// True if the user has hidden (archived) the conversation.
 	Hidden bool `json:"hidden,omitzero"`
+	// Which messages cause push notifications. If absent, the user's default level applies. One of all, mentions,
+	// none.
+	Level string `json:"level,omitzero"`
 	// True if the user has marked the conversation as unread.
 	Marked bool `json:"marked,omitzero"`
+	// With `marked`, the offset of the message from which the user has marked it as unread.
+	MarkedFrom int64 `json:"marked_from,omitzero"`
 	// Notifications for the conversation are muted until this time, in Unix milliseconds.
 	MutedUntil int64 `json:"muted_until,omitzero"`
+	// When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned.
+	PinnedAt int64 `json:"pinned_at,omitzero"`
 }
 
 // ConversationsReply is one page of a user's conversation list.
@@ -1368,6 +1489,9 @@ type ConversationsReply struct {
 	Conversations []Conversation `json:"conversations,omitzero"`
 	// True if there is another page.
 	More bool `json:"more,omitzero"`
+	// On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
+	// them.
+	Pinned []Conversation `json:"pinned,omitzero"`
 }
 
 // ConversationsRequest holds the parameters of Conversations.
@@ -1377,6 +1501,8 @@ type ConversationsRequest struct {
 	Before int64 `json:"-"`
 	// The number of conversations in a page.
 	Limit int64 `json:"-"`
+	// Return only hidden (archived) conversations, or only others. One of true, false.
+	Hidden string `json:"-"`
 }
 
 type CountersDoc struct {
@@ -2361,6 +2487,15 @@ type NodeUsage struct {
 	UsedBytes int64 `json:"used_bytes,omitzero"`
 }
 
+// NotificationSettings holds a user's settings for push notifications. They apply on all of the user's
+// devices.
+type NotificationSettings struct {
+	// The level for conversations that have none of their own. If absent, it is `all`. One of all, mentions, none.
+	Level string `json:"level,omitzero"`
+	// The daily period without push notifications.
+	QuietHours *QuietHours `json:"quiet_hours,omitzero"`
+}
+
 // NotifyWhenRequest holds the parameters of NotifyWhen.
 type NotifyWhenRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID.
@@ -2427,6 +2562,17 @@ type OnlineRequest struct {
 	Cursor string `json:"-"`
 	// The maximum number of users to return.
 	Limit int64 `json:"-"`
+}
+
+// OpenDirectRoomRequest holds the parameters of OpenDirectRoom.
+type OpenDirectRoomRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// The ID of an existing direct room, instead of `user`.
+	Room string `json:"room,omitzero"`
+	// The other user of the conversation.
+	User string `json:"user,omitzero"`
 }
 
 // OpenReport is a report in the review queue.
@@ -2559,6 +2705,35 @@ type PresenceRequest struct {
 	Users []string `json:"users"`
 }
 
+// Profile is a user's public name and picture. If only `user` is set, the user has no profile.
+type Profile struct {
+	// Custom public data, as a JSON object.
+	Data json.RawMessage `json:"data,omitzero"`
+	// The user's display name.
+	Name string `json:"name,omitzero"`
+	// The URL of the user's picture.
+	Picture string `json:"picture,omitzero"`
+	// The user ID.
+	User string `json:"user"`
+}
+
+// ProfilesReply holds the requested profiles.
+type ProfilesReply struct {
+	// The profiles, sorted by user ID. Users without a profile are left out.
+	Profiles []Profile `json:"profiles,omitzero"`
+}
+
+// ProfilesRequest holds the parameters of Profiles.
+type ProfilesRequest struct {
+	// The users whose profiles to stop watching. At most 200.
+	Unwatch []string `json:"unwatch,omitzero"`
+	// The users to look up. At most 200.
+	Users []string `json:"users,omitzero"`
+	// If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000
+	// profiles.
+	Watch bool `json:"watch,omitzero"`
+}
+
 type ProgressDoc struct {
 	// The estimated number of bytes that remain to be copied, as stored on disk.
 	Bytes int64 `json:"bytes"`
@@ -2651,6 +2826,17 @@ type QuickJoin struct {
 	Sort []string `json:"sort,omitzero"`
 }
 
+// QuietHours is a daily period in which only `critical` outbox entries cause push notifications.
+type QuietHours struct {
+	// When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next
+	// day.
+	End string `json:"end"`
+	// When the period starts, in local time, for example `22:00`.
+	Start string `json:"start"`
+	// The user's IANA time zone, for example `Europe/Berlin`.
+	TimeZone string `json:"time_zone"`
+}
+
 // ReactRequest holds the parameters of React.
 type ReactRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
@@ -2684,12 +2870,45 @@ type Reaction struct {
 	Mine bool `json:"mine,omitzero"`
 }
 
+// ReactionsReply is one page of the users who reacted to a message.
+type ReactionsReply struct {
+	// The cursor to pass as `after` for the next page. Absent on the last page.
+	Next int64 `json:"next,omitzero"`
+	// The users, each with their reactions. Erased users are left out.
+	Reactors []Reactor `json:"reactors,omitzero"`
+}
+
+// ReactionsRequest holds the parameters of Reactions.
+type ReactionsRequest struct {
+	// List only the users who reacted with this key.
+	Key string `json:"-"`
+	// The pagination cursor: the next value of the previous page.
+	After int64 `json:"-"`
+}
+
+// Reactor is a user who reacted to a message.
+type Reactor struct {
+	// The user's reactions to the message.
+	Keys []string `json:"keys"`
+	// The user ID.
+	User string `json:"user"`
+}
+
 // ReadRequest holds the parameters of Read.
 type ReadRequest struct {
 	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
 	// rejection.
 	ClientID string `json:"client_id,omitzero"`
 	// The offset of the last entry that the user has seen.
+	Offset int64 `json:"offset"`
+}
+
+// ReadThreadRequest holds the parameters of ReadThread.
+type ReadThreadRequest struct {
+	// An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+	// rejection.
+	ClientID string `json:"client_id,omitzero"`
+	// The offset of the last reply that the user has seen.
 	Offset int64 `json:"offset"`
 }
 
@@ -3137,6 +3356,24 @@ type RoomSummary struct {
 	Settings *RoomSettings `json:"settings,omitzero"`
 }
 
+// RoomThread is one member's view of a message and its replies.
+type RoomThread struct {
+	// The latest reply, without its body.
+	Last *RoomMessage `json:"last,omitzero"`
+	// The message that started the thread. Absent if `history` hides it from the user.
+	Message *RoomMessage `json:"message,omitzero"`
+	// The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
+	Offset int64 `json:"offset"`
+	// The offset up to which the user has read the thread. Replying to a thread also reads it.
+	Read int64 `json:"read,omitzero"`
+	// The number of replies, including deleted ones.
+	Replies int64 `json:"replies,omitzero"`
+	// The room ID.
+	Room string `json:"room"`
+	// The number of replies after `read` that are not deleted. Only the latest 100 replies are counted.
+	Unread int64 `json:"unread,omitzero"`
+}
+
 type RoomUsage struct {
 	App string `json:"app"`
 	// The logical size of the retained history, as keep_bytes counts it.
@@ -3463,6 +3700,31 @@ type SetContactsRequest struct {
 	Contacts []Subscription `json:"contacts"`
 }
 
+// SetNotificationSettingsRequest holds the parameters of SetNotificationSettings.
+type SetNotificationSettingsRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and
+	// direct messages) or `none`. One of all, mentions, none.
+	Level string `json:"level,omitzero"`
+	// The daily period without push notifications. If absent, there is none.
+	QuietHours *QuietHours `json:"quiet_hours,omitzero"`
+}
+
+// SetProfileRequest holds the parameters of SetProfile.
+type SetProfileRequest struct {
+	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+	// if a copy of it arrives late.
+	ClientID string `json:"client_id,omitzero"`
+	// Custom public data: a JSON object of at most 1 KiB.
+	Data any `json:"data,omitzero"`
+	// The display name. At most 100 characters, without control characters.
+	Name string `json:"name,omitzero"`
+	// The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
+	Picture string `json:"picture,omitzero"`
+}
+
 // SetRoomRequest holds the parameters of SetRoom.
 type SetRoomRequest struct {
 	// An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
@@ -3545,6 +3807,20 @@ type Subscription struct {
 	Subscription string `json:"subscription"`
 	// The contact's user ID.
 	User string `json:"user"`
+}
+
+// ThreadsReply is one page of a room's threads.
+type ThreadsReply struct {
+	// The cursor to pass as `before` for the next page. Absent on the last page.
+	Next int64 `json:"next,omitzero"`
+	// The threads, starting with the one that has the most recent reply.
+	Threads []RoomThread `json:"threads,omitzero"`
+}
+
+// ThreadsRequest holds the parameters of Threads.
+type ThreadsRequest struct {
+	// The pagination cursor: the next value of the previous page.
+	Before int64 `json:"-"`
 }
 
 // Ticket is the entry of a user or party in a matchmaking queue.

@@ -760,12 +760,50 @@ interface Commands {
     conversations(params: wire.Conversations, options?: {
         signal?: AbortSignal;
     }): Promise<wire.ConversationsReply>;
-    /** Mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
+    /** Changes the user's own settings for a conversation. Omitted fields keep their values. */
     conversation(params: Omit<wire.ConversationSet, "client_id"> & {
         client_id?: string;
     }, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
+    /** Replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`. */
+    profileSet(params: Omit<wire.ProfileSet, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Profile>;
+    /** Returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms. */
+    profiles(params: wire.Profiles, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ProfilesReply>;
+    /** Returns the user's notification settings. */
+    notifications(params?: wire.Notifications, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.NotificationSettings>;
+    /** Replaces the user's notification settings. */
+    notificationsSet(params: Omit<wire.NotificationsSet, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.NotificationSettings>;
+    /** Permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history. */
+    roomClear(params: Omit<wire.RoomClear, "client_id"> & {
+        client_id?: string;
+    }, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.Conversation>;
+    /** Lists the users who reacted to a message, about 100 at a time. */
+    reactions(params: wire.Reactions, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ReactionsReply>;
+    /** Lists the messages of a room that have replies, up to 25 at a time. */
+    threads(params: wire.Threads, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.ThreadsReply>;
+    /** Marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's. */
+    threadRead(params: wire.ThreadRead, options?: {
+        signal?: AbortSignal;
+    }): Promise<wire.RoomThread>;
     /** Updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
     roomSet(params: Omit<wire.RoomSet, "client_id"> & {
         client_id?: string;
@@ -796,7 +834,7 @@ interface Commands {
     delete(params: wire.Delete, options?: {
         signal?: AbortSignal;
     }): Promise<wire.SendReply>;
-    /** Sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. */
+    /** Sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. */
     cast(params: wire.Cast, options?: {
         signal?: AbortSignal;
     }): Promise<wire.Empty>;
@@ -924,10 +962,10 @@ interface Commands {
     }): Promise<wire.PinsReply>;
 }
 declare const NOT_RETRIED: readonly ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"];
-declare const IDEMPOTENT: readonly ["room.get", "room.list", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
-declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
+declare const IDEMPOTENT: readonly ["room.get", "room.list", "profiles", "notifications", "reactions", "threads", "thread.read", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"];
+declare const DEDUPLICATED: readonly ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
-interface Conversation extends Readonly<Required<Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> & wire.ConversationSettings>> {
+interface Conversation extends Readonly<Required<Pick<wire.Conversation, "room" | "epoch" | "head" | "at" | "read" | "unread" | "mentions"> & Pick<wire.ConversationSettings, "muted_until" | "hidden" | "marked">>> {
     /** The other user, if this is a direct room. */
     readonly user?: string | undefined;
     /** The last message, without its body. Display its `preview`. */
@@ -1292,6 +1330,15 @@ export interface Command {
     read?: Read;
     conversations?: Conversations;
     conversation?: ConversationSet;
+    "profile.set"?: ProfileSet;
+    profiles?: Profiles;
+    notifications?: Notifications;
+    "notifications.set"?: NotificationsSet;
+    "room.open"?: RoomOpen;
+    "room.clear"?: RoomClear;
+    reactions?: Reactions;
+    threads?: Threads;
+    "thread.read"?: ThreadRead;
     "room.set"?: RoomSet;
     "room.end"?: RoomEnd;
     upload?: Upload;
@@ -1374,6 +1421,15 @@ export interface Reply {
     read?: Conversation;
     conversations?: ConversationsReply;
     conversation?: Empty;
+    "profile.set"?: Profile;
+    profiles?: ProfilesReply;
+    notifications?: NotificationSettings;
+    "notifications.set"?: NotificationSettings;
+    "room.open"?: RoomState;
+    "room.clear"?: Conversation;
+    reactions?: ReactionsReply;
+    threads?: ThreadsReply;
+    "thread.read"?: RoomThread;
     "room.set"?: RoomState;
     "room.end"?: Empty;
     upload?: UploadReply;
@@ -1516,7 +1572,7 @@ export interface Refresh {
 export interface RefreshReply {
     /** When the new token expires, in Unix milliseconds. 0 if it never expires. */
     exp_at?: number;
-    /** Those of `watch`, `room.enter`, `conversations` and `lobby.list` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them. */
+    /** Those of `watch`, `room.enter`, `conversations`, `lobby.list` and `profiles` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them. */
     denied?: string[];
 }
 /** Bye ends the session immediately, without a grace period. */
@@ -1565,6 +1621,42 @@ export interface QueryReply {
     pending?: string[];
     /** If true, every queried user who is in neither `presences` nor `pending` is offline. */
     done?: boolean;
+}
+/** Profile is a user's public name and picture. If only `user` is set, the user has no profile. */
+export interface Profile {
+    /** The user ID. */
+    user: string;
+    /** The user's display name. */
+    name?: string;
+    /** The URL of the user's picture. */
+    picture?: string;
+    /** Custom public data, as a JSON object. */
+    data?: unknown;
+}
+/** ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`. */
+export interface ProfileSet {
+    /** The display name. At most 100 characters, without control characters. */
+    name?: string;
+    /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
+    picture?: string;
+    /** Custom public data: a JSON object of at most 1 KiB. */
+    data?: unknown;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms. */
+export interface Profiles {
+    /** The users to look up. At most 200. */
+    users?: string[];
+    /** If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000 profiles. */
+    watch?: boolean;
+    /** The users whose profiles to stop watching. At most 200. */
+    unwatch?: string[];
+}
+/** ProfilesReply holds the requested profiles. */
+export interface ProfilesReply {
+    /** The profiles, sorted by user ID. Users without a profile are left out. */
+    profiles?: Profile[];
 }
 /** Status sets or clears the user's manual status, which is the claim with the source `manual`. */
 export interface Status {
@@ -1742,6 +1834,26 @@ export interface RoomCreate {
     data?: MemberData;
     /** If true, give up the user's other seat in the lobby's exclusive group once the new seat is taken. Otherwise such a seat causes the error `ELSEWHERE`. */
     switch?: boolean;
+}
+/** RoomOpen opens the direct conversation of two users without sending a message. Only your backend can call it. */
+export interface RoomOpen {
+    /** The ID of an existing direct room, instead of `user`. */
+    room?: string;
+    /** The other user of the conversation. */
+    user?: string;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history. */
+export interface RoomClear {
+    /** The room ID. For a direct room, you can set `user` instead. */
+    room?: string;
+    /** Use the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** The offset of the last entry to hide. Defaults to the latest entry. */
+    offset?: number;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
 }
 /** RoomGet returns the state of a persistent room. The user must be a member, or the room must be open to them. */
 export interface RoomGet {
@@ -2817,6 +2929,79 @@ export interface Reaction {
     /** True if this user reacted with this key. The `messages` push is identical for all recipients and never sets it, so keep your previous value when you apply that push. */
     mine?: boolean;
 }
+/** Reactions lists the users who reacted to a message, about 100 at a time. */
+export interface Reactions {
+    /** The room ID. For a direct room, you can set `user` instead. */
+    room?: string;
+    /** Use the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** The offset of the message. */
+    offset: number;
+    /** List only the users who reacted with this key. */
+    key?: string;
+    /** The pagination cursor: the `next` value of the previous page. */
+    after?: number;
+}
+/** ReactionsReply is one page of the users who reacted to a message. */
+export interface ReactionsReply {
+    /** The users, each with their reactions. Erased users are left out. */
+    reactors?: Reactor[];
+    /** The cursor to pass as `after` for the next page. Absent on the last page. */
+    next?: number;
+}
+/** Reactor is a user who reacted to a message. */
+export interface Reactor {
+    /** The user ID. */
+    user: string;
+    /** The user's reactions to the message. */
+    keys: string[];
+}
+/** Threads lists the messages of a room that have replies, up to 25 at a time. */
+export interface Threads {
+    /** The room ID. For a direct room, you can set `user` instead. */
+    room?: string;
+    /** Use the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** The pagination cursor: the `next` value of the previous page. */
+    before?: number;
+}
+/** ThreadsReply is one page of a room's threads. */
+export interface ThreadsReply {
+    /** The threads, starting with the one that has the most recent reply. */
+    threads?: RoomThread[];
+    /** The cursor to pass as `before` for the next page. Absent on the last page. */
+    next?: number;
+}
+/** ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's. */
+export interface ThreadRead {
+    /** The room ID. For a direct room, you can set `user` instead. */
+    room?: string;
+    /** Use the direct room with this user, instead of naming a `room`. */
+    user?: string;
+    /** The offset of the message that started the thread. */
+    reply_to: number;
+    /** The offset of the last reply that the user has seen. */
+    offset: number;
+    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
+    client_id?: string;
+}
+/** RoomThread is one member's view of a message and its replies. */
+export interface RoomThread {
+    /** The room ID. */
+    room: string;
+    /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
+    offset: number;
+    /** The message that started the thread. Absent if `history` hides it from the user. */
+    message?: RoomMessage;
+    /** The number of replies, including deleted ones. */
+    replies?: number;
+    /** The latest reply, without its body. */
+    last?: RoomMessage;
+    /** The offset up to which the user has read the thread. Replying to a thread also reads it. */
+    read?: number;
+    /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. */
+    unread?: number;
+}
 /** Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
 export interface Pin {
     /** The room ID. For a direct room, you can set `user` instead. */
@@ -2948,7 +3133,7 @@ export interface ScheduledMessage {
     /** Why the room rejected the message when it was due. Absent unless the message failed. */
     failed?: string;
 }
-/** Cast sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. */
+/** Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. */
 export interface Cast {
     /** The room ID. For a direct room, you can set `user` instead. */
     room?: string;
@@ -3049,6 +3234,8 @@ export interface Conversations {
     before?: number;
     /** The number of conversations in a page. The default and the maximum are 100. */
     limit?: number;
+    /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
+    hidden?: boolean;
 }
 /** ConversationsReply is one page of a user's conversation list. */
 export interface ConversationsReply {
@@ -3056,6 +3243,8 @@ export interface ConversationsReply {
     conversations?: Conversation[];
     /** True if there is another page. */
     more?: boolean;
+    /** On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them. */
+    pinned?: Conversation[];
 }
 /** Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both. */
 export interface Conversation {
@@ -3075,6 +3264,10 @@ export interface Conversation {
     unread?: number;
     /** The number of unread messages that mention the user. */
     mentions?: number;
+    /** Like `unread`, but without the messages that have been deleted or have expired. */
+    unread_visible?: number;
+    /** The `public` part of the room's document. By convention, its `title` field names the room. */
+    public?: unknown;
     /** The user's own settings for this conversation. */
     settings?: ConversationSettings;
     /** True if the user is no longer a member of the room. No other state is included in that case. */
@@ -3094,25 +3287,64 @@ export interface Conversation {
 export interface ConversationSettings {
     /** Notifications for the conversation are muted until this time, in Unix milliseconds. */
     muted_until?: number;
-    /** True if the user has hidden the conversation from their list. */
+    /** True if the user has hidden (archived) the conversation. */
     hidden?: boolean;
     /** True if the user has marked the conversation as unread. */
     marked?: boolean;
+    /** With `marked`, the offset of the message from which the user has marked it as unread. */
+    marked_from?: number;
+    /** When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned. */
+    pinned_at?: number;
+    /** Which messages cause push notifications. If absent, the user's default level applies. */
+    level?: "all" | "mentions" | "none";
 }
-/** ConversationSet mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
+/** ConversationSet changes the user's own settings for a conversation. Omitted fields keep their values. */
 export interface ConversationSet {
     /** The room ID. For a direct room, you can set `user` instead. */
     room: string;
     /** Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it. */
     muted_until?: number;
-    /** Whether the conversation is hidden from the user's list. */
+    /** Whether the conversation is hidden (archived). */
     hidden?: boolean;
     /** Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation. */
     marked?: boolean;
+    /** Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position and the unread counts stay as they are. */
+    marked_from?: number;
+    /** Whether the conversation is pinned to the top of the list. A user can pin 50 conversations. */
+    pinned?: boolean;
+    /** Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default level. */
+    level?: "default" | "all" | "mentions" | "none";
     /** Use the direct room with this user, instead of naming a `room`. */
     user?: string;
     /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
     client_id?: string;
+}
+/** Notifications returns the user's notification settings. */
+export type Notifications = Record<string, never>;
+/** NotificationsSet replaces the user's notification settings. */
+export interface NotificationsSet {
+    /** The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and direct messages) or `none`. */
+    level?: "all" | "mentions" | "none";
+    /** The daily period without push notifications. If absent, there is none. */
+    quiet_hours?: QuietHours;
+    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
+    client_id?: string;
+}
+/** NotificationSettings holds a user's settings for push notifications. They apply on all of the user's devices. */
+export interface NotificationSettings {
+    /** The level for conversations that have none of their own. If absent, it is `all`. */
+    level?: "all" | "mentions" | "none";
+    /** The daily period without push notifications. */
+    quiet_hours?: QuietHours;
+}
+/** QuietHours is a daily period in which only `critical` outbox entries cause push notifications. */
+export interface QuietHours {
+    /** When the period starts, in local time, for example `22:00`. */
+    start: string;
+    /** When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day. */
+    end: string;
+    /** The user's IANA time zone, for example `Europe/Berlin`. */
+    time_zone: string;
 }
 /** HistoryReply is one page of a room's log. It holds all messages in a range of offsets, in order. */
 export interface HistoryReply {
@@ -3556,6 +3788,12 @@ export interface Push {
     conversations?: Conversation[];
     /** Transient data sent to the rooms that the session has entered. */
     cast?: CastPush[];
+    /** The new profiles of users whose profiles the session watches. Each replaces the previous one. */
+    profiles?: Profile[];
+    /** The user's notification settings changed. Sent to sessions that subscribe to conversations. */
+    notifications?: NotificationSettings;
+    /** The threads that this user has read, on any device. */
+    threads?: RoomThread[];
     /** The persistent rooms that the session has entered and may have missed entries of. Catch up with `history`. */
     missed?: string[];
     /** The persistent rooms that the session was removed from because the user no longer has access. */

@@ -478,6 +478,14 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
+	profiles(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/profiles",
+			body: true,
+			asUser: true
+		}, request, options);
+	}
 	publish(request, options) {
 		return this.call({
 			method: "POST",
@@ -590,6 +598,16 @@ var Operations = class {
 			body: true,
 			asUser: true,
 			once: true
+		}, request, options);
+	}
+	clearRoom(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/clear",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
 		}, request, options);
 	}
 	explainLobby(room, options) {
@@ -755,6 +773,15 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	reactions(room, offset, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/messages/{offset}/reactions",
+			args: [room, offset],
+			query: ["key", "after"],
+			asUser: true
+		}, request, options);
+	}
 	react(room, offset, request, options) {
 		return this.call({
 			method: "POST",
@@ -831,6 +858,24 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
+			asUser: true
+		}, request, options);
+	}
+	threads(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/threads",
+			args: [room],
+			query: ["before"],
+			asUser: true
+		}, request, options);
+	}
+	readThread(room, reply_to, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/threads/{reply_to}/read",
+			args: [room, reply_to],
+			body: true,
 			asUser: true
 		}, request, options);
 	}
@@ -944,7 +989,11 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/conversations",
 			args: [user],
-			query: ["before", "limit"]
+			query: [
+				"before",
+				"limit",
+				"hidden"
+			]
 		}, request, options);
 	}
 	conversation(user, room, request, options) {
@@ -965,6 +1014,15 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
+	openDirectRoom(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/direct",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
+	}
 	disconnect(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -979,6 +1037,22 @@ var Operations = class {
 			path: "/v1/users/{id}/graph/invalidate",
 			args: [user]
 		}, void 0, options);
+	}
+	notificationSettings(user, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/users/{id}/notifications",
+			args: [user]
+		}, void 0, options);
+	}
+	setNotificationSettings(user, request, options) {
+		return this.call({
+			method: "PUT",
+			path: "/v1/users/{id}/notifications",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
 	}
 	notifyWhen(user, request, options) {
 		return this.call({
@@ -1003,6 +1077,15 @@ var Operations = class {
 			path: "/v1/users/{id}/outbox/purge",
 			args: [user]
 		}, void 0, options);
+	}
+	setProfile(user, request, options) {
+		return this.call({
+			method: "PUT",
+			path: "/v1/users/{id}/profile",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
 	}
 	revoke(user, request, options) {
 		return this.call({

@@ -151,6 +151,8 @@ declare abstract class Operations {
      * offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.
      */
     presence(request: PresenceRequest, options?: CallOptions): Promise<PresenceReply>;
+    /** Get the profiles of up to 200 users. Users without a profile are left out. */
+    profiles(request?: ProfilesRequest, options?: CallOptions): Promise<ProfilesReply>;
     /**
      * Publish an entry to the outboxes of up to 1,000 users. A result without an error means that the entry is
      * durably stored. If you publish faster than the cluster can store, some results have the error BUSY within
@@ -209,6 +211,8 @@ declare abstract class Operations {
     setRoom(room: string, request?: SetRoomRequest, options?: CallOptions): Promise<RoomState>;
     /** Send transient data to a room's occupants. A cast is not stored. Each occupant receives it at most once. */
     cast(room: string, request: CastRequest, options?: CallOptions): Promise<void>;
+    /** Clear a room's history for one user. The other members keep their history. */
+    clearRoom(room: string, request?: ClearRoomRequest, options?: CallOptions): Promise<Conversation>;
     /**
      * Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
      * with the cause of each. The response is for debugging, and its fields can change.
@@ -253,6 +257,8 @@ declare abstract class Operations {
     unpinMessage(room: string, offset: number, options?: CallOptions): Promise<void>;
     /** Pin a message. Pinning a message that is already pinned changes nothing. */
     pinMessage(room: string, offset: number, request?: PinMessageRequest, options?: CallOptions): Promise<void>;
+    /** List who reacted to a message. */
+    reactions(room: string, offset: number, request?: ReactionsRequest, options?: CallOptions): Promise<ReactionsReply>;
     /** Add or remove a reaction. */
     react(room: string, offset: number, request: ReactRequest, options?: CallOptions): Promise<Reacted>;
     /** List a message's receipts. */
@@ -272,6 +278,13 @@ declare abstract class Operations {
     searchRoom(room: string, request?: SearchRoomRequest, options?: CallOptions): Promise<SearchReply>;
     /** Move members between teams or update member data. All changes are applied atomically. */
     seat(room: string, request?: SeatRequest, options?: CallOptions): Promise<void>;
+    /**
+     * List a room's threads. Returns the thread with the most recent reply first. With a user, each has its unread
+     * count.
+     */
+    threads(room: string, request?: ThreadsRequest, options?: CallOptions): Promise<ThreadsReply>;
+    /** Mark a thread as read for a user. */
+    readThread(room: string, reply_to: number, request: ReadThreadRequest, options?: CallOptions): Promise<RoomThread>;
     /**
      * Get a URL to upload a file to. Upload the file with PUT, and then send its ID in the files of a message, as
      * the same user.
@@ -329,10 +342,15 @@ declare abstract class Operations {
      * most recently active first.
      */
     conversations(user: string, request?: ConversationsRequest, options?: CallOptions): Promise<ConversationsReply>;
-    /** Mute or hide a conversation, or mark it as unread. */
+    /** Change a user's settings for a conversation. */
     conversation(user: string, room: string, request?: ConversationRequest, options?: CallOptions): Promise<void>;
     /** Register or unregister a device for push notifications. */
     device(user: string, device: string, request?: DeviceRequest, options?: CallOptions): Promise<void>;
+    /**
+     * Open a direct conversation between two users. Creates the direct room without a message, and adds it to both
+     * conversation lists. If the room exists, it is returned.
+     */
+    openDirectRoom(user: string, request?: OpenDirectRoomRequest, options?: CallOptions): Promise<RoomState>;
     /**
      * Disconnect a user. Ends all of the user's sessions, those of one device, or one session. There is no grace
      * period, so watchers see the change immediately. The user can connect again unless you also revoke their
@@ -344,6 +362,10 @@ declare abstract class Operations {
      * changed. Muster calls the audience webhook again immediately instead of within 60 seconds.
      */
     invalidateGraph(user: string, options?: CallOptions): Promise<void>;
+    /** Get a user's notification level and quiet hours. */
+    notificationSettings(user: string, options?: CallOptions): Promise<NotificationSettings>;
+    /** Set a user's notification level and quiet hours. */
+    setNotificationSettings(user: string, request?: SetNotificationSettingsRequest, options?: CallOptions): Promise<NotificationSettings>;
     /**
      * Notify a user when another user comes online. Adds one entry of the type notify_when to the user's outbox,
      * if they may see the other user at that time.
@@ -359,6 +381,8 @@ declare abstract class Operations {
      * tells them that their position is invalid.
      */
     purgeOutbox(user: string, options?: CallOptions): Promise<PurgeReply>;
+    /** Set a user's profile. Replaces the whole profile. An empty object removes it. */
+    setProfile(user: string, request?: SetProfileRequest, options?: CallOptions): Promise<Profile>;
     /**
      * Revoke a user's tokens. Revokes the tokens issued before a time, or one token by its jti. By default it
      * revokes all tokens issued until now. Sessions that use a revoked token end.
@@ -555,6 +579,16 @@ export interface ClaimTicketsRequest {
     /** The maximum number of tickets to lease. At most 200; defaults to 100. */
     limit?: number;
 }
+/** ClearRoomRequest holds the parameters of ClearRoom. */
+export interface ClearRoomRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
+    /** The offset of the last entry to hide. Defaults to the latest entry. */
+    offset?: number;
+}
 /** ClusterActionsRequest holds the parameters of ClusterActions. */
 export interface ClusterActionsRequest {
     /** Pagination cursor: the before value of the previous page. */
@@ -683,6 +717,8 @@ export interface Conversation {
     last?: RoomMessage;
     /** The number of unread messages that mention the user. */
     mentions?: number;
+    /** The `public` part of the room's document. By convention, its `title` field names the room. */
+    public?: unknown;
     /** The offset up to which the user has read the room. */
     read?: number;
     /** The room ID. */
@@ -693,6 +729,8 @@ export interface Conversation {
     ticks?: Ticks;
     /** The number of messages from others after the user's read position. */
     unread?: number;
+    /** Like `unread`, but without the messages that have been deleted or have expired. */
+    unread_visible?: number;
     /** For a direct room, the other user. */
     user?: string;
 }
@@ -703,27 +741,45 @@ export interface ConversationRequest {
      * if a copy of it arrives late.
      */
     client_id?: string;
-    /** Whether the conversation is hidden from the user's list. */
+    /** Whether the conversation is hidden (archived). */
     hidden?: boolean;
+    /**
+     * Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default
+     * level.
+     */
+    level?: "default" | "all" | "mentions" | "none";
     /**
      * Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the
      * conversation.
      */
     marked?: boolean;
+    /**
+     * Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position
+     * and the unread counts stay as they are.
+     */
+    marked_from?: number;
     /** Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it. */
     muted_until?: number;
+    /** Whether the conversation is pinned to the top of the list. A user can pin 50 conversations. */
+    pinned?: boolean;
 }
 /**
  * ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's
  * devices.
  */
 export interface ConversationSettings {
-    /** True if the user has hidden the conversation from their list. */
+    /** True if the user has hidden (archived) the conversation. */
     hidden?: boolean;
+    /** Which messages cause push notifications. If absent, the user's default level applies. */
+    level?: "all" | "mentions" | "none";
     /** True if the user has marked the conversation as unread. */
     marked?: boolean;
+    /** With `marked`, the offset of the message from which the user has marked it as unread. */
+    marked_from?: number;
     /** Notifications for the conversation are muted until this time, in Unix milliseconds. */
     muted_until?: number;
+    /** When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned. */
+    pinned_at?: number;
 }
 /** ConversationsReply is one page of a user's conversation list. */
 export interface ConversationsReply {
@@ -731,6 +787,11 @@ export interface ConversationsReply {
     conversations?: Conversation[];
     /** True if there is another page. */
     more?: boolean;
+    /**
+     * On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
+     * them.
+     */
+    pinned?: Conversation[];
 }
 /** ConversationsRequest holds the parameters of Conversations. */
 export interface ConversationsRequest {
@@ -741,6 +802,8 @@ export interface ConversationsRequest {
     before?: number;
     /** The number of conversations in a page. */
     limit?: number;
+    /** Return only hidden (archived) conversations, or only others. */
+    hidden?: "true" | "false";
 }
 export interface CountersDoc {
     /** The upper bounds of the buckets of answers, in milliseconds. The last bucket has no bound. */
@@ -1823,6 +1886,16 @@ export interface NodeUsage {
      */
     used_bytes?: number;
 }
+/**
+ * NotificationSettings holds a user's settings for push notifications. They apply on all of the user's
+ * devices.
+ */
+export interface NotificationSettings {
+    /** The level for conversations that have none of their own. If absent, it is `all`. */
+    level?: "all" | "mentions" | "none";
+    /** The daily period without push notifications. */
+    quiet_hours?: QuietHours;
+}
 /** NotifyWhenRequest holds the parameters of NotifyWhen. */
 export interface NotifyWhenRequest {
     /** An optional idempotency key: a UUIDv7 or ULID. */
@@ -1883,6 +1956,18 @@ export interface OnlineRequest {
     cursor?: string;
     /** The maximum number of users to return. */
     limit?: number;
+}
+/** OpenDirectRoomRequest holds the parameters of OpenDirectRoom. */
+export interface OpenDirectRoomRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
+    /** The ID of an existing direct room, instead of `user`. */
+    room?: string;
+    /** The other user of the conversation. */
+    user?: string;
 }
 /** OpenReport is a report in the review queue. */
 export interface OpenReport {
@@ -2014,6 +2099,34 @@ export interface PresenceRequest {
     /** The users to look up. A repeated ID is returned once. */
     users: string[];
 }
+/** Profile is a user's public name and picture. If only `user` is set, the user has no profile. */
+export interface Profile {
+    /** Custom public data, as a JSON object. */
+    data?: unknown;
+    /** The user's display name. */
+    name?: string;
+    /** The URL of the user's picture. */
+    picture?: string;
+    /** The user ID. */
+    user: string;
+}
+/** ProfilesReply holds the requested profiles. */
+export interface ProfilesReply {
+    /** The profiles, sorted by user ID. Users without a profile are left out. */
+    profiles?: Profile[];
+}
+/** ProfilesRequest holds the parameters of Profiles. */
+export interface ProfilesRequest {
+    /** The users whose profiles to stop watching. At most 200. */
+    unwatch?: string[];
+    /** The users to look up. At most 200. */
+    users?: string[];
+    /**
+     * If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000
+     * profiles.
+     */
+    watch?: boolean;
+}
 export interface ProgressDoc {
     /** The estimated number of bytes that remain to be copied, as stored on disk. */
     bytes: number;
@@ -2105,6 +2218,18 @@ export interface QuickJoin {
      */
     sort?: string[];
 }
+/** QuietHours is a daily period in which only `critical` outbox entries cause push notifications. */
+export interface QuietHours {
+    /**
+     * When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next
+     * day.
+     */
+    end: string;
+    /** When the period starts, in local time, for example `22:00`. */
+    start: string;
+    /** The user's IANA time zone, for example `Europe/Berlin`. */
+    time_zone: string;
+}
 /** ReactRequest holds the parameters of React. */
 export interface ReactRequest {
     /**
@@ -2141,6 +2266,27 @@ export interface Reaction {
      */
     mine?: boolean;
 }
+/** ReactionsReply is one page of the users who reacted to a message. */
+export interface ReactionsReply {
+    /** The cursor to pass as `after` for the next page. Absent on the last page. */
+    next?: number;
+    /** The users, each with their reactions. Erased users are left out. */
+    reactors?: Reactor[];
+}
+/** ReactionsRequest holds the parameters of Reactions. */
+export interface ReactionsRequest {
+    /** List only the users who reacted with this key. */
+    key?: string;
+    /** The pagination cursor: the next value of the previous page. */
+    after?: number;
+}
+/** Reactor is a user who reacted to a message. */
+export interface Reactor {
+    /** The user's reactions to the message. */
+    keys: string[];
+    /** The user ID. */
+    user: string;
+}
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
     /**
@@ -2149,6 +2295,16 @@ export interface ReadRequest {
      */
     client_id?: string;
     /** The offset of the last entry that the user has seen. */
+    offset: number;
+}
+/** ReadThreadRequest holds the parameters of ReadThread. */
+export interface ReadThreadRequest {
+    /**
+     * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+     * rejection.
+     */
+    client_id?: string;
+    /** The offset of the last reply that the user has seen. */
     offset: number;
 }
 /** ReceiptsReply lists the delivery and read receipts of one message. */
@@ -2640,6 +2796,23 @@ export interface RoomSummary {
     /** The room's settings. */
     settings?: RoomSettings;
 }
+/** RoomThread is one member's view of a message and its replies. */
+export interface RoomThread {
+    /** The latest reply, without its body. */
+    last?: RoomMessage;
+    /** The message that started the thread. Absent if `history` hides it from the user. */
+    message?: RoomMessage;
+    /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
+    offset: number;
+    /** The offset up to which the user has read the thread. Replying to a thread also reads it. */
+    read?: number;
+    /** The number of replies, including deleted ones. */
+    replies?: number;
+    /** The room ID. */
+    room: string;
+    /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. */
+    unread?: number;
+}
 export interface RoomUsage {
     app: string;
     /** The logical size of the retained history, as keep_bytes counts it. */
@@ -3007,6 +3180,35 @@ export interface SetContactsRequest {
     /** The relationships to set. */
     contacts: Subscription[];
 }
+/** SetNotificationSettingsRequest holds the parameters of SetNotificationSettings. */
+export interface SetNotificationSettingsRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
+    /**
+     * The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and
+     * direct messages) or `none`.
+     */
+    level?: "all" | "mentions" | "none";
+    /** The daily period without push notifications. If absent, there is none. */
+    quiet_hours?: QuietHours;
+}
+/** SetProfileRequest holds the parameters of SetProfile. */
+export interface SetProfileRequest {
+    /**
+     * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+     * if a copy of it arrives late.
+     */
+    client_id?: string;
+    /** Custom public data: a JSON object of at most 1 KiB. */
+    data?: unknown;
+    /** The display name. At most 100 characters, without control characters. */
+    name?: string;
+    /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
+    picture?: string;
+}
 /** SetRoomRequest holds the parameters of SetRoom. */
 export interface SetRoomRequest {
     /**
@@ -3097,6 +3299,18 @@ export interface Subscription {
     subscription: "none" | "to" | "from" | "both";
     /** The contact's user ID. */
     user: string;
+}
+/** ThreadsReply is one page of a room's threads. */
+export interface ThreadsReply {
+    /** The cursor to pass as `before` for the next page. Absent on the last page. */
+    next?: number;
+    /** The threads, starting with the one that has the most recent reply. */
+    threads?: RoomThread[];
+}
+/** ThreadsRequest holds the parameters of Threads. */
+export interface ThreadsRequest {
+    /** The pagination cursor: the next value of the previous page. */
+    before?: number;
 }
 /** Ticket is the entry of a user or party in a matchmaking queue. */
 export interface Ticket {

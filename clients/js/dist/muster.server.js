@@ -587,6 +587,15 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
+	/** Get the profiles of up to 200 users. Users without a profile are left out. */
+	profiles(request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/profiles",
+			body: true,
+			asUser: true
+		}, request, options);
+	}
 	/**
 	* Publish an entry to the outboxes of up to 1,000 users. A result without an error means that the entry is
 	* durably stored. If you publish faster than the cluster can store, some results have the error BUSY within
@@ -744,6 +753,17 @@ var Operations = class {
 			body: true,
 			asUser: true,
 			once: true
+		}, request, options);
+	}
+	/** Clear a room's history for one user. The other members keep their history. */
+	clearRoom(room, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/clear",
+			args: [room],
+			body: true,
+			id: true,
+			asUser: true
 		}, request, options);
 	}
 	/**
@@ -937,6 +957,16 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
+	/** List who reacted to a message. */
+	reactions(room, offset, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/messages/{offset}/reactions",
+			args: [room, offset],
+			query: ["key", "after"],
+			asUser: true
+		}, request, options);
+	}
 	/** Add or remove a reaction. */
 	react(room, offset, request, options) {
 		return this.call({
@@ -1024,6 +1054,29 @@ var Operations = class {
 			args: [room],
 			body: true,
 			id: true,
+			asUser: true
+		}, request, options);
+	}
+	/**
+	* List a room's threads. Returns the thread with the most recent reply first. With a user, each has its unread
+	* count.
+	*/
+	threads(room, request, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/rooms/{room}/threads",
+			args: [room],
+			query: ["before"],
+			asUser: true
+		}, request, options);
+	}
+	/** Mark a thread as read for a user. */
+	readThread(room, reply_to, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/rooms/{room}/threads/{reply_to}/read",
+			args: [room, reply_to],
+			body: true,
 			asUser: true
 		}, request, options);
 	}
@@ -1181,10 +1234,14 @@ var Operations = class {
 			method: "GET",
 			path: "/v1/users/{id}/conversations",
 			args: [user],
-			query: ["before", "limit"]
+			query: [
+				"before",
+				"limit",
+				"hidden"
+			]
 		}, request, options);
 	}
-	/** Mute or hide a conversation, or mark it as unread. */
+	/** Change a user's settings for a conversation. */
 	conversation(user, room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1200,6 +1257,19 @@ var Operations = class {
 			method: "POST",
 			path: "/v1/users/{id}/devices/{device}",
 			args: [user, device],
+			body: true,
+			id: true
+		}, request, options);
+	}
+	/**
+	* Open a direct conversation between two users. Creates the direct room without a message, and adds it to both
+	* conversation lists. If the room exists, it is returned.
+	*/
+	openDirectRoom(user, request, options) {
+		return this.call({
+			method: "POST",
+			path: "/v1/users/{id}/direct",
+			args: [user],
 			body: true,
 			id: true
 		}, request, options);
@@ -1227,6 +1297,24 @@ var Operations = class {
 			path: "/v1/users/{id}/graph/invalidate",
 			args: [user]
 		}, void 0, options);
+	}
+	/** Get a user's notification level and quiet hours. */
+	notificationSettings(user, options) {
+		return this.call({
+			method: "GET",
+			path: "/v1/users/{id}/notifications",
+			args: [user]
+		}, void 0, options);
+	}
+	/** Set a user's notification level and quiet hours. */
+	setNotificationSettings(user, request, options) {
+		return this.call({
+			method: "PUT",
+			path: "/v1/users/{id}/notifications",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
 	}
 	/**
 	* Notify a user when another user comes online. Adds one entry of the type notify_when to the user's outbox,
@@ -1263,6 +1351,16 @@ var Operations = class {
 			path: "/v1/users/{id}/outbox/purge",
 			args: [user]
 		}, void 0, options);
+	}
+	/** Set a user's profile. Replaces the whole profile. An empty object removes it. */
+	setProfile(user, request, options) {
+		return this.call({
+			method: "PUT",
+			path: "/v1/users/{id}/profile",
+			args: [user],
+			body: true,
+			id: true
+		}, request, options);
 	}
 	/**
 	* Revoke a user's tokens. Revokes the tokens issued before a time, or one token by its jti. By default it

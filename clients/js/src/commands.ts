@@ -57,8 +57,24 @@ export interface Commands {
   read(params: wire.Read, options?: { signal?: AbortSignal }): Promise<wire.Conversation>;
   /** Lists the persistent rooms that the user is a member of, most recently active first. */
   conversations(params: wire.Conversations, options?: { signal?: AbortSignal }): Promise<wire.ConversationsReply>;
-  /** Mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values. */
+  /** Changes the user's own settings for a conversation. Omitted fields keep their values. */
   conversation(params: Omit<wire.ConversationSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
+  /** Replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`. */
+  profileSet(params: Omit<wire.ProfileSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Profile>;
+  /** Returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms. */
+  profiles(params: wire.Profiles, options?: { signal?: AbortSignal }): Promise<wire.ProfilesReply>;
+  /** Returns the user's notification settings. */
+  notifications(params?: wire.Notifications, options?: { signal?: AbortSignal }): Promise<wire.NotificationSettings>;
+  /** Replaces the user's notification settings. */
+  notificationsSet(params: Omit<wire.NotificationsSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.NotificationSettings>;
+  /** Permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history. */
+  roomClear(params: Omit<wire.RoomClear, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.Conversation>;
+  /** Lists the users who reacted to a message, about 100 at a time. */
+  reactions(params: wire.Reactions, options?: { signal?: AbortSignal }): Promise<wire.ReactionsReply>;
+  /** Lists the messages of a room that have replies, up to 25 at a time. */
+  threads(params: wire.Threads, options?: { signal?: AbortSignal }): Promise<wire.ThreadsReply>;
+  /** Marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's. */
+  threadRead(params: wire.ThreadRead, options?: { signal?: AbortSignal }): Promise<wire.RoomThread>;
   /** Updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
   roomSet(params: Omit<wire.RoomSet, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.RoomState>;
   /** Permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
@@ -71,7 +87,7 @@ export interface Commands {
   edit(params: Omit<wire.Edit, "client_id"> & { client_id?: string }, options?: { signal?: AbortSignal }): Promise<wire.SendReply>;
   /** Removes the content of a message. Its author, a moderator or your backend can delete a message. The command is idempotent. */
   delete(params: wire.Delete, options?: { signal?: AbortSignal }): Promise<wire.SendReply>;
-  /** Sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. */
+  /** Sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. */
   cast(params: wire.Cast, options?: { signal?: AbortSignal }): Promise<wire.Empty>;
   /** Returns the log entries after a given offset for several rooms at once. */
   histories(params: wire.Histories, options?: { signal?: AbortSignal }): Promise<wire.HistoriesReply>;
@@ -125,5 +141,5 @@ export interface Commands {
 
 // The commands above, by their retry rule.
 export const NOT_RETRIED = ["ping", "room.window", "contacts", "ack", "history", "room.members", "read", "conversations", "cast", "histories", "receipts", "scheduled", "webpush.key"] as const;
-export const IDEMPOTENT = ["room.get", "room.list", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
-export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;
+export const IDEMPOTENT = ["room.get", "room.list", "profiles", "notifications", "reactions", "threads", "thread.read", "room.end", "download", "delete", "search", "append", "lobby.token", "lobby.list", "lobby.mine", "queue.status", "pins"] as const;
+export const DEDUPLICATED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "conversation", "profile.set", "notifications.set", "room.clear", "room.set", "upload", "edit", "react", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"] as const;

@@ -16,8 +16,8 @@ const LEGACY_KEY = "read"; // where earlier releases saved read positions
 /** One of the user's persistent rooms, with its unread count and settings. It is the same on all their devices. */
 export interface Conversation
   extends Readonly<Required<
-    Omit<wire.Conversation, "user" | "last" | "settings" | "gone" | "large" | "ticks" | "acked" | "first"> &
-    wire.ConversationSettings
+    Pick<wire.Conversation, "room" | "epoch" | "head" | "at" | "read" | "unread" | "mentions"> &
+    Pick<wire.ConversationSettings, "muted_until" | "hidden" | "marked">
   >> {
   /** The other user, if this is a direct room. */
   readonly user?: string | undefined;

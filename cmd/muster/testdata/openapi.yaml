@@ -1870,6 +1870,8 @@ components:
         mentions:
           description: The number of unread messages that mention the user.
           type: integer
+        public:
+          description: The `public` part of the room's document. By convention, its `title` field names the room.
         read:
           description: The offset up to which the user has read the room.
           type: integer
@@ -1885,6 +1887,9 @@ components:
         unread:
           description: The number of messages from others after the user's read position.
           type: integer
+        unread_visible:
+          description: Like `unread`, but without the messages that have been deleted or have expired.
+          type: integer
         user:
           description: For a direct room, the other user.
           type: string
@@ -1896,13 +1901,26 @@ components:
       description: ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices.
       properties:
         hidden:
-          description: True if the user has hidden the conversation from their list.
+          description: True if the user has hidden (archived) the conversation.
           type: boolean
+        level:
+          description: Which messages cause push notifications. If absent, the user's default level applies.
+          enum:
+            - all
+            - mentions
+            - none
+          type: string
         marked:
           description: True if the user has marked the conversation as unread.
           type: boolean
+        marked_from:
+          description: With `marked`, the offset of the message from which the user has marked it as unread.
+          type: integer
         muted_until:
           description: Notifications for the conversation are muted until this time, in Unix milliseconds.
+          type: integer
+        pinned_at:
+          description: When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned.
           type: integer
       type: object
     muster.v1.ConversationsReply:
@@ -1917,6 +1935,11 @@ components:
         more:
           description: True if there is another page.
           type: boolean
+        pinned:
+          description: On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them.
+          items:
+            $ref: "#/components/schemas/muster.v1.Conversation"
+          type: array
       type: object
     muster.v1.DeleteAllReply:
       additionalProperties: true
@@ -2425,6 +2448,21 @@ components:
       required:
         - user
       type: object
+    muster.v1.NotificationSettings:
+      additionalProperties: true
+      description: NotificationSettings holds a user's settings for push notifications. They apply on all of the user's devices.
+      properties:
+        level:
+          description: The level for conversations that have none of their own. If absent, it is `all`.
+          enum:
+            - all
+            - mentions
+            - none
+          type: string
+        quiet_hours:
+          $ref: "#/components/schemas/muster.v1.QuietHours"
+          description: The daily period without push notifications.
+      type: object
     muster.v1.OpenReport:
       additionalProperties: true
       description: OpenReport is a report in the review queue.
@@ -2517,6 +2555,34 @@ components:
       required:
         - pool
       type: object
+    muster.v1.Profile:
+      additionalProperties: true
+      description: Profile is a user's public name and picture. If only `user` is set, the user has no profile.
+      properties:
+        data:
+          description: Custom public data, as a JSON object.
+        name:
+          description: The user's display name.
+          type: string
+        picture:
+          description: The URL of the user's picture.
+          type: string
+        user:
+          description: The user ID.
+          type: string
+      required:
+        - user
+      type: object
+    muster.v1.ProfilesReply:
+      additionalProperties: true
+      description: ProfilesReply holds the requested profiles.
+      properties:
+        profiles:
+          description: The profiles, sorted by user ID. Users without a profile are left out.
+          items:
+            $ref: "#/components/schemas/muster.v1.Profile"
+          type: array
+      type: object
     muster.v1.QueueClaimReply:
       additionalProperties: true
       description: QueueClaimReply holds the tickets leased to your matchmaker.
@@ -2547,6 +2613,24 @@ components:
           type: string
       required:
         - room
+      type: object
+    muster.v1.QuietHours:
+      additionalProperties: true
+      description: QuietHours is a daily period in which only `critical` outbox entries cause push notifications.
+      properties:
+        end:
+          description: When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day.
+          type: string
+        start:
+          description: When the period starts, in local time, for example `22:00`.
+          type: string
+        time_zone:
+          description: The user's IANA time zone, for example `Europe/Berlin`.
+          type: string
+      required:
+        - start
+        - end
+        - time_zone
       type: object
     muster.v1.Reacted:
       additionalProperties: true
@@ -2582,6 +2666,35 @@ components:
       required:
         - key
         - count
+      type: object
+    muster.v1.ReactionsReply:
+      additionalProperties: true
+      description: ReactionsReply is one page of the users who reacted to a message.
+      properties:
+        next:
+          description: The cursor to pass as `after` for the next page. Absent on the last page.
+          type: integer
+        reactors:
+          description: The users, each with their reactions. Erased users are left out.
+          items:
+            $ref: "#/components/schemas/muster.v1.Reactor"
+          type: array
+      type: object
+    muster.v1.Reactor:
+      additionalProperties: true
+      description: Reactor is a user who reacted to a message.
+      properties:
+        keys:
+          description: The user's reactions to the message.
+          items:
+            type: string
+          type: array
+        user:
+          description: The user ID.
+          type: string
+      required:
+        - user
+        - keys
       type: object
     muster.v1.ReceiptsReply:
       additionalProperties: true
@@ -2979,6 +3092,35 @@ components:
         - room
         - created_at
       type: object
+    muster.v1.RoomThread:
+      additionalProperties: true
+      description: RoomThread is one member's view of a message and its replies.
+      properties:
+        last:
+          $ref: "#/components/schemas/muster.v1.RoomMessage"
+          description: The latest reply, without its body.
+        message:
+          $ref: "#/components/schemas/muster.v1.RoomMessage"
+          description: The message that started the thread. Absent if `history` hides it from the user.
+        offset:
+          description: The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies.
+          type: integer
+        read:
+          description: The offset up to which the user has read the thread. Replying to a thread also reads it.
+          type: integer
+        replies:
+          description: The number of replies, including deleted ones.
+          type: integer
+        room:
+          description: The room ID.
+          type: string
+        unread:
+          description: The number of replies after `read` that are not deleted. Only the latest 100 replies are counted.
+          type: integer
+      required:
+        - room
+        - offset
+      type: object
     muster.v1.ScheduledMessage:
       additionalProperties: true
       description: ScheduledMessage is a message that waits to be posted at a later time.
@@ -3144,6 +3286,19 @@ components:
           type: integer
       required:
         - at
+      type: object
+    muster.v1.ThreadsReply:
+      additionalProperties: true
+      description: ThreadsReply is one page of a room's threads.
+      properties:
+        next:
+          description: The cursor to pass as `before` for the next page. Absent on the last page.
+          type: integer
+        threads:
+          description: The threads, starting with the one that has the most recent reply.
+          items:
+            $ref: "#/components/schemas/muster.v1.RoomThread"
+          type: array
       type: object
     muster.v1.Ticket:
       additionalProperties: true
@@ -5729,6 +5884,75 @@ paths:
       summary: Get the presence of up to 1,000 users
       tags:
         - presence
+  /v1/profiles:
+    post:
+      description: Users without a profile are left out.
+      operationId: profiles
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms.
+              properties:
+                unwatch:
+                  description: The users whose profiles to stop watching. At most 200.
+                  items:
+                    type: string
+                  type: array
+                users:
+                  description: The users to look up. At most 200.
+                  items:
+                    type: string
+                  type: array
+                watch:
+                  description: If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000 profiles.
+                  type: boolean
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.ProfilesReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get the profiles of up to 200 users
+      tags:
+        - user
   /v1/publish:
     post:
       description: A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.
@@ -6899,21 +7123,20 @@ paths:
             description: The user to act as. If absent, the request acts as your backend.
             maxLength: 128
             type: string
-        - description: The ID of a persistent room, for example team:general.
+        - description: The ID of a persistent or ephemeral room.
           in: path
           name: room
           required: true
           schema:
-            description: The ID of a persistent room, for example team:general.
-            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
-            patternDescription: the ID of a persistent room, such as team:general
+            description: The ID of a persistent or ephemeral room.
+            maxLength: 128
             type: string
       requestBody:
         content:
           application/json:
             schema:
               additionalProperties: false
-              description: Cast sends transient data, such as a cursor position or game state, to the current occupants of a persistent room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client.
+              description: Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant.
               properties:
                 body:
                   description: "The data to send: any JSON value of at most 1 KiB, or 8 KiB with `to`."
@@ -6943,6 +7166,76 @@ paths:
       security:
         - key: []
       summary: Send transient data to a room's occupants
+      tags:
+        - persistent rooms
+  /v1/rooms/{room}/clear:
+    post:
+      description: The other members keep their history.
+      operationId: clear-room
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                offset:
+                  description: The offset of the last entry to hide. Defaults to the latest entry.
+                  type: integer
+              type: object
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.Conversation"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Clear a room's history for one user
       tags:
         - persistent rooms
   /v1/rooms/{room}/explain:
@@ -8659,6 +8952,85 @@ paths:
       tags:
         - persistent rooms
   /v1/rooms/{room}/messages/{offset}/reactions:
+    get:
+      operationId: reactions
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The message's offset in the room's log.
+          in: path
+          name: offset
+          required: true
+          schema:
+            description: The message's offset in the room's log.
+            format: int64
+            minimum: 1
+            type: integer
+        - description: List only the users who reacted with this key.
+          explode: false
+          in: query
+          name: key
+          schema:
+            description: List only the users who reacted with this key.
+            type: string
+        - description: "The pagination cursor: the next value of the previous page."
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: "The pagination cursor: the next value of the previous page."
+            format: int32
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.ReactionsReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List who reacted to a message
+      tags:
+        - persistent rooms
     post:
       operationId: react
       parameters:
@@ -9265,6 +9637,152 @@ paths:
       summary: Move members between teams or update member data
       tags:
         - lobbies
+  /v1/rooms/{room}/threads:
+    get:
+      description: Returns the thread with the most recent reply first. With a user, each has its unread count.
+      operationId: threads
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: "The pagination cursor: the next value of the previous page."
+          explode: false
+          in: query
+          name: before
+          schema:
+            description: "The pagination cursor: the next value of the previous page."
+            format: int64
+            minimum: 0
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.ThreadsReply"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: List a room's threads
+      tags:
+        - persistent rooms
+  /v1/rooms/{room}/threads/{reply_to}/read:
+    post:
+      operationId: read-thread
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: The user to act as. If absent, the request acts as your backend.
+          explode: false
+          in: query
+          name: user
+          schema:
+            description: The user to act as. If absent, the request acts as your backend.
+            maxLength: 128
+            type: string
+        - description: The ID of a persistent room, for example team:general.
+          in: path
+          name: room
+          required: true
+          schema:
+            description: The ID of a persistent room, for example team:general.
+            pattern: ^[A-Za-z0-9._@+=-]{1,32}:[A-Za-z0-9._@+=-]{1,126}$
+            patternDescription: the ID of a persistent room, such as team:general
+            type: string
+        - description: The offset of the message that started the thread.
+          in: path
+          name: reply_to
+          required: true
+          schema:
+            description: The offset of the message that started the thread.
+            format: int64
+            minimum: 0
+            type: integer
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's.
+              properties:
+                client_id:
+                  description: An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection.
+                  type: string
+                offset:
+                  description: The offset of the last reply that the user has seen.
+                  type: integer
+              required:
+                - offset
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomThread"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Mark a thread as read for a user
+      tags:
+        - persistent rooms
   /v1/rooms/{room}/uploads:
     post:
       description: Upload the file with PUT, and then send its ID in the files of a message, as the same user.
@@ -10052,6 +10570,16 @@ paths:
             maximum: 100
             minimum: 0
             type: integer
+        - description: Return only hidden (archived) conversations, or only others.
+          explode: false
+          in: query
+          name: hidden
+          schema:
+            description: Return only hidden (archived) conversations, or only others.
+            enum:
+              - "true"
+              - "false"
+            type: string
       responses:
         "200":
           content:
@@ -10113,22 +10641,37 @@ paths:
           application/json:
             schema:
               additionalProperties: false
-              description: ConversationSet mutes or hides a conversation for the user, or marks it as unread. Omitted fields keep their values.
+              description: ConversationSet changes the user's own settings for a conversation. Omitted fields keep their values.
               properties:
                 client_id:
                   description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
                   type: string
                 hidden:
-                  description: Whether the conversation is hidden from the user's list.
+                  description: Whether the conversation is hidden (archived).
                   type: boolean
                   x-zero-counts: true
+                level:
+                  description: "Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default level."
+                  enum:
+                    - default
+                    - all
+                    - mentions
+                    - none
+                  type: string
                 marked:
                   description: Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation.
                   type: boolean
                   x-zero-counts: true
+                marked_from:
+                  description: Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position and the unread counts stay as they are.
+                  type: integer
                 muted_until:
                   description: Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it.
                   type: integer
+                  x-zero-counts: true
+                pinned:
+                  description: Whether the conversation is pinned to the top of the list. A user can pin 50 conversations.
+                  type: boolean
                   x-zero-counts: true
               type: object
         required: true
@@ -10147,7 +10690,7 @@ paths:
           description: Error
       security:
         - key: []
-      summary: Mute or hide a conversation, or mark it as unread
+      summary: Change a user's settings for a conversation
       tags:
         - persistent rooms
   /v1/users/{id}/devices/{device}:
@@ -10213,6 +10756,73 @@ paths:
       summary: Register or unregister a device for push notifications
       tags:
         - outbox
+  /v1/users/{id}/direct:
+    post:
+      description: Creates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.
+      operationId: open-direct-room
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: RoomOpen opens the direct conversation of two users without sending a message. Only your backend can call it.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                room:
+                  description: The ID of an existing direct room, instead of `user`.
+                  type: string
+                user:
+                  description: The other user of the conversation.
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.RoomState"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Open a direct conversation between two users
+      tags:
+        - persistent rooms
   /v1/users/{id}/disconnect:
     post:
       description: Ends all of the user's sessions, those of one device, or one session. There is no grace period, so watchers see the change immediately. The user can connect again unless you also revoke their token.
@@ -10316,6 +10926,139 @@ paths:
       summary: Invalidate a user's cached contacts
       tags:
         - contacts
+  /v1/users/{id}/notifications:
+    get:
+      operationId: notification-settings
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.NotificationSettings"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Get a user's notification level and quiet hours
+      tags:
+        - user
+    put:
+      operationId: set-notification-settings
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: NotificationsSet replaces the user's notification settings.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                level:
+                  description: "The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and direct messages) or `none`."
+                  enum:
+                    - all
+                    - mentions
+                    - none
+                  type: string
+                quiet_hours:
+                  additionalProperties: false
+                  description: The daily period without push notifications. If absent, there is none.
+                  properties:
+                    end:
+                      description: When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day.
+                      type: string
+                    start:
+                      description: When the period starts, in local time, for example `22:00`.
+                      type: string
+                    time_zone:
+                      description: The user's IANA time zone, for example `Europe/Berlin`.
+                      type: string
+                  required:
+                    - start
+                    - end
+                    - time_zone
+                  title: QuietHours
+                  type: object
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.NotificationSettings"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Set a user's notification level and quiet hours
+      tags:
+        - user
   /v1/users/{id}/notify_when:
     post:
       description: Adds one entry of the type notify_when to the user's outbox, if they may see the other user at that time.
@@ -10476,6 +11219,75 @@ paths:
       summary: Purge a user's outbox
       tags:
         - outbox
+  /v1/users/{id}/profile:
+    put:
+      description: Replaces the whole profile. An empty object removes it.
+      operationId: set-profile
+      parameters:
+        - description: The app (tenant) to act in, if the key is not bound to one. Defaults to "default".
+          in: header
+          name: X-Muster-App
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: An alternative to the X-Muster-App header.
+          in: query
+          name: app
+          schema:
+            maxLength: 128
+            minLength: 1
+            pattern: ^[A-Za-z0-9._@+=-]{1,128}$
+            type: string
+        - description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+          in: path
+          name: id
+          required: true
+          schema:
+            description: "The user ID: printable text of up to 128 bytes. Escape / as %2F."
+            examples:
+              - alice
+            maxLength: 128
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: false
+              description: ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`.
+              properties:
+                client_id:
+                  description: "An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late."
+                  type: string
+                data:
+                  description: "Custom public data: a JSON object of at most 1 KiB."
+                name:
+                  description: The display name. At most 100 characters, without control characters.
+                  type: string
+                picture:
+                  description: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
+                  type: string
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/muster.v1.Profile"
+          description: OK
+        default:
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Error
+      security:
+        - key: []
+      summary: Set a user's profile
+      tags:
+        - user
   /v1/users/{id}/revoke:
     post:
       description: Revokes the tokens issued before a time, or one token by its jti. By default it revokes all tokens issued until now. Sessions that use a revoked token end.

@@ -44,3 +44,18 @@ func (r *Run) ReadHistories(from request.Caller) {
 		r.Transport.Finish(&wire.Reply{Id: r.Command.Id, Body: &wire.Reply_Histories{Histories: all}}, nil)
 	})
 }
+
+// ReadProfiles runs the command profiles for the backend.
+func (r *Run) ReadProfiles(from request.Caller) {
+	r.Transport.Gather(request.ProfileQueries(from.App, r.Command.GetProfiles().Users), func(responses []*link.Down) {
+		var found []*wire.Profile
+		for _, d := range responses {
+			if err := r.Transport.Refusal(d); err != nil {
+				r.Transport.Finish(nil, err)
+				return
+			}
+			found = append(found, d.GetAnswer().GetProfiles()...)
+		}
+		r.Transport.Finish(request.ProfilesReply(r.Command, found), nil)
+	})
+}

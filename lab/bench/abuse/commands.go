@@ -75,6 +75,9 @@ func (a *Account) createFixtures(ctx context.Context) (err error) {
 		call("pin", object{"room": a.archive, "offset": offset})
 		a.offsets = append(a.offsets, offset)
 	}
+	for _, parent := range a.offsets {
+		call("send", with(a.message("room", a.archive), "reply_to", parent))
+	}
 	a.stream = call("send", object{"room": a.archive, "body": 1, "open": true}).GetSend().GetOffset()
 	for range 100 {
 		m := a.message("room", a.archive)
@@ -283,6 +286,24 @@ var commands = map[string]func(*Account) object{
 	"report.list":    noArguments, // this and the next two are only for the backend, so they are rejected
 	"report.get":     noArguments,
 	"report.resolve": noArguments,
+
+	"profile.set": func(a *Account) object {
+		return object{
+			"name": a.text(wire.MaxName), "picture": "https://" + a.text(1000), "data": object{"k": a.text(1000)},
+		}
+	},
+	"profiles":      func(a *Account) object { return object{"users": a.targets(wire.MaxProfiles), "watch": true} },
+	"notifications": noArguments,
+	"notifications.set": func(a *Account) object {
+		return object{"quiet_hours": object{"start": "22:00", "end": "07:00", "time_zone": "Europe/X" + a.text(20)}}
+	},
+	"room.open":  func(a *Account) object { return object{"user": a.victim()} }, // only for the backend
+	"room.clear": func(a *Account) object { return object{"room": a.busy} },
+	"reactions":  (*Account).inArchive,
+	"threads":    func(a *Account) object { return object{"room": a.archive} },
+	"thread.read": func(a *Account) object {
+		return object{"room": a.archive, "reply_to": a.offsets[0], "offset": a.turn + 1}
+	},
 
 	"lobby.ready":  func(a *Account) object { return with(inLobby(a), "ready", a.turn%2 == 0) },
 	"lobby.start":  func(a *Account) object { return with(inLobby(a), "cancel", a.turn%2 == 0) },

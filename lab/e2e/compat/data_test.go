@@ -80,6 +80,10 @@ func (was oldAnswers) serve(t *testing.T, dir string, but ...string) (url, api s
 		if err := json.Unmarshal([]byte(testkit.Call(t, api, path, "")), &is); err != nil {
 			t.Fatal(err)
 		}
+		but := but
+		if strings.HasSuffix(path, "/conversations") { // earlier releases do not return these fields
+			but = append(slices.Clip(but), "public", "unread_visible")
+		}
 		if before, after := keptOf(path, want, but), keptOf(path, is, but); !reflect.DeepEqual(before, after) {
 			t.Errorf("%s was\n%v\nis\n%v", path, before, after)
 		}

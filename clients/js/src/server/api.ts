@@ -279,6 +279,11 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/presence", query: ["linearizable"], body: true }, request, options);
   }
 
+  /** Get the profiles of up to 200 users. Users without a profile are left out. */
+  profiles(request?: ProfilesRequest, options?: CallOptions): Promise<ProfilesReply> {
+    return this.call({ method: "POST", path: "/v1/profiles", body: true, asUser: true }, request, options);
+  }
+
   /**
    * Publish an entry to the outboxes of up to 1,000 users. A result without an error means that the entry is
    * durably stored. If you publish faster than the cluster can store, some results have the error BUSY within
@@ -376,6 +381,11 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/casts", args: [room], body: true, asUser: true, once: true }, request, options);
   }
 
+  /** Clear a room's history for one user. The other members keep their history. */
+  clearRoom(room: string, request?: ClearRoomRequest, options?: CallOptions): Promise<Conversation> {
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/clear", args: [room], body: true, id: true, asUser: true }, request, options);
+  }
+
   /**
    * Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
    * with the cause of each. The response is for debugging, and its fields can change.
@@ -468,6 +478,11 @@ export abstract class Operations {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/pin", args: [room, offset], body: true, id: true, asUser: true }, request, options);
   }
 
+  /** List who reacted to a message. */
+  reactions(room: string, offset: number, request?: ReactionsRequest, options?: CallOptions): Promise<ReactionsReply> {
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], query: ["key", "after"], asUser: true }, request, options);
+  }
+
   /** Add or remove a reaction. */
   react(room: string, offset: number, request: ReactRequest, options?: CallOptions): Promise<Reacted> {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/messages/{offset}/reactions", args: [room, offset], body: true, id: true, asUser: true }, request, options);
@@ -509,6 +524,19 @@ export abstract class Operations {
   /** Move members between teams or update member data. All changes are applied atomically. */
   seat(room: string, request?: SeatRequest, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/rooms/{room}/seats", args: [room], body: true, id: true, asUser: true }, request, options);
+  }
+
+  /**
+   * List a room's threads. Returns the thread with the most recent reply first. With a user, each has its unread
+   * count.
+   */
+  threads(room: string, request?: ThreadsRequest, options?: CallOptions): Promise<ThreadsReply> {
+    return this.call({ method: "GET", path: "/v1/rooms/{room}/threads", args: [room], query: ["before"], asUser: true }, request, options);
+  }
+
+  /** Mark a thread as read for a user. */
+  readThread(room: string, reply_to: number, request: ReadThreadRequest, options?: CallOptions): Promise<RoomThread> {
+    return this.call({ method: "POST", path: "/v1/rooms/{room}/threads/{reply_to}/read", args: [room, reply_to], body: true, asUser: true }, request, options);
   }
 
   /**
@@ -604,10 +632,10 @@ export abstract class Operations {
    * most recently active first.
    */
   conversations(user: string, request?: ConversationsRequest, options?: CallOptions): Promise<ConversationsReply> {
-    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit"] }, request, options);
+    return this.call({ method: "GET", path: "/v1/users/{id}/conversations", args: [user], query: ["before", "limit", "hidden"] }, request, options);
   }
 
-  /** Mute or hide a conversation, or mark it as unread. */
+  /** Change a user's settings for a conversation. */
   conversation(user: string, room: string, request?: ConversationRequest, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/users/{id}/conversations/{room}", args: [user, room], body: true, id: true }, request, options);
   }
@@ -615,6 +643,14 @@ export abstract class Operations {
   /** Register or unregister a device for push notifications. */
   device(user: string, device: string, request?: DeviceRequest, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/users/{id}/devices/{device}", args: [user, device], body: true, id: true }, request, options);
+  }
+
+  /**
+   * Open a direct conversation between two users. Creates the direct room without a message, and adds it to both
+   * conversation lists. If the room exists, it is returned.
+   */
+  openDirectRoom(user: string, request?: OpenDirectRoomRequest, options?: CallOptions): Promise<RoomState> {
+    return this.call({ method: "POST", path: "/v1/users/{id}/direct", args: [user], body: true, id: true }, request, options);
   }
 
   /**
@@ -632,6 +668,16 @@ export abstract class Operations {
    */
   invalidateGraph(user: string, options?: CallOptions): Promise<void> {
     return this.call({ method: "POST", path: "/v1/users/{id}/graph/invalidate", args: [user] }, undefined, options);
+  }
+
+  /** Get a user's notification level and quiet hours. */
+  notificationSettings(user: string, options?: CallOptions): Promise<NotificationSettings> {
+    return this.call({ method: "GET", path: "/v1/users/{id}/notifications", args: [user] }, undefined, options);
+  }
+
+  /** Set a user's notification level and quiet hours. */
+  setNotificationSettings(user: string, request?: SetNotificationSettingsRequest, options?: CallOptions): Promise<NotificationSettings> {
+    return this.call({ method: "PUT", path: "/v1/users/{id}/notifications", args: [user], body: true, id: true }, request, options);
   }
 
   /**
@@ -656,6 +702,11 @@ export abstract class Operations {
    */
   purgeOutbox(user: string, options?: CallOptions): Promise<PurgeReply> {
     return this.call({ method: "POST", path: "/v1/users/{id}/outbox/purge", args: [user] }, undefined, options);
+  }
+
+  /** Set a user's profile. Replaces the whole profile. An empty object removes it. */
+  setProfile(user: string, request?: SetProfileRequest, options?: CallOptions): Promise<Profile> {
+    return this.call({ method: "PUT", path: "/v1/users/{id}/profile", args: [user], body: true, id: true }, request, options);
   }
 
   /**
@@ -886,6 +937,17 @@ export interface ClaimTicketsRequest {
   limit?: number;
 }
 
+/** ClearRoomRequest holds the parameters of ClearRoom. */
+export interface ClearRoomRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /** The offset of the last entry to hide. Defaults to the latest entry. */
+  offset?: number;
+}
+
 /** ClusterActionsRequest holds the parameters of ClusterActions. */
 export interface ClusterActionsRequest {
   /** Pagination cursor: the before value of the previous page. */
@@ -1022,6 +1084,8 @@ export interface Conversation {
   last?: RoomMessage;
   /** The number of unread messages that mention the user. */
   mentions?: number;
+  /** The `public` part of the room's document. By convention, its `title` field names the room. */
+  public?: unknown;
   /** The offset up to which the user has read the room. */
   read?: number;
   /** The room ID. */
@@ -1032,6 +1096,8 @@ export interface Conversation {
   ticks?: Ticks;
   /** The number of messages from others after the user's read position. */
   unread?: number;
+  /** Like `unread`, but without the messages that have been deleted or have expired. */
+  unread_visible?: number;
   /** For a direct room, the other user. */
   user?: string;
 }
@@ -1043,15 +1109,27 @@ export interface ConversationRequest {
    * if a copy of it arrives late.
    */
   client_id?: string;
-  /** Whether the conversation is hidden from the user's list. */
+  /** Whether the conversation is hidden (archived). */
   hidden?: boolean;
+  /**
+   * Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default
+   * level.
+   */
+  level?: "default" | "all" | "mentions" | "none";
   /**
    * Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the
    * conversation.
    */
   marked?: boolean;
+  /**
+   * Mark the conversation as unread from the message at this offset. This also sets `marked`. The read position
+   * and the unread counts stay as they are.
+   */
+  marked_from?: number;
   /** Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it. */
   muted_until?: number;
+  /** Whether the conversation is pinned to the top of the list. A user can pin 50 conversations. */
+  pinned?: boolean;
 }
 
 /**
@@ -1059,12 +1137,18 @@ export interface ConversationRequest {
  * devices.
  */
 export interface ConversationSettings {
-  /** True if the user has hidden the conversation from their list. */
+  /** True if the user has hidden (archived) the conversation. */
   hidden?: boolean;
+  /** Which messages cause push notifications. If absent, the user's default level applies. */
+  level?: "all" | "mentions" | "none";
   /** True if the user has marked the conversation as unread. */
   marked?: boolean;
+  /** With `marked`, the offset of the message from which the user has marked it as unread. */
+  marked_from?: number;
   /** Notifications for the conversation are muted until this time, in Unix milliseconds. */
   muted_until?: number;
+  /** When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned. */
+  pinned_at?: number;
 }
 
 /** ConversationsReply is one page of a user's conversation list. */
@@ -1073,6 +1157,11 @@ export interface ConversationsReply {
   conversations?: Conversation[];
   /** True if there is another page. */
   more?: boolean;
+  /**
+   * On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat
+   * them.
+   */
+  pinned?: Conversation[];
 }
 
 /** ConversationsRequest holds the parameters of Conversations. */
@@ -1084,6 +1173,8 @@ export interface ConversationsRequest {
   before?: number;
   /** The number of conversations in a page. */
   limit?: number;
+  /** Return only hidden (archived) conversations, or only others. */
+  hidden?: "true" | "false";
 }
 
 export interface CountersDoc {
@@ -2229,6 +2320,17 @@ export interface NodeUsage {
   used_bytes?: number;
 }
 
+/**
+ * NotificationSettings holds a user's settings for push notifications. They apply on all of the user's
+ * devices.
+ */
+export interface NotificationSettings {
+  /** The level for conversations that have none of their own. If absent, it is `all`. */
+  level?: "all" | "mentions" | "none";
+  /** The daily period without push notifications. */
+  quiet_hours?: QuietHours;
+}
+
 /** NotifyWhenRequest holds the parameters of NotifyWhen. */
 export interface NotifyWhenRequest {
   /** An optional idempotency key: a UUIDv7 or ULID. */
@@ -2294,6 +2396,19 @@ export interface OnlineRequest {
   cursor?: string;
   /** The maximum number of users to return. */
   limit?: number;
+}
+
+/** OpenDirectRoomRequest holds the parameters of OpenDirectRoom. */
+export interface OpenDirectRoomRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /** The ID of an existing direct room, instead of `user`. */
+  room?: string;
+  /** The other user of the conversation. */
+  user?: string;
 }
 
 /** OpenReport is a report in the review queue. */
@@ -2437,6 +2552,37 @@ export interface PresenceRequest {
   users: string[];
 }
 
+/** Profile is a user's public name and picture. If only `user` is set, the user has no profile. */
+export interface Profile {
+  /** Custom public data, as a JSON object. */
+  data?: unknown;
+  /** The user's display name. */
+  name?: string;
+  /** The URL of the user's picture. */
+  picture?: string;
+  /** The user ID. */
+  user: string;
+}
+
+/** ProfilesReply holds the requested profiles. */
+export interface ProfilesReply {
+  /** The profiles, sorted by user ID. Users without a profile are left out. */
+  profiles?: Profile[];
+}
+
+/** ProfilesRequest holds the parameters of Profiles. */
+export interface ProfilesRequest {
+  /** The users whose profiles to stop watching. At most 200. */
+  unwatch?: string[];
+  /** The users to look up. At most 200. */
+  users?: string[];
+  /**
+   * If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000
+   * profiles.
+   */
+  watch?: boolean;
+}
+
 export interface ProgressDoc {
   /** The estimated number of bytes that remain to be copied, as stored on disk. */
   bytes: number;
@@ -2537,6 +2683,19 @@ export interface QuickJoin {
   sort?: string[];
 }
 
+/** QuietHours is a daily period in which only `critical` outbox entries cause push notifications. */
+export interface QuietHours {
+  /**
+   * When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next
+   * day.
+   */
+  end: string;
+  /** When the period starts, in local time, for example `22:00`. */
+  start: string;
+  /** The user's IANA time zone, for example `Europe/Berlin`. */
+  time_zone: string;
+}
+
 /** ReactRequest holds the parameters of React. */
 export interface ReactRequest {
   /**
@@ -2576,6 +2735,30 @@ export interface Reaction {
   mine?: boolean;
 }
 
+/** ReactionsReply is one page of the users who reacted to a message. */
+export interface ReactionsReply {
+  /** The cursor to pass as `after` for the next page. Absent on the last page. */
+  next?: number;
+  /** The users, each with their reactions. Erased users are left out. */
+  reactors?: Reactor[];
+}
+
+/** ReactionsRequest holds the parameters of Reactions. */
+export interface ReactionsRequest {
+  /** List only the users who reacted with this key. */
+  key?: string;
+  /** The pagination cursor: the next value of the previous page. */
+  after?: number;
+}
+
+/** Reactor is a user who reacted to a message. */
+export interface Reactor {
+  /** The user's reactions to the message. */
+  keys: string[];
+  /** The user ID. */
+  user: string;
+}
+
 /** ReadRequest holds the parameters of Read. */
 export interface ReadRequest {
   /**
@@ -2584,6 +2767,17 @@ export interface ReadRequest {
    */
   client_id?: string;
   /** The offset of the last entry that the user has seen. */
+  offset: number;
+}
+
+/** ReadThreadRequest holds the parameters of ReadThread. */
+export interface ReadThreadRequest {
+  /**
+   * An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a
+   * rejection.
+   */
+  client_id?: string;
+  /** The offset of the last reply that the user has seen. */
   offset: number;
 }
 
@@ -3103,6 +3297,24 @@ export interface RoomSummary {
   settings?: RoomSettings;
 }
 
+/** RoomThread is one member's view of a message and its replies. */
+export interface RoomThread {
+  /** The latest reply, without its body. */
+  last?: RoomMessage;
+  /** The message that started the thread. Absent if `history` hides it from the user. */
+  message?: RoomMessage;
+  /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
+  offset: number;
+  /** The offset up to which the user has read the thread. Replying to a thread also reads it. */
+  read?: number;
+  /** The number of replies, including deleted ones. */
+  replies?: number;
+  /** The room ID. */
+  room: string;
+  /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. */
+  unread?: number;
+}
+
 export interface RoomUsage {
   app: string;
   /** The logical size of the retained history, as keep_bytes counts it. */
@@ -3490,6 +3702,37 @@ export interface SetContactsRequest {
   contacts: Subscription[];
 }
 
+/** SetNotificationSettingsRequest holds the parameters of SetNotificationSettings. */
+export interface SetNotificationSettingsRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /**
+   * The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and
+   * direct messages) or `none`.
+   */
+  level?: "all" | "mentions" | "none";
+  /** The daily period without push notifications. If absent, there is none. */
+  quiet_hours?: QuietHours;
+}
+
+/** SetProfileRequest holds the parameters of SetProfile. */
+export interface SetProfileRequest {
+  /**
+   * An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even
+   * if a copy of it arrives late.
+   */
+  client_id?: string;
+  /** Custom public data: a JSON object of at most 1 KiB. */
+  data?: unknown;
+  /** The display name. At most 100 characters, without control characters. */
+  name?: string;
+  /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
+  picture?: string;
+}
+
 /** SetRoomRequest holds the parameters of SetRoom. */
 export interface SetRoomRequest {
   /**
@@ -3585,6 +3828,20 @@ export interface Subscription {
   subscription: "none" | "to" | "from" | "both";
   /** The contact's user ID. */
   user: string;
+}
+
+/** ThreadsReply is one page of a room's threads. */
+export interface ThreadsReply {
+  /** The cursor to pass as `before` for the next page. Absent on the last page. */
+  next?: number;
+  /** The threads, starting with the one that has the most recent reply. */
+  threads?: RoomThread[];
+}
+
+/** ThreadsRequest holds the parameters of Threads. */
+export interface ThreadsRequest {
+  /** The pagination cursor: the next value of the previous page. */
+  before?: number;
 }
 
 /** Ticket is the entry of a user or party in a matchmaking queue. */

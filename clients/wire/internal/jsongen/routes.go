@@ -103,6 +103,9 @@ func (h *handler) omit(name string) *protogen.Field {
 func (h *handler) bindPath(path string) error {
 	for _, match := range placeholder.FindAllStringSubmatch(path, -1) {
 		shared := pathTypes[match[0]]
+		if shared == "RoomPath" && h.name == "cast" { // the only command that also works in ephemeral rooms
+			shared = "AnyRoomPath"
+		}
 		h.input += when(shared != "", shared+"\n")
 		if shared == "UserPath" {
 			h.user = "in.ID"

@@ -1,0 +1,128 @@
+// Package threads lists the threads of a room and works out what a member has not read in each. It never writes.
+//
+// A thread is a chain of replies that starts at its parent's Entry.LastReply. The index has one row for the last reply
+// of each thread, so a scan returns the threads by activity. In a direct room, a member who has replied while blocked
+// sees another last reply than their peer. Both are in the index, and each member skips the other's row.
+package threads
+
+import (
+	"math"
+	"slices"
+
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// These bound the work for one page.
+const (
+	perPage          = 25
+	repliesPerThread = 100 // examined for the unread count
+	entriesPerPage   = 500
+)
+
+// LastReplies returns the offsets under which a message's thread is in the index. It is empty if there is no thread.
+func LastReplies(parent *schema.Entry) (offsets []uint64) {
+	if parent.LastReply != 0 {
+		offsets = append(offsets, parent.LastReply)
+	}
+	for _, v := range parent.Views {
+		if v.LastReply != 0 && !slices.Contains(offsets, v.LastReply) {
+			offsets = append(offsets, v.LastReply)
+		}
+	}
+	return offsets
+}
+
+// Reader is one caller's view of the threads, for one step.
+type Reader struct {
+	history.Reader
+	Head   *schema.Head
+	Member *schema.Member // empty if the backend reads for itself
+
+	examined int // entries
+}
+
+func (r *Reader) first() uint64 { return max(r.Floor, r.Head.First) }
+
+// List returns the threads whose last reply precedes an offset, or the latest ones if that is 0. A page can exceed
+// maxBytes by one thread.
+func (r *Reader) List(before uint64, maxBytes int) *wire.ThreadsReply {
+	page, bytes, latest := &wire.ThreadsReply{}, 0, min(before-1, r.Head.Offset)
+	if latest < r.first() {
+		return page
+	}
+	cursor := before
+	for at, ref := range core.Scan[schema.ThreadRef](r.Rows, schema.ThreadRow(latest), schema.ThreadRow(r.first())) {
+		lastReply := math.MaxUint64 - at.Offset
+		if r.examined++; r.examined > 2*entriesPerPage { // the parents of many threads have expired
+			page.Next = lastReply + 1
+			break
+		}
+		if parent := r.parent(ref.Parent); parent == nil || parent.LastReply != lastReply {
+			continue
+		}
+		if len(page.Threads) == perPage || bytes >= maxBytes || bytes > 0 && r.examined >= entriesPerPage {
+			page.Next = cursor
+			break
+		}
+		t := r.Thread(ref.Parent, 0)
+		page.Threads, cursor = append(page.Threads, t), lastReply
+		bytes += history.Weight(t.Last)
+		if t.Message != nil {
+			bytes += history.Weight(t.Message)
+		}
+	}
+	return page
+}
+
+// parent returns a message with the caller's view applied, or nil unless they may read its last reply.
+func (r *Reader) parent(offset uint64) *schema.Entry {
+	if e := r.View(offset); e != nil && !r.Hidden(e) && e.LastReply >= r.first() {
+		return e
+	}
+	return nil
+}
+
+// Position returns the caller's stored read position in a thread.
+func (r *Reader) Position(parent uint64) uint64 {
+	if r.Number == 0 {
+		return 0
+	}
+	p := core.Read[schema.ThreadPosition](r.Rows, schema.PositionRow(parent, r.Number))
+	if p.CreatedAt != r.Head.CreatedAt {
+		return 0
+	}
+	return p.Read
+}
+
+// Thread returns a message's thread as if the caller had read at least up to an offset, or nil if they know no such
+// thread. Replies from before they joined count as read, and so do those before their own last reply.
+func (r *Reader) Thread(offset, read uint64) *wire.RoomThread {
+	parent := r.parent(offset)
+	if parent == nil {
+		return nil
+	}
+	t := &wire.RoomThread{
+		Room: parent.Message.Room, Offset: offset, Replies: parent.Message.Replies,
+		Last: schema.Preview(r.View(parent.LastReply).GetMessage()),
+	}
+	if offset >= r.Floor {
+		t.Message = r.Present(schema.ReadEntry(r.Rows, offset))
+	}
+	if !r.Member.IsMember() {
+		return t
+	}
+	t.Read = min(max(read, r.Position(offset), r.Member.Since, r.Member.Cleared), parent.LastReply)
+	for at, n := parent.LastReply, 0; at > t.Read && n < repliesPerThread; n++ {
+		reply := r.View(at) // retained, because it is newer than its parent
+		if r.examined++; reply.Message.From == r.User {
+			t.Read = at
+		} else if !reply.Message.Deleted {
+			t.Unread++
+		}
+		at = reply.PreviousReply
+	}
+	return t
+}

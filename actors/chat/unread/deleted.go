@@ -1,0 +1,46 @@
+package unread
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/chat/schema"
+	"muster/actors/core"
+)
+
+// Visible is Count without the messages that are deleted or have expired. It reads no row unless there are any.
+func Visible(head *schema.Head, m *schema.Member, rows core.Rows) uint64 {
+	if m.Read+1 < head.First && Count(head, m) > 0 {
+		m = proto.CloneOf(m)
+		MarkRead(head, m, rows, 0) // it skips the expired entries
+	}
+	n := Count(head, m)
+	if n == 0 || head.LastDeleted <= m.Read {
+		return n
+	}
+	from, to := schema.DeletedRow(m.Read+1), schema.DeletedRow(head.LastDeleted)
+	for at, block := range core.Scan[schema.DeletedBlock](rows, from, to) {
+		for i, position := range block.Positions {
+			offset := at.Offset*schema.DeletedBlockSize + uint64(position)
+			own := m.Number != 0 && block.Authors[i] == m.Number
+			if offset > m.Read && !own && block.CreatedAt == head.CreatedAt {
+				n -= min(n, 1)
+			}
+		}
+	}
+	return n
+}
+
+// AddDeleted adds a deleted message to its block, unless it is there already. The caller stores the block and the head.
+func AddDeleted(head *schema.Head, block *schema.DeletedBlock, offset uint64, author uint32) {
+	if block.CreatedAt != head.CreatedAt {
+		block.CreatedAt, block.Positions, block.Authors = head.CreatedAt, nil, nil
+	}
+	position := uint32(offset % schema.DeletedBlockSize)
+	if i, found := slices.BinarySearch(block.Positions, position); !found {
+		block.Positions = slices.Insert(block.Positions, i, position)
+		block.Authors = slices.Insert(block.Authors, i, author)
+	}
+	head.LastDeleted = max(head.LastDeleted, offset)
+}

@@ -1,0 +1,125 @@
+// Package profileshost runs users' profiles in a shard.
+//
+// Profiles change rarely, so the shard keeps no subscriptions: it sends each change to every edge node, and those know
+// who watches whom. Queries and changes both carry the committed row, so the last one that an edge node receives is
+// the current profile.
+//
+//	host.go    queries, changes and erasure
+//	shown.go   whose profiles a restricted token may see
+//	lookup.go  the profiles of other shards, for push notifications
+package profileshost
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/internal/chathost"
+	"muster/actors/internal/occupancyhost"
+	"muster/actors/internal/presencehost"
+	"muster/actors/kernel"
+	"muster/actors/link"
+	"muster/actors/profiles"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+)
+
+// Host runs the profiles of one shard.
+type Host struct {
+	shard     *shard.Shard
+	users     *presencehost.Host
+	occupancy *occupancyhost.Host
+	chat      *chathost.Host
+	profiles  *shard.DurableKind
+	lookups   map[core.Key]*lookup
+}
+
+// New adds profiles to a shard.
+func New(s *shard.Shard, users *presencehost.Host, occupancy *occupancyhost.Host, chat *chathost.Host) *Host {
+	h := &Host{shard: s, users: users, occupancy: occupancy, chat: chat}
+	h.profiles = shard.RegisterDurable(s, shard.DurableSpec{
+		Kind: profiles.Kind, Owner: wire.CommandSpec_PROFILE, Admit: h.admit, Finish: h.finish,
+	})
+	s.On.Start.Add(func(shard.Start, time.Time) { h.lookups = map[core.Key]*lookup{} })
+	s.On.Query.Add(h.answerQuery)
+	s.On.Message.Add(h.handleLookup)
+	s.On.Minute.Add(h.dropLookups)
+	users.On.Erased.Add(h.announceErasure)
+	return h
+}
+
+// admit lets a user remove their profile on a low disk.
+func (h *Host) admit(_ core.Key, in *kernel.Input) (link.Code, string) {
+	m := in.Command.GetProfileSet()
+	return h.shard.Storage.Admit(shard.ReserveIf(m.GetName()+m.GetPicture()+m.GetData() == ""))
+}
+
+func (h *Host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+	if !kernel.EffectsOf[profiles.Effects](&step.Out).Changed {
+		return nil
+	}
+	return func() { h.announce(step.Key) }
+}
+
+// committed returns a user's profile without the changes that are still in flight.
+func (h *Host) committed(k core.Key) *wire.Profile {
+	stored := &profiles.Stored{}
+	value, ok, err := h.shard.Storage.GetCommitted(row.DurableKey(h.profiles.Actor(k), kernel.HeadRow()))
+	if h.shard.Must(err); ok {
+		h.shard.Must(row.DecodeDurable(value, stored))
+	}
+	return stored.Of(k.User)
+}
+
+// announce sends a user's profile to all edge nodes.
+func (h *Host) announce(k core.Key) {
+	change := &link.ProfileChange{App: k.App, Profile: h.committed(k)}
+	for _, e := range h.shard.Edges() {
+		h.shard.Send(e, &link.Down{Body: &link.Down_Profile{Profile: change}})
+	}
+}
+
+// announceErasure announces a user's profile once the proposal that is being built has deleted it.
+func (h *Host) announceErasure(_ *shard.Proposal, k core.Key, _ bool, _ time.Time) {
+	if proto.Size(profiles.Read(h.profiles.Rows(k)).Profile) == 0 {
+		return
+	}
+	h.shard.Post(func(time.Time) {
+		h.shard.Storage.WhenDurable(func(err error) {
+			if err == nil { // otherwise the erasure has failed, or edge nodes ask the next leader
+				h.announce(k)
+			}
+		})
+	})
+}
+
+func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
+	switch w := q.Ask.GetWhat().(type) {
+	case *link.Ask_Profiles:
+		for _, user := range h.users.LocalUsers(q.Ask.App, w.Profiles.GetUsers()) {
+			q.Answer.Profiles = append(q.Answer.Profiles, h.committed(q.Key(user)))
+		}
+	case *link.Ask_TokenProfile:
+		if k := q.Key(w.TokenProfile.GetProfile().GetUser()); q.Holds(k, link.KindUser) {
+			h.applyToken(k, w.TokenProfile, now)
+		}
+	case *link.Ask_Shown:
+		h.queryShown(q, w.Shown, now)
+	default:
+		return false
+	}
+	return true
+}
+
+// applyToken stores the profile of a session's token, if it applies. An erasure ends the user's sessions, so a request
+// that it has overtaken brings nothing back.
+func (h *Host) applyToken(k core.Key, m *link.TokenProfile, now time.Time) {
+	if connected, inGrace := h.users.Connection(k); !connected && !inGrace {
+		return
+	}
+	if next := profiles.FromToken(now, profiles.Read(h.profiles.Rows(k)), m.Profile, m.Iat); next != nil {
+		h.profiles.Deliver(k, &shard.DurableStep{In: kernel.Input{Message: next}}, now)
+	}
+}

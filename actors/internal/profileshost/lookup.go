@@ -1,0 +1,77 @@
+package profileshost
+
+import (
+	"maps"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// A push notification names its sender, whose profile is usually in another shard. Lookups are not stored and can get
+// lost. The notification is then sent without the name, after lookupTimeout.
+const (
+	lookupTimeout = time.Second
+	lookupKept    = 5 * time.Second // so that one lookup serves all members of a room in this shard
+)
+
+// lookup is a request for a profile, and later its result.
+type lookup struct {
+	at      time.Time
+	profile *wire.Profile // nil until the answer arrives
+	waiters []func(now time.Time)
+}
+
+// Lookup returns the profile of a user of any shard, or nil if it is not available. If it has to be fetched, Lookup
+// returns until when to wait instead, in Unix ms, and calls arrived if the answer comes.
+func (h *Host) Lookup(k core.Key, arrived func(now time.Time), now time.Time) (p *wire.Profile, waitUntil int64) {
+	if h.shard.Holds(k, link.KindUser) {
+		return h.committed(k), 0
+	}
+	l := h.lookups[k]
+	if l == nil || now.Sub(l.at) >= lookupKept || h.erasedSince(k, l) {
+		l = &lookup{at: now}
+		h.lookups[k] = l
+		request := &link.ProfileLookup{Source: h.shard.ID, App: k.App, User: k.User}
+		h.route(link.ShardOf(k.App, link.KindUser, k.User), request)
+	}
+	if timeout := l.at.Add(lookupTimeout).UnixMilli(); l.profile == nil && now.UnixMilli() < timeout {
+		l.waiters = append(l.waiters, arrived)
+		return nil, timeout
+	}
+	return l.profile, 0
+}
+
+// erasedSince reports whether a lookup may hold the profile of an earlier user with the same ID.
+func (h *Host) erasedSince(k core.Key, l *lookup) bool {
+	return l.profile != nil && h.users.Erasures().Tombstones.Find(k).Covers(l.at.UnixMilli()+1)
+}
+
+func (h *Host) route(to uint32, m *link.ProfileLookup) {
+	h.shard.Route(&link.Up{Shard: to, Body: &link.Up_ProfileLookup{ProfileLookup: m}})
+}
+
+// handleLookup answers another shard's lookup, or receives the answer to one of this shard's.
+func (h *Host) handleLookup(up *link.Up, now time.Time) bool {
+	m := up.GetProfileLookup()
+	if m == nil {
+		return false
+	}
+	k := core.Key{App: m.App, User: m.User}
+	switch l := h.lookups[k]; {
+	case m.Profile == nil:
+		h.route(m.Source, &link.ProfileLookup{App: m.App, User: m.User, Profile: h.committed(k)})
+	case l != nil:
+		waiters := l.waiters
+		l.profile, l.waiters = m.Profile, nil
+		for _, arrived := range waiters {
+			arrived(now)
+		}
+	}
+	return true
+}
+
+func (h *Host) dropLookups(now time.Time) {
+	maps.DeleteFunc(h.lookups, func(_ core.Key, l *lookup) bool { return now.Sub(l.at) >= lookupKept })
+}

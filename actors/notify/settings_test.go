@@ -1,0 +1,103 @@
+package notify_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+	_ "time/tzdata"
+
+	"muster/actors/actorstest"
+	"muster/actors/chat"
+	"muster/actors/kernel"
+	. "muster/actors/notify"
+	"muster/clients/wire"
+)
+
+func (w *town) configure(user string, settings *wire.NotificationSettings, zone *time.Location) {
+	w.user(user).Settings = func() (*wire.NotificationSettings, *time.Location) { return settings, zone }
+}
+
+func TestNotificationLevels(t *testing.T) {
+	for _, c := range []struct {
+		byDefault, level string
+		plain, mention   bool
+	}{
+		{"", "default", true, true}, {"", "mentions", false, true}, {"", "none", false, false},
+		{"mentions", "default", false, true}, {"none", "default", false, false}, {"none", "all", true, true},
+	} {
+		for _, mention := range []bool{false, true} {
+			pushed := false
+			w := newTown(func(string, *wire.PushEvent) { pushed = true })
+			w.create(team, "ann", "bob")
+			w.configure("bob", &wire.NotificationSettings{Level: c.byDefault}, nil)
+			w.step(w.at(chat.ListKind, "bob"),
+				actorstest.Command("bob", fmt.Sprintf(`"conversation":{"room":%q,"level":%q}`, team, c.level)))
+			m, want := &wire.Send{}, c.plain
+			if mention {
+				m.Mentions, want = []string{"bob"}, c.mention
+			}
+			w.say(team, "ann", m)
+			if w.pass(2 * time.Second); pushed != want || !want && w.decisions("bob") != "2 dropped level" {
+				t.Errorf("%+v, mention %v: %s", c, mention, w.decisions("bob"))
+			}
+		}
+	}
+}
+
+func TestQuietHoursFollowTheUsersClock(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ start, end, now, want string }{
+		{"22:00", "07:00", "2027-01-20T20:59:00Z", "pushed away"},
+		{"22:00", "07:00", "2027-01-20T21:00:00Z", "dropped quiet"},
+		{"22:00", "07:00", "2027-01-21T05:59:00Z", "dropped quiet"},
+		{"22:00", "07:00", "2027-07-21T05:00:00Z", "pushed away"}, // summer time
+		{"12:00", "14:00", "2027-07-21T10:00:00Z", "dropped quiet"},
+		{"12:00", "14:00", "2027-07-21T12:00:00Z", "pushed away"},
+	} {
+		now, _ := time.Parse(time.RFC3339, c.now)
+		w := newTown(func(string, *wire.PushEvent) {})
+		w.now = now.UnixMilli()
+		w.create(team, "ann", "bob")
+		w.configure("bob", &wire.NotificationSettings{QuietHours: &wire.QuietHours{Start: c.start, End: c.end}}, berlin)
+		w.say(team, "ann", &wire.Send{})
+		w.pass(2 * time.Second)
+		alarm := &Teaser{Offset: 1, Class: "critical"}
+		w.outbox("bob", &Unread{Count: 1, Last: alarm, Urgent: alarm})
+		if got := w.decisions("bob"); got != "2 "+c.want+", 1 pushed away" {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}
+
+func TestPushWaitsBrieflyForTheSendersName(t *testing.T) {
+	for _, name := range []string{"Ann", ""} { // the second lookup is lost
+		var got []string
+		w := newTown(func(_ string, e *wire.PushEvent) { got = append(got, e.FromName+"/"+e.Title) })
+		w.create(team, "ann", "bob")
+		w.step(w.at(chat.RoomKind, team),
+			actorstest.Command("", `"room.set":{"document":{"public":{"title":"Lunch"}}}`))
+		var profile *wire.Profile
+		timeout := w.now + 3000
+		w.user("bob").Profile = func(string) (*wire.Profile, int64) {
+			if profile == nil && w.now < timeout {
+				return nil, timeout
+			}
+			return profile, 0
+		}
+		w.say(team, "ann", &wire.Send{})
+		if w.pass(2 * time.Second); got != nil {
+			t.Errorf("pushed %q before the answer", got)
+		}
+		if name != "" {
+			profile = &wire.Profile{Name: name}
+			w.step(w.at(NotifierKind, "bob"), &kernel.Input{Timer: true})
+		}
+		if w.pass(time.Minute); !slices.Equal(got, []string{name + "/Lunch"}) || w.decisions("bob") != "3 pushed away" {
+			t.Errorf("pushed %q; %s", got, w.decisions("bob"))
+		}
+	}
+}

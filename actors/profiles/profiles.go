@@ -1,0 +1,86 @@
+// Package profiles is the durable actor for a user's public profile. It does no I/O.
+//
+// The profile is one row in the user's shard. The backend or a permitted client replaces it with profile.set. A token
+// can also carry a profile. Tokens are presented again on every connect and outlive changes, so one applies only if it
+// is not older than the last change, and differs from the last token that applied.
+package profiles
+
+import (
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/core"
+	"muster/actors/kernel"
+	"muster/clients/wire"
+)
+
+// KindName is the name of Kind.
+const KindName = "profile"
+
+// Kind is the kind of the actor that holds a profile. Its ID is the user's. Besides commands, its host gives it the
+// result of FromToken as Input.Message. Its Output.Effects is a *Effects.
+var Kind = &kernel.Kind{
+	Name: KindName, Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &actor{user: user} },
+}
+
+// Effects is a profile's Output.Effects.
+type Effects struct {
+	Changed bool
+}
+
+// Read returns the row of a profile, which is empty if the user has never had one.
+func Read(rows core.Rows) *Stored { return core.Read[Stored](rows, kernel.HeadRow()) }
+
+// Of returns the stored profile as clients receive it.
+func (s *Stored) Of(user string) *wire.Profile {
+	p := s.GetProfile()
+	return &wire.Profile{User: user, Name: p.GetName(), Picture: p.GetPicture(), Data: p.GetData()}
+}
+
+// FromToken returns the row that a token's profile leads to, or nil if the token does not apply. issued is in Unix
+// seconds, or 0 if the token has no such claim.
+func FromToken(now time.Time, current *Stored, offered *wire.Profile, issued int64) *Stored {
+	p := &wire.Profile{Name: offered.GetName(), Picture: offered.GetPicture(), Data: offered.GetData()}
+	digest := core.Hash(p.Name + "\x00" + p.Picture + "\x00" + p.Data)
+	if issued == 0 || issued > now.Unix() {
+		issued = now.Unix()
+	}
+	if digest == current.TokenDigest || issued < current.ChangedAt {
+		return nil
+	}
+	return &Stored{Profile: p, ChangedAt: issued, TokenDigest: digest}
+}
+
+// actor holds nothing in memory, because an erasure deletes its row while it is active.
+type actor struct {
+	kernel.IdleTimer
+	user string
+}
+
+// Step implements kernel.Actor.
+func (a *actor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
+	a.Touch(now, in)
+	current := Read(rows)
+	store := func(next *Stored) {
+		out.Writes = append(out.Writes, core.Put{Row: kernel.HeadRow(), Value: next})
+		out.Effects, current = &Effects{Changed: !proto.Equal(next.Of(""), current.Of(""))}, next
+	}
+	reply := func(*kernel.DedupeRecord) kernel.Reply {
+		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_ProfileSet{ProfileSet: current.Of(a.user)}}}
+	}
+	m := in.Command.GetProfileSet()
+	switch fromToken, _ := in.Message.(*Stored); {
+	case fromToken != nil:
+		store(fromToken)
+	case m != nil:
+		out.Reply = kernel.Deduplicate(now.UnixMilli(), in, rows, &out, func(r *kernel.DedupeRecord) kernel.Reply {
+			p := &wire.Profile{Name: m.Name, Picture: m.Picture, Data: m.Data}
+			store(&Stored{Profile: p, ChangedAt: now.Unix(), TokenDigest: current.TokenDigest})
+			return reply(r)
+		}, reply)
+	case !in.Timer:
+		out.Reply = kernel.Reject(core.BadRequest, "unknown command")
+	}
+	return out
+}
