@@ -27,6 +27,12 @@ var sdkTable = []sdkSpec{
 	{name: "js", run: "node $ROOT/clients/js/conformance/main.js"},
 	{name: "react", run: "node $ROOT/clients/js/conformance/main.js --react"},
 	{name: "go", build: "go build -C $ROOT -o $TMP/adapter ./lab/conformance/adapters/go", run: "$TMP/adapter"},
+	{
+		name: "csharp",
+		build: "mcs -warnaserror -out:$TMP/adapter.exe -recurse:$ROOT/clients/csharp/Runtime/*.cs " +
+			"-recurse:$ROOT/lab/conformance/adapters/csharp/*.cs",
+		run: "mono $TMP/adapter.exe",
+	},
 }
 
 // sdk is an SDK under test. Its adapter starts with the first run that needs it.
