@@ -154,7 +154,9 @@ namespace Muster {
 			push.Conversations.ForEach(conversations.Push);
 			foreach (var room in push.Missed) Rooms.LogOf(room)?.PushesMissed();
 			foreach (var trimmed in push.Trimmed) {
-				Rooms.LogOf(trimmed.Room)?.Window?.Trim(trimmed.First);
+				var log = Rooms.LogOf(trimmed.Room);
+				log?.Window?.Trim(trimmed.First);
+				if (log?.Started == false) log.Missed(); // its first page may be older than this push
 				Rooms.ReportStale(trimmed.Room, membersAndState: false);
 				conversations.Refresh(trimmed.Room);
 			}

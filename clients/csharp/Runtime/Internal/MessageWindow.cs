@@ -215,6 +215,7 @@ namespace Muster.Internal {
 
 		void Extend(List<RoomMessage> added, ulong end) {
 			To = Math.Max(To, end);
+			added.RemoveAll(entry => entry.Offset < First); // they expired while a page was on its way
 			entries.AddRange(added);
 			changed |= added.Count > 0;
 			if (entries.Count <= capacity) return;
