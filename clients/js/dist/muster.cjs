@@ -4245,6 +4245,10 @@ var Lobbies = class {
 			if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {});
 			throw error;
 		}
+		if (!state.role && !state.lobby) throw new MusterError({
+			name: "LEFT",
+			message: "the user has joined the lobby, but has already left it again"
+		});
 		return this.#hold(state);
 	}
 	async attach(room) {

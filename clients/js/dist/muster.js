@@ -4647,6 +4647,10 @@ var Lobbies = class {
 			if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {});
 			throw error;
 		}
+		if (!state.role && !state.lobby) throw new MusterError({
+			name: "LEFT",
+			message: "the user has joined the lobby, but has already left it again"
+		});
 		return this.#hold(state);
 	}
 	/** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */

@@ -59,6 +59,8 @@ export class Lobbies<Body = unknown> {
       if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {}); // the lobby may be gone
       throw error;
     }
+    if (!state.role && !state.lobby) // the reply to a retry has the current state
+      throw new MusterError({ name: "LEFT", message: "the user has joined the lobby, but has already left it again" });
     return this.#hold(state);
   }
   /** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */

@@ -85,6 +85,14 @@ test("a join is repeated under one id, over a failover and a lost socket; FULL i
   assert.deepEqual((await refused).lobbies, [{ room: "game:c" }]);
 });
 
+test("a retried join rejects with LEFT if the user has lost the seat since", async () => {
+  const m = client();
+  const socket = await up(m);
+  const joining = settled(m.lobbies.join(ROOM));
+  await reply(socket, "room.join", { room: ROOM });
+  assert.equal(await joining, "LEFT");
+});
+
 test("each entry after the snapshot is applied once and in order, whichever are pushed", async () => {
   let { table, socket, lobby } = await seated((t) => t.comes("bob"));
   const offsets = [];
