@@ -173,6 +173,7 @@ function abortable(promise, signal) {
 const WRITES = [
 	...DEDUPLICATED,
 	"read",
+	"thread.read",
 	"scheduled",
 	"delete",
 	"append",

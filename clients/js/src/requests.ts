@@ -6,7 +6,8 @@ import { abortable, backoff, reasonOf } from "./retry.js";
 import type { Session } from "./session.js";
 import type { Fields } from "./writes.js";
 
-const WRITES = [...DEDUPLICATED, "read", "scheduled", "delete", "append", "room.end"];
+// The commands that the schema marks with `writes`, except `ack`.
+const WRITES = [...DEDUPLICATED, "read", "thread.read", "scheduled", "delete", "append", "room.end"];
 
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */
 export type Repeatable = (typeof DEDUPLICATED | typeof IDEMPOTENT)[number];

@@ -1,6 +1,7 @@
 // The methods that are generated from the schema.
 import { test } from "node:test";
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { client, pass, turn, up } from "./harness.js";
 
 const busy = { code: 110, name: "BUSY", retryable: true };
@@ -43,4 +44,18 @@ test("scheduled() fetches every page", async () => {
     socket.say({ id, scheduled: page });
   }
   assert.deepEqual((await all).map((message) => message.send.body), [1, 2]);
+});
+
+test("every command that the schema marks as a write gets an ID from the queue", async () => {
+  const schema = readFileSync(new URL("../../wire/muster.proto", import.meta.url), "utf8");
+  const writes = [...schema.matchAll(/(\w+) = \d+ \[[^{\]]*\(spec\) = \{[^}]*writes: true/g)].map(([, name]) => name);
+  assert.ok(writes.includes("send"));
+  for (const name of writes.filter((name) => name !== "ack")) {
+    const m = client();
+    const socket = await up(m);
+    const method = m.commands[name.replace(/_(.)/g, (_, letter) => letter.toUpperCase())];
+    if (!method) continue; // only for backends
+    method(name === "scheduled" ? { client_id: "a message" } : {}).catch(() => {});
+    assert.match(JSON.stringify(socket.sent.at(-1)), /"(client|change)_id":"[\da-f-]{36}"/, name);
+  }
 });
