@@ -41,6 +41,25 @@ static class Views {
 		Want.All(room.Messages.Select(m => m.Body), "1 4 3");
 	}
 
+	public static void MessagesThatExpireDuringACatchUpStayGone() {
+		var sim = new Sim().Connected();
+		var room = Open(sim, 1, 2);
+		Post(sim, 5);
+		sim.Push("'trimmed':[{'room':'a:b','first':4}]");
+		sim.Answer("history", Rooms.Page(3, 5));
+		Want.Equal(Offsets(room), "4-5");
+	}
+
+	public static void MessagesThatExpireDuringTheFirstPageAreRemoved() {
+		var sim = new Sim().Connected();
+		var room = sim.Client.Enter("a:b");
+		sim.Answer("room.enter");
+		sim.Push("'trimmed':[{'room':'a:b','first':3}]");
+		sim.Answer("history", Rooms.Page(1, 4));
+		sim.Answer("history", Rooms.Page(5, 4, ",'first':3"));
+		Want.Equal(Offsets(room), "3-4");
+	}
+
 	public static void OnlyADeletionRemovesAttachments() {
 		var sim = new Sim().Connected();
 		var room = Open(sim, 1, 1);
