@@ -61,7 +61,7 @@ func (s *sim) act() {
 	case n == 78 && user != "":
 		s.erase(user, s.rand.IntN(2) == 0)
 	case n == 79:
-		s.do(room, "", pick(s, `"room.end":{}`, `"room.set":{"settings":{"keep_ms":60000}}`))
+		s.do(room, "", "%s", pick(s, `"room.end":{}`, `"room.set":{"settings":{"keep_ms":60000}}`))
 	case n == 80:
 		s.storeDown = !s.storeDown
 	case n < 85:

@@ -137,7 +137,6 @@ func (c *Client) setAgain(id string) (*wire.Command, func(*wire.Reply) bool) {
 	}
 	claim := new(wire.Claim)
 	copySetAgain(claim, k.claim)
-	claim.ClientId = ""
 	if !k.until.IsZero() {
 		left := time.Until(k.until)
 		if left < wire.MinTTL {

@@ -21,7 +21,6 @@ func copySetAgain(to *wire.Claim, from *wire.Claim) {
 	to.Emoji = from.GetEmoji()
 	to.Activity = from.GetActivity()
 	to.Priority = from.Priority
-	to.ClientId = from.GetClientId()
 }
 
 func copyPresence(to *Presence, from *wire.Presence) {
