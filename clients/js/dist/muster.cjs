@@ -468,7 +468,8 @@ var Lobby = class extends Target {
 		this.token().then((token) => runs() && this.emit("launch", token), (error) => runs() && this.#client.error(error));
 	}
 	refused({ name }) {
-		this.over(name === "EXPIRED" ? "closed" : "gone");
+		if (name === "PERMISSION_DENIED") this.#stale = true;
+		else this.over(name === "EXPIRED" ? "closed" : "gone");
 	}
 	over(reason) {
 		if (this.left) return;
@@ -3756,6 +3757,7 @@ const LOBBY_MS = 6e5;
 const ID_AGE_MS = 3e5;
 const MINUTE_MS = 6e4;
 const DAY_MS = 864e5;
+const UNDO = ".undo";
 const OUTCOME_UNKNOWN = [
 	0,
 	110,
@@ -3785,6 +3787,9 @@ function undoOf({ method, params, local, at }, reply) {
 	if (method === "room.join" && local) return ["room.quit", { room: result.room }];
 	return method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1e3 ? ["queue.leave", { pool }] : void 0;
 }
+function retractsMessage({ key, method, cancelled }) {
+	return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
+}
 function isObsolete({ method, params, local, at, cancelled }, now) {
 	if (local && now - at > DAY_MS) return true;
 	if (cancelled) return false;
@@ -3796,10 +3801,12 @@ var DurableQueue = class extends WriteQueue {
 	#saved;
 	#shared;
 	#owner = "";
+	#nextUser;
 	#merged;
 	#finished = /* @__PURE__ */ new Set();
 	#notes = [];
 	#replacedIds = /* @__PURE__ */ new Map();
+	#posted = /* @__PURE__ */ new Map();
 	#readAt = /* @__PURE__ */ new Map();
 	#poll;
 	constructor(host, shared) {
@@ -3859,6 +3866,7 @@ var DurableQueue = class extends WriteQueue {
 		};
 		const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
 		if (method === "device" || method === "claim" && endsWithSession(params) || endsLocal) data.local = true;
+		if (this.#nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
 		params[idField(method)] = this.#currentId(firstId);
 		this.list.push(write);
 		return write;
@@ -3939,6 +3947,7 @@ var DurableQueue = class extends WriteQueue {
 		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code);
 		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
 		if (undo) this.#insertUndo(write, undo, reply.epoch);
+		if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply);
 		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
 		super.finish(write, reply, error);
 	}
@@ -3962,6 +3971,30 @@ var DurableQueue = class extends WriteQueue {
 		if (write.data.tried) this.#changed(write);
 		else this.finish(write, void 0, cancelledError());
 	}
+	cancelPosted(id = "") {
+		const [data, reply] = this.#posted.get(id) ?? [];
+		const undo = data && reply && undoOf(data, reply);
+		if (!undo) return;
+		for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
+		remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+		this.#pull();
+		const write = this.#create(undo[0], undo[1], { epoch: reply.epoch });
+		write.data.key += UNDO;
+		this.#changed(write);
+	}
+	#rememberPosted({ data, firstId }, reply) {
+		const { room, user, client_id, due } = data.params;
+		const withoutBody = {
+			...data,
+			params: {
+				room,
+				user,
+				client_id,
+				due
+			}
+		};
+		for (const id of [firstId, client_id]) remember(this.#posted, id ?? "", [withoutBody, reply]);
+	}
 	#markCancelled(write, reason) {
 		write.data.cancelled = true;
 		write.attempt = void 0;
@@ -3973,7 +4006,7 @@ var DurableQueue = class extends WriteQueue {
 		if (undo && this.user) this.addDetached(undo[0], undo[1]);
 	}
 	#insertUndo(write, [method, params], epoch) {
-		const key = `${write.data.key}.undo`;
+		const key = write.data.key + UNDO;
 		if (this.list.some((w) => w.data.key === key)) return;
 		const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : void 0 });
 		undo.data.key = key;
@@ -3981,11 +4014,13 @@ var DurableQueue = class extends WriteQueue {
 		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
 	}
 	expect(token) {
-		if (this.user) return;
+		if (this.user && !this.#nextUser) return;
 		try {
 			const utf8 = atob((token.split(".")[1] ?? "").replaceAll("-", "+").replaceAll("_", "/")).replace(/[^ -$&-~]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(2, "0")}`);
 			const { sub } = JSON.parse(decodeURIComponent(utf8));
-			if (typeof sub === "string") this.#setOwner(sub);
+			if (typeof sub !== "string") return;
+			if (this.user && this.user !== sub) this.#nextUser = "other";
+			else this.#setOwner(sub);
 		} catch {}
 	}
 	start(user) {
@@ -4003,6 +4038,13 @@ var DurableQueue = class extends WriteQueue {
 		this.pump();
 	}
 	#setOwner(user) {
+		if (this.#nextUser && this.#owner !== user) {
+			const connected = this.user;
+			this.clear(false);
+			this.user = connected;
+		}
+		this.#nextUser = void 0;
+		for (const write of this.list) write.unconfirmed = void 0;
 		if (this.#owner && this.#owner !== user) {
 			const { writes, notes } = this.#saved.read(this.#owner);
 			const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
@@ -4022,19 +4064,37 @@ var DurableQueue = class extends WriteQueue {
 		clearInterval(this.#poll);
 		this.#poll = void 0;
 		super.stop(code);
+		const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
+		this.list = this.list.filter((w) => !removed.includes(w));
+		this.#nextUser = this.#owner ? "unknown" : void 0;
+		for (const { data } of removed) this.#host.queueChanged(data);
 	}
 	clear(signedOut) {
-		const removed = [...this.list];
+		const kept = this.list.filter((w) => !signedOut && w.unconfirmed === "connecting" && w.callers.length);
+		const removed = this.list.filter((w) => !kept.includes(w));
 		if (signedOut && this.#owner) {
 			this.#saved.takeLegacy(this.#owner, "");
+			const writes = this.#saved.read(this.#owner).writes.filter(retractsMessage);
 			this.#saved.write(this.#owner, {
-				writes: [],
+				writes,
 				notes: []
 			});
 		}
+		const message = "the user has signed out, and the message may have been posted";
+		for (const write of signedOut ? removed : []) {
+			const { method, tried } = write.data;
+			if (method === "send" && tried) this.reject(write, new MusterError({
+				name: "CANCELLED",
+				message
+			}));
+		}
 		this.#owner = "";
+		this.#nextUser = void 0;
 		this.#replacedIds.clear();
+		this.#posted.clear();
+		this.list = [...removed];
 		super.clear(signedOut);
+		this.list = kept;
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
 	#pull() {
@@ -4093,7 +4153,8 @@ var DurableQueue = class extends WriteQueue {
 		const added = [];
 		for (const [i, write] of this.list.entries()) {
 			const { data } = write;
-			if (write.storage !== "new" || data.local && !this.user || writes.length >= MAX_SAVED) continue;
+			if (write.storage !== "new" || write.unconfirmed) continue;
+			if (data.local && !this.user || writes.length >= MAX_SAVED) continue;
 			data.device = this.#host.device.id;
 			const next = this.list.find((w, j) => j > i && w.storage === "saved");
 			const at = next ? writes.indexOf(next.data) : -1;
@@ -5077,6 +5138,7 @@ var FullClient = class extends Client {
 	admitted(room) {
 		if (!room.params.enter_only) this.chat.admitted(room.id);
 		loadOccupants(this, room);
+		this.lobbies.get(room.id)?.resume();
 	}
 	left(id) {
 		this.chat.left(id);
@@ -5391,6 +5453,13 @@ const place = (of) => typeof of === "string" ? { room: of } : {
 	room: "",
 	user: of.user
 };
+function rejectUnsent() {
+	return Promise.reject(new MusterError({
+		code: 102,
+		name: "UNKNOWN_TARGET",
+		message: "the message has not been sent yet: wait for its offset, or call cancel to discard it"
+	}));
+}
 const FOREVER_MS = 864e13;
 var Muster = class extends PresenceClient {
 	#client;
@@ -5458,8 +5527,10 @@ var Muster = class extends PresenceClient {
 		const { writes, chat } = this.#client;
 		chat.dropFailed(message.client_id);
 		for (const write of writes.findMessages(message.client_id)) writes.cancel(write);
+		if (message.state === "sending") writes.cancelPosted(message.client_id);
 	}
 	edit({ room, offset = 0 }, body, how = {}) {
+		if (!offset) return rejectUnsent();
 		this.#client.input.note();
 		return this.#client.write("edit", {
 			room,
@@ -5469,6 +5540,7 @@ var Muster = class extends PresenceClient {
 		});
 	}
 	delete({ room, offset = 0 }) {
+		if (!offset) return rejectUnsent();
 		return this.#client.write("delete", {
 			room,
 			offset
@@ -5486,6 +5558,7 @@ var Muster = class extends PresenceClient {
 		return sent;
 	}
 	react({ room, offset = 0 }, key, on = true) {
+		if (!offset) return rejectUnsent();
 		this.#client.input.note();
 		return this.#client.write("react", {
 			room,

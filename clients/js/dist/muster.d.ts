@@ -221,9 +221,9 @@ declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> 
     }): readonly Message<Body>[];
     /**
      * Discards a message that is still unsent or has failed. If it turns out that the server has already stored it, the
-     * client deletes it.
+     * client deletes it. Pass the message as you displayed it: its `state` may still be `sending` after the reply.
      */
-    cancel(message: Pick<Message, "room" | "user" | "client_id">): void;
+    cancel(message: Pick<Message, "room" | "user" | "client_id"> & Partial<Pick<Message, "state">>): void;
     /** Replaces the body of one of this user's messages. */
     edit({ room, offset }: Pick<Message, "room" | "offset">, body: Body, how?: Pick<wire.Edit, "preview">): Promise<wire.SendReply>;
     /** Deletes a message. Its author and the room's moderators can do this. */

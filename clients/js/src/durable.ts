@@ -19,6 +19,7 @@ const LOBBY_MS = 600_000; // after which a saved write no longer starts a game
 const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
+const UNDO = ".undo"; // the suffix of an undo's key
 const OUTCOME_UNKNOWN = [0, 110, 121, 126]; // after these errors, an earlier copy may have been applied
 
 /** @internal */
@@ -41,6 +42,8 @@ interface DurableWrite extends Write {
   adopted?: boolean;
   /** The ID that the application may have seen before it changed. */
   firstId?: string;
+  /** The client's state when it created the write without knowing the user. Such a write is not saved. */
+  unconfirmed?: "closed" | "connecting" | undefined;
 }
 
 /** Returns the name of a command's idempotency key. In `scheduled`, `client_id` names a message. */
@@ -58,6 +61,11 @@ function undoOf({ method, params, local, at }: WriteData, reply: object): [Metho
   if (method === "room.join" && local) return ["room.quit", { room: result.room }];
   const newTicket = method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1_000;
   return newTicket ? ["queue.leave", { pool }] : undefined;
+}
+
+/** Returns whether a write takes back a cancelled message. */
+function retractsMessage({ key, method, cancelled }: WriteData): boolean {
+  return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
 }
 
 /** Returns whether a write that another page has saved has lost its purpose. */
@@ -81,10 +89,12 @@ export class DurableQueue extends WriteQueue {
   #saved: SavedWrites;
   #shared: boolean;
   #owner = ""; // whose queue is in use. Before the first connection, it is a guess from the token.
+  #nextUser: "unknown" | "other" | undefined; // set from a close until a token or the server confirms a user
   #merged: Saved | undefined; // the contents of the storage that `list` already reflects
   #finished = new Set<WriteData["key"]>(); // keys, in case the storage fails to forget them
   #notes: Note[] = []; // not saved yet
   #replacedIds = new Map<string, string>(); // the server has rejected the key for good, so a retry uses the value
+  #posted = new Map<string, [WriteData, wire.SendReply]>(); // recent messages, by ID
   #readAt = new Map<string, number>();
   #poll: ReturnType<typeof setInterval> | undefined;
 
@@ -135,6 +145,7 @@ export class DurableQueue extends WriteQueue {
     const write: DurableWrite = { data, callers: [], failures: 0, unreadable: 0, storage: "new", firstId };
     const endsLocal = method === "claim.end" && this.list.some((w) => w.data.local && w.data.params.id === params.id);
     if (method === "device" || (method === "claim" && endsWithSession(params)) || endsLocal) data.local = true;
+    if (this.#nextUser) write.unconfirmed = this.#host.session.begun ? "connecting" : "closed";
     params[idField(method)] = this.#currentId(firstId);
     this.list.push(write);
     return write;
@@ -227,6 +238,7 @@ export class DurableQueue extends WriteQueue {
     if (undo || (rejected && (data.cancelled || data.method === "send")))
       remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
     if (undo) this.#insertUndo(write, undo, (reply as wire.SendReply).epoch);
+    if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply as wire.SendReply);
     this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : undefined);
     super.finish(write, reply, error);
   }
@@ -250,6 +262,23 @@ export class DurableQueue extends WriteQueue {
     if (write.data.tried) this.#changed(write); // the next attempt asks the server to reject it
     else this.finish(write, undefined, cancelledError());
   }
+  /** Deletes a message whose reply arrived just before the application cancelled it. */
+  cancelPosted(id = ""): void {
+    const [data, reply] = this.#posted.get(id) ?? [];
+    const undo = data && reply && undoOf(data, reply);
+    if (!undo) return;
+    for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
+    remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
+    this.#pull();
+    const write = this.#create(undo[0], undo[1], { epoch: reply.epoch });
+    write.data.key += UNDO;
+    this.#changed(write);
+  }
+  #rememberPosted({ data, firstId }: DurableWrite, reply: wire.SendReply): void {
+    const { room, user, client_id, due } = data.params;
+    const withoutBody = { ...data, params: { room, user, client_id, due } };
+    for (const id of [firstId, client_id]) remember(this.#posted, id ?? "", [withoutBody, reply]);
+  }
   #markCancelled(write: Write, reason: MusterError): void {
     write.data.cancelled = true;
     write.attempt = undefined;
@@ -262,7 +291,7 @@ export class DurableQueue extends WriteQueue {
   }
   /** Puts the undo in the place of the write. Its key is the same in all tabs. */
   #insertUndo(write: Write, [method, params]: [Method, Fields], epoch: string | undefined): void {
-    const key = `${write.data.key}.undo`;
+    const key = write.data.key + UNDO;
     if (this.list.some((w) => w.data.key === key)) return;
     const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : undefined });
     undo.data.key = key;
@@ -274,12 +303,14 @@ export class DurableQueue extends WriteQueue {
 
   /** Guesses the user from a token, so that writes are saved and restored even before the first connection. */
   expect(token: string): void {
-    if (this.user) return;
+    if (this.user && !this.#nextUser) return;
     try {
       const payload = atob((token.split(".")[1] ?? "").replaceAll("-", "+").replaceAll("_", "/"));
       const utf8 = payload.replace(/[^ -$&-~]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(2, "0")}`);
       const { sub } = JSON.parse(decodeURIComponent(utf8));
-      if (typeof sub === "string") this.#setOwner(sub);
+      if (typeof sub !== "string") return;
+      if (this.user && this.user !== sub) this.#nextUser = "other";
+      else this.#setOwner(sub);
     } catch {
       // The token is opaque to the client, so the writes stay in memory until the server names the user.
     }
@@ -295,6 +326,13 @@ export class DurableQueue extends WriteQueue {
     this.pump();
   }
   #setOwner(user: string): void {
+    if (this.#nextUser && this.#owner !== user) {
+      const connected = this.user;
+      this.clear(false); // the previous user never connected, and their writes stay in their storage
+      this.user = connected;
+    }
+    this.#nextUser = undefined;
+    for (const write of this.list) write.unconfirmed = undefined;
     if (this.#owner && this.#owner !== user) { // the guess was wrong: take this page's writes to the right queue
       const { writes, notes } = this.#saved.read(this.#owner);
       const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
@@ -311,16 +349,36 @@ export class DurableQueue extends WriteQueue {
     clearInterval(this.#poll);
     this.#poll = undefined;
     super.stop(code);
+    // These are the writes of a user who never connected, and the owner may be the next to connect.
+    const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
+    this.list = this.list.filter((w) => !removed.includes(w));
+    this.#nextUser = this.#owner ? "unknown" : undefined;
+    for (const { data } of removed) this.#host.queueChanged(data);
   }
+  /**
+   * What the application wrote after calling `connect` is for the user who connects, so it stays. A write from while
+   * the client was closed could be either user's, so it fails.
+   */
   override clear(signedOut: boolean): void {
-    const removed = [...this.list];
+    const kept = this.list.filter((w) => !signedOut && w.unconfirmed === "connecting" && w.callers.length);
+    const removed = this.list.filter((w) => !kept.includes(w));
     if (signedOut && this.#owner) {
       this.#saved.takeLegacy(this.#owner, "");
-      this.#saved.write(this.#owner, { writes: [], notes: [] });
+      const writes = this.#saved.read(this.#owner).writes.filter(retractsMessage);
+      this.#saved.write(this.#owner, { writes, notes: [] });
+    }
+    const message = "the user has signed out, and the message may have been posted";
+    for (const write of signedOut ? removed : []) {
+      const { method, tried } = write.data;
+      if (method === "send" && tried) this.reject(write, new MusterError({ name: "CANCELLED", message }));
     }
     this.#owner = "";
+    this.#nextUser = undefined;
     this.#replacedIds.clear();
+    this.#posted.clear();
+    this.list = [...removed];
     super.clear(signedOut);
+    this.list = kept;
     for (const { data } of removed) this.#host.queueChanged(data);
   }
 
@@ -386,7 +444,8 @@ export class DurableQueue extends WriteQueue {
     const added: DurableWrite[] = [];
     for (const [i, write] of this.list.entries()) {
       const { data } = write;
-      if (write.storage !== "new" || (data.local && !this.user) || writes.length >= MAX_SAVED) continue;
+      if (write.storage !== "new" || write.unconfirmed) continue;
+      if ((data.local && !this.user) || writes.length >= MAX_SAVED) continue;
       data.device = this.#host.device.id;
       const next = this.list.find((w, j) => j > i && w.storage === "saved");
       const at = next ? writes.indexOf(next.data) : -1;

@@ -103,6 +103,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Hos
   admitted(room: Room): void {
     if (!room.params.enter_only) this.chat.admitted(room.id);
     loadOccupants(this, room);
+    this.lobbies.get(room.id)?.resume();
   }
   left(id: string): void {
     this.chat.left(id);

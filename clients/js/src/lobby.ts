@@ -190,7 +190,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   checkEpoch(epoch: string): void {
     if (epoch !== this.state.epoch) this.refresh();
   }
-  /** @internal Fetches the snapshot that a closed client could not. */
+  /** @internal Fetches the snapshot that a closed client, or one with a restricted token, could not. */
   resume(): void {
     if (this.#stale) this.refresh();
   }
@@ -241,7 +241,9 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
 
   /** @internal The server does not show it to this user any more. */
   refused({ name }: MusterError): void {
-    this.over(name === "EXPIRED" ? "closed" : "gone");
+    // This error is about the token. The seat may still exist, and a later token may show it again.
+    if (name === "PERMISSION_DENIED") this.#stale = true;
+    else this.over(name === "EXPIRED" ? "closed" : "gone");
   }
   /** @internal */
   over(reason: string): void {

@@ -1,7 +1,7 @@
 import type { Commands } from "./commands.js";
 import type { Answer, Params } from "./conn.js";
 import type { Conversation } from "./conversations.js";
-import type { MusterError } from "./error.js";
+import { MusterError } from "./error.js";
 import type { MusterEvents } from "./events.js";
 import { FullClient } from "./fullclient.js";
 import type { Lobbies } from "./lobbies.js";
@@ -21,6 +21,12 @@ import type * as wire from "./wire.js";
 
 /** Converts the argument that names a room, or the direct room with a user. */
 const place = (of: string | { user: string }) => (typeof of === "string" ? { room: of } : { room: "", user: of.user });
+
+/** Rejects a command about a message that has no offset. */
+function rejectUnsent(): Promise<never> {
+  const message = "the message has not been sent yet: wait for its offset, or call cancel to discard it";
+  return Promise.reject(new MusterError({ code: 102, name: "UNKNOWN_TARGET", message }));
+}
 
 const FOREVER_MS = 8.64e15; // the last time that a Date can be
 
@@ -131,12 +137,13 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   }
   /**
    * Discards a message that is still unsent or has failed. If it turns out that the server has already stored it, the
-   * client deletes it.
+   * client deletes it. Pass the message as you displayed it: its `state` may still be `sending` after the reply.
    */
-  cancel(message: Pick<Message, "room" | "user" | "client_id">): void {
+  cancel(message: Pick<Message, "room" | "user" | "client_id"> & Partial<Pick<Message, "state">>): void {
     const { writes, chat } = this.#client;
     chat.dropFailed(message.client_id);
     for (const write of writes.findMessages(message.client_id)) writes.cancel(write);
+    if (message.state === "sending") writes.cancelPosted(message.client_id);
   }
   /** Replaces the body of one of this user's messages. */
   edit(
@@ -144,11 +151,13 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     body: Body,
     how: Pick<wire.Edit, "preview"> = {},
   ): Promise<wire.SendReply> {
+    if (!offset) return rejectUnsent();
     this.#client.input.note();
     return this.#client.write("edit", { room, offset, body, ...how });
   }
   /** Deletes a message. Its author and the room's moderators can do this. */
   delete({ room, offset = 0 }: Pick<Message, "room" | "offset">): Promise<wire.SendReply> {
+    if (!offset) return rejectUnsent();
     return this.#client.write("delete", { room, offset });
   }
   /** Streams a message, such as an AI response, by appending each chunk to its `text`. Resolves when it has ended. */
@@ -164,6 +173,7 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   }
   /** Adds a reaction, such as an emoji, to a message. Pass `false` to remove it. */
   react({ room, offset = 0 }: Pick<Message, "room" | "offset">, key: string, on = true): Promise<wire.Reacted> {
+    if (!offset) return rejectUnsent();
     this.#client.input.note();
     return this.#client.write("react", { room, offset, key, end: !on });
   }

@@ -171,6 +171,22 @@ test("commands keep their order and their term while they are repeated", async (
   assert.equal(asked(socket, "room.remove")[0].term, 7);
 });
 
+test("a lobby outlasts a token that does not allow it, and then loads its state again", async () => {
+  const { table, socket, lobby, told } = await seated();
+  const denied = { code: 103, name: "PERMISSION_DENIED" };
+  socket.say({ push: { expelled: [ROOM] } });
+  await reply(socket, "room.enter", denied);
+  table.comes("bob");
+  await pass(500);
+  await reply(socket, "room.enter", entered.rooms[0]);
+  assert.deepEqual(told, []);
+  await reply(socket, "room.get", table.state);
+  assert.equal(users(lobby), "alice,bob");
+  socket.say(table.add({ reload: { from: 1, to: 1 } }));
+  await reply(socket, "room.get", denied);
+  assert.deepEqual([lobby.left, socket.of("room.get").length], [undefined, 2]);
+});
+
 for (const [reason, end] of Object.entries({
   banned: ({ table, socket }) => {
     table.comes("bob"); // missed, and not to be read any more

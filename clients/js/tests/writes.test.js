@@ -234,3 +234,114 @@ test("signing out first sends the changes to the user that still wait", async ()
   m.bye();
   assert.deepEqual(methods(s), ["history", "status", "device", "bye"]);
 });
+
+/** Returns a client that Alice has closed with an unsent message. Its next token is for `next.user`. */
+async function closedByAlice(tokenOf = jwt) {
+  const [storage, next] = [new Store(), { user: "alice" }];
+  const m = client({ storage, token: () => tokenOf(next.user) });
+  (await up(m)).break();
+  void outcome(m.send(ROOM, "old"));
+  m.close();
+  /** Connects as a user, and returns what the client posts. */
+  const postedAs = async (user) => {
+    next.user = user;
+    const hall = new Hall();
+    await hall.answer(await up(m, { user }));
+    m.close();
+    return hall.entries.map((e) => e.body);
+  };
+  const saved = () => JSON.parse(storage.getItem("muster.writes.alice")).writes.map((w) => w.params.body);
+  return { m, next, postedAs, saved };
+}
+
+for (const [kind, tokenOf] of [["JWT", jwt], ["opaque token", () => "t"]]) {
+  test(`a message that is sent while the next user connects belongs to them: ${kind}`, async () => {
+    const { m, next, postedAs, saved } = await closedByAlice(tokenOf);
+    const whileClosed = outcome(m.send(ROOM, "by either"));
+    next.user = "bob";
+    m.connect().catch(() => {});
+    const sent = outcome(m.send(ROOM, "by bob"));
+    await turn();
+    assert.deepEqual(saved(), ["old"]);
+    assert.deepEqual([await postedAs("bob"), await postedAs("alice")], [["by bob"], ["old"]]);
+    assert.deepEqual([await sent, await whileClosed], ["applied", "CLOSED"]);
+  });
+}
+
+test("messages after a close are saved once the token names the same user", async () => {
+  const { m, postedAs, saved } = await closedByAlice();
+  void outcome(m.send(ROOM, "new"));
+  m.connect().catch(() => {});
+  await turn();
+  assert.deepEqual([saved(), await postedAs("alice")], [["old", "new"], ["old", "new"]]);
+});
+
+test("the message of a user who never got connected is not sent as the previous user", async () => {
+  const { m, next, postedAs } = await closedByAlice();
+  next.user = "bob";
+  m.connect().catch(() => {});
+  void outcome(m.send(ROOM, "by bob"));
+  await turn();
+  m.close();
+  assert.deepEqual(await postedAs("alice"), ["old"]);
+});
+
+test("the message of a user who never got connected is not sent as the next user", async () => {
+  let user = "alice";
+  const m = client({ token: () => jwt(user) });
+  m.connect().catch(() => {});
+  await turn();
+  void outcome(m.send(ROOM, 1));
+  m.close();
+  user = "bob";
+  assert.deepEqual(methods(await up(m, { user })), []);
+  m.close();
+  user = "alice";
+  assert.deepEqual(methods(await up(m, { user })), ["send"]);
+});
+
+test("signing out keeps the withdrawal of a message, and then its deletion, for that user", async () => {
+  const m = client();
+  const first = await up(m, NEW);
+  for (const body of [1, 2]) void outcome(m.send(ROOM, body));
+  first.break();
+  m.cancel(m.messages(ROOM)[0]);
+  m.bye();
+  const second = await up(m, NEW);
+  await answer(second, { offset: 7, at: 1 });
+  m.bye();
+  assert.deepEqual(methods(second), ["cancel send", "delete", "bye"]);
+  assert.deepEqual(methods(await up(m, NEW)), ["delete"]);
+});
+
+test("signing out reports which messages may have been posted", async () => {
+  const m = client();
+  await up(m);
+  const errors = [1, 2].map((body) => m.send(ROOM, body).catch((e) => [e.name, /may have been/.test(e.message)]));
+  m.bye();
+  assert.deepEqual(await Promise.all(errors), [["CANCELLED", true], ["CANCELLED", false]]);
+});
+
+test("an unsent message can't be edited, deleted or reacted to", async () => {
+  const m = client();
+  await up(m);
+  void outcome(m.send(ROOM, 1));
+  const [unsent] = m.messages(ROOM);
+  const errors = [];
+  for (const call of [m.edit(unsent, 2), m.delete(unsent), m.react(unsent, "a")]) call.catch((e) => errors.push(e));
+  await turn();
+  assert.deepEqual(errors.map((e) => [e.name, /cancel/.test(e.message)]), Array(3).fill(["UNKNOWN_TARGET", true]));
+});
+
+test("a message that is cancelled just after its reply is deleted once, unless it was shown as sent", async () => {
+  const m = client();
+  const s = await up(m, NEW);
+  void outcome(m.send(ROOM, 1));
+  const [shown] = m.messages(ROOM);
+  await answer(s, { offset: 7, at: 1, epoch: "a" });
+  m.cancel({ ...shown, state: "sent" });
+  assert.deepEqual(methods(s), ["send"]);
+  for (const _ of [1, 2]) m.cancel(shown);
+  await answer(s);
+  assert.deepEqual(s.of("delete").map((c) => [withoutId(c.delete), c.epoch]), [[{ room: ROOM, offset: 7 }, "a"]]);
+});
