@@ -74,8 +74,11 @@ PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobb
 # The race detector slows tests down tenfold, so it skips these, and they run without it.
 # Simulators that run in a single goroutine:
 SIMULATORS := ^Test(Sim|Sim(Failover|Deposed|TurnsRed)|(Injected)?Bugs|(Table)?Histories|OutboxModel)$$
-# Tests that repeat a simulator with injected bugs, or that idle through hours of virtual time:
-REPETITIVE := ^Test((Several|Injected)Bugs|EndedRoomLeavesNothing|HidingIsAGoodbye)$$
+# Tests that repeat a simulator with injected bugs:
+REPETITIVE := ^Test(Several|Injected)Bugs$$
+# Tests that idle through an hour or more of virtual time:
+IDLE := ^Test(EndedRoomLeavesNothing|HidingIsAGoodbye|ShardTime|StoredAhead|OldestID|SilentRoomIsTrimmed)$$
+IDLE := $(IDLE)|^Test(ReportsExpireAndFreeTheirQuota|DeletedMessageLeavesNoPreview|StatusEndsInvisibleAndIdle)$$
 # Tests that reopen a copy of the store hundreds of times:
 EXHAUSTIVE := ^Test(Crash|DamagedFiles)$$
 # By default, each test binary with the race detector sleeps for a second before it exits.
@@ -98,7 +101,7 @@ integration: packages $(RUNNER) $(MODULES) $(CONSOLE) $(PUSHER)
 	$(call gotest,node) -parallel 6 ./node
 	$(call gotest,integration) -p 3 -parallel 6 $(call except,./...,$(FAST) ./node ./lab/e2e/... ./lab/model ./lab/conformance) $(PURE)
 	$(call gotest,seeds) -run 'Sim$$' ./actors ./edge ./clients/go
-	$(RACE) $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)' \
+	$(RACE) $(call gotest,race-actors) -race -short -cpu 1 -skip '$(REPETITIVE)|$(IDLE)' \
 	  $(call except,./actors/... ./edge/... ./clients/...,$(PURE))
 	$(RACE) $(call gotest,race-cluster) -race -short -p 3 -parallel 6 -skip '$(SIMULATORS)|$(EXHAUSTIVE)' \
 	  ./persistence/... ./cluster/... ./actors/presence
