@@ -51,6 +51,9 @@ func TestOpenAPIListsEveryRoute(t *testing.T) {
 		if strings.HasPrefix(path, "/v1/openapi.") {
 			continue // the document itself
 		}
+		if path == "/v1/files/" {
+			continue // signed URLs, which callers receive from upload and download and never build
+		}
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
 			url := "http://" + s.APIAddr().String() + strings.NewReplacer("{", "", "}", "").Replace(path)
 			r, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader("{}"))
