@@ -137,6 +137,7 @@ func (c *Client) setAgain(id string) (*wire.Command, func(*wire.Reply) bool) {
 	}
 	claim := new(wire.Claim)
 	copySetAgain(claim, k.claim)
+	claim.ClientId = "" // the server would take the original ID for a retry
 	if !k.until.IsZero() {
 		left := time.Until(k.until)
 		if left < wire.MinTTL {
