@@ -18,6 +18,7 @@ SLOW   ?= 10s
 HISTORY_MB ?= 5000
 MODEL  ?= 1h
 CONFORMANCE ?= 30m
+RELEASE ?= adc6776
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
@@ -27,7 +28,7 @@ CONSOLE := edge/console/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
-.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model conformance kill chaos history fuzz bench peer colyseus realtime soak lint proto docs defects packages ci clean
+.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model conformance kill chaos history fuzz bench peer colyseus release-binary realtime soak lint proto docs defects packages ci clean
 .PHONY: foreground background prepare programs binaries compile-ahead test-pure test-units test-node test-services test-js test-race test-e2e test-rollout test-packages
 
 ## demo: one node, embedded storage, the demo page; prints its address
@@ -253,6 +254,11 @@ bench: build
 ## peer: builds Centrifugo, which `muster bench peer` measures beside Muster
 peer:
 	GOBIN=$(CURDIR)/bin $(GO) install $(PEER)
+
+## release-binary: builds the commit RELEASE, which `muster bench release` compares with this one
+release-binary:
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $(RELEASE) | tar -x -C "$$dir" && \
+	  $(GO) build -C "$$dir" -buildvcs=false -o $(CURDIR)/bin/muster-release ./cmd/muster
 
 ## colyseus: installs Colyseus, which `muster bench lobby` measures beside Muster; needs Node 22
 colyseus:

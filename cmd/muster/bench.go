@@ -36,6 +36,7 @@ Scenarios:
   match    waits, team balance and CPU of matchmaking, simulated in virtual time without a server
   abuse    one account sends every command at its highest rate and size, beside ordinary users
   search   latency of message search in a million messages, and the CPU and disk that its index adds
+  release  CPU, compared with an earlier release (run "make release-binary" first)
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
@@ -76,8 +77,12 @@ func benchCommand() *cobra.Command {
 	f.DurationVar(&opt.Duration, "duration", 0, "length of each measured run (default depends on the scenario)")
 	f.BoolVar(&opt.Half, "half", false, "watch, churn: run at half of the server's maximum rate")
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
-	f.StringVar(&opt.Part, "part", "", "run only one part. room: large, paced, small, connect, pages;\n"+
-		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; search: cost, latency")
+	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
+		"room: large, paced, small, connect, pages; search: cost, latency; release: model, replicated, reconnect;\n"+
+		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers")
+	f.IntVar(&opt.Rounds, "rounds", 5, "rounds of a comparison, whose result is their median")
+	f.StringVar(&opt.Release, "release", "",
+		"path to an earlier build of muster (default: muster-release in this program's directory)")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
 		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")

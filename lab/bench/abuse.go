@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -76,7 +75,7 @@ func (r *runner) abuseOnce(res *Result, methods []string) error {
 	if err != nil {
 		return err
 	}
-	if err := users.post("/v1/purge", ""); err != nil { // the store's first flush allocates megabytes, once
+	if err := t.post("/v1/purge", ""); err != nil { // the store's first flush allocates megabytes, once
 		return err
 	}
 	slice, alone, attacked := r.duration(time.Minute)/abuseSlices, newTimes(), newTimes()
@@ -188,21 +187,8 @@ func (b *bystanders) connect() error {
 	return b.each("creating lobbies", 10*len(b.users), func(i int) error {
 		const lobby = `{"room":"%s:%d","settings":{"lobby":{"listed":true,"empty_ms":86400000}},` +
 			`"document":{"public":{"mode":"m%d"}}}`
-		return b.post("/v1/rooms", fmt.Sprintf(lobby, lobbyKind, i, i%10))
+		return b.t.post("/v1/rooms", fmt.Sprintf(lobby, lobbyKind, i, i%10))
 	})
-}
-
-// post sends a request as the backend, and repeats it if the server is busy.
-func (b *bystanders) post(path, body string) error {
-	for deadline := time.Now().Add(lobbyPatience); ; {
-		reply, err := b.t.ask(http.MethodPost, path, body)
-		if err == nil {
-			return reply.Close()
-		}
-		if time.Now().After(deadline) || !b.sleep(100*time.Millisecond) {
-			return err
-		}
-	}
 }
 
 func (b *bystanders) connectAbuser() (*abuse.Account, error) {
@@ -251,7 +237,7 @@ func (b *bystanders) checkReachable() error {
 		_, err := b.users[5].Commands().Send(ctx, &wire.Send{User: userName(1), ClientId: clientID(), Body: "1"})
 		return err
 	})
-	err := b.post("/v1/rooms", fmt.Sprintf(`{"room":"chat:last","members":[%q]}`, userName(1)))
+	err := b.t.post("/v1/rooms", fmt.Sprintf(`{"room":"chat:last","members":[%q]}`, userName(1)))
 	b.try(func(ctx context.Context) error {
 		_, err := b.users[0].Send(ctx, "chat:last", 1)
 		return err

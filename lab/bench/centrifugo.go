@@ -38,15 +38,8 @@ const peerConfig = `{
 
 // centrifugo starts the peer on the first core and waits until it answers.
 func (r *runner) centrifugo() (*target, error) {
-	exe := r.opt.Peer
-	if exe == "" {
-		self, err := os.Executable()
-		if err != nil {
-			return nil, err
-		}
-		exe = filepath.Join(filepath.Dir(self), "centrifugo")
-	}
-	if _, err := os.Stat(exe); err != nil {
+	exe, err := findProgram(r.opt.Peer, "centrifugo")
+	if err != nil {
 		return nil, fmt.Errorf("%w: run `make peer` to build Centrifugo, or give its path with --peer", err)
 	}
 	port, err := freePort()
@@ -68,6 +61,19 @@ func (r *runner) centrifugo() (*target, error) {
 	}
 	t.peer, t.path = true, "/connection/websocket"
 	return t, t.answers(port, 15*time.Second)
+}
+
+// findProgram returns the given path or, if that is empty, the file with a name in this program's directory.
+func findProgram(path, name string) (string, error) {
+	if path == "" {
+		self, err := os.Executable()
+		if err != nil {
+			return "", err
+		}
+		path = filepath.Join(filepath.Dir(self), name)
+	}
+	_, err := os.Stat(path)
+	return path, err
 }
 
 // answers waits until a server without a ready line tells its metrics; one that does not is ended.

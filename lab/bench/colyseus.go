@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -31,33 +30,34 @@ type rival interface {
 
 type sayer func(ctx context.Context, text string) error
 
-// colyseus has Muster and Colyseus seat as many players and tell them as many changes, by turns: A/B/B/A.
+// colyseus has Muster and Colyseus seat as many players and tell them as many changes, by turns.
 func (r *runner) colyseus() error {
 	names := [2]string{"muster", "colyseus"}
 	units := []string{"join", "idle_player_second", "change"}
 	tables := r.scaled(5000 / 4)
 	res := newResult("lobby", fmt.Sprintf("%d players in lobbies of 4, compared with Colyseus", 4*tables))
-	var used [2][3]float64 // µs for each unit
-	for _, i := range []int{1, 0, 0, 1} {
+	var used [3]comparison // for each unit
+	for _, i := range r.turnOrder() {
 		turn, err := r.rivalTurn(i == 1, tables)
 		if err != nil {
 			return r.done(res, fmt.Errorf("%s: %w", names[i], err))
 		}
 		for u := range units {
-			used[i][u] += turn[u] / 2
+			used[u][i] = append(used[u][i], turn[u])
 		}
 	}
 	for u, unit := range units {
 		for i, name := range names {
-			res.set(name+"_cpu_per_"+unit+"_µs", used[i][u])
+			res.set(name+"_cpu_per_"+unit+"_µs", used[u].total(i).microsEach())
 		}
+		used[u].putRatio(res, unit+"_muster_times_colyseus", 1)
 	}
 	return r.done(res, nil)
 }
 
-// rivalTurn is the CPU in µs that a new server takes for a join, for a second of a player who does nothing, and for a
+// rivalTurn is the CPU that a new server takes for a join, for a second of a player who does nothing, and for a
 // change. Joins and changes come at a fixed rate, and include what the server uses anyway meanwhile.
-func (r *runner) rivalTurn(colyseus bool, tables int) (used [3]float64, err error) {
+func (r *runner) rivalTurn(colyseus bool, tables int) (used [3]sample, err error) {
 	start := func() (*target, error) { return r.server() }
 	if colyseus {
 		start = r.startColyseus
@@ -92,9 +92,8 @@ func (r *runner) rivalTurn(colyseus bool, tables int) (used [3]float64, err erro
 	if err = cmp.Or(err1, err2, err3); err == nil && heard.Load() != int64(4*n) {
 		err = fmt.Errorf("%d changes produced %d deliveries", n, heard.Load())
 	}
-	each := func(c cost, n float64) float64 { return float64(c.cpu.Microseconds()) / n }
 	all := float64(len(players))
-	return [3]float64{each(joins, all), each(idle, all*idle.wall.Seconds()), each(changes, float64(n))}, err
+	return [3]sample{{joins, all}, {idle, all * idle.wall.Seconds()}, {changes, float64(n)}}, err
 }
 
 // mark begins the text of a change.
@@ -136,12 +135,8 @@ func (m musterRival) sit(ctx context.Context, id string, heard func([]byte)) (st
 
 // startColyseus runs the server of colyseus.mjs on the first core.
 func (r *runner) startColyseus() (*target, error) {
-	self, err := os.Executable()
+	script, err := findProgram("", filepath.Join("colyseus", "colyseus.mjs"))
 	if err != nil {
-		return nil, err
-	}
-	script := filepath.Join(filepath.Dir(self), "colyseus", "colyseus.mjs")
-	if _, err := os.Stat(script); err != nil {
 		return nil, fmt.Errorf("%w: run `make colyseus` to install Colyseus", err)
 	}
 	port, err := freePort()

@@ -30,20 +30,40 @@ func (r *runner) alone(name string, users int, run func(*fleet, *Result) error, 
 	return r.done(res, run(f, res))
 }
 
-// roomConnects measures what 50 conversations add to a connect, by turns. Each room has ten members and a message.
-func (r *runner) roomConnects() error {
-	const users, each, size = 1000, 50, 10
-	return r.alone("connect with 50 conversations", users, func(f *fleet, res *Result) error {
-		for room := range users * each / size {
-			r.bar.Show("creating rooms", float64(room), users*each/size)
-			if err := errors.Join(
-				f.t.makeRoom(room, size, func(i int) int { return (room + i*97) % users }),
-				f.t.post(fmt.Sprintf("/v1/rooms/bench:%d/messages", room), `{"body":1,"preview":"see you at noon"}`),
-			); err != nil {
-				return err
-			}
+// Each of conversationUsers is in conversationsEach rooms, which have conversationSize members.
+const (
+	conversationUsers = 1000
+	conversationsEach = 50
+	conversationSize  = 10
+	conversationRooms = conversationUsers * conversationsEach / conversationSize
+)
+
+// createConversations creates the rooms with one message each, and waits until none of them is active any more.
+func (r *runner) createConversations(fleets ...*fleet) error {
+	for _, f := range fleets {
+		err := r.newHall(f.t).each("creating rooms", conversationRooms, func(room int) error {
+			member := func(i int) int { return (room + i*97) % conversationUsers }
+			return errors.Join(f.t.makeRoom(room, conversationSize, member), f.t.postMessage(room))
+		})
+		if err != nil {
+			return err
 		}
-		f.e.until(12*time.Second, func() bool { return false }) // until no room has an activation
+	}
+	fleets[0].e.idle(12 * time.Second)
+	return nil
+}
+
+func (t *target) postMessage(room int) error {
+	return t.post(fmt.Sprintf("/v1/rooms/bench:%d/messages", room), `{"body":1,"preview":"see you at noon"}`)
+}
+
+// roomConnects measures what 50 conversations add to a connect, by turns.
+func (r *runner) roomConnects() error {
+	const users, each = conversationUsers, conversationsEach
+	return r.alone("connect with 50 conversations", users, func(f *fleet, res *Result) error {
+		if err := r.createConversations(f); err != nil {
+			return err
+		}
 		cpu := map[int]time.Duration{}
 		for _, conversations := range []int{0, each, each, 0, 0, each, each, 0} {
 			c, err := r.connectAll(f, conversations)

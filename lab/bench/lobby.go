@@ -5,12 +5,10 @@ package bench
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"runtime/debug"
 	"slices"
-	"strings"
 
 	"muster/lab/metrics"
 )
@@ -45,26 +43,15 @@ const fullLoad = 20_000
 
 // lobby measures lobbies.
 func (r *runner) lobby() error {
-	if r.opt.URL != "" {
-		return errors.New("lobby starts its own servers and does not accept --url")
+	var parts []part
+	for _, p := range lobbyParts {
+		parts = append(parts, part{p.name, func() error { return r.runPart(p) }})
 	}
-	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC))
-	var names []string
-	for _, part := range lobbyParts {
-		if names = append(names, part.name); r.opt.Part != "" && r.opt.Part != part.name {
-			continue
-		}
-		if err := r.runPart(part); err != nil {
-			return err
-		}
-	}
-	if len(r.results) == 0 {
-		return fmt.Errorf("lobby: --part must be one of %s", strings.Join(names, ", "))
-	}
-	return nil
+	return r.runParts(parts...)
 }
 
 func (r *runner) runPart(part lobbyPart) error {
+	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC))
 	given := r.opt
 	defer func() { r.opt = given }()
 	r.opt.Conns, r.opt.Serve = r.conns(part.conns), slices.Concat(lobbyFlags, given.Serve)
@@ -84,22 +71,29 @@ func (r *runner) lobbyEdges() int { return cmp.Or(r.opt.Edges, 2) }
 
 // inCluster runs a part on new processes. They have all processors: what is measured is how long players wait, and on
 // one processor that is how long five servers wait for each other.
-func (r *runner) inCluster(part func(*hall) error) (err error) {
+func (r *runner) inCluster(part func(*hall) error) error {
+	return r.withProcesses(cmp.Or(r.opt.Cores, 3), r.lobbyEdges(), func(p *processes) error {
+		h := r.newHall(p.target())
+		defer h.close()
+		h.procs = p
+		return part(h)
+	})
+}
+
+// withProcesses calls run with a new cluster whose processes may use all processors.
+func (r *runner) withProcesses(cores, edges int, run func(*processes) error) (err error) {
 	r.place.everywhere = true
 	defer func() { r.place.everywhere = false }()
 	if r.data, err = os.MkdirTemp("", "muster-bench-"); err != nil {
 		return err
 	}
 	defer os.RemoveAll(r.data)
-	p, err := r.startProcesses(cmp.Or(r.opt.Cores, 3), r.lobbyEdges())
+	p, err := r.startProcesses(cores, edges)
 	if err != nil {
 		return err
 	}
 	defer p.stop()
-	h := r.newHall(p.target())
-	defer h.close()
-	h.procs = p
-	return part(h)
+	return run(p)
 }
 
 // done ends a run: it has failed if a player has, or if a server has counted a broken invariant.

@@ -8,7 +8,7 @@ import (
 // Scenarios in the order in which they are documented.
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
-	"peer", "room", "crowd", "lobby", "match", "abuse", "search",
+	"peer", "room", "crowd", "lobby", "match", "abuse", "search", "release",
 }
 
 // Options of one call.
@@ -23,14 +23,16 @@ type Options struct {
 	Issuer   string
 	Conns    int           // sessions; 0: the scenario's own number
 	Duration time.Duration // of each measured run; 0: the scenario's own
+	Rounds   int           // of a comparison; 0: 5
 	Half     bool          // half of the load at which the server is full
 	Only     string        // growth: one law
-	Part     string        // room, lobby, search: one of its runs
+	Part     string        // one run of a scenario that has several
 	Command  string        // abuse: one command, or "each" for one run per command; "": all in one run
 	Cores    int           // across: core processes, 0: 1; cluster: the most of them, 0: 9
 	Edges    int           // across: edge processes; 0: 1
 	Serve    []string      // more flags for the child
 	Peer     string        // the program of Centrifugo 6; "": centrifugo beside this one
+	Release  string        // the program of an earlier release; "": muster-release beside this one
 	Out      io.Writer     // results
 	Progress io.Writer     // progress and notes
 	Terminal bool          // Progress is a terminal

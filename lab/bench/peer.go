@@ -11,17 +11,9 @@ import (
 // servers are what `bench peer` compares, by the names that its values begin with.
 var servers = [2]string{"muster", "centrifugo"}
 
-// peer lets Muster and Centrifugo do the same visible work, by turns: A/B/B/A.
+// peer lets Muster and Centrifugo do the same visible work, by turns.
 func (r *runner) peer() error {
-	if r.opt.URL != "" {
-		return errors.New("peer starts its own servers and does not accept --url")
-	}
-	for _, part := range []func() error{r.peerWatch, r.peerConnect, r.peerChurn} {
-		if err := part(); err != nil {
-			return err
-		}
-	}
-	return nil
+	return r.runParts(part{"watch", r.peerWatch}, part{"connect", r.peerConnect}, part{"churn", r.peerChurn})
 }
 
 // startServer starts the i-th of servers.
@@ -32,28 +24,20 @@ func (r *runner) startServer(i int) (*target, error) {
 	return r.centrifugo()
 }
 
-// byTurns adds up what turn measures of each server: the cost, and the operations that it was for.
+// byTurns compares Muster with Centrifugo. turn returns a cost, and the number of operations that it was for.
 func (r *runner) byTurns(run, unit string, turn func(server int) (cost, float64, error)) (*Result, error) {
-	var total [2]cost
-	var count [2]float64
 	res := newResult("peer", run)
-	for _, i := range []int{0, 1, 1, 0} {
-		c, n, err := turn(i)
-		if err != nil {
-			return res, fmt.Errorf("%s: %w", servers[i], err)
-		}
-		total[i].add(c)
-		count[i] += n
+	c, err := r.compare(servers, turn)
+	if err != nil {
+		return res, err
 	}
 	for i, name := range servers {
-		if count[i] == 0 {
-			return res, fmt.Errorf("%s: no %s in %v; increase --duration", name, unit, total[i].wall)
-		}
-		res.set(name+"_"+unit+"_per_core_s", count[i]/total[i].cpu.Seconds())
-		res.set(name+"_"+unit+"_per_s", count[i]/total[i].wall.Seconds())
-		res.set(name+"_generator_busy_%", 100*total[i].busy())
+		total := c.total(i)
+		res.set(name+"_"+unit+"_per_core_s", total.work/total.cpu.Seconds())
+		res.set(name+"_"+unit+"_per_s", total.work/total.wall.Seconds())
+		res.set(name+"_generator_busy_%", 100*total.busy())
 	}
-	res.set("muster_times_centrifugo", count[0]/total[0].cpu.Seconds()/(count[1]/total[1].cpu.Seconds()))
+	c.putRatio(res, "muster_times_centrifugo", 1)
 	return res, nil
 }
 
@@ -73,7 +57,7 @@ func (r *runner) peerWatch() error {
 	if err := r.sideBySide("peer", sides); err != nil {
 		return err
 	}
-	d := r.duration(10*time.Second) / 2
+	d := r.turnLength(10 * time.Second)
 	progress := func(i int, run string) func(float64) {
 		return func(s float64) {
 			sides[1-i].ring.f.e.poll(0) // its pings
@@ -121,7 +105,7 @@ func (r *runner) peerConnect() error {
 			res = newResult("peer", run)
 		}
 		if err == nil {
-			each := func(bytes int64) float64 { return float64(bytes) / 2 / 1024 / float64(n) }
+			each := func(bytes int64) float64 { return float64(bytes) / 1024 / float64(n*r.rounds()) }
 			for i, name := range servers {
 				res.set(name+"_rss_per_connection_KB", each(more[i].rss))
 				res.set(name+"_live_heap_per_connection_KB", each(more[i].heap))
@@ -189,7 +173,7 @@ func (r *runner) peerChurn() error {
 			return err
 		}
 	}
-	d := r.duration(10*time.Second) / 2
+	d := r.turnLength(10 * time.Second)
 	run := fmt.Sprintf("connect, go online and leave, with %d watchers", churnWatchers)
 	return r.done(r.byTurns(run, "cycles", func(i int) (cost, float64, error) {
 		other := pools[1-i].f.e

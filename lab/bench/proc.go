@@ -111,6 +111,7 @@ type placement struct {
 	server, generator int
 	all               unix.CPUSet // all cores of this process before it was pinned
 	everywhere        bool        // start on all of them
+	program           string      // of the servers; "": this one
 }
 
 func (p placement) String() string {

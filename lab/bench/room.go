@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -90,7 +89,14 @@ func (t *target) makeRoom(room, size int, member func(i int) (user int)) error {
 	return t.post("/v1/rooms", fmt.Sprintf(`{"room":"bench:%d","members":[%s]}`, room, strings.Join(members, ",")))
 }
 
-func (t *target) post(path, body string) error { return drain(t.ask(http.MethodPost, path, body)) }
+// post sends a request as the backend, and repeats it while the server is busy.
+func (t *target) post(path, body string) error {
+	for deadline := time.Now().Add(lobbyPatience); ; <-time.After(100 * time.Millisecond) {
+		if err := drain(t.ask(http.MethodPost, path, body)); !errors.Is(err, errBusy) || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
 
 func drain(answer io.ReadCloser, err error) error {
 	if err != nil {
@@ -228,23 +234,9 @@ func (c *talkers) settle() error {
 
 // room measures rooms that last.
 func (r *runner) room() error {
-	if r.opt.URL != "" {
-		return errors.New("room starts its own servers and does not accept --url")
-	}
-	names := []string{"large", "paced", "small", "connect", "pages"}
-	if r.opt.Part != "" && !slices.Contains(names, r.opt.Part) {
-		return fmt.Errorf("room: --part must be one of %s", strings.Join(names, ", "))
-	}
 	talk := func(i int) func() error { return func() error { return r.talk(talks[i]) } }
-	for i, run := range []func() error{talk(0), talk(1), talk(2), r.roomConnects, r.roomPages} {
-		if r.opt.Part != "" && r.opt.Part != names[i] {
-			continue
-		}
-		if err := run(); err != nil {
-			return err
-		}
-	}
-	return nil
+	return r.runParts(part{"large", talk(0)}, part{"paced", talk(1)}, part{"small", talk(2)},
+		part{"connect", r.roomConnects}, part{"pages", r.roomPages})
 }
 
 // talk is one comparison with channels of Centrifugo that have history. Muster stores everything before it is told.
@@ -266,7 +258,7 @@ var talks = []talk{
 }
 
 func (r *runner) talk(part talk) error {
-	d := r.duration(10*time.Second) / 2
+	d := r.turnLength(10 * time.Second)
 	var sides [2]*talkers
 	for i := range sides {
 		c, err := r.newTalkers(i, part.rooms, part.size)

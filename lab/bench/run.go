@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -32,6 +33,32 @@ func onOneServer(run func(*runner, *fleet) error) func(*runner) error {
 	return func(r *runner) error { return r.withFleet(func(f *fleet) error { return run(r, f) }) }
 }
 
+// part is a run of a scenario that --part can select.
+type part struct {
+	name string
+	run  func() error
+}
+
+// runParts runs the selected part, or all of them. Each starts its own servers.
+func (r *runner) runParts(parts ...part) error {
+	if r.opt.URL != "" {
+		return fmt.Errorf("%s starts its own servers and does not accept --url", r.opt.Scenario)
+	}
+	var names []string
+	for _, p := range parts {
+		if names = append(names, p.name); r.opt.Part != "" && r.opt.Part != p.name {
+			continue
+		}
+		if err := p.run(); err != nil {
+			return err
+		}
+	}
+	if r.opt.Part != "" && !slices.Contains(names, r.opt.Part) {
+		return fmt.Errorf("%s: --part must be one of %s", r.opt.Scenario, strings.Join(names, ", "))
+	}
+	return nil
+}
+
 // Run executes one scenario and writes its results. The error is non-nil when a run
 // could not be made or its checks of correctness failed; a missed goal is none.
 func Run(ctx context.Context, opt Options) error {
@@ -41,7 +68,7 @@ func Run(ctx context.Context, opt Options) error {
 		"send": onOneServer((*runner).send), "offline": (*runner).offline, "groups": (*runner).groups,
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
 		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
-		"search": (*runner).search,
+		"search": (*runner).search, "release": (*runner).release,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {

@@ -4,6 +4,7 @@ package bench
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -66,7 +67,7 @@ func launch(p placement, args ...string) (*target, error) {
 	if err != nil {
 		return nil, err
 	}
-	return launchProgram(p, exe, args...)
+	return launchProgram(p, cmp.Or(p.program, exe), args...)
 }
 
 // launchProgram runs any server with args on the first core.
@@ -236,6 +237,8 @@ func (t *target) get(path string) (io.ReadCloser, error) {
 	return t.ask(http.MethodGet, path, "")
 }
 
+var errBusy = errors.New("the server is busy")
+
 func (t *target) ask(method, path, body string) (io.ReadCloser, error) {
 	req, err := http.NewRequest(method, t.api+path, strings.NewReader(body))
 	if err != nil {
@@ -248,8 +251,13 @@ func (t *target) ask(method, path, body string) (io.ReadCloser, error) {
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusOK {
-		resp.Body.Close()
-		return nil, fmt.Errorf("%s %s%s: %s", method, t.api, path, resp.Status)
+		defer resp.Body.Close()
+		text, _ := io.ReadAll(io.LimitReader(resp.Body, 300))
+		err := fmt.Errorf("%s %s%s: %s: %s", method, t.api, path, resp.Status, text)
+		if resp.StatusCode == http.StatusServiceUnavailable || resp.StatusCode == http.StatusTooManyRequests {
+			err = errors.Join(errBusy, err)
+		}
+		return nil, err
 	}
 	return resp.Body, nil
 }
