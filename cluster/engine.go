@@ -38,6 +38,7 @@ type EngineConfig struct {
 	Meta      Leading                        // told of MetaShard; nil: nobody is
 	Tick      time.Duration                  // 100 ms
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
+	Window    time.Duration                  // under load, the least time between two syncs; 0: none
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
@@ -74,14 +75,15 @@ type Engine struct {
 	start time.Time
 	log   *slog.Logger
 
-	mu    sync.Mutex
-	inbox []func()
-	full  int // batches of messages in the inbox
-	wake  chan struct{}
-	stop  chan struct{}
-	over  chan struct{} // closed when no posted function runs any more
-	ended chan struct{}
-	once  sync.Once
+	mu     sync.Mutex
+	inbox  []func()
+	posted time.Time // when the inbox was last added to
+	full   int       // batches of messages in the inbox
+	wake   chan struct{}
+	stop   chan struct{}
+	over   chan struct{} // closed when no posted function runs any more
+	ended  chan struct{}
+	once   sync.Once
 
 	// of the goroutine
 	spare    []func()
@@ -96,6 +98,7 @@ type Engine struct {
 	sure     bool      // that the clock is right, or that nobody can tell: the node may campaign
 	writing  *write    // that the disk is busy with
 	patience *time.Timer
+	window   window
 
 	writes  chan *write // one at a time
 	written chan error
@@ -163,7 +166,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		writes: make(chan *write, 1), written: make(chan error, 1), patience: time.NewTimer(diskPatience),
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
-	e.sure = alone
+	e.sure, e.window.length = alone, cfg.Window
 	host.HoldBack(!e.sure)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})
@@ -194,7 +197,7 @@ func (e *Engine) Stop() {
 // post hands f to the goroutine.
 func (e *Engine) post(f func()) {
 	e.mu.Lock()
-	e.inbox = append(e.inbox, f)
+	e.inbox, e.posted = append(e.inbox, f), time.Now()
 	e.mu.Unlock()
 	select {
 	case e.wake <- struct{}{}:

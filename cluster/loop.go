@@ -33,7 +33,7 @@ func (e *Engine) run() {
 			return
 		}
 		e.advance(late)
-		for !e.dead && (e.take() || e.host.Busy()) {
+		for !e.dead && e.awaitWork() {
 			e.turn()
 			e.advance(e.due(ticker, &last))
 		}
@@ -48,6 +48,21 @@ func (e *Engine) run() {
 			delete(e.staged, group)
 		}
 	}
+}
+
+// awaitWork takes the inbox and reports whether there is something to do. If a pause is due, the loop first finishes
+// what the last sync has made possible, so that the pause delays no reply that is ready.
+func (e *Engine) awaitWork() bool {
+	if w := &e.window; w.due() {
+		if e.writing == nil && e.host.Busy() {
+			return true
+		}
+		time.Sleep(time.Until(w.until))
+		e.mu.Lock()
+		w.endPause(e.posted)
+		e.mu.Unlock()
+	}
+	return e.take() || e.host.Busy()
 }
 
 // due is the lateness of a tick that is due, or -1. Work that never ends must not keep time from passing:

@@ -35,6 +35,9 @@ type Config struct {
 	SyncDelay func() time.Duration         // tests: by which each sync takes longer
 }
 
+// syncWindow is the least time between two syncs of a node under load.
+const syncWindow = 4 * time.Millisecond
+
 // Node is a store and the engine over it. It implements shard.Store.
 type Node struct {
 	Store   *persistence.Store
@@ -98,7 +101,7 @@ func (n *Node) born() error {
 func (n *Node) Start(leading cluster.Leading) error {
 	engine, err := cluster.Start(cluster.EngineConfig{
 		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.watch(leading), Meta: n.meta,
-		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
+		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint, Window: syncWindow,
 	})
 	if err != nil {
 		return fmt.Errorf("raft: %w", err)
