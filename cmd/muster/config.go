@@ -8,10 +8,10 @@ type Config struct {
 
 	LogLevel   string `name:"log-level" topic:"observability" default:"info" help:"Minimum level to log: debug, info, warn or error."`
 	LogFormat  string `name:"log-format" topic:"observability" default:"text" help:"Log format: text or json."`
-	GOGC       int    `name:"gogc" topic:"storage" default:"60" min:"10" max:"1000" help:"Garbage collector target, as a percentage of the live heap without the cache. If unset, the GOGC environment variable applies. If neither is set, the default applies, and a node with role core also waits for at least 96 MiB of garbage before it collects."`
+	GOGC       int    `name:"gogc" topic:"storage" default:"60" min:"10" max:"1000" help:"Garbage collector target, as a percentage of the live heap without the cache. If unset, the GOGC environment variable applies. If neither is set, the default applies, and a busy node or one with role core also waits for up to 96 MiB of garbage."`
 	GOMEMLIMIT string `name:"gomemlimit" topic:"storage" default:"" help:"Soft memory limit of the process, such as 2GiB. Defaults to the GOMEMLIMIT environment variable, or else to 80% of the container's memory limit."`
 
-	leastGarbage int64 // follows from these
+	collector collectorPacer // follows from these
 }
 
 // devSecret is the key of tokens and of the HTTP API with --dev.

@@ -86,7 +86,7 @@ func TestCollectorLeavesBuffersOut(t *testing.T) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		paceCollector(ctx, 60, 0, func() int64 { return int64(len(buffers)) })
+		collectorPacer{percent: 60, buffers: func() int64 { return int64(len(buffers)) }}.run(ctx)
 	}()
 	lowest, over := math.MaxInt, time.Now().Add(testkit.Timeout)
 	for ; lowest > 15 && time.Now().Before(over); runtime.Gosched() {
@@ -104,16 +104,22 @@ func TestCollectorLeavesBuffersOut(t *testing.T) {
 	}
 }
 
-func TestACoreCollectsSeldom(t *testing.T) {
+func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 	const live, buffers = 80 << 20, 48 << 20
 	for _, c := range []struct {
 		role, from string
+		rate       float64 // MiB allocated per second
 		percent    int
-	}{{"core", "default", 120}, {"core", "flag", 24}, {"core", "GOGC", 24}, {"both", "default", 24}} {
-		var cfg Config
+	}{
+		{"core", "default", 0, 120}, {"core", "flag", 0, 24}, {"core", "GOGC", 0, 24},
+		{"both", "default", 1, 24}, {"both", "default", 20, 50}, {"edge", "default", 500, 120}, {"both", "flag", 500, 24},
+	} {
+		cfg := Config{GOGC: 60}
 		cfg.Role = c.role
-		if got := pacedPercent(60, leastGarbage(cfg, sources{"gogc": c.from}), live, buffers); got != c.percent {
-			t.Errorf("%s with gogc from %s: %d %%, want %d", c.role, c.from, got, c.percent)
+		p := newCollectorPacer(cfg, sources{"gogc": c.from})
+		p.buffers = func() int64 { return buffers }
+		if got := p.percentFor(live, c.rate*(1<<20)); got != c.percent {
+			t.Errorf("%+v: got %d %%", c, got)
 		}
 	}
 }

@@ -63,7 +63,7 @@ the server instead, so that closing the terminal ends it.`,
 			defer signal.Stop(hangups)
 			signal.Ignore(syscall.SIGPIPE) // of whoever read the log
 			limitMemory(cfg, from)
-			cfg.leastGarbage = leastGarbage(cfg, from)
+			cfg.collector = newCollectorPacer(cfg, from)
 			row.Reads(cfg.Records().Newest())
 			stderr := newLogQueue(cfg, cmd.ErrOrStderr())
 			defer stderr.Close()
@@ -97,11 +97,10 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <
 		func(ctx context.Context) { rereadOn(ctx, n, hangups) },
 	)()
 	if disk := n.Disk(); disk != nil {
-		defer alongside(ctx,
-			func(ctx context.Context) { paceCollector(ctx, cfg.GOGC, cfg.leastGarbage, disk.Store.HeapBytes) },
-			func(ctx context.Context) { threads.follow(ctx, &disk.Meter.SyncNanos) },
-		)()
+		cfg.collector.buffers = disk.Store.HeapBytes
+		defer alongside(ctx, func(ctx context.Context) { threads.follow(ctx, &disk.Meter.SyncNanos) })()
 	}
+	defer alongside(ctx, cfg.collector.run)()
 	select {
 	case sig := <-signals:
 		log.Info("draining; a second signal stops the server immediately", "signal", sig, "window", cfg.DrainWindow)

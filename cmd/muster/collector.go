@@ -1,0 +1,91 @@
+package main
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"time"
+)
+
+// With a small heap, a busy server would collect garbage many times a second, which takes a sixth of its CPU time.
+// Unless gogc is set, it therefore lets garbage grow for garbageTime, up to maxGarbage.
+const (
+	garbageTime = 2 * time.Second
+	maxGarbage  = 96 << 20
+)
+
+// collectorPacer sets the garbage collector's percentage after each collection.
+type collectorPacer struct {
+	percent     int          // of the heap without the store's buffers, which make no garbage
+	least, most int64        // bytes of garbage to allow in any case, and under load
+	buffers     func() int64 // returns the size of the store's buffers
+}
+
+// newCollectorPacer gives a core node the most garbage at all times: it has no sockets that need the memory, and
+// commits wait while it collects.
+func newCollectorPacer(cfg Config, from sources) collectorPacer {
+	p := collectorPacer{percent: cfg.GOGC, buffers: func() int64 { return 0 }}
+	if from["gogc"] == "default" {
+		if p.most = maxGarbage; cfg.Role == "core" {
+			p.least = maxGarbage
+		}
+	}
+	return p
+}
+
+// run paces the collector until ctx ends. When a burst of load is over, it returns the extra memory to the system.
+func (p collectorPacer) run(ctx context.Context) {
+	if p.percent < 0 {
+		return // switched off
+	}
+	defer debug.SetGCPercent(p.percent)
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	collected, calm := collections(ctx), time.NewTimer(time.Hour)
+	defer calm.Stop()
+	metrics.Read(heap)
+	for last, allocated := time.Now(), heap[1].Value.Uint64(); ; {
+		select {
+		case <-collected:
+		case <-calm.C:
+			debug.FreeOSMemory() // collects, which the next iteration hears of
+			continue
+		case <-ctx.Done():
+			return
+		}
+		metrics.Read(heap)
+		live := int64(heap[0].Value.Uint64())
+		rate := float64(heap[1].Value.Uint64()-allocated) / max(time.Since(last), time.Millisecond).Seconds()
+		last, allocated = time.Now(), heap[1].Value.Uint64()
+		percent := p.percentFor(live, rate)
+		debug.SetGCPercent(percent)
+		if calm.Stop(); percent > p.percentFor(live, 0) {
+			calm.Reset(2 * garbageTime)
+		}
+	}
+}
+
+// percentFor returns the percentage for a live heap and a rate of allocation, in bytes per second.
+func (p collectorPacer) percentFor(live int64, rate float64) int {
+	own := max(live-p.buffers(), live/20) // the buffers may have grown since the collection
+	garbage := max(p.least, int64(min(rate*garbageTime.Seconds(), float64(p.most))))
+	return max(1, int(max(int64(p.percent)*own, 100*garbage)/max(live, 1)))
+}
+
+// collections tells when a collection has ended, until ctx ends.
+func collections(ctx context.Context) <-chan struct{} {
+	ended := make(chan struct{}, 1)
+	var watch func(struct{})
+	watch = func(struct{}) {
+		if ctx.Err() != nil {
+			return
+		}
+		runtime.AddCleanup(new([32]byte), watch, struct{}{}) // runs when the next collection finds it unreachable
+		select {
+		case ended <- struct{}{}:
+		default:
+		}
+	}
+	watch(struct{}{})
+	return ended
+}
