@@ -144,6 +144,7 @@ var rules = map[string]rule{
 	"cluster/bootstrap": {},
 	"cluster/injected":  {},
 	"node/nonblock":     {},
+	"node/cputime":      {},
 	"cluster/stream": {
 		module: []string{"cluster", "node/nonblock"},
 		thirdParty: []string{
@@ -310,7 +311,9 @@ var generic = map[string][]string{
 		"actors/core", "actors/kernel", "actors/link", "actors/row", "actors/row/internal/codec", "actors/tracing",
 		"clients/wire", "persistence/packed",
 	},
-	"edge/hub": {"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/nonblock"},
+	"edge/hub": {
+		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/cputime", "node/nonblock",
+	},
 }
 
 // TestGenericPackages keeps features out of the generic packages, also by way of a package that they import.

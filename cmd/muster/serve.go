@@ -18,6 +18,7 @@ import (
 	"muster/actors/row"
 	"muster/edge/console"
 	"muster/node"
+	"muster/node/cputime"
 )
 
 func serveCommand() *cobra.Command {
@@ -98,7 +99,7 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <
 	)()
 	if disk := n.Disk(); disk != nil {
 		cfg.collector.buffers = disk.Store.HeapBytes
-		defer alongside(ctx, func(ctx context.Context) { threads.follow(ctx, &disk.Meter.SyncNanos) })()
+		defer alongside(ctx, func(ctx context.Context) { threads.follow(ctx, &disk.Meter.SyncNanos, cputime.Used) })()
 	}
 	defer alongside(ctx, cfg.collector.run)()
 	select {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// There is a thread more while the disk is busy, and the process knows how many processors it has all the time.
+// There is a thread more while syncs keep the process from working, and the number of processors stays known.
 func TestThreadForTheDisk(t *testing.T) {
 	t.Setenv("GOMAXPROCS", "")
 	defer runtime.SetDefaultGOMAXPROCS()
@@ -18,22 +18,22 @@ func TestThreadForTheDisk(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		var threads threads
-		var synced atomic.Uint64
+		var synced, cpu atomic.Uint64
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			threads.follow(ctx, &synced)
+			threads.follow(ctx, &synced, func() time.Duration { return time.Duration(cpu.Load()) })
 		}()
 		time.Sleep(time.Millisecond)
 		for _, second := range []struct {
-			share float64
-			more  int
-		}{{0, 0}, {0.04, 0}, {0.2, 1}, {0.04, 1}, {0.01, 0}, {0.9, 1}} {
+			share, load float64
+			more        int
+		}{{0, 1, 0}, {0.04, 1, 0}, {0.2, 0.3, 0}, {0.2, 0.9, 1}, {0.04, 0.8, 1}, {0.01, 1, 0}, {0.9, 0, 1}} {
+			cpu.Add(uint64(second.load * float64(usual) * float64(time.Second)))
 			synced.Add(uint64(second.share * float64(time.Second)))
 			time.Sleep(time.Second)
 			if got := runtime.GOMAXPROCS(0); got != usual+second.more || threads.processors() != usual {
-				t.Errorf("syncs take %v of the time: %d threads for %d processors",
-					second.share, got, threads.processors())
+				t.Errorf("%+v: %d threads for %d processors", second, got, threads.processors())
 			}
 		}
 		stop()

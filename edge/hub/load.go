@@ -1,6 +1,10 @@
 package hub
 
-import "time"
+import (
+	"time"
+
+	"muster/node/cputime"
+)
 
 const (
 	loadPeriod = 100 * 1000 // µs over which load is measured
@@ -23,7 +27,7 @@ type load struct {
 func (l *load) record(began time.Time, took time.Duration, processors func() int) {
 	at := began.Sub(l.start).Microseconds()
 	if age := at - l.period; age >= loadPeriod {
-		cpu := cpuTime().Microseconds()
+		cpu := cputime.Used().Microseconds()
 		l.share = float64(l.spent) / float64(age)
 		l.saturated = float64(cpu-l.cpu) > saturation*float64(age)*float64(processors())
 		l.period, l.spent, l.cpu = at, 0, cpu

@@ -1,0 +1,2 @@
+// Package cputime reports how much processor time the process has used.
+package cputime
