@@ -40,7 +40,7 @@ func (c *changes) record(b *pebble.Batch) {
 			return
 		case kind == pebble.InternalKeyKindRangeDelete:
 			c.ranges = append(c.ranges, garbage{from: bytes.Clone(key), to: bytes.Clone(value)})
-		case kind == pebble.InternalKeyKindDelete:
+		case kind == pebble.InternalKeyKindDelete || kind == pebble.InternalKeyKindSingleDelete:
 			c.offer(key, 0)
 		case len(key) > groupPrefix && key[groupPrefix] == partRow:
 			c.offer(key, len(key)+len(value))

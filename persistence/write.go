@@ -215,11 +215,12 @@ func addLog(b *pebble.Batch, u *Update, r *replicaLog) error {
 // in a memtable makes all reads beside it slower until the memtable is flushed.
 const fewKeys = 64
 
-// clearLog deletes the entries [lo, hi].
+// clearLog deletes the entries [lo, hi]. An entry is always deleted before its key is set again, which allows
+// SingleDelete: that vanishes together with the entry, where an ordinary tombstone is written to every level.
 func clearLog(b *pebble.Batch, group uint32, lo, hi uint64) error {
 	if hi-lo < fewKeys {
 		for i := lo; i <= hi; i++ {
-			if err := b.Delete(logKey(group, i), nil); err != nil {
+			if err := b.SingleDelete(logKey(group, i), nil); err != nil {
 				return err
 			}
 		}
