@@ -77,6 +77,9 @@ func (r *run) scan(v *viewer, since int, what, text, sent string) {
 	for _, name := range found {
 		if m := r.markers[name]; m != nil && m.visibleAt[v] < max(since, 1) && !strings.Contains(sent, name) {
 			check := cmp.Or(m.audience(v), "access/closed-session")
+			if check == clearedMessage && what == "a push" {
+				continue
+			}
 			r.violate(check, "%s received %s in %s: %s", v.name, name, what, excerpt(text, name))
 		}
 	}
@@ -151,6 +154,9 @@ func (m *room) documentAudience(part string) audience {
 	return onlyUser(nil, check)
 }
 
+// clearedMessage is the check for a message that the user has cleared. They are still pushed its later changes.
+const clearedMessage = "access/cleared"
+
 // messageAudience returns who may see a body or a chunk of a message. holds reports whether a content includes it.
 func (m *room) messageAudience(sent *message, holds func(*content) bool) audience {
 	readers := m.readers()
@@ -173,7 +179,8 @@ func (m *room) messageAudience(sent *message, holds func(*content) bool) audienc
 		}
 		c := sent.contentFor(v.user)
 		return cmp.Or(when(c == nil || !holds(c), "blocks/hidden-content"),
-			when(m.beforeJoin(v.user, sent) && m.view.setting("enter") != "everyone", "access/since-join"))
+			when(m.joinedAfter(v.user, sent) && m.view.setting("enter") != "everyone", "access/since-join"),
+			when(sent.offset <= m.cleared[v.user] && m.view.setting("enter") != "everyone", clearedMessage))
 	}
 }
 

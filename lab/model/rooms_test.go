@@ -115,8 +115,11 @@ func (m *room) messageAt(offset int64) *message {
 
 // beforeJoin reports whether since_join or room.clear hides a message from a user's history.
 func (m *room) beforeJoin(u *user, sent *message) bool {
-	return sent.offset <= m.cleared[u] ||
-		m.view.setting("history") == "since_join" && sent.offset < m.view.members[u.id].num("since")
+	return sent.offset <= m.cleared[u] || m.joinedAfter(u, sent)
+}
+
+func (m *room) joinedAfter(u *user, sent *message) bool {
+	return m.view.setting("history") == "since_join" && sent.offset < m.view.members[u.id].num("since")
 }
 
 // visibleMessages returns the messages that a member's history must contain, oldest first.
