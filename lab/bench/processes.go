@@ -23,7 +23,8 @@ type processes struct {
 
 const benchSecret = "a secret for the benchmark alone"
 
-// startProcesses founds a cluster and waits until its cores lead the shards evenly.
+// startProcesses founds a cluster and waits until its cores lead the shards evenly. Without edge nodes, the cores
+// have both roles.
 func (r *runner) startProcesses(cores, edges int) (*processes, error) {
 	p := &processes{r: r}
 	ports := make([]int, cores)
@@ -53,6 +54,9 @@ func (p *processes) found(ports []int, edges int) error {
 		flags := []string{"--join", p.join, "--expect", fmt.Sprint(len(ports))}
 		if len(ports) == 1 {
 			flags = nil // it is born alone
+		}
+		if edges == 0 {
+			flags = append(flags, "--role", "both")
 		}
 		if err := p.launch("core", port, flags...); err != nil {
 			return err
@@ -207,7 +211,7 @@ func (p *processes) balanced(limit time.Duration) error {
 func (doc clusterDoc) uneven(n int) error {
 	active, fair := 0, len(doc.Shards)/n
 	for _, d := range doc.Nodes {
-		if d.Role != "core" || d.State != "active" {
+		if d.Role == "edge" || d.State != "active" {
 			continue
 		}
 		active++
