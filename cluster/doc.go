@@ -39,7 +39,8 @@
 //
 // Entries become rows in a turn of their own that asks for no sync: Pebble's log keeps the order of batches,
 // and what is lost with it is applied again from the Raft log. So an acknowledgement waits for one sync of a quorum, and never for
-// the sync of what was proposed after it. Raft runs with asynchronous storage writes for this: it says which
+// the sync of what was proposed after it. A follower that keeps receiving entries applies them once per heartbeat.
+// Raft runs with asynchronous storage writes for this: it says which
 // messages may leave before the sync (a leader's appends) and which may not (votes, responses).
 //
 // Raft itself is etcd's, as RawNode: a value without a goroutine, so that all groups can share a turn. Libraries that run each group

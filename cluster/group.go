@@ -26,6 +26,7 @@ type group struct {
 
 	unwritten unwritten
 	applying  bool   // rows are being written
+	receiving bool   // the last message since the last tick brought entries; see defersApplies
 	trims     bool   // the next turn truncates the log, even if it applies nothing
 	dropped   uint64 // the last entry that a leader has dropped from its log
 	expired   uint64 // see Host.ExpireLogs

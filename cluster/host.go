@@ -115,7 +115,8 @@ func (h *Host) Tick() {
 		if len(h.suspects) > 0 && h.suspects[g.node(g.raft.BasicStatus().Lead)] {
 			g.forget()
 		}
-		if g.trims = g.hasLeftovers(); g.trims || len(g.batches) > 0 || g.raft.HasReady() {
+		g.trims, g.receiving = g.hasLeftovers(), false
+		if g.trims || len(g.batches) > 0 || len(g.unwritten.applies) > 0 || g.raft.HasReady() {
 			h.touch(g)
 		}
 		g.noteCaughtUp()
@@ -149,6 +150,7 @@ func (h *Host) Receive(from uint64, group uint32, m *raftpb.Message) {
 		m.Snapshot.Data = data
 	}
 	g.hear(m)
+	g.receiving = len(m.GetEntries()) > 0
 	if m.GetType() == raftpb.MsgTimeoutNow {
 		g.takeLeadership(m)
 	} else {

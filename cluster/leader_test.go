@@ -131,7 +131,12 @@ func TestClosedComesFirst(t *testing.T) {
 		Type: raftpb.MsgApp.Enum(), To: new(uint64(1)), From: new(uint64(3)), Term: new(term + 1), Index: new(st.Last), LogTerm: new(term),
 		Entries: []*raftpb.Entry{{Index: new(st.Last + 1), Term: new(term + 1)}}, Commit: new(st.Last + 1),
 	})
-	if cs := committed(s.settle()); len(cs) != 0 {
+	events := s.settle()
+	if _, ok, _ := s.store.Get(0, []byte("k0")); ok {
+		t.Error("a follower that is receiving entries applied them before its tick")
+	}
+	s.host.Tick()
+	if cs := committed(append(events, s.settle()...)); len(cs) != 0 {
 		t.Errorf("acknowledged after Closed: %v", cs)
 	}
 	if _, ok, _ := s.store.Get(0, []byte("k0")); !ok {

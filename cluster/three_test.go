@@ -47,6 +47,9 @@ func TestReplicasAreEqual(t *testing.T) {
 	for i := range 100 {
 		c.put(uint32(i%4), fmt.Sprint("k", i), fmt.Sprint("v", i))
 	}
+	for _, n := range c.nodes {
+		n.engine.AwaitApplied()
+	}
 	digest := func(n *testNode, group uint32) string {
 		snap, err := n.store.Snapshot(group)
 		if err != nil {

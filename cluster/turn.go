@@ -175,7 +175,7 @@ func (g *group) store(first, second *Turn) {
 		return
 	}
 	var applied uint64
-	if len(g.unwritten.applies) > 0 || g.trims {
+	if !g.defersApplies() && (len(g.unwritten.applies) > 0 || g.trims) {
 		applied = g.apply(first, g.unwritten.applies)
 		g.unwritten.applies, g.trims = nil, false
 	}
@@ -189,7 +189,14 @@ func (g *group) store(first, second *Turn) {
 	for _, m := range g.unwritten.votes {
 		g.send(&second.After, m)
 	}
-	g.unwritten = unwritten{}
+	g.unwritten = unwritten{applies: g.unwritten.applies}
+}
+
+// defersApplies reports whether committed entries wait for the next heartbeat or tick. A follower's rows answer no
+// reads, and applying many entries at once writes its state and its commit index once for all of them.
+func (g *group) defersApplies() bool {
+	return g.receiving && !g.leading && g.campaignAt == 0 && g.timeoutNow == nil && g.shard() != MetaShard &&
+		!slices.ContainsFunc(g.unwritten.appends, hasSnapshot)
 }
 
 // hasSnapshot says that a snapshot is to be stored.
@@ -200,11 +207,12 @@ func (t *Turn) updates(group uint32) bool {
 }
 
 // append takes entries, hard state and snapshot to the disk; what depends on them waits for Wrote. A
-// commit index alone that the apply of the same turn covers is not written twice.
+// commit index alone is not written if an apply covers it, in this turn or a deferred one.
 func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 	u := persistence.Update{Group: g.id, Entries: m.GetEntries()}
 	a := groupAppend{g: g, entries: m.GetEntries(), responses: m.GetResponses()}
-	if m.Term != nil && (m.GetTerm() != g.hard.GetTerm() || m.GetVote() != g.hard.GetVote() || m.GetCommit() > applied) {
+	commits := m.GetCommit() > applied && !g.defersApplies()
+	if m.Term != nil && (m.GetTerm() != g.hard.GetTerm() || m.GetVote() != g.hard.GetVote() || commits) {
 		u.Hard = &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: new(max(m.GetCommit(), applied, g.hard.GetCommit()))}
 		a.hard = u.Hard
 	}
