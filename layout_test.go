@@ -207,7 +207,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
 	"edge/hub": {
-		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub"},
+		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub", "node/cputime"},
 		thirdParty: []string{
 			"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
 			"google.golang.org/protobuf",

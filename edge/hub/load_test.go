@@ -3,6 +3,8 @@ package hub
 import (
 	"testing"
 	"time"
+
+	"muster/node/cputime"
 )
 
 // A hub that writes little puts busy sockets off only while the process is full.
@@ -26,7 +28,7 @@ func TestLoadWindow(t *testing.T) {
 // The measure of a full process falls with the next slot in which it had time left.
 func TestLoadMeasuresTheProcess(t *testing.T) {
 	start, one := time.Now(), func() int { return 1 }
-	used := cpuTime().Microseconds()
+	used := cputime.Used().Microseconds()
 	l := load{start: start, cpu: used - time.Hour.Microseconds()} // as if an hour of work had been done since
 	l.record(start.Add(time.Second), 0, one)
 	if !l.saturated {
