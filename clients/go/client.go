@@ -40,6 +40,7 @@ type Client struct {
 	rooms         map[string]*Room
 	lobbies       map[string]*Lobby // the latest of each room
 	listeners     map[*func(*wire.Push)]struct{}
+	logPushes     uint64 // counts the pushes that concern the log of any room
 	self          Self
 	revision      uint32   // of the server's protocol
 	denied        []string // the subscriptions that a refresh has ended

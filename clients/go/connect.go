@@ -245,6 +245,9 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 	c.mu.Lock()
 	current := c.socket == s
 	room := c.rooms[push.GetRoom().GetRoom()]
+	if len(push.GetMessages())+len(push.GetMissed())+len(push.GetExpelled())+len(push.GetConversations()) > 0 {
+		c.logPushes++
+	}
 	for hear := range c.listeners {
 		if current {
 			(*hear)(push)

@@ -48,15 +48,18 @@ type LobbyChange struct {
 }
 
 // follow keeps the state of a snapshot up to date. It enters the lobby, unless that was done on the present socket.
-func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered *socket) (*Lobby, error) {
+func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered joinStart) (*Lobby, error) {
 	l := &Lobby{
 		c: c, id: snapshot.Room, user: c.Session().User, state: stateOf(snapshot),
 		done: make(chan struct{}), news: make(chan struct{}),
 	}
 	c.mu.Lock()
 	c.lobbies[l.id] = l // before it enters: an earlier one that ends now leaves the room alone
-	if entered != nil && entered == c.socket {
+	if entered.socket != nil && entered.socket == c.socket {
 		l.room = cmp.Or(c.rooms[l.id], newRoom(c, RoomOptions{Room: l.id}))
+		if c.rooms[l.id] == nil && entered.logPushes == c.logPushes { // every later entry is yet to be pushed
+			l.room.tail.end = Position{snapshot.Epoch, snapshot.Head}
+		}
 		c.rooms[l.id] = l.room
 		l.room.mu.Lock()
 		l.room.implicit = false

@@ -56,7 +56,7 @@ func (c *Client) FollowLobby(ctx context.Context, room string) (*Lobby, error) {
 	if state.GetLobby() == nil {
 		return nil, refusal(wire.CodeNotMember.Error(room+" is not a lobby, or this user cannot see its seats", 0))
 	}
-	return c.follow(ctx, state, nil)
+	return c.follow(ctx, state, joinStart{})
 }
 
 // Serve attaches the game server, or an owner who hosts the game, to the launch. It can also publish the game's

@@ -74,14 +74,23 @@ func (c *Client) declined(ctx context.Context, asked *RoomState) error {
 	return departure(err)
 }
 
+// joinStart is the client's socket and its count of logPushes just before it sent a join.
+type joinStart struct {
+	socket    *socket
+	logPushes uint64
+}
+
 // seat sends a command that takes a seat. That enters the lobby, on the socket returned if it is still the client's.
 func (c *Client) seat(
 	ctx context.Context, id *string, cmd *wire.Command, of func(*wire.Reply) *RoomState,
-) (state *RoomState, entered *socket, err error) {
+) (state *RoomState, entered joinStart, err error) {
 	c.input()
-	if entered, err = c.live(ctx); err != nil {
+	if entered.socket, err = c.live(ctx); err != nil {
 		return nil, entered, err
 	}
+	c.mu.Lock()
+	entered.logPushes = c.logPushes
+	c.mu.Unlock()
 	r, err := c.Commands().sendWithID(ctx, id, cmd)
 	if err != nil {
 		return nil, entered, err

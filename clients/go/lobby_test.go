@@ -60,7 +60,10 @@ func inLobby(t *testing.T, srv *server) (*Client, *peer, *Lobby) {
 	return c, p, l
 }
 
+// seats answers a join. The push before the reply makes the client ask for the log.
 func (p *peer) seats() *wire.Command {
+	synctest.Wait()
+	p.send(`{"push":{"missed":["g:other"]}}`)
 	return p.asked("room.join", `"room.join":`+seated)
 }
 
@@ -88,6 +91,21 @@ func TestJoinIsRepeatedUnderOneID(t *testing.T) {
 		if !errors.Is(err, &Error{Code: wire.CodeFull}) || ids[0] == "" || len(slices.Compact(ids)) != 1 {
 			t.Errorf("%v after the ids %v", err, ids)
 		}
+	})
+}
+
+func TestUndisturbedJoinDoesNotFetchTheLog(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, _ := srv.dial(srv.options(), `,"done":true`)
+		defer c.Close()
+		l, err := joining(t, c, &Join{Room: "g:1"}, func() { p.asked("room.join", `"room.join":`+seated) })
+		if err != nil {
+			t.Fatal(err)
+		}
+		p.push(`"messages":[%s]`, comes(2, "ann"))
+		wantSeats(t, l, "me", "ann")
+		p.push(`"missed":["g:1"]`)
+		p.asked(`"after":2`, logged("e1"))
 	})
 }
 

@@ -106,6 +106,7 @@ type tail struct {
 	list    []*wire.RoomMessage
 	bytes   int
 	readers int
+	end     Position      // where the log ends, if a join has reported that and nothing was pushed since
 	epoch   string        // as heard last
 	missed  uint64        // raised when there may be messages that no push tells of
 	news    chan struct{} // closed when something of this has changed
@@ -116,7 +117,7 @@ type tail struct {
 func (t *tail) take(m *wire.RoomMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.readers == 0 {
+	if t.end = (Position{}); t.readers == 0 {
 		return
 	}
 	if n := len(t.list); n > 0 && m.Offset != t.list[n-1].Offset+1 {
@@ -186,6 +187,17 @@ func (t *tail) join(n int) {
 	}
 }
 
+// start returns a new reader's first value of missed for after. It makes the reader fetch the log, unless they start at
+// its known end and nothing has been missed.
+func (t *tail) start(from Position) (missed uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if from.Epoch != "" && from == t.end {
+		return 0
+	}
+	return ^uint64(0)
+}
+
 // after is what a reader does next that has read up to offset and asked the log when missed was this: it takes the
 // message that follows, or waits for news, or, if both are nil, asks the log.
 func (t *tail) after(offset uint64, missed *uint64) (*wire.RoomMessage, <-chan struct{}) {
@@ -223,7 +235,7 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 	return func(yield func(RoomMessage, error) bool) {
 		r.tail.join(1)
 		defer r.tail.join(-1)
-		for asked := ^uint64(0); !r.isLeft(); {
+		for asked := r.tail.start(after); !r.isLeft(); {
 			m, news := r.tail.after(after.Offset, &asked)
 			if m != nil {
 				if after.Offset = m.Offset; !yield(roomMessage(m, after.Epoch), nil) {
