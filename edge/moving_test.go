@@ -98,7 +98,9 @@ func (k losesEnter) Up(m *link.Up) {
 
 func TestLobbyMovesBetweenSeatAndEnter(t *testing.T) {
 	var deaf atomic.Bool
-	f := faults{core: func(k link.Core) link.Core { return losesEnter{k, &deaf} }}
+	f := faults{core: func(k link.Core) link.Core {
+		return losesEnter{roomCalls{Core: k, count: new(atomic.Int32), ignoreOffers: true}, &deaf}
+	}}
 	movingLobby(t, f, func(t *testing.T, c *cluster, ann *client) {
 		bob := user(&c.world, "bob")
 		deaf.Store(true)

@@ -174,7 +174,7 @@ func (s *Step) IsInvited(user string) bool {
 
 // Admits reports whether a user may enter the room and see its occupants.
 func (r *Room) Admits(now time.Time, user string, rows core.Rows) bool {
-	m := core.Read[schema.Member](rows, schema.MemberRow(user))
+	m := r.peekMember(user, rows)
 	return r.Exists() && m.InAudience(r.settings.Enter, now.UnixMilli()) && !r.isConcealed(m)
 }
 
@@ -215,11 +215,15 @@ func (r *Room) Lists(user string, rows core.Rows) bool {
 
 // ShowsTyping reports whether others may see that an occupant is typing: the room is open and the user is not muted.
 func (r *Room) ShowsTyping(now time.Time, user string, rows core.Rows) bool {
-	m := r.members[user]
-	if m == nil {
-		m = core.Read[schema.Member](rows, schema.MemberRow(user))
+	return !r.settings.GetClosed() && r.peekMember(user, rows).MutedUntil <= now.UnixMilli()
+}
+
+// peekMember returns a user's row outside a step. The caller must not modify it.
+func (r *Room) peekMember(user string, rows core.Rows) *schema.Member {
+	if m := r.members[user]; m != nil {
+		return m
 	}
-	return !r.settings.GetClosed() && m.MutedUntil <= now.UnixMilli()
+	return core.Read[schema.Member](rows, schema.MemberRow(user))
 }
 
 // hidesEarlierHistory reports whether members can read only the entries since they joined. A direct room does this so

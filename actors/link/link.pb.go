@@ -1916,6 +1916,7 @@ type Act struct {
 	Resender         *Resender         `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
 	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied; an older core node executes it
+	Enter            *RoomCommand      `protobuf:"bytes,210,opt,name=enter,proto3" json:"enter,omitempty"`                                               // with room: an enter to apply with the reply, if the command seats user in a lobby
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -2310,6 +2311,13 @@ func (x *Act) GetCancel() bool {
 	return false
 }
 
+func (x *Act) GetEnter() *RoomCommand {
+	if x != nil {
+		return x.Enter
+	}
+	return nil
+}
+
 type isAct_What interface {
 	isAct_What()
 }
@@ -2556,6 +2564,7 @@ type Acted struct {
 	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a refusal: JSON for the client
 	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL, if all get the same answer but some: Mark of each of those
 	Work          uint32                 `protobuf:"varint,40,opt,name=work,proto3" json:"work,omitempty"`                  // what the command has cost the shard; see work.go
+	Entered       *RoomReply             `protobuf:"bytes,210,opt,name=entered,proto3" json:"entered,omitempty"`            // Act.enter was applied, and every change after the state in reply follows this message
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2672,6 +2681,13 @@ func (x *Acted) GetWork() uint32 {
 		return x.Work
 	}
 	return 0
+}
+
+func (x *Acted) GetEntered() *RoomReply {
+	if x != nil {
+		return x.Entered
+	}
+	return nil
 }
 
 type ContactAct struct {
@@ -10962,7 +10978,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xc7\f\n" +
+	"\t_inactive\"\xf8\f\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -11012,7 +11028,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\fsession_full\x18R \x01(\bR\vsessionFull\x121\n" +
 	"\bresender\x18S \x01(\v2\x15.muster.link.ResenderR\bresender\x12 \n" +
 	"\vsessionless\x18Z \x01(\bR\vsessionless\x12\x17\n" +
-	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancelB\x06\n" +
+	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12/\n" +
+	"\x05enter\x18\xd2\x01 \x01(\v2\x18.muster.link.RoomCommandR\x05enterB\x06\n" +
 	"\x04what\"u\n" +
 	"\x04Veto\x12,\n" +
 	"\acommand\x18\x01 \x01(\v2\x12.muster.v1.CommandR\acommand\x12%\n" +
@@ -11020,7 +11037,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"<\n" +
 	"\bResender\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\aR\x06device\x12\x18\n" +
-	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xf4\x02\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xa7\x03\n" +
 	"\x05Acted\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -11033,7 +11050,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\await_ms\x18\t \x01(\x04R\x06waitMs\x12\x12\n" +
 	"\x04data\x18\x14 \x01(\tR\x04data\x12\x16\n" +
 	"\x06inside\x18\x15 \x03(\aR\x06inside\x12\x12\n" +
-	"\x04work\x18( \x01(\rR\x04work\"8\n" +
+	"\x04work\x18( \x01(\rR\x04work\x121\n" +
+	"\aentered\x18\xd2\x01 \x01(\v2\x16.muster.link.RoomReplyR\aentered\"8\n" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
@@ -11953,115 +11971,117 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	113, // 63: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
 	100, // 64: muster.link.Act.party:type_name -> muster.link.Companion
 	14,  // 65: muster.link.Act.resender:type_name -> muster.link.Resender
-	112, // 66: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 67: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 68: muster.link.Acted.code:type_name -> muster.link.Code
-	21,  // 69: muster.link.Acted.published:type_name -> muster.link.Published
-	18,  // 70: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	114, // 71: muster.link.Acted.reply:type_name -> muster.v1.Reply
-	18,  // 72: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	18,  // 73: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	28,  // 74: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	27,  // 75: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	22,  // 76: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	20,  // 77: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 78: muster.link.TransferDone.code:type_name -> muster.link.Code
-	32,  // 79: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	34,  // 80: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	33,  // 81: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 82: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 83: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	59,  // 84: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	36,  // 85: muster.link.Audience.rules:type_name -> muster.link.Rule
-	37,  // 86: muster.link.Audience.grants:type_name -> muster.link.Grant
-	44,  // 87: muster.link.View.devices:type_name -> muster.link.Device
-	45,  // 88: muster.link.Row.view:type_name -> muster.link.View
-	46,  // 89: muster.link.Views.rows:type_name -> muster.link.Row
-	45,  // 90: muster.link.Change.views:type_name -> muster.link.View
-	45,  // 91: muster.link.Remask.views:type_name -> muster.link.View
-	45,  // 92: muster.link.SelfView.view:type_name -> muster.link.View
-	35,  // 93: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	38,  // 94: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	6,   // 95: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	56,  // 96: muster.link.Announce.watched:type_name -> muster.link.Watched
-	57,  // 97: muster.link.Announce.seen:type_name -> muster.link.Seen
-	59,  // 98: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	66,  // 99: muster.link.Announce.follows:type_name -> muster.link.Follow
-	61,  // 100: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 101: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	62,  // 102: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	60,  // 103: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	62,  // 104: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 105: muster.link.RoomReply.code:type_name -> muster.link.Code
-	62,  // 106: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	81,  // 107: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	62,  // 108: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	62,  // 109: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	62,  // 110: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	115, // 111: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	115, // 112: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
-	115, // 113: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 114: muster.link.Following.code:type_name -> muster.link.Code
-	116, // 115: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	116, // 116: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	116, // 117: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	117, // 118: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	77,  // 119: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	118, // 120: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	119, // 121: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	79,  // 122: muster.link.Find.quick:type_name -> muster.link.Quick
-	120, // 123: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	121, // 124: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	107, // 125: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	108, // 126: muster.link.Ask.explain:type_name -> muster.link.Explain
-	103, // 127: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	104, // 128: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	105, // 129: muster.link.Ask.letters:type_name -> muster.link.LettersPage
-	102, // 130: muster.link.Ask.sights:type_name -> muster.link.Sights
-	101, // 131: muster.link.Ask.naming:type_name -> muster.link.Naming
-	98,  // 132: muster.link.Ask.consent:type_name -> muster.link.Consent
-	95,  // 133: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	69,  // 134: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	71,  // 135: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	73,  // 136: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	117, // 137: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	82,  // 138: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	81,  // 139: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	92,  // 140: muster.link.Ask.erased:type_name -> muster.link.Erased
-	93,  // 141: muster.link.Ask.settle:type_name -> muster.link.Settle
-	86,  // 142: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	78,  // 143: muster.link.Ask.find:type_name -> muster.link.Find
-	99,  // 144: muster.link.Ask.party:type_name -> muster.link.Party
-	87,  // 145: muster.link.Ask.relay:type_name -> muster.link.Relay
-	91,  // 146: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	89,  // 147: muster.link.Ask.census:type_name -> muster.link.Census
-	85,  // 148: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	110, // 149: muster.link.Ask.export:type_name -> muster.link.Export
-	94,  // 150: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	122, // 151: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	109, // 152: muster.link.Relay.answer:type_name -> muster.link.Answer
-	88,  // 153: muster.link.Relay.post:type_name -> muster.link.Post
-	89,  // 154: muster.link.Relay.census:type_name -> muster.link.Census
-	0,   // 155: muster.link.Answer.code:type_name -> muster.link.Code
-	46,  // 156: muster.link.Answer.rows:type_name -> muster.link.Row
-	111, // 157: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	18,  // 158: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	106, // 159: muster.link.Answer.events:type_name -> muster.link.Event
-	97,  // 160: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	96,  // 161: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	123, // 162: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	116, // 163: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	80,  // 164: muster.link.Answer.found:type_name -> muster.link.Found
-	124, // 165: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	100, // 166: muster.link.Answer.party:type_name -> muster.link.Companion
-	83,  // 167: muster.link.Answer.channels:type_name -> muster.link.Channel
-	50,  // 168: muster.link.Answer.self:type_name -> muster.link.SelfView
-	90,  // 169: muster.link.Answer.counted:type_name -> muster.link.Counted
-	170, // [170:170] is the sub-list for method output_type
-	170, // [170:170] is the sub-list for method input_type
-	170, // [170:170] is the sub-list for extension type_name
-	170, // [170:170] is the sub-list for extension extendee
-	0,   // [0:170] is the sub-list for field type_name
+	59,  // 66: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	112, // 67: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 68: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 69: muster.link.Acted.code:type_name -> muster.link.Code
+	21,  // 70: muster.link.Acted.published:type_name -> muster.link.Published
+	18,  // 71: muster.link.Acted.contact:type_name -> muster.link.ContactRow
+	114, // 72: muster.link.Acted.reply:type_name -> muster.v1.Reply
+	63,  // 73: muster.link.Acted.entered:type_name -> muster.link.RoomReply
+	18,  // 74: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	18,  // 75: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	28,  // 76: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	27,  // 77: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	22,  // 78: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	20,  // 79: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 80: muster.link.TransferDone.code:type_name -> muster.link.Code
+	32,  // 81: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	34,  // 82: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	33,  // 83: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 84: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 85: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	59,  // 86: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	36,  // 87: muster.link.Audience.rules:type_name -> muster.link.Rule
+	37,  // 88: muster.link.Audience.grants:type_name -> muster.link.Grant
+	44,  // 89: muster.link.View.devices:type_name -> muster.link.Device
+	45,  // 90: muster.link.Row.view:type_name -> muster.link.View
+	46,  // 91: muster.link.Views.rows:type_name -> muster.link.Row
+	45,  // 92: muster.link.Change.views:type_name -> muster.link.View
+	45,  // 93: muster.link.Remask.views:type_name -> muster.link.View
+	45,  // 94: muster.link.SelfView.view:type_name -> muster.link.View
+	35,  // 95: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	38,  // 96: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	6,   // 97: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	56,  // 98: muster.link.Announce.watched:type_name -> muster.link.Watched
+	57,  // 99: muster.link.Announce.seen:type_name -> muster.link.Seen
+	59,  // 100: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	66,  // 101: muster.link.Announce.follows:type_name -> muster.link.Follow
+	61,  // 102: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 103: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	62,  // 104: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	60,  // 105: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	62,  // 106: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 107: muster.link.RoomReply.code:type_name -> muster.link.Code
+	62,  // 108: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	81,  // 109: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	62,  // 110: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	62,  // 111: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	62,  // 112: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	115, // 113: muster.link.RoomSaid.push:type_name -> muster.v1.Push
+	115, // 114: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	115, // 115: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 116: muster.link.Following.code:type_name -> muster.link.Code
+	116, // 117: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	116, // 118: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	116, // 119: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	117, // 120: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	77,  // 121: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	118, // 122: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	119, // 123: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	79,  // 124: muster.link.Find.quick:type_name -> muster.link.Quick
+	120, // 125: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	121, // 126: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	107, // 127: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	108, // 128: muster.link.Ask.explain:type_name -> muster.link.Explain
+	103, // 129: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	104, // 130: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	105, // 131: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	102, // 132: muster.link.Ask.sights:type_name -> muster.link.Sights
+	101, // 133: muster.link.Ask.naming:type_name -> muster.link.Naming
+	98,  // 134: muster.link.Ask.consent:type_name -> muster.link.Consent
+	95,  // 135: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	69,  // 136: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	71,  // 137: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	73,  // 138: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	117, // 139: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	82,  // 140: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	81,  // 141: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	92,  // 142: muster.link.Ask.erased:type_name -> muster.link.Erased
+	93,  // 143: muster.link.Ask.settle:type_name -> muster.link.Settle
+	86,  // 144: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	78,  // 145: muster.link.Ask.find:type_name -> muster.link.Find
+	99,  // 146: muster.link.Ask.party:type_name -> muster.link.Party
+	87,  // 147: muster.link.Ask.relay:type_name -> muster.link.Relay
+	91,  // 148: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	89,  // 149: muster.link.Ask.census:type_name -> muster.link.Census
+	85,  // 150: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	110, // 151: muster.link.Ask.export:type_name -> muster.link.Export
+	94,  // 152: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	122, // 153: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	109, // 154: muster.link.Relay.answer:type_name -> muster.link.Answer
+	88,  // 155: muster.link.Relay.post:type_name -> muster.link.Post
+	89,  // 156: muster.link.Relay.census:type_name -> muster.link.Census
+	0,   // 157: muster.link.Answer.code:type_name -> muster.link.Code
+	46,  // 158: muster.link.Answer.rows:type_name -> muster.link.Row
+	111, // 159: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	18,  // 160: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	106, // 161: muster.link.Answer.events:type_name -> muster.link.Event
+	97,  // 162: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	96,  // 163: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	123, // 164: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	116, // 165: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	80,  // 166: muster.link.Answer.found:type_name -> muster.link.Found
+	124, // 167: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	100, // 168: muster.link.Answer.party:type_name -> muster.link.Companion
+	83,  // 169: muster.link.Answer.channels:type_name -> muster.link.Channel
+	50,  // 170: muster.link.Answer.self:type_name -> muster.link.SelfView
+	90,  // 171: muster.link.Answer.counted:type_name -> muster.link.Counted
+	172, // [172:172] is the sub-list for method output_type
+	172, // [172:172] is the sub-list for method input_type
+	172, // [172:172] is the sub-list for extension type_name
+	172, // [172:172] is the sub-list for extension extendee
+	0,   // [0:172] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }

@@ -148,9 +148,10 @@ type Result struct {
 	To      core.Edge  // the recipient of Reply
 	Outcome *link.Up   // acknowledges the transfer that caused the step, after Publish; may be nil
 
-	term   uint64
-	trace  *link.Trace
-	commit *tracing.Span // covers the wait in the commit queue
+	respond func(*link.Down) // see DurableStep.Respond
+	term    uint64
+	trace   *link.Trace
+	commit  *tracing.Span // covers the wait in the commit queue
 }
 
 func (r *Result) result() *Result { return r }
@@ -160,7 +161,9 @@ func (*Result) Release() {}
 
 // SendReply sends the reply of a step, if it has one.
 func (s *Shard) SendReply(r *Result) {
-	if r.Reply != nil {
+	if r.respond != nil {
+		r.respond(r.Reply)
+	} else if r.Reply != nil {
 		s.Send(r.To, r.Reply)
 	}
 }

@@ -61,6 +61,9 @@ type DurableStep struct {
 	Cause *link.Up // the command or transfer; may be nil
 	In    kernel.Input
 	Out   kernel.Output
+	// Respond, if set by the end of DurableSpec.Finish, is called instead of sending the reply, which is nil without a
+	// Cause. It must not step a durable actor in the same turn.
+	Respond func(reply *link.Down)
 
 	owner *durable
 }
@@ -266,7 +269,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if k.spec.Finish != nil {
 		r.publish = k.spec.Finish(step, r.Reply.GetActed())
 	}
-	if out.Awaits() {
+	if r.respond = step.Respond; out.Awaits() {
 		p.HoldReply(&r.Result, step.Cause, false, now)
 	}
 	if t := step.Cause.GetTransfer(); t != nil && !out.Redeliver {

@@ -250,6 +250,7 @@ type HeldReply struct {
 	seq       uint64 // their proposal; nothing has happened until it is committed
 	since     time.Time
 	uncertain bool
+	respond   func(*link.Down) // see DurableStep.Respond
 }
 
 // MaxHold is how long a reply waits for other shards. It is checked once a second, and edge nodes wait for two.
@@ -262,17 +263,17 @@ func (p *Proposal) HoldReply(r *Result, command *link.Up, uncertain bool, now ti
 	if p == nil || r.Reply == nil || len(p.transfers) == 0 {
 		return
 	}
-	h := &HeldReply{command, r.Reply, len(p.transfers), p.seq, now, uncertain}
+	h := &HeldReply{command, r.Reply, len(p.transfers), p.seq, now, uncertain, r.respond}
 	for _, t := range p.transfers {
 		t.Held = h
 	}
 	ts := &p.storage.shard.transfers
-	ts.held, r.Reply = append(ts.held, h), nil
+	ts.held, r.Reply, r.respond = append(ts.held, h), nil, nil
 }
 
 func (h *HeldReply) send(s *Shard, reply *link.Down) {
 	if h.Command != nil {
-		s.Send(Sender(h.Command), reply)
+		s.SendReply(&Result{To: Sender(h.Command), Reply: reply, respond: h.respond})
 		h.Command = nil
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/actors/tracing"
 )
@@ -119,6 +121,10 @@ func (h *Hub) sendOrWait(shard uint32, id uint64, up *link.Up) {
 
 // waitForLeader keeps a call's request until its shard opens, or fails the call if too many bytes are waiting.
 func (h *Hub) waitForLeader(id uint64, c *call, up *link.Up) {
+	if up.GetAct().GetEnter() != nil { // it is valid only in order with the session's other messages to the room
+		act := proto.CloneOf(up.GetAct())
+		act.Enter, up = nil, &link.Up{Body: &link.Up_Act{Act: act}, Trace: up.Trace}
+	}
 	waiting := &h.shards[c.shard].waiting
 	waiting.dropEnded(h.calls)
 	if c.waiting = waiting.add(id, up); !c.waiting {

@@ -2,6 +2,7 @@ package lobby
 
 import (
 	"cmp"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -18,6 +19,10 @@ type Session interface {
 	// Reserve keeps one of the session's places for a room until the command finishes, and reports whether it has one.
 	// It replaces the command's earlier reservation.
 	Reserve(room string) bool
+	// OfferEnter has the next command ask the reserved room to make the session an occupant if it seats the user.
+	OfferEnter()
+	// Entered reports whether the room has done that.
+	Entered() bool
 	// Enter makes the session an occupant of a room, unless it is one, and passes the outcome to then. It does not
 	// call then if the session has ended.
 	Enter(room string, then func(*wire.Error))
@@ -25,11 +30,12 @@ type Session interface {
 	Push(*wire.Push)
 }
 
-// Join runs a room.join, or a room.create, which seats its caller if it creates a lobby. For a room that is no lobby it
-// ends after the stage seat.
+// Join runs a room.join, or a room.create, which seats its caller if it creates a lobby. It usually ends after the
+// stage seat, in which the leader also enters the session. The stages enter and get follow if the leader has not, for
+// example because it runs an earlier release.
 //
-// A session enters the lobby before the snapshot in its reply is taken, and the reply is delivered in order with the
-// lobby's pushes. So the client misses no change after the snapshot. Only one stage is active at a time.
+// A session is in the lobby before any change after the snapshot in its reply is published, and the reply is delivered
+// in order with the lobby's pushes. So the client misses no change. Only one stage is active at a time.
 type Join struct {
 	Run       *runner.Run
 	From      request.Caller
@@ -89,6 +95,9 @@ func (j *Join) advance(next stage) {
 		act.SessionFull = j.Session != nil && !j.Session.Reserve(act.Room)
 		run.Consult(request.Prerequisites(j.From, j.command), func() { j.advance(seat) })
 	case seat:
+		if j.Session != nil {
+			j.Session.OfferEnter()
+		}
 		run.Submit(func(reply *wire.Reply, err *wire.Error) { j.advance(j.afterSeat(reply, err)) })
 	case enter:
 		j.Session.Enter(j.room, func(err *wire.Error) { j.advance(j.afterEnter(err)) })
@@ -140,10 +149,18 @@ func (j *Join) afterSeat(reply *wire.Reply, err *wire.Error) stage {
 	case elsewhere && join.GetOthers() != nil:
 		return suggest
 	case state.GetLobby() != nil && state.Role != "" && j.Session != nil:
-		j.room = state.Room
-		return enter
+		if j.room, j.entered = state.Room, j.Session.Entered(); !j.entered {
+			return enter
+		}
+		if isDisconnected(state.Lobby, j.From.User) { // entering has changed that
+			return get
+		}
 	}
 	return finish
+}
+
+func isDisconnected(l *wire.Lobby, user string) bool {
+	return slices.ContainsFunc(l.Seats, func(s *wire.Seat) bool { return s.User == user && s.State == "disconnected" })
 }
 
 // afterEnter tolerates one move of the lobby's shard. The stage get then waits for the new leader, and the session

@@ -9,6 +9,7 @@
 //
 //	service.go      one hub's share of the feature, its rooms and their subscriptions
 //	enter.go        entering and leaving; admission to persistent rooms
+//	offer.go        entering a lobby in the same round trip as the join
 //	broadcast.go    writing to all subscribers of a room without blocking the hub
 //	changes.go      pushes about occupants, as each subscriber sees them
 //	visibility.go   asking who sees whom, without reordering a room's pushes

@@ -64,10 +64,8 @@ func (sv *Service) Enter(s *conn.Socket, m *wire.RoomEnter, then Entered) {
 		v = &all.list[len(all.list)-1]
 	}
 	v.occupy, v.enterID = v.occupy || !m.SubscribeOnly, sv.hub.Group.NextID()
-	sub := &Subscription{
-		socket: s.ID, attempt: s.Session.Attempt, user: s.User.Key.ID, session: s.Session.ID, enterID: v.enterID,
-		info: m.Info, occupy: !m.SubscribeOnly, listen: !m.EnterOnly, state: occupantOf(s.User),
-	}
+	sub := newSubscription(s, v.enterID)
+	sub.info, sub.occupy, sub.listen = m.Info, !m.SubscribeOnly, !m.EnterOnly
 	key := KeyFor(s, m.Room)
 	shard := key.Shard()
 	sv.hub.Pass(shard, func() { sv.peers.Of(shard).subscribe(s, shard, key, sub, then) })
@@ -75,14 +73,8 @@ func (sv *Service) Enter(s *conn.Socket, m *wire.RoomEnter, then Entered) {
 
 // subscribe adds a subscription in the room's hub, and asks the leader to confirm it.
 func (sv *Service) subscribe(s *conn.Socket, shard uint32, key Key, sub *Subscription, then Entered) {
-	r := sv.rooms[shard][key]
-	if r == nil {
-		if sv.rooms[shard] == nil {
-			sv.rooms[shard] = map[Key]*Room{}
-		}
-		r = &Room{bySocket: map[uint64]int{}, persistent: wire.ValidRoom(key.ID)}
-		sv.rooms[shard][key] = r
-	}
+	sv.closeOffer(s, key)
+	r := sv.ensureRoom(shard, key)
 	if old := sv.Subscription(r, s); old != nil {
 		sub.previous, sub.sights, sub.invisible, sub.listed = old, old.sights, old.invisible, old.listed && old.listen
 		if old.occupy {
@@ -100,7 +92,7 @@ func (sv *Service) subscribe(s *conn.Socket, shard uint32, key Key, sub *Subscri
 			sub.unadmitted = false
 		}
 		sub.recordTimes(d.GetRoom())
-		sv.afterVisibility(s, r, d, func(found sights) {
+		sv.afterVisibility(s, r, d.GetRoom(), func(found sights) {
 			sv.Subscription(r, s) // the earlier broadcasts precede the reply
 			then(sv.hub, sub.enterReply(r, key.ID, d, found))
 		})
@@ -125,11 +117,19 @@ func (sub *Subscription) enterReply(r *Room, room string, d *link.Down, found si
 	if reply.Error != nil || state.Partial { // the client keeps what it knows until a push lists all occupants
 		return reply
 	}
-	r.mode = state.Mode
 	reply.Ver, reply.Mode = []uint64{d.Term, state.Version}, state.Mode
-	reply.Occupants = occupantsOf(sub.resetSights(state.Mode, state.Occupants, found))
+	reply.Occupants = occupantsOf(sub.recordOccupants(r, state, found))
 	reply.Count = state.Count - min(sub.invisible, state.Count)
 	return reply
+}
+
+// recordOccupants records the list in the reply to a successful enter, and returns what the subscriber sees of it.
+func (sub *Subscription) recordOccupants(r *Room, reply *link.RoomReply, found sights) []*link.Occupant {
+	if sub.listed = true; reply.Partial {
+		return nil
+	}
+	r.mode = reply.Mode
+	return sub.resetSights(reply.Mode, reply.Occupants, found)
 }
 
 // errorOf returns the error in a leader's reply to a room command, or nil. A missing reply counts as MOVING.
@@ -233,16 +233,20 @@ func (sv *Service) LeaveCommand(s *conn.Socket, c *wire.Command) {
 func (sv *Service) Expel(g *hub.Gather, keepJoined bool) {
 	s, all := g.Socket, visitsOf(g.Socket)
 	for _, v := range slices.Clone(all.list) {
-		if v.joined && keepJoined || v.enterID == 0 {
+		if keepJoined && (v.joined || v.enterID == 0) || v.enterID+v.offerID == 0 {
 			continue
 		}
 		all.list = slices.DeleteFunc(all.list, func(other visit) bool { return other.room == v.room })
-		sv.leave(s, v.room, link.Cause_BYE, nil, nil)
-		shard := KeyFor(s, v.room).Shard()
+		key := KeyFor(s, v.room)
+		shard := key.Shard()
+		owner := sv.peers.Of(shard)
 		g.Add()
 		sv.hub.Pass(shard, func() {
-			s.Push(&wire.Push{Expelled: []string{v.room}})
-			g.Done(sv.peers.Of(shard).hub)
+			entered := v.enterID != 0 || owner.Subscription(owner.Room(shard, key), s) != nil
+			if owner.leave(s, v.room, link.Cause_BYE, nil, nil); entered {
+				s.Push(&wire.Push{Expelled: []string{v.room}})
+			}
+			g.Done(owner.hub)
 		})
 	}
 }
@@ -286,7 +290,7 @@ func (sv *Service) leave(s *conn.Socket, room string, cause link.Cause, grace *l
 	owner := sv.peers.Of(shard)
 	sv.hub.Pass(shard, func() {
 		owner.observer.Left(s)
-		sub := owner.unsubscribe(s, shard, key)
+		sub := cmp.Or(owner.unsubscribe(s, shard, key), owner.closeOffer(s, key))
 		if sub == nil && c != nil { // the session may have entered through an earlier socket
 			sub = &Subscription{user: s.User.Key.ID, session: s.Session.ID, attempt: s.Session.Attempt}
 		}

@@ -1,6 +1,7 @@
 package rooms
 
 import (
+	"cmp"
 	"time"
 
 	"muster/actors/link"
@@ -62,7 +63,7 @@ func (sv *Service) publishAppearance(u *conn.User) {
 			continue
 		}
 		for _, v := range visitsOf(s).list {
-			if v.occupy && !sent[v.room] {
+			if (v.occupy || v.offerID != 0) && !sent[v.room] {
 				sent[v.room] = true
 				key, state := KeyFor(s, v.room), occupantOf(u)
 				shard := key.Shard()
@@ -74,11 +75,13 @@ func (sv *Service) publishAppearance(u *conn.User) {
 
 // updateOccupant stores a user's new appearance in their subscriptions, and sends it to the room's leader.
 func (sv *Service) updateOccupant(shard uint32, key Key, state *link.Occupant) {
-	r := sv.rooms[shard][key]
-	if r == nil {
-		return
-	}
 	var last *Subscription
+	if o := sv.offers[offerKey{key, state.User}]; o != nil {
+		if o.sub.state = state; o.sent {
+			last = o.sub
+		}
+	}
+	r := cmp.Or(sv.rooms[shard][key], &Room{})
 	for _, sub := range r.subs {
 		if sub.user == state.User && sub.occupy {
 			if r.mode == wire.ModeCounted && sub.state.Hidden && !state.Hidden { // they enter anew, without a push

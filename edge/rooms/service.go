@@ -1,12 +1,14 @@
 package rooms
 
 import (
+	"maps"
+	"slices"
+
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/conn"
 	"muster/edge/hub"
-	"slices"
 )
 
 // Service holds the rooms of one hub's shards that sessions on this edge node are in. Its methods run in the turns of
@@ -18,6 +20,7 @@ type Service struct {
 	hub      *hub.Hub
 	peers    hub.PerHub[*Service]
 	rooms    [link.Shards]map[Key]*Room
+	offers   map[offerKey]*Offer
 	observer Observer
 	joined   []byte // scratch space
 }
@@ -34,7 +37,7 @@ type Observer interface {
 // New returns a service for each hub. Call SetObserver before using one.
 func New(g *hub.Group) hub.PerHub[*Service] {
 	return hub.NewPerHub(g, func(h *hub.Hub, peers hub.PerHub[*Service]) *Service {
-		return &Service{hub: h, peers: peers}
+		return &Service{hub: h, peers: peers, offers: map[offerKey]*Offer{}}
 	})
 }
 
@@ -66,6 +69,7 @@ func (sv *Service) announce(a *hub.Announcement) {
 	if !a.Whole() {
 		return
 	}
+	maps.DeleteFunc(sv.offers, func(_ offerKey, o *Offer) bool { return o.sent && o.shard == a.Shard })
 	for key, r := range sv.rooms[a.Shard] {
 		for _, sub := range r.subs {
 			sv.catchUp(r, sub)
@@ -98,6 +102,19 @@ type Room struct {
 // Room returns a room of one of the hub's shards, or nil if no session here is in it.
 func (sv *Service) Room(shard uint32, key Key) *Room { return sv.rooms[shard][key] }
 
+// ensureRoom is Room, but creates a missing room. The caller must add a subscription.
+func (sv *Service) ensureRoom(shard uint32, key Key) *Room {
+	r := sv.rooms[shard][key]
+	if r == nil {
+		if sv.rooms[shard] == nil {
+			sv.rooms[shard] = map[Key]*Room{}
+		}
+		r = &Room{bySocket: map[uint64]int{}, persistent: wire.ValidRoom(key.ID)}
+		sv.rooms[shard][key] = r
+	}
+	return r
+}
+
 // Large reports whether the room has so many occupants that clients read them in pages.
 func (r *Room) Large() bool { return isLarge(r.mode) }
 
@@ -124,6 +141,14 @@ type Subscription struct {
 	previous  *Subscription        // until the leader answers: what the socket falls back to if the enter fails
 }
 
+// newSubscription returns a subscription that occupies and listens. Call it in the socket's home hub.
+func newSubscription(s *conn.Socket, enterID uint64) *Subscription {
+	return &Subscription{
+		socket: s.ID, attempt: s.Session.Attempt, user: s.User.Key.ID, session: s.Session.ID, enterID: enterID,
+		occupy: true, listen: true, state: occupantOf(s.User),
+	}
+}
+
 // User returns the ID of the subscriber.
 func (sub *Subscription) User() string { return sub.user }
 
@@ -133,7 +158,7 @@ func (sub *Subscription) Hears() bool { return sub != nil && sub.listen && !sub.
 // SeesTyping reports whether the subscriber may see that an occupant is typing.
 func (sub *Subscription) SeesTyping(user string) bool {
 	last, hasSight := sub.sights[user]
-	return !hasSight || last.Typing()
+	return sub.listed && (!hasSight || last.Typing())
 }
 
 // HasSightOf reports whether the subscriber is known to see an occupant who does not look the same to everyone.
@@ -179,6 +204,7 @@ type visit struct {
 	occupy  bool   // stays true after an enter that only listens, because that enter may fail
 	joined  bool   // a join or create has entered the room, which is a lobby
 	enterID uint64 // of the latest enter; 0 while the place is only reserved
+	offerID uint64 // the enterID of an Offer that is not settled, or 0
 }
 
 func (v *Visits) visits() *Visits { return v }
@@ -205,10 +231,10 @@ func Reserve(s *conn.Socket, room string) bool {
 	return v.find(room) != nil
 }
 
-// Unreserve frees a reserved place, unless the session has entered the room.
+// Unreserve frees a reserved place, unless the session has entered the room or has offered to.
 func Unreserve(s *conn.Socket, room string) {
 	all := visitsOf(s)
-	all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.room == room && v.enterID == 0 })
+	all.list = slices.DeleteFunc(all.list, func(v visit) bool { return v.room == room && v.enterID+v.offerID == 0 })
 }
 
 // Visited returns the rooms that a session is in or is entering. Call it in the socket's home hub.

@@ -53,9 +53,9 @@ func withSight(lists ...[]*link.Occupant) (users []string) {
 
 // afterVisibility calls then, in order with the room's pushes, once it is known what a socket sees of the occupants in
 // a leader's reply.
-func (sv *Service) afterVisibility(s *conn.Socket, r *Room, d *link.Down, then func(sights)) {
+func (sv *Service) afterVisibility(s *conn.Socket, r *Room, reply *link.RoomReply, then func(sights)) {
 	var occupants []string
-	if reply := d.GetRoom(); !reply.GetPartial() {
+	if !reply.GetPartial() {
 		occupants = withSight(reply.GetOccupants())
 	}
 	sv.addStep(s.User.Key.App, r, step{occupants, func() []viewer { return []viewer{viewerOf(s)} }, then})

@@ -31,7 +31,9 @@ func (sv *Service) fetchPage(s *conn.Socket, c *wire.Command, after string) {
 		if r == nil || d.GetRoom().Mode != wire.ModeMerged {
 			r = &Room{} // no push builds on the page, so it need not wait for any
 		}
-		sv.afterVisibility(s, r, d, func(found sights) { sv.replyPage(s, c, after, sv.Subscription(r, s), d, found) })
+		sv.afterVisibility(s, r, d.GetRoom(), func(found sights) {
+			sv.replyPage(s, c, after, sv.Subscription(r, s), d, found)
+		})
 	})
 }
 

@@ -32,7 +32,9 @@ type socketCommand struct {
 	large   bool // they wait until it is answered; see hasLargeReply
 	// switching has the same effect, or a join of the old lobby could overtake the switch.
 	switching bool
-	reserved  string // the room for which it holds one of the session's places
+	reserved  string       // the room for which it holds one of the session's places
+	offer     *rooms.Offer // until the response to a join arrives
+	entered   bool         // the leader has accepted the offer
 }
 
 func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
@@ -160,11 +162,20 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 		case cached != nil:
 			sv.hub.CallCached(up.Shard, up, span, cached, receive)
 		case act.GetCommand() != nil && act.GetCommand().GetCast() == nil: // a move ends sooner than a client's backoff
+			x.offer.AddTo(act)
 			sv.hub.Call(up.Shard, up, span, receive)
 		default:
 			sv.hub.CallNow(up.Shard, up, span, receive)
 		}
 	}
+}
+
+// Receive settles the command's offer, if it has one, and passes the response on to the run.
+func (x *socketCommand) Receive(response *link.Down) bool {
+	if x.offer != nil {
+		x.entered, x.offer = x.offer.Settle(response), nil
+	}
+	return x.Run.Receive(response)
 }
 
 // sendVeto has a lobby record that a join is rejected with a cached FULL, unless it has accepted another copy.
@@ -234,6 +245,14 @@ func (x *socketCommand) Reserve(room string) bool {
 	x.reserved = room
 	return rooms.Reserve(x.s, room)
 }
+
+func (x *socketCommand) OfferEnter() {
+	if x.home.all.allowsAny(x.s, "room.join", "room.create") { // a refresh may have overtaken the join
+		x.offer = x.home.rooms.Offer(x.s, x.reserved)
+	}
+}
+
+func (x *socketCommand) Entered() bool { return x.entered }
 
 func (x *socketCommand) Ended() bool { return x.s.Closing() }
 

@@ -154,6 +154,9 @@ func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
 		room := step.Actor.(*lobby.Room)
 		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.Mark(user)) })
 	}
+	if act := step.Cause.GetAct(); act.GetEnter() != nil && act.Call != 0 {
+		h.enterWithReply(step)
+	}
 	newSettings := slices.ContainsFunc(step.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfSettings })
 	return func() {
 		h.Chat.Publish(k, pushes, &e.Effects)

@@ -2,7 +2,7 @@
 //
 // Rooms have no rows. After a failover, edge nodes announce their places again, and the places in grace are lost unless
 // the previous leader handed them over. Read host.go, route.go and room.go first. channels.go and channelrows.go add
-// channels.
+// channels, and offers.go the enters that come with a lobby join.
 package occupancyhost
 
 import (
@@ -51,6 +51,7 @@ type Host struct {
 	shard    *shard.Shard
 	users    *presencehost.Host
 	rooms    *shard.Kind[*room]
+	offers   map[offerKey]offer
 	floor    uint64 // the highest version of a room that has ended
 	settling bool   // some places may not have been announced yet
 }
@@ -68,6 +69,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.Second.Add(h.extendGraceInStorm)
+	s.On.Minute.Add(h.dropOldOffers)
 	s.On.EndTurn.Add(h.endSettling)
 	users.On.Counts.Add(func(counts map[string]uint64) { counts["rooms"] = uint64(h.rooms.Len()) })
 	return h
@@ -82,6 +84,7 @@ func (h *Host) Room(k core.Key) *occupancy.Room {
 }
 
 func (h *Host) start(_ shard.Start, now time.Time) {
+	h.offers = map[offerKey]offer{}
 	if h.settling = h.users.State().Settling(); h.cfg.Channels {
 		h.restoreChannels(now)
 	}
@@ -133,6 +136,7 @@ func (h *Host) recoverRoom(core.Key, time.Time) {
 
 func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, _ time.Time) {
 	if change == shard.EdgeLost {
+		h.dropOffersOf(e)
 		h.sendToAll(occupancy.EdgeLost{Edge: e})
 	}
 }

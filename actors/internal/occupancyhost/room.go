@@ -23,6 +23,7 @@ type room struct {
 type input struct {
 	in    occupancy.Input
 	cause *link.Up
+	reply *occupancy.Reply
 }
 
 // emptied is the shard.Step of a room that was empty after it had handled some inputs.
@@ -32,16 +33,19 @@ type emptied struct {
 	handled uint32
 }
 
-func (r *room) send(in occupancy.Input, cause *link.Up) {
+// send gives the room an input. It returns the reply, if there is one and the room was not busy with another input.
+func (r *room) send(in occupancy.Input, cause *link.Up) *occupancy.Reply {
+	m := &input{in: in, cause: cause}
 	r.sent++
-	r.Post(&input{in, cause})
+	r.Post(m)
+	return m.reply
 }
 
 func (r *room) Handle(msg any, now time.Time) {
 	switch m := msg.(type) {
 	case *input:
 		r.handled++
-		r.step(m.in, m.cause, now)
+		m.reply = r.step(m.in, m.cause, now)
 	case shard.Tick:
 		r.step(occupancy.Tick{}, nil, now)
 	}
@@ -58,7 +62,7 @@ func (r *room) Deadline() (time.Time, bool) {
 func (r *room) Removed() { r.host.floor = max(r.host.floor, r.state.Version()) }
 
 // step applies an input and sends its output immediately, because nobody waits for a room's writes.
-func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) {
+func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) *occupancy.Reply {
 	s, out := r.host.shard, r.state.Step(now, in)
 	if r.channel != nil {
 		r.storeChannel(now)
@@ -81,6 +85,7 @@ func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) {
 		}
 		s.Send(shard.Sender(cause), reply)
 	}
+	return out.Reply
 }
 
 func (e *emptied) Publish(time.Time) {

@@ -41,6 +41,7 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	in := h.decodeCommand(e, c)
 	enter, enters := in.(occupancy.Enter)
 	_, lists := in.(occupancy.List)
+	delete(h.offers, offerKey{k, c.GetUser()})
 	r := h.rooms.Get(k)
 	switch {
 	case in == nil || !h.shard.Holds(k, link.KindRoom):
@@ -131,6 +132,7 @@ func versionOf(o *link.Occupant) core.Version {
 
 // applyAnnouncement replaces an edge node's places in all rooms.
 func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time) {
+	h.dropOffersOf(e)
 	places := map[core.Key][]occupancy.Enter{}
 	for _, c := range all.Rooms {
 		if k := roomOf(c); c.GetEnter() != nil && h.shard.Holds(k, link.KindRoom) {
