@@ -341,3 +341,28 @@ func TestPlainConversationReadsNoFurtherRows(t *testing.T) {
 	}
 	w.wantNoIndexRows()
 }
+
+func TestRepeatedConversationReadsNoRows(t *testing.T) {
+	w := roomWith(t, "")
+	w.post("ann", 0)
+	room, rows := Restore(w.id, w.rows, 1), countingRows{w.rows, map[byte]int{}}
+	for _, user := range []string{"ann", "bob"} {
+		first := room.Conversation(user, w.rows)
+		if again := room.Conversation(user, rows); !proto.Equal(first, again) || len(rows.kinds) > 0 {
+			t.Errorf("%s got %v, then %v from the rows %v", user, first, again, rows.kinds)
+		}
+	}
+}
+
+func TestPositionCache(t *testing.T) {
+	var cache positionCache
+	want := map[string]position{"a": {}, "ab": {string(make([]byte, 128)), 1, 2, 3, 1 << 60, 5, 6, 700}}
+	for user, p := range want {
+		cache.add(user, p)
+	}
+	for _, user := range []string{"a", "ab", "b"} {
+		if got, found := cache.find(user); got != want[user] || found != (user != "b") {
+			t.Errorf("%s has %v, %v", user, got, found)
+		}
+	}
+}

@@ -40,6 +40,7 @@
 //	catalog/                    how a room appears in a list of rooms
 //	locks/                      the settings that clients cannot choose
 //	read.go, unread/            read positions and unread counts
+//	summary.go                  the room as it appears in a member's conversation list
 //	thread.go, threads/         lists of threads, and read positions in them
 //	indexes.go                  the indexes of threads and deletions
 //	push.go                     push rounds

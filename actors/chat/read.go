@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
-	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -69,7 +67,8 @@ func recordMark(s *Step, user string, from uint64) {
 		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)))
 	}
 	s.Write(schema.MemberRow(user), m)
-	if c := s.room.Conversation(user, (*currentRows)(s)); !c.Gone {
+	if s.room.listedMember(user, (*currentRows)(s)) != nil {
+		c := s.room.summarize(user, m, (*currentRows)(s))
 		s.publish(&wire.Push{Conversations: []*wire.Conversation{c}}, user)
 	}
 }
@@ -95,60 +94,4 @@ func (s *Step) recordMentions(me *schema.Member, users []string) {
 			s.Write(schema.MemberRow(user), m)
 		}
 	}
-}
-
-// Conversation returns the room as it appears in a user's conversation list.
-func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
-	m := &schema.Member{}
-	if !r.Exists() || r.settings.GetClosed() || r.head.Ephemeral || !rows.Get(schema.MemberRow(user), m) ||
-		!m.IsMember() || m.LeftOutOfList() {
-		return &wire.Conversation{Room: r.id, Gone: true}
-	}
-	return r.summarize(user, m, rows)
-}
-
-// summarize is Conversation for a user who is known to be a member.
-func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Conversation {
-	h := &r.head
-	c := &wire.Conversation{
-		Room: r.id, User: m.Peer, Epoch: wire.EpochWord(r.Epoch()), Head: h.Offset,
-		Read: m.Read, Unread: unread.Count(h, m), Mentions: unread.Mentions(h, m),
-		Large: r.Large(), Ticks: r.ticks(user, rows),
-		UnreadVisible: unread.Visible(h, m, rows), Public: r.publicDocument(rows),
-	}
-	// If the receipt lags behind the read position, Acked stays 0, so the client sends an ack that updates it.
-	receipt := r.receiptOf(user, rows)
-	if receipt.GetRead() == m.Read {
-		c.Acked = receipt.Delivered
-	} else if receipt == nil && m.Read == m.Since && c.Ticks != nil {
-		c.Acked = m.Since
-	}
-	if c.Acked == m.Since && r.hasEarlierMessages(m) {
-		c.Acked = receipt.GetConfirmedDelivered()
-	}
-	if first := max(h.First, r.firstReadable(m)); first > 1 {
-		c.First = first
-	}
-	c.Last, c.At = r.lastMessage(m, rows)
-	return c
-}
-
-// lastMessage returns the last message that a member sees, without its body, and when it was sent. The message is nil
-// if it has expired or they may not read it. A room without messages has the time of its creation.
-func (r *Room) lastMessage(m *schema.Member, rows core.Rows) (last *wire.RoomMessage, at uint64) {
-	offset, sentAt, private := r.head.LastMessage, r.head.At, r.head.PrivateLogOf(m.Number)
-	if private.GetLastMessage() > offset {
-		offset, sentAt = private.LastMessage, private.At
-	}
-	switch {
-	case offset < max(r.firstReadable(m), r.head.First):
-	case private != nil:
-		last = schema.Preview(history.Reader{Rows: rows, Number: m.Number}.View(offset).GetMessage())
-	default:
-		if r.preview.GetOffset() != offset {
-			r.preview = schema.Preview(schema.ReadEntry(rows, offset).GetMessage())
-		}
-		last = r.preview
-	}
-	return last, uint64(sentAt)
 }

@@ -31,6 +31,8 @@ type Room struct {
 	receipts receipts.Tracker
 	idle     kernel.IdleTimer
 
+	positions positionCache // emptied by every step
+
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
 	indexAt    int64 // see search.Step.WakeAt
 }

@@ -83,6 +83,7 @@ type Step struct {
 func (s *Step) Begin(r *Room, now time.Time, in *kernel.Input, env *Env, rows core.Rows, e *Effects, ext Extension) {
 	s.Now, s.In, s.Env, s.Rows, s.Effects = now.UnixMilli(), in, env, rows, e
 	s.room, s.head, s.ext, s.time = r, &r.head, ext, now
+	r.positions = nil
 }
 
 // Run handles the input.

@@ -134,10 +134,13 @@ func (l *list) answerRetry(now time.Time, c *wire.Command, rows core.Rows, out *
 
 // listConversations returns the rooms with the user's settings. The edge node gets the rest from each room.
 func listConversations(rows core.Rows) kernel.Reply {
-	reply := &wire.ConversationsReply{}
-	for at, c := range core.Scan[Conversation](rows, conversationRow(""), conversationRow("\xff")) {
+	reply, c := &wire.ConversationsReply{}, &Conversation{}
+	rows.Each(conversationRow(""), conversationRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
+		c.Reset()
+		read(c)
 		reply.Conversations = append(reply.Conversations, &wire.Conversation{Room: at.ID, Settings: c.Settings})
-	}
+		return true
+	})
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Conversations{Conversations: reply}}}
 }
 

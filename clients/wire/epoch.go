@@ -1,7 +1,8 @@
 package wire
 
 import (
-	"fmt"
+	"encoding/binary"
+	"encoding/hex"
 	"strconv"
 )
 
@@ -11,7 +12,11 @@ func EpochWord(e uint64) string {
 	if e == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%016x", e)
+	var number [8]byte
+	var digits [16]byte
+	binary.BigEndian.PutUint64(number[:], e)
+	hex.Encode(digits[:], number[:])
+	return string(digits[:])
 }
 
 // ParseEpoch reads an epoch as EpochWord writes it.

@@ -129,12 +129,19 @@ func (sv *Service) fetchList(s *conn.Socket, then func([]*wire.Conversation, *wi
 // followEverywhere has each hub follow its share of the conversations. Their state goes into list. If that is nil, the
 // state of newly followed rooms is pushed.
 func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, list *Conversations) {
-	parts := map[*Service][]string{}
+	parts := make([][]string, len(sv.peers))
 	for _, c := range all {
-		peer := sv.peers.Of(rooms.KeyFor(s, c.Room).Shard())
-		parts[peer] = append(parts[peer], c.Room)
+		i := sv.peers.Of(rooms.KeyFor(s, c.Room).Shard()).hub.Index
+		if parts[i] == nil {
+			parts[i] = make([]string, 0, len(all)/len(parts))
+		}
+		parts[i] = append(parts[i], c.Room)
 	}
-	for peer, ids := range parts {
+	for i, ids := range parts {
+		peer := sv.peers[i]
+		if ids == nil {
+			continue
+		}
 		if list != nil {
 			list.gather.Add()
 		}
@@ -176,7 +183,7 @@ func (sv *Service) deliverListChange(m *link.RoomSaid) {
 // followJoined makes a socket follow a room that has been added to its user's list. A socket that still follows it has
 // missed the end of the earlier membership, and with it that the settings were reset.
 func (sv *Service) followJoined(s *conn.Socket, key rooms.Key) {
-	if sv.follower(sv.followed[key.Shard()][key], s) != nil {
+	if sv.followed[key.Shard()][key].follower(s) != nil {
 		s.Push(&wire.Push{Conversations: []*wire.Conversation{{Room: key.ID, Settings: &wire.ConversationSettings{}}}})
 	}
 	sv.follow(s, []string{key.ID}, nil, false)

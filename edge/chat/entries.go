@@ -73,10 +73,10 @@ func (sv *Service) deliverToUser(shard uint32, key rooms.Key, user string, push 
 	f := sv.followed[shard][key]
 	for _, s := range sv.socketsOf(key.App, user) {
 		entered := sv.hasEntered(shard, key, s)
-		if sv.follower(f, s).hears() || entered && len(push.Push.GetConversations()) == 0 {
+		if f.follower(s).hears() || entered && len(push.Push.GetConversations()) == 0 {
 			s.Write(sv.frameFor(key, s, push))
 		}
-		if all := push.Push.GetConversations(); len(all) == 1 && all[0].Gone && sv.follower(f, s).hears() {
+		if all := push.Push.GetConversations(); len(all) == 1 && all[0].Gone && f.follower(s).hears() {
 			sv.unfollow(f, s) // the user has removed a direct room from their list
 		}
 	}
@@ -196,7 +196,7 @@ func (sv *Service) broadcast(key rooms.Key, large bool, render func(*conn.Socket
 	}
 	if r, f := sv.rooms.Room(shard, key), sv.followed[shard][key]; r != nil {
 		sv.rooms.Broadcast(r, func(_ *rooms.Subscription, s *conn.Socket) []byte {
-			if !large && sv.follower(f, s).hears() {
+			if !large && f.follower(s).hears() {
 				return nil
 			}
 			return render(s)
@@ -242,7 +242,7 @@ func (sv *Service) markMissed(key rooms.Key, s *conn.Socket) {
 func (sv *Service) reportMissed(s *conn.Socket) {
 	var followed, entered []string
 	for _, key := range sv.missed[s] {
-		if sv.follower(sv.followed[key.Shard()][key], s) != nil {
+		if sv.followed[key.Shard()][key].follower(s) != nil {
 			followed = append(followed, key.ID)
 		} else {
 			entered = append(entered, key.ID)

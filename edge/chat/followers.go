@@ -22,6 +22,7 @@ type followedRoom struct {
 	slotsLeft uint8 // and how many more will be
 	outdated  bool  // see refreshSoon
 	followers []follower
+	index     map[*conn.Socket]int // positions in followers; nil while there are few
 }
 
 // follower is a socket that follows a room. It hears the room only once the leader has confirmed that its user is a
@@ -33,23 +34,54 @@ type follower struct {
 
 func (f *follower) hears() bool { return f != nil && f.admitted }
 
-type followKey struct {
-	room   *followedRoom
-	socket *conn.Socket
+// indexFrom is the number of followers from which a room indexes them.
+const indexFrom = 32
+
+// position returns where a socket is in f.followers, or -1.
+func (f *followedRoom) position(s *conn.Socket) int {
+	if f.index == nil {
+		return slices.IndexFunc(f.followers, func(who follower) bool { return who.socket == s })
+	}
+	if i, ok := f.index[s]; ok {
+		return i
+	}
+	return -1
 }
 
-// follower returns a socket's entry in a room, or nil. The result is valid until a follower is added or removed.
-func (sv *Service) follower(f *followedRoom, s *conn.Socket) *follower {
-	if i, ok := sv.followerAt[followKey{f, s}]; ok {
-		return &f.followers[i]
+// follower returns a socket's entry, or nil. f may be nil. The result is valid until a follower is added or removed.
+func (f *followedRoom) follower(s *conn.Socket) *follower {
+	if f != nil {
+		if i := f.position(s); i >= 0 {
+			return &f.followers[i]
+		}
 	}
 	return nil
+}
+
+func (f *followedRoom) add(s *conn.Socket) {
+	if f.followers = append(f.followers, follower{socket: s}); f.index != nil {
+		f.index[s] = len(f.followers) - 1
+	} else if len(f.followers) >= indexFrom {
+		f.index = make(map[*conn.Socket]int, len(f.followers))
+		for i, who := range f.followers {
+			f.index[who.socket] = i
+		}
+	}
+}
+
+func (f *followedRoom) remove(s *conn.Socket) {
+	i, last := f.position(s), len(f.followers)-1
+	if f.followers[i] = f.followers[last]; f.index != nil {
+		f.index[f.followers[i].socket] = i
+		delete(f.index, s)
+	}
+	f.followers = slices.Delete(f.followers, last, last+1)
 }
 
 // appendFollowers appends the sockets of a user that follow a room.
 func (sv *Service) appendFollowers(list []*conn.Socket, f *followedRoom, user string) []*conn.Socket {
 	for _, s := range sv.socketsOf(f.key.App, user) {
-		if sv.follower(f, s) != nil {
+		if f.follower(s) != nil {
 			list = append(list, s)
 		}
 	}
@@ -65,22 +97,18 @@ func (sv *Service) addFollower(shard uint32, key rooms.Key, s *conn.Socket) bool
 		}
 		f = &followedRoom{key: key, shard: shard}
 		sv.followed[shard][key] = f
-	} else if sv.follower(f, s) != nil {
+	} else if f.follower(s) != nil {
 		return false
 	}
-	sv.followerAt[followKey{f, s}] = int32(len(f.followers))
-	sv.following[s], f.followers = append(sv.following[s], f), append(f.followers, follower{socket: s})
+	f.add(s)
+	sv.following[s] = append(sv.following[s], f)
 	return true
 }
 
 // removeFollower removes a socket from a room, but not the room from sv.following. After the last follower, it tells
 // the leader that this edge node is no longer interested.
 func (sv *Service) removeFollower(f *followedRoom, s *conn.Socket) {
-	i, last := sv.followerAt[followKey{f, s}], len(f.followers)-1
-	f.followers[i] = f.followers[last]
-	sv.followerAt[followKey{f, f.followers[i].socket}] = i
-	delete(sv.followerAt, followKey{f, s})
-	if f.followers = slices.Delete(f.followers, last, last+1); last == 0 {
+	if f.remove(s); len(f.followers) == 0 {
 		delete(sv.followed[f.shard], f.key)
 		end := &link.Follow{App: f.key.App, Rooms: []string{f.key.ID}}
 		sv.hub.Notify(f.shard, &link.Up{Body: &link.Up_Follow{Follow: end}})
@@ -112,6 +140,9 @@ func (sv *Service) follow(s *conn.Socket, ids []string, list *Conversations, onl
 	if !s.Is(followsConversations) { // its token was replaced while the request was on its way
 		return
 	}
+	if sv.following[s] == nil && !s.Closing() {
+		sv.following[s] = make([]*followedRoom, 0, len(ids))
+	}
 	var byShard [link.Shards][]string
 	for _, id := range ids {
 		key := rooms.KeyFor(s, id)
@@ -132,7 +163,7 @@ func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, lis
 	}
 	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids}
 	sv.hub.Call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
-		states := request.Followed(d.GetFollowing())
+		states := d.GetFollowing().GetPush().GetConversations()
 		switch sv.admitFollower(shard, s, states); {
 		case list != nil:
 			list.merge(states)
@@ -152,7 +183,7 @@ func (sv *Service) admitFollower(shard uint32, s *conn.Socket, states []*wire.Co
 		key := rooms.KeyFor(s, c.Room)
 		sv.flushBatch(key) // earlier entries are not for a new follower, and must not be skipped for an old one
 		f := sv.followed[shard][key]
-		switch who := sv.follower(f, s); {
+		switch who := f.follower(s); {
 		case who != nil && c.Gone:
 			sv.unfollow(f, s)
 		case who != nil:
@@ -195,7 +226,7 @@ func (sv *Service) announceFollowers(a *hub.Announcement) {
 func (sv *Service) applyAnnounced(shard uint32, m *link.Following) {
 	for _, s := range sv.socketsOf(m.App, m.User) {
 		states := slices.DeleteFunc(request.Followed(m), func(c *wire.Conversation) bool {
-			return sv.follower(sv.followed[shard][rooms.KeyFor(s, c.Room)], s) == nil
+			return sv.followed[shard][rooms.KeyFor(s, c.Room)].follower(s) == nil
 		})
 		if len(states) > 0 {
 			sv.admitFollower(shard, s, states)
@@ -233,7 +264,7 @@ func (sv *Service) dismissFollowers(f *followedRoom, e *wire.RoomMessage) {
 		}
 	}
 	for _, s := range gone {
-		if sv.follower(f, s).hears() { // otherwise the answer to its own request is yet to come
+		if f.follower(s).hears() { // otherwise the answer to its own request is yet to come
 			sv.flushBatch(f.key)
 			sv.unfollow(f, s)
 			s.Push(&wire.Push{Conversations: []*wire.Conversation{{Room: f.key.ID, Gone: true}}})

@@ -20,7 +20,7 @@ type Config struct {
 // start in the socket's home hub.
 //
 // A room's pushes reach each socket in the order in which the leader published them. So a room's batch is flushed
-// before any other push of that room, and before any change in who hears it. followed, followerAt and following
+// before any other push of that room, and before any change in who hears it. followed and following
 // always describe the same pairs of room and socket.
 type Service struct {
 	cfg   Config
@@ -29,9 +29,8 @@ type Service struct {
 	rooms *rooms.Service
 	watch *watch.Service
 
-	followed   [link.Shards]map[rooms.Key]*followedRoom
-	followerAt map[followKey]int32 // positions in followedRoom.followers
-	following  map[*conn.Socket][]*followedRoom
+	followed  [link.Shards]map[rooms.Key]*followedRoom
+	following map[*conn.Socket][]*followedRoom
 
 	batches map[rooms.Key]batch
 	flushAt int64                        // when the batches are due in clock ms; 0 means in the next flush
@@ -46,8 +45,8 @@ func New(cfg Config, g *hub.Group, r hub.PerHub[*rooms.Service], w hub.PerHub[*w
 	return hub.NewPerHub(g, func(h *hub.Hub, peers hub.PerHub[*Service]) *Service {
 		sv := &Service{
 			cfg: cfg, hub: h, peers: peers, rooms: r[h.Index], watch: w[h.Index],
-			followerAt: map[followKey]int32{}, following: map[*conn.Socket][]*followedRoom{},
-			batches: map[rooms.Key]batch{}, missed: map[*conn.Socket][]rooms.Key{},
+			following: map[*conn.Socket][]*followedRoom{},
+			batches:   map[rooms.Key]batch{}, missed: map[*conn.Socket][]rooms.Key{},
 			lateCasts: map[*conn.Socket][]*wire.CastPush{}, largeCasts: map[*rooms.Room][]*wire.CastPush{},
 		}
 		sv.rooms.SetObserver(sv)

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -37,15 +35,22 @@ func Stand(all map[string]*wire.Conversation, followed []*wire.Conversation) {
 			delete(all, c.Room)
 			continue
 		}
-		c = proto.CloneOf(c)
-		c.Settings = all[c.Room].GetSettings()
-		all[c.Room] = c
+		all[c.Room] = withSettings(c, all[c.Room].GetSettings())
+	}
+}
+
+// withSettings returns a shallow copy of a conversation with other settings.
+func withSettings(c *wire.Conversation, settings *wire.ConversationSettings) *wire.Conversation {
+	return &wire.Conversation{
+		Room: c.Room, Epoch: c.Epoch, Head: c.Head, At: c.At, Last: c.Last, Read: c.Read, Unread: c.Unread,
+		Mentions: c.Mentions, UnreadVisible: c.UnreadVisible, Public: c.Public, Settings: settings, Gone: c.Gone,
+		User: c.User, Large: c.Large, Ticks: c.Ticks, Acked: c.Acked, First: c.First,
 	}
 }
 
 // Page returns one page of a user's conversations, most recently active first. m may be nil.
 func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.ConversationsReply {
-	r := &wire.ConversationsReply{}
+	r := &wire.ConversationsReply{Conversations: make([]*wire.Conversation, 0, len(all))}
 	for _, c := range all {
 		excluded := m != nil && m.Hidden != nil && *m.Hidden != c.Settings.GetHidden()
 		if !excluded && (m.GetBefore() == 0 || c.At < m.GetBefore()) {
@@ -53,7 +58,10 @@ func Page(m *wire.Conversations, all map[string]*wire.Conversation) *wire.Conver
 		}
 	}
 	slices.SortFunc(r.Conversations, func(a, b *wire.Conversation) int {
-		return cmp.Or(cmp.Compare(b.At, a.At), cmp.Compare(a.Room, b.Room))
+		if a.At != b.At {
+			return cmp.Compare(b.At, a.At)
+		}
+		return cmp.Compare(a.Room, b.Room)
 	})
 	n := int(min(cmp.Or(m.GetLimit(), wire.MaxConversations), wire.MaxConversations))
 	for n < len(r.Conversations) && r.Conversations[n].At == r.Conversations[n-1].At {

@@ -57,6 +57,9 @@ func (snap *Snapshot) addUnwatched(user string) {
 // ReplyPart builds part n of a reply, counting from 0. done is true for the last part.
 type ReplyPart func(n int, presences []*wire.Presence, pending []string, done bool) *wire.Reply
 
+// conversationSize is the typical length of an encoded conversation.
+const conversationSize = 320
+
 // Frames splits the snapshot into frames of bounded size.
 func (snap *Snapshot) Frames(part ReplyPart) (frames [][]byte) {
 	presences, pending := snap.presences(), snap.pending
@@ -69,7 +72,9 @@ func (snap *Snapshot) Frames(part ReplyPart) (frames [][]byte) {
 			size += len(pending[j]) + 3
 		}
 		done = i == len(presences) && j == len(pending)
-		b := part(n, presences[:i], pending[:j], done).AppendJSON(conn.NewFrame(make([]byte, 0, size+512)))
+		reply := part(n, presences[:i], pending[:j], done)
+		size += conversationSize * len(reply.GetConnect().GetConversations().GetConversations())
+		b := reply.AppendJSON(conn.NewFrame(make([]byte, 0, size+512)))
 		frames, presences, pending = append(frames, conn.SealFrame(b)), presences[i:], pending[j:]
 	}
 	return frames

@@ -54,12 +54,16 @@ type Host struct {
 	occupancy     *occupancyhost.Host
 	rooms         *shard.DurableKind
 	subscriptions map[core.Key]*subscription
+	vacant        map[core.Key]time.Time // since when a subscription has had no edge node
 }
 
 // New adds persistent rooms to a shard. Register must follow.
 func New(s *shard.Shard, cfg *Config, occupancy *occupancyhost.Host) *Host {
 	h := &Host{Config: cfg, shard: s, occupancy: occupancy}
-	s.On.Start.Add(func(shard.Start, time.Time) { h.subscriptions = map[core.Key]*subscription{} })
+	s.On.Start.Add(func(shard.Start, time.Time) {
+		h.subscriptions, h.vacant = map[core.Key]*subscription{}, map[core.Key]time.Time{}
+	})
+	s.On.Minute.Add(h.expireVacant)
 	s.On.Message.Add(h.handleMessage)
 	s.On.Announce.Add(h.applyAnnouncement)
 	s.On.Announced.Add(h.dropUnannounced)
@@ -91,18 +95,21 @@ func (h *Host) Register(spec shard.DurableSpec) *shard.DurableKind {
 }
 
 // Peek returns a room's current state without activating it. The caller must not step it.
-func (h *Host) Peek(k core.Key) kernel.Actor {
+func (h *Host) Peek(k core.Key) kernel.Actor { return h.peek(k, h.subscriptions[k]) }
+
+// peek is Peek for a caller who has the room's subscription, which may be nil.
+func (h *Host) peek(k core.Key, sub *subscription) kernel.Actor {
+	if sub != nil && sub.cached != nil {
+		return sub.cached
+	}
 	if active := h.rooms.Active(k); active != nil {
 		return active
 	}
-	sub := h.subscriptions[k]
-	if sub == nil {
-		return h.rooms.Restore(k)
+	room := h.rooms.Restore(k)
+	if sub != nil {
+		sub.cached = room
 	}
-	if sub.cached == nil {
-		sub.cached = h.rooms.Restore(k)
-	}
-	return sub.cached
+	return room
 }
 
 // Shown returns those of some sorted users whom a viewer can see in a room, and whether they may see its occupants.

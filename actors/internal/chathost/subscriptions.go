@@ -29,7 +29,8 @@ func (h *Host) handleMessage(m *link.Up, _ time.Time) bool {
 // subscribe adds an edge node to some rooms and answers with their state for a user. From that answer on, the edge node
 // forwards a room's pushes if the user is a member. A request without a user unsubscribes, and has no answer.
 func (h *Host) subscribe(e core.Edge, f *link.Follow) {
-	push, uncommitted := &wire.Push{}, false
+	var states []*wire.Conversation
+	uncommitted := false
 	for _, id := range f.GetRooms() {
 		switch k := (core.Key{App: f.App, User: id}); {
 		case !h.shard.Holds(k, link.KindRoom):
@@ -37,14 +38,14 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 		case f.User == "":
 			h.unsubscribe(k, e)
 		default:
-			if sub := h.subscriptions[k]; sub == nil && !f.Once {
-				h.subscriptions[k] = &subscription{edges: []core.Edge{e}}
-			} else if !f.Once && !slices.Contains(sub.edges, e) {
-				sub.edges = append(sub.edges, e)
+			var room Room
+			if f.Once {
+				room = h.Peek(k).(Room)
+			} else {
+				room = h.peek(k, h.addSubscriber(k, e)).(Room)
 			}
-			room := h.Peek(k).(Room)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
-			push.Conversations = append(push.Conversations, c)
+			states = append(states, c)
 			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() {
 				defer h.buildIndexes(k)
 			}
@@ -55,7 +56,7 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 		return
 	}
 	answer := &link.Down{Body: &link.Down_Following{Following: &link.Following{
-		Call: f.Call, App: f.App, User: f.User, Push: push}}}
+		Call: f.Call, App: f.App, User: f.User, Push: &wire.Push{Conversations: states}}}}
 	if uncommitted {
 		h.shard.Storage.SendAfterCommit(e, answer)
 	} else {
@@ -70,11 +71,45 @@ func (h *Host) buildIndexes(k core.Key) {
 	}
 }
 
+func (h *Host) addSubscriber(k core.Key, e core.Edge) *subscription {
+	sub := h.subscriptions[k]
+	if sub == nil {
+		sub = &subscription{}
+		h.subscriptions[k] = sub
+	}
+	if !slices.Contains(sub.edges, e) {
+		sub.edges = append(sub.edges, e)
+		delete(h.vacant, k)
+	}
+	return sub
+}
+
+// A shard keeps up to maxVacant cached rooms for at least keepVacant after their last subscriber, who is often about to
+// reconnect.
+const (
+	maxVacant  = 256
+	keepVacant = 30 * time.Second
+)
+
 func (h *Host) unsubscribe(k core.Key, e core.Edge) {
-	if sub := h.subscriptions[k]; sub != nil {
-		sub.edges = slices.DeleteFunc(sub.edges, func(other core.Edge) bool { return other == e })
-		if len(sub.edges) == 0 {
+	sub := h.subscriptions[k]
+	if sub == nil || len(sub.edges) == 0 {
+		return
+	}
+	switch sub.edges = slices.DeleteFunc(sub.edges, func(other core.Edge) bool { return other == e }); {
+	case len(sub.edges) > 0:
+	case sub.cached != nil && len(h.vacant) < maxVacant:
+		h.vacant[k] = h.shard.Now()
+	default:
+		delete(h.subscriptions, k)
+	}
+}
+
+func (h *Host) expireVacant(now time.Time) {
+	for k, since := range h.vacant {
+		if now.Sub(since) >= keepVacant {
 			delete(h.subscriptions, k)
+			delete(h.vacant, k)
 		}
 	}
 }

@@ -1,0 +1,149 @@
+package chat
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"muster/actors/chat/history"
+	"muster/actors/chat/schema"
+	"muster/actors/chat/unread"
+	"muster/actors/core"
+	"muster/clients/wire"
+)
+
+// Conversation returns the room as it appears in a user's conversation list. Do not call it during a step.
+func (r *Room) Conversation(user string, rows core.Rows) *wire.Conversation {
+	p, cached := r.positions.find(user)
+	if !cached {
+		m := r.listedMember(user, rows)
+		if m == nil {
+			return &wire.Conversation{Room: r.id, Gone: true}
+		}
+		if p = r.positionOf(user, m, rows); r.head.Members <= positionsCached {
+			r.positions.add(user, p)
+		}
+	}
+	return r.conversationAt(user, p, rows)
+}
+
+// listedMember returns a user's row if the room belongs in their conversation list, and otherwise nil.
+func (r *Room) listedMember(user string, rows core.Rows) *schema.Member {
+	m := &schema.Member{}
+	if !r.Exists() || r.settings.GetClosed() || r.head.Ephemeral || !rows.Get(schema.MemberRow(user), m) ||
+		!m.IsMember() || m.LeftOutOfList() {
+		return nil
+	}
+	return m
+}
+
+// summarize returns the conversation of a user who is known to be a member.
+func (r *Room) summarize(user string, m *schema.Member, rows core.Rows) *wire.Conversation {
+	return r.conversationAt(user, r.positionOf(user, m, rows), rows)
+}
+
+// position is the part of a conversation that depends on the member's row.
+type position struct {
+	peer                      string
+	number                    uint64 // Member.Number
+	first, read, acked        uint64 // offsets
+	unread, visible, mentions uint64 // counts
+}
+
+func (r *Room) positionOf(user string, m *schema.Member, rows core.Rows) position {
+	h := &r.head
+	p := position{
+		peer: m.Peer, number: uint64(m.Number), first: max(h.First, r.firstReadable(m)), read: m.Read,
+		unread: unread.Count(h, m), visible: unread.Visible(h, m, rows), mentions: unread.Mentions(h, m),
+	}
+	// If the receipt lags behind the read position, acked stays 0, so the client sends an ack that updates it.
+	receipt := r.receiptOf(user, rows)
+	if receipt.GetRead() == m.Read {
+		p.acked = receipt.GetDelivered()
+	} else if receipt == nil && m.Read == m.Since && r.offersReceipts() {
+		p.acked = m.Since
+	}
+	if p.acked == m.Since && r.hasEarlierMessages(m) {
+		p.acked = receipt.GetConfirmedDelivered()
+	}
+	return p
+}
+
+func (r *Room) conversationAt(user string, p position, rows core.Rows) *wire.Conversation {
+	c := &wire.Conversation{
+		Room: r.id, User: p.peer, Epoch: wire.EpochWord(r.Epoch()), Head: r.head.Offset,
+		Read: p.read, Acked: p.acked, Unread: p.unread, UnreadVisible: p.visible, Mentions: p.mentions,
+		Large: r.Large(), Ticks: r.ticks(user, rows), Public: r.publicDocument(rows),
+	}
+	if p.first > 1 {
+		c.First = p.first
+	}
+	c.Last, c.At = r.lastMessage(p, rows)
+	return c
+}
+
+// lastMessage returns the last message that a member sees, without its body, and when it was sent. The message is nil
+// if it has expired or they may not read it. A room without messages has the time of its creation.
+func (r *Room) lastMessage(p position, rows core.Rows) (last *wire.RoomMessage, at uint64) {
+	offset, sentAt, private := r.head.LastMessage, r.head.At, r.head.PrivateLogOf(uint32(p.number))
+	if private.GetLastMessage() > offset {
+		offset, sentAt = private.LastMessage, private.At
+	}
+	switch {
+	case offset < p.first:
+	case private != nil:
+		last = schema.Preview(history.Reader{Rows: rows, Number: uint32(p.number)}.View(offset).GetMessage())
+	default:
+		if r.preview.GetOffset() != offset {
+			r.preview = schema.Preview(schema.ReadEntry(rows, offset).GetMessage())
+		}
+		last = r.preview
+	}
+	return last, uint64(sentAt)
+}
+
+// positionsCached is the number of members up to which a room uses its positionCache, which it searches linearly.
+const positionsCached = 64
+
+// positionCache holds the positions that were requested since the room's last step, so that a member who reconnects
+// costs no read. There is one for each conversation of each connected user, so they are packed: a user ID and a
+// position alternate, each after its length.
+type positionCache []byte
+
+func (p *position) numbers() [7]*uint64 {
+	return [...]*uint64{&p.number, &p.first, &p.read, &p.acked, &p.unread, &p.visible, &p.mentions}
+}
+
+func (c *positionCache) add(user string, p position) {
+	packed := make([]byte, 0, 128)
+	for _, n := range p.numbers() {
+		packed = binary.AppendUvarint(packed, *n)
+	}
+	entry := appendSized(appendSized(make([]byte, 0, 256), []byte(user)), append(packed, p.peer...))
+	*c = slices.Concat(*c, entry) // unlike append, it leaves no spare capacity
+}
+
+func (c positionCache) find(user string) (p position, found bool) {
+	for len(c) > 0 {
+		id, rest := cutSized(c)
+		packed, rest := cutSized(rest)
+		if c = rest; string(id) != user {
+			continue
+		}
+		for _, n := range p.numbers() {
+			value, size := binary.Uvarint(packed)
+			*n, packed = value, packed[size:]
+		}
+		p.peer = string(packed)
+		return p, true
+	}
+	return p, false
+}
+
+func appendSized(b, field []byte) []byte {
+	return append(binary.AppendUvarint(b, uint64(len(field))), field...)
+}
+
+func cutSized(b []byte) (field, rest []byte) {
+	n, size := binary.Uvarint(b)
+	return b[size:][:n], b[size:][n:]
+}
