@@ -112,3 +112,41 @@ func TestJoinMissesNoChange(t *testing.T) {
 		}, func(_, bob *client) { bob.heard(time.Second, `"room.join"`, `"user":"zoe"`) })
 	}
 }
+
+// countsOffers counts the commands that reach a core node with an enter.
+type countsOffers struct {
+	link.Core
+	count *atomic.Int32
+}
+
+func (k countsOffers) Up(m *link.Up) {
+	if m.GetAct().GetEnter() != nil {
+		k.count.Add(1)
+	}
+	k.Core.Up(m)
+}
+
+// The next leader cannot know whether the session has changed or ended since the offer.
+func TestOfferDoesNotReachTheNextLeader(t *testing.T) {
+	var offers atomic.Int32
+	f := faults{core: func(k link.Core) link.Core { return countsOffers{k, &offers} }}
+	movingLobby(t, f, func(t *testing.T, c *cluster, _ *client) {
+		bob := user(&c.world, "bob")
+		c.home[gameShard].sync(true)
+		join := bob.send(commandOf(t, joinGame))
+		synctest.Wait()
+		offers.Store(0)
+		c.handOver(func() {})
+		if has(t, asJSON(bob.reply(join)), `"user":"bob"`); offers.Load() != 0 {
+			t.Error("the offer was sent again")
+		}
+	})
+}
+
+func TestJoinShowsItsOwnSeatAsConnected(t *testing.T) {
+	movingLobby(t, faults{}, func(t *testing.T, c *cluster, ann *client) {
+		c.backend(`"room.add":{"room":"game:1","users":["bob"]}`)
+		ann.heard(5*time.Second, "disconnected")
+		user(&c.world, "bob").asks(joinGame, `"user":"bob"`, "!disconnected")
+	})
+}
