@@ -33,8 +33,12 @@ func tombstoneKey(group uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte{spaceTombstone}, group)
 }
 
-func hardKey(group uint32) []byte  { return append(appendGroup(nil, group), partHard) }
-func stateKey(group uint32) []byte { return append(appendGroup(nil, group), partState) }
+func hardKey(group uint32) []byte  { return partKey(group, partHard) }
+func stateKey(group uint32) []byte { return partKey(group, partState) }
+
+func partKey(group uint32, part byte) []byte {
+	return append(appendGroup(make([]byte, 0, groupPrefix+1), group), part)
+}
 
 func appendLogKey(b []byte, group uint32, index uint64) []byte {
 	return binary.BigEndian.AppendUint64(append(appendGroup(b, group), partLog), index)

@@ -251,7 +251,7 @@ func setEntries(b *pebble.Batch, group uint32, es []*raftpb.Entry) error {
 // addOps adds the ops of an update. again: an earlier update of the batch may have
 // written rows of the group.
 func (s *Store) addOps(b *pebble.Batch, u *Update, again bool) (err error) {
-	var buf []byte
+	buf := make([]byte, 0, 128)
 	for i := range u.Ops {
 		op := &u.Ops[i]
 		buf = appendRowKey(buf[:0], u.Group, op.Key)
@@ -259,7 +259,7 @@ func (s *Store) addOps(b *pebble.Batch, u *Update, again bool) (err error) {
 		case op.End != nil && again:
 			err = b.DeleteRange(buf, rowKey(u.Group, op.End), nil)
 		case op.End != nil:
-			err = s.deleteRows(b, buf, rowKey(u.Group, op.End), u.Ops[:i])
+			err = s.deleteRows(b, bytes.Clone(buf), rowKey(u.Group, op.End), u.Ops[:i])
 		case op.Value == nil:
 			err = b.Delete(buf, nil)
 		default:

@@ -82,4 +82,7 @@ func (s *Step) initialize(requested *wire.RoomSettings) {
 	proto.Merge(s.room.settings, s.Env.Defaults)
 	s.applySettings(requested)
 	s.head.Ephemeral = s.room.IsLobby() && !s.room.settings.Lobby.GetConversation()
+	if s.head.Ephemeral {
+		s.room.idsBefore = 1 // an earlier lobby with this ID deleted its client IDs when it ended
+	}
 }

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"bytes"
+	"encoding/hex"
 	"fmt"
 
 	"muster/actors/core"
@@ -17,7 +18,7 @@ const ephemeralFor = 600_000
 // but a copy that was stuck in a frozen edge node can arrive after the client's next command: a quit after a new join.
 func (s *Step) dispatchOnce() kernel.Reply {
 	first := &kernel.DedupeRecord{}
-	switch known := s.room.Exists() && s.Rows.Get(s.dedupeRow(), first); {
+	switch known := s.room.Exists() && readDedupeRecord(s, first); {
 	case known && first.Digest != s.In.Digest:
 		return kernel.RejectReusedID()
 	case first.Rejected:
@@ -64,7 +65,7 @@ func (s *Step) answerOwnRetry() (_ kernel.Reply, isRetry bool) {
 	}
 	me, first := s.Member(s.In.User), &kernel.DedupeRecord{}
 	maybeKnown := me.NewestId == nil || bytes.Compare(s.In.ClientID[:], me.NewestId) <= 0
-	switch known := maybeKnown && s.Rows.Get(s.dedupeRow(), first); {
+	switch known := maybeKnown && readDedupeRecord(s, first); {
 	case known && first.At < s.head.CreatedAt:
 		return kernel.Reject(core.IDExpired, "client_id was used in a room that has ended"), true
 	case known && first.Digest != s.In.Digest:
@@ -86,13 +87,19 @@ func (s *Step) CheckClientID() kernel.Reply {
 	return kernel.Reply{}
 }
 
+// readDedupeRecord reads the record of the caller's client ID, and reports whether there is one.
+func readDedupeRecord(s *Step, into *kernel.DedupeRecord) bool {
+	isNew := s.room.idsBefore != 0 && s.In.ClientID.Time() >= s.room.idsBefore
+	return !isNew && s.Rows.Get(s.dedupeRow(), into)
+}
+
 // dedupeRow returns the row for the caller's client ID. An ephemeral lobby's rows are ordered by time, and contain a
 // hash instead of the user's ID, so an erasure need not visit them.
 func (s *Step) dedupeRow() core.Row {
 	if !s.head.Ephemeral {
 		return kernel.DedupeRow(s.In.User, s.In.ClientID)
 	}
-	return core.Row{Kind: kernel.OfDedupe, ID: fmt.Sprintf("%x%s", s.In.ClientID, wire.RoomName("", s.In.User))}
+	return core.Row{Kind: kernel.OfDedupe, ID: hex.EncodeToString(s.In.ClientID[:]) + wire.RoomName("", s.In.User)}
 }
 
 // dedupeRowsFrom returns the start of an ephemeral lobby's client IDs with a given time.
@@ -104,6 +111,9 @@ func dedupeRowsFrom(ms int64) core.Row {
 // most once a minute.
 func (s *Step) recordClientID(outcome *kernel.DedupeRecord) {
 	s.Write(s.dedupeRow(), outcome)
+	if r := s.room; r.idsBefore != 0 {
+		r.idsBefore = max(r.idsBefore, s.In.ClientID.Time()+1)
+	}
 	h, expired := s.head, s.Now-ephemeralFor
 	if h.Ephemeral && expired > max(h.IdsFrom, h.CreatedAt-ephemeralFor)+ephemeralFor/10 {
 		s.deleteRows(dedupeRowsFrom(h.IdsFrom), dedupeRowsFrom(expired))

@@ -34,6 +34,7 @@ type Room struct {
 	positions positionCache // emptied by every step
 
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
+	idsBefore  int64 // all recorded client IDs are older than this, in Unix ms; 0 if unknown
 	indexAt    int64 // see search.Step.WakeAt
 }
 

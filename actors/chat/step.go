@@ -152,6 +152,9 @@ func (s *Step) Write(at core.Row, v proto.Message) {
 	if at == kernel.HeadRow() || at == schema.ReceiptsRow() { // one step can write these once for each of many members
 		s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
 	}
+	if s.Out.Writes == nil {
+		s.Out.Writes = make([]core.Put, 0, 5) // enough for a message or a change of a seat
+	}
 	s.Out.Writes = append(s.Out.Writes, core.Put{Row: at, Value: v})
 	if at.Kind == schema.OfMember && v == nil {
 		delete(s.room.members, at.ID)

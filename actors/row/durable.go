@@ -2,6 +2,7 @@ package row
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 
@@ -50,6 +51,7 @@ func ParseDurable(a core.Actor, key []byte) core.Row {
 
 // Puts appends the writes for a durable actor's changes.
 func Puts(w []Write, a core.Actor, puts []core.Put) []Write {
+	w = slices.Grow(w, len(puts))
 	for _, p := range puts {
 		switch key := DurableKey(a, p.Row); {
 		case p.Through.Kind != 0:

@@ -103,6 +103,7 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 		st.withdraw(p, max(first, st.submitted))
 		return 0, ErrNoRoom
 	}
+	p.uncommitted = make([]string, 0, len(writes))
 	for _, w := range writes {
 		if w.End == nil && row.ReadUncommitted(w.Key) {
 			key := string(w.Key)

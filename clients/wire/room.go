@@ -3,7 +3,7 @@ package wire
 import (
 	"crypto/sha256"
 	"encoding/base32"
-	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -19,9 +19,18 @@ const ActionsKind = "$actions"
 
 // RoomName is a name that follows from what a room is made of, so that whoever says the same again means the same room.
 func RoomName(kind string, of ...string) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q", of))
-	return kind + ":" + strings.ToLower(base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(sum[:15]))
+	quoted := append(make([]byte, 0, 128), '[')
+	for i, part := range of {
+		if i > 0 {
+			quoted = append(quoted, ' ')
+		}
+		quoted = strconv.AppendQuote(quoted, part)
+	}
+	sum := sha256.Sum256(append(quoted, ']'))
+	return kind + ":" + lowerBase32.EncodeToString(sum[:15])
 }
+
+var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
 // DirectRoom is the room that two users have for themselves.
 func DirectRoom(a, b string) string { return RoomName(DirectKind, min(a, b), max(a, b)) }

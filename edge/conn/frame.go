@@ -1,6 +1,7 @@
 package conn
 
 import (
+	"bytes"
 	"encoding/binary"
 	"sync"
 
@@ -41,7 +42,12 @@ func SealFrame(b []byte) []byte {
 }
 
 // ReplyFrame encodes a reply as a frame.
-func ReplyFrame(r *wire.Reply) []byte { return SealFrame(r.AppendJSON(NewFrame(nil))) }
+func ReplyFrame(r *wire.Reply) []byte {
+	holder := buffers.get()
+	b := r.AppendJSON(NewFrame(*holder))
+	defer buffers.put(holder, b)
+	return bytes.Clone(SealFrame(b))
+}
 
 // PushFrame encodes a push as a frame.
 func PushFrame(p *wire.Push) []byte { return ReplyFrame(&wire.Reply{Body: &wire.Reply_Push{Push: p}}) }
