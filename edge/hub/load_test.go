@@ -15,9 +15,10 @@ func TestLoadWindow(t *testing.T) {
 	}{
 		"idle":                {load{}, 0},
 		"half busy":           {load{share: 0.5}, 0},
-		"full process":        {load{share: 0.1, saturated: true}, windowMin},
+		"full process":        {load{share: 0.1, pressure: 1}, windowMin},
+		"full for a while":    {load{share: 0.6, pressure: maxPressure}, 50},
 		"writes all the time": {load{share: 1}, windowMax},
-		"both":                {load{share: 1, saturated: true}, windowMax},
+		"both":                {load{share: 1, pressure: 1}, windowMax},
 	} {
 		if got := (&Output{load: c.load}).BatchWindow(); got != c.want {
 			t.Errorf("%s: %d ms, want %d", name, got, c.want)
@@ -31,11 +32,11 @@ func TestLoadMeasuresTheProcess(t *testing.T) {
 	used := cputime.Used().Microseconds()
 	l := load{start: start, cpu: used - time.Hour.Microseconds()} // as if an hour of work had been done since
 	l.record(start.Add(time.Second), 0, one)
-	if !l.saturated {
+	if l.pressure != 1 {
 		t.Error("a process that used more than its processors' time does not count as full")
 	}
 	l.record(start.Add(time.Hour), 0, one)
-	if l.saturated {
+	if l.pressure != 0 {
 		t.Error("a process that used next to nothing counts as full")
 	}
 }
