@@ -137,7 +137,7 @@ var rules = map[string]rule{
 		},
 	},
 	"cluster": {
-		module:     []string{"persistence"},
+		module:     []string{"node/batching", "persistence"},
 		thirdParty: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys"},
 	},
 	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
@@ -145,6 +145,7 @@ var rules = map[string]rule{
 	"cluster/injected":  {},
 	"node/nonblock":     {},
 	"node/cputime":      {},
+	"node/batching":     {},
 	"cluster/stream": {
 		module: []string{"cluster", "node/nonblock"},
 		thirdParty: []string{
@@ -203,7 +204,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"edge/conn": {
-		module:     []string{"actors/link", "clients/wire", "edge/netpoll", "node/nonblock"},
+		module:     []string{"actors/link", "clients/wire", "edge/netpoll", "node/batching", "node/nonblock"},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
 	"edge/hub": {
@@ -312,7 +313,8 @@ var generic = map[string][]string{
 		"clients/wire", "persistence/packed",
 	},
 	"edge/hub": {
-		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/cputime", "node/nonblock",
+		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/batching", "node/cputime",
+		"node/nonblock",
 	},
 }
 

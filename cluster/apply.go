@@ -35,7 +35,7 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 			g.applyChange(s, e)
 			t.Sync = !g.host.cfg.bugs.noSync // a configuration that is reported must outlive a power loss
 		case len(e.GetData()) > 0:
-			ops = append(ops, g.applyCommand(&a, e)...)
+			ops = joinOps(ops, g.applyCommand(&a, e))
 		case g.open != 0 && e.GetTerm() == g.open:
 			g.change = 0 // raft refused the change and put an empty entry in its place
 		case g.leading && g.open == 0 && e.GetTerm() == g.term: // I4: the own empty entry
@@ -47,10 +47,18 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 		}
 	}
 	u := persistence.Update{Group: g.id, Hard: g.covering(a.state.Applied), Ops: ops, Truncate: g.truncation(&a.state)}
-	u.State = new(a.state)
+	u.State = &a.state
 	g.log.truncated(a.state.Truncated, a.state.TruncatedTerm)
-	t.applies, t.Updates = append(t.applies, a), append(t.Updates, u)
+	t.applies, t.Updates = append(t.applies, &a), append(t.Updates, u)
 	return a.state.Applied
+}
+
+// joinOps appends more to ops. It copies nothing if ops is empty, which is the usual case, and never modifies more.
+func joinOps(ops, more []persistence.Op) []persistence.Op {
+	if len(ops) == 0 {
+		return slices.Clip(more)
+	}
+	return append(ops, more...)
 }
 
 // applyCommand drops what was proposed in another term than it was committed in.

@@ -38,7 +38,7 @@ type EngineConfig struct {
 	Meta      Leading                        // told of MetaShard; nil: nobody is
 	Tick      time.Duration                  // 100 ms
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
-	Window    time.Duration                  // under load, the least time between two syncs; 0: none
+	Window    time.Duration                  // under steady load, the time between two syncs; 0: no batching
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
@@ -75,15 +75,14 @@ type Engine struct {
 	start time.Time
 	log   *slog.Logger
 
-	mu     sync.Mutex
-	inbox  []func()
-	posted time.Time // when the inbox was last added to
-	full   int       // batches of messages in the inbox
-	wake   chan struct{}
-	stop   chan struct{}
-	over   chan struct{} // closed when no posted function runs any more
-	ended  chan struct{}
-	once   sync.Once
+	mu    sync.Mutex
+	inbox []func()
+	full  int // batches of messages in the inbox
+	wake  chan struct{}
+	stop  chan struct{}
+	over  chan struct{} // closed when no posted function runs any more
+	ended chan struct{}
+	once  sync.Once
 
 	// of the goroutine
 	spare    []func()
@@ -166,7 +165,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		writes: make(chan *write, 1), written: make(chan error, 1), patience: time.NewTimer(diskPatience),
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
-	e.sure, e.window.length = alone, cfg.Window
+	e.sure, e.window.length, e.window.load.MinRate = alone, cfg.Window, busyWrites
 	host.HoldBack(!e.sure)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})
@@ -197,7 +196,7 @@ func (e *Engine) Stop() {
 // post hands f to the goroutine.
 func (e *Engine) post(f func()) {
 	e.mu.Lock()
-	e.inbox, e.posted = append(e.inbox, f), time.Now()
+	e.inbox = append(e.inbox, f)
 	e.mu.Unlock()
 	select {
 	case e.wake <- struct{}{}:
@@ -219,7 +218,10 @@ func (e *Engine) Propose(shard uint32, term, seq uint64, at int64, ops []persist
 	if err := e.host.Admit(shard, ops); err != nil {
 		return err
 	}
-	e.post(func() { _ = e.host.ProposeAdmitted(shard, term, seq, at, ops) }) // refused: Closed was told
+	e.post(func() {
+		e.window.writes++
+		_ = e.host.ProposeAdmitted(shard, term, seq, at, ops) // refused: Closed was told
+	})
 	return nil
 }
 
@@ -406,6 +408,7 @@ func (e *Engine) Receive(from uint64, ms []Message) {
 	e.mu.Unlock()
 	e.post(func() {
 		for _, m := range ms {
+			e.window.writes += int64(len(m.Raft.GetEntries()))
 			e.host.Receive(from, m.Group, m.Raft)
 		}
 	})

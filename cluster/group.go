@@ -193,7 +193,7 @@ func (g *group) enqueue(seq uint64, at int64, ops []persistence.Op, size int64) 
 	if g.host.cfg.bugs.ackBeforeCommit {
 		g.host.nextEvents = append(g.host.nextEvents, Committed{Shard: g.shard(), Term: g.open, Seq: seq, Index: g.log.last + 1})
 	}
-	b.seq, b.at, b.size, b.ops = seq, max(b.at, at), b.size+size, append(b.ops, ops...)
+	b.seq, b.at, b.size, b.ops = seq, max(b.at, at), b.size+size, joinOps(b.ops, ops)
 }
 
 // flush proposes the batches, unless leadership is being given away: raft would drop them.

@@ -47,6 +47,8 @@ type Host struct {
 	waits       bool                 // Meanwhile or SpareDisk has left something for the disk
 	sparesDisk  bool                 // see SpareDisk
 	nextEvents  []Event              // for the next turn
+
+	defersAppends bool // see DeferAppends
 }
 
 // NewHost loads all replicas. Sole voters have campaigned when it returns.

@@ -19,11 +19,15 @@ func (e *Engine) run() {
 	go e.disk()
 	last := time.Now()
 	for late := time.Duration(-1); !e.dead; late = -1 {
-		if at, ok := e.host.Deadline(); ok {
+		wake := e.wake
+		if at := e.window.turnAt; !at.IsZero() {
+			wake = nil
+			timer.Reset(time.Until(at))
+		} else if at, ok := e.host.Deadline(); ok {
 			timer.Reset(max(0, at-time.Since(e.start)))
 		}
 		select {
-		case <-e.wake:
+		case <-wake:
 		case <-timer.C:
 		case <-ticker.C:
 			late = e.lateness(&last)
@@ -33,14 +37,14 @@ func (e *Engine) run() {
 			return
 		}
 		e.advance(late)
-		for !e.dead && e.awaitWork() {
+		for !e.dead && e.findWork() {
 			e.turn()
 			e.advance(e.due(ticker, &last))
 		}
 		if e.dead {
 			return
 		}
-		if e.writing != nil {
+		if e.writing != nil || e.host.defersAppends {
 			continue
 		}
 		for group, s := range e.staged { // raft did not want it
@@ -50,19 +54,16 @@ func (e *Engine) run() {
 	}
 }
 
-// awaitWork takes the inbox and reports whether there is something to do. If a pause is due, the loop first finishes
-// what the last sync has made possible, so that the pause delays no reply that is ready.
-func (e *Engine) awaitWork() bool {
-	if w := &e.window; w.due() {
-		if e.writing == nil && e.host.Busy() {
-			return true
-		}
-		time.Sleep(time.Until(w.until))
-		e.mu.Lock()
-		w.endPause(e.posted)
-		e.mu.Unlock()
+// findWork takes the inbox and reports whether there is something to do. Between the turns of a window, the loop only
+// finishes what it has begun.
+func (e *Engine) findWork() bool {
+	now := time.Now()
+	if now.Before(e.window.turnAt) {
+		return e.host.Busy()
 	}
-	return e.take() || e.host.Busy()
+	took := e.take()
+	e.host.DeferAppends(e.window.beginTurn(now))
+	return took || e.host.Busy()
 }
 
 // due is the lateness of a tick that is due, or -1. Work that never ends must not keep time from passing:

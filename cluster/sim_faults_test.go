@@ -246,13 +246,18 @@ func (s *sim) fillDisk() {
 	n.later(100*ms+s.rnd.Int64N(second), func() { n.input(func() { n.host.Refuse("") }) })
 }
 
-// spare: the disks of some nodes do not keep up, for a while.
+// spare: the disks of some nodes do not keep up, for a while. The other nodes batch their appends.
 func (s *sim) spare() {
 	for _, n := range s.running() {
 		if s.rnd.IntN(2) == 0 {
 			s.log("node %d spares its disk", n.id)
 			n.input(func() { n.host.SpareDisk(true) })
 			n.later(100*ms+s.rnd.Int64N(3*second), func() { n.input(func() { n.host.SpareDisk(false) }) })
+		} else {
+			s.log("node %d batches its appends", n.id)
+			for i := range int64(40) {
+				n.later(i*25*ms, func() { n.input(func() { n.host.DeferAppends(i%2 == 0) }) })
+			}
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"muster/persistence"
 )
@@ -25,8 +24,8 @@ type Turn struct {
 	After  []Message // set by Wrote, as are Events
 	Events []Event
 
-	applies []groupApply
-	appends []groupAppend
+	applies []*groupApply
+	appends []*groupAppend
 }
 
 // Ingest replaces all a replica has by a received snapshot: its rows by those received from From,
@@ -179,6 +178,9 @@ func (g *group) store(first, second *Turn) {
 		applied = g.apply(first, g.unwritten.applies)
 		g.unwritten.applies, g.trims = nil, false
 	}
+	if g.host.defersAppends {
+		return
+	}
 	for i, m := range g.unwritten.appends {
 		if hasSnapshot(m) && second.updates(g.id) || i > 0 && hasSnapshot(g.unwritten.appends[i-1]) {
 			g.unwritten.appends, g.host.waits = g.unwritten.appends[i:], true
@@ -211,7 +213,7 @@ func (t *Turn) updates(group uint32) bool {
 func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 	u := persistence.Update{Group: g.id, Entries: m.GetEntries()}
 	a := groupAppend{g: g, entries: m.GetEntries(), responses: m.GetResponses()}
-	commits := m.GetCommit() > applied && !g.defersApplies()
+	commits := m.GetCommit() > max(applied, g.hard.GetCommit()) && !g.defersApplies()
 	if m.Term != nil && (m.GetTerm() != g.hard.GetTerm() || m.GetVote() != g.hard.GetVote() || commits) {
 		u.Hard = &raftpb.HardState{Term: m.Term, Vote: m.Vote, Commit: new(max(m.GetCommit(), applied, g.hard.GetCommit()))}
 		a.hard = u.Hard
@@ -225,7 +227,7 @@ func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 	if g.host.cfg.bugs.answerBeforeSync {
 		a.responses = g.answer(&t.Before, a.responses)
 	}
-	t.appends = append(t.appends, a)
+	t.appends = append(t.appends, &a)
 	if u.Hard != nil || len(u.Entries) > 0 {
 		t.Updates = append(t.Updates, u)
 		t.Sync = t.Sync || sync
@@ -310,7 +312,5 @@ func (g *group) done(own []*raftpb.Message) {
 // covering is the hard state on the disk with a commit index that covers what is applied. raft's
 // newest may name entries that are not on the disk yet.
 func (g *group) covering(applied uint64) *raftpb.HardState {
-	hard := proto.Clone(g.hard).(*raftpb.HardState)
-	hard.Commit = new(max(hard.GetCommit(), applied))
-	return hard
+	return &raftpb.HardState{Term: g.hard.Term, Vote: g.hard.Vote, Commit: new(max(g.hard.GetCommit(), applied))}
 }

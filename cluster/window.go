@@ -1,51 +1,50 @@
 package cluster
 
-import "time"
+import (
+	"time"
 
-// window decides when the loop pauses after a sync, so that more writes share the next sync and the messages around it.
-//
-// A pause only pays while input keeps arriving regardless of it. If all clients are waiting for a reply, their next
-// writes arrive at once and the rest of the pause is lost. So the loop starts to pause only when it has synced often
-// for a while, and stops when the ends of its pauses bring no input. A server with little load never pauses.
-type window struct {
-	length time.Duration // from the start of a sync to the end of the pause; 0 disables pauses
-
-	since  time.Time // when the counting of syncs began, or will begin
-	syncs  int
-	credit int       // the loop pauses while this is positive
-	until  time.Time // the end of the pause that is due, or zero
-}
-
-const (
-	busySyncs   = 64 // so many syncs, closer together than the window on average, start the pauses
-	firstCredit = 3
-	maxCredit   = 32
-	retryPauses = time.Second // after pauses that did not pay
+	"muster/node/batching"
 )
 
-// noteSync records a sync that began at a time and has ended.
-func (w *window) noteSync(began time.Time) {
-	switch {
-	case w.credit > 0:
-		w.until = began.Add(w.length)
-	case began.Sub(w.since) >= busySyncs*w.length:
-		w.since, w.syncs = began, 0
-	case !began.Before(w.since):
-		if w.syncs++; w.syncs >= busySyncs {
-			w.credit = firstCredit
-		}
-	}
+const (
+	busyWrites  = 250 // per second, from which the loop works in windows
+	maxDeferred = 64  // writes; a larger batch would save little more
+)
+
+// window paces the loop under steady load. The loop then takes its inbox only three times per window, so that messages
+// share packets, and appends to the logs only once, so that entries share a sync.
+//
+// Windows follow the wall clock. Edge nodes read commands when a window starts, leaders send the entries after a third
+// of it, all replicas sync after two thirds, and leaders commit at its end. If the clocks differ, a write can take one
+// window longer.
+type window struct {
+	length time.Duration // 0 disables windows
+	load   batching.Detector
+
+	writes, synced int64     // proposals and received entries: so far, and as of the last sync
+	turnAt         time.Time // the inbox is not taken before this; zero without steady load
+	syncAt         time.Time // appends wait until this
 }
 
-// due reports whether the loop must pause before it takes more input.
-func (w *window) due() bool { return !w.until.IsZero() }
-
-// endPause judges a pause by whether input arrived in its last third.
-func (w *window) endPause(lastInput time.Time) {
-	if w.until.Sub(lastInput) < w.length/3 {
-		w.credit = min(w.credit+1, maxCredit)
-	} else if w.credit--; w.credit == 0 {
-		w.since, w.syncs = w.until.Add(retryPauses), 0
+// beginTurn is called when the loop has taken its inbox. It reports whether appends must wait for a later turn.
+func (w *window) beginTurn(now time.Time) (deferAppends bool) {
+	if w.length == 0 || !w.load.Steady(now, w.writes) {
+		w.turnAt = time.Time{}
+		return false
 	}
-	w.until = time.Time{}
+	third := max(w.length/3, 1)
+	end := batching.Next(now, w.length)
+	w.turnAt = end.Add(-(end.Sub(now) - 1).Truncate(third))
+	if now.Before(w.syncAt) && w.writes-w.synced < maxDeferred {
+		return true
+	}
+	w.synced, w.syncAt = w.writes, batching.Next(now.Add(third), w.length).Add(-third)
+	return false
+}
+
+// DeferAppends makes turns leave out everything that needs a sync, until it is called with false. Entries are still
+// sent to followers, and committed ones are still applied.
+func (h *Host) DeferAppends(on bool) {
+	h.waits = h.waits || h.defersAppends && !on
+	h.defersAppends = on
 }

@@ -1,51 +1,51 @@
 package cluster
 
 import (
+	"fmt"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
-// pausedShare returns the share of syncs that are followed by a pause. next returns when the next write arrives, given
-// the end of the last sync. If steady is true, writes also arrive throughout each pause.
-func pausedShare(next func(synced time.Time) time.Time, steady bool) float64 {
-	const syncs, syncTime = 20_000, 500 * time.Microsecond
-	w, now, paused := window{length: 4 * time.Millisecond}, time.Unix(1000, 0), 0
-	for range syncs {
-		w.noteSync(now)
-		if now = next(now.Add(syncTime)); !w.due() {
-			continue
+// Disks and the network take no virtual time, so all of a write's latency comes from the window.
+func TestWritesShareSyncsOnlyUnderSteadyLoad(t *testing.T) {
+	const length = 10 * time.Millisecond
+	synctest.Test(t, func(t *testing.T) {
+		var syncs atomic.Int64
+		c := newCluster(t, 3, 3, 4, func(cfg *EngineConfig) {
+			cfg.Window = length
+			cfg.Failpoint = func(at Failpoint) bool {
+				if at == BeforeAppend {
+					syncs.Add(1)
+				}
+				return false
+			}
+		}).start()
+		writeForASecond := func(writes int, maxLatency time.Duration) (syncsPerNode int64) {
+			var all sync.WaitGroup
+			syncs.Store(0)
+			for i := range writes {
+				shard := uint32(i % 4)
+				leader := c.leader(shard)
+				all.Go(func() {
+					began := time.Now()
+					if err := leader.put(shard, fmt.Sprint(i), "v"); err != nil || time.Since(began) > maxLatency {
+						t.Errorf("write %d of %d took %v: %v", i, writes, time.Since(began), err)
+					}
+				})
+				time.Sleep(time.Second / time.Duration(writes))
+			}
+			all.Wait()
+			return syncs.Load() / 3
 		}
-		lastInput := now
-		if now = w.until; steady {
-			lastInput = now.Add(-time.Millisecond)
+		writeForASecond(100, 0)
+		writeForASecond(500, 2*length)
+		if got := writeForASecond(500, 2*length); got > 105 {
+			t.Errorf("a node synced %d times in 100 windows", got)
 		}
-		w.endPause(lastInput)
-		paused++
-	}
-	return float64(paused) / syncs
-}
-
-func TestLoopPausesOnlyUnderSteadyLoad(t *testing.T) {
-	after := func(d time.Duration) func(time.Time) time.Time {
-		return func(synced time.Time) time.Time { return synced.Add(d) }
-	}
-	if got := pausedShare(after(500*time.Microsecond), true); got < 0.99 {
-		t.Errorf("with 1,000 independent writes a second, %.3f of the syncs are followed by a pause", got)
-	}
-	if got := pausedShare(after(200*time.Microsecond), false); got > 0.005 {
-		t.Errorf("a client that waits for each reply is delayed in %.3f of its writes", got)
-	}
-	if got := pausedShare(after(5*time.Millisecond), true); got > 0 {
-		t.Errorf("with 200 writes a second, %.3f of the syncs are followed by a pause", got)
-	}
-	n := 0
-	bursts := func(synced time.Time) time.Time { // a command that takes ten writes, ten times a second
-		if n++; n%10 == 0 {
-			return synced.Add(100 * time.Millisecond)
-		}
-		return synced
-	}
-	if got := pausedShare(bursts, true); got > 0 {
-		t.Errorf("with short bursts, %.3f of the syncs are followed by a pause", got)
-	}
+		time.Sleep(time.Second)
+		writeForASecond(100, 0)
+	})
 }

@@ -18,9 +18,8 @@ var errDied = errors.New("cluster: a failpoint")
 
 // write is a turn that the disk is busy with.
 type write struct {
-	turn  *Turn
-	rows  []*persistence.Staged // of its Ingests
-	began time.Time
+	turn *Turn
+	rows []*persistence.Staged // of its Ingests
 }
 
 // disk does the writes of one turn after the other.
@@ -78,12 +77,12 @@ func (e *Engine) turn() {
 	e.tell(t.Closed)
 	e.send(t.Before)
 	rows, err := e.received(t.Ingests)
-	e.writing = &write{turn: t, rows: rows, began: time.Now()}
+	e.writing = &write{turn: t, rows: rows}
 	if err != nil || len(t.Ingests)+len(t.Updates) == 0 {
 		e.wrote(err)
 		return
 	}
-	e.begun.Store(e.writing.began.UnixNano())
+	e.begun.Store(time.Now().UnixNano())
 	e.writes <- e.writing
 	e.patience.Reset(diskPatience)
 	select {
@@ -103,15 +102,12 @@ func (e *Engine) runWithoutDisk() {
 
 // wrote goes on with a turn when the disk is done with it.
 func (e *Engine) wrote(err error) {
-	w, t := e.writing, e.writing.turn
+	t := e.writing.turn
 	e.writing = nil
 	e.begun.Store(0)
 	if err != nil {
 		e.fatal(err)
 		return
-	}
-	if t.Sync {
-		e.window.noteSync(w.began)
 	}
 	e.host.Wrote(t)
 	e.send(t.After)

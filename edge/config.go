@@ -44,6 +44,8 @@ type Config struct {
 	GameSecrets  []string                 // from which the keys of join tokens are derived; see package pass
 	Files        request.FileStore        // nil disables attachments
 
+	BatchWindow time.Duration // how long reading may be delayed under steady load; 0 for not at all
+
 	Hubs       int  // a power of two up to 16 [GOMAXPROCS rounded down]
 	SendBuffer int  // SO_SNDBUF in bytes [32 KiB]
 	NoPoller   bool // read each socket in a goroutine of its own

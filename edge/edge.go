@@ -44,7 +44,7 @@ func New(cfg Config) (*Edge, error) {
 		PingInterval: cfg.PingInterval, PongTimeout: cfg.PongTimeout, ConnectTimeout: cfg.ConnectTimeout,
 		DrainWindow: cfg.DrainWindow, MaxConns: cfg.MaxConns, ConnRate: cfg.ConnRate, ConnBurst: float64(cfg.ConnBurst),
 		UserRate: cfg.UserRate, AdmitNew: cfg.AdmitNew, AdmitResume: cfg.AdmitResume, Burst: cfg.Burst,
-		NewSocket: session.NewSocket, NewUser: session.NewUser,
+		NewSocket: session.NewSocket, NewUser: session.NewUser, BatchWindow: cfg.BatchWindow,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)

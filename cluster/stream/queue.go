@@ -2,6 +2,7 @@ package stream
 
 import (
 	"context"
+	"runtime"
 	"sync"
 )
 
@@ -69,6 +70,7 @@ func (q *queue) wait(ctx context.Context, e envelope) error {
 // take moves a frame's worth into into; false when the queue is closed.
 func (q *queue) take(into []envelope) ([]envelope, bool) {
 	for range q.wake {
+		runtime.Gosched() // goroutines that are ready to run may have more for this frame
 		q.mu.Lock()
 		n, size := q.taken, 0
 		for n < len(q.waiting) && (n == q.taken || size+q.waiting[n].size() <= frameBytes) {

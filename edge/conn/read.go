@@ -51,8 +51,12 @@ func (s *Socket) Readable(ended bool) {
 	if ended {
 		s.nc.End()
 	}
-	if s.in.Note() {
-		s.server.readers.read(s)
+	switch srv := s.server; {
+	case !s.in.Note():
+	case s.Phase() == Live:
+		srv.batch.add(s, srv.Count.Commands.Load())
+	default:
+		srv.readers.read(s)
 	}
 }
 

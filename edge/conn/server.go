@@ -17,7 +17,7 @@ type Config struct {
 	NoPoller   bool
 	Clock      func() time.Time
 
-	PingInterval, PongTimeout, ConnectTimeout, DrainWindow time.Duration
+	PingInterval, PongTimeout, ConnectTimeout, DrainWindow, BatchWindow time.Duration
 
 	MaxConns                                                    int
 	ConnRate, ConnBurst, UserRate, AdmitNew, AdmitResume, Burst float64
@@ -65,6 +65,7 @@ type Server struct {
 
 	poller     *netpoll.Poller
 	readers    readerPool
+	batch      *readBatch
 	wheel      wheel
 	admission  admission
 	unverified atomic.Int64 // bytes in the read buffers of unauthenticated sockets
@@ -102,7 +103,7 @@ func (c *Counters) Closes() map[wire.CloseCode]int64 {
 func NewServer(cfg Config) (srv *Server, err error) {
 	srv = &Server{cfg: cfg, start: time.Now(), done: make(chan struct{})}
 	srv.readers.work, srv.Users.allocate = make(chan *Socket), cfg.NewUser
-	srv.Users.start = srv.start
+	srv.Users.start, srv.batch = srv.start, newReadBatch(cfg.BatchWindow, srv.readers.read)
 	srv.wall.Store(cfg.Clock().UnixMilli())
 	if !cfg.NoPoller {
 		srv.poller, err = netpoll.New()
@@ -126,6 +127,7 @@ func (srv *Server) Close() {
 	if srv.poller != nil {
 		srv.poller.Close()
 	}
+	srv.batch.stop()
 	close(srv.readers.work)
 }
 

@@ -31,12 +31,11 @@ type Config struct {
 	Logger    *slog.Logger         // default: discards
 	Fatal     func(error)          // what is stored cannot be trusted any more: end the process
 
+	BatchWindow time.Duration // the least time between two syncs under steady load
+
 	Failpoint func(cluster.Failpoint) bool // tests: see cluster.EngineConfig
 	SyncDelay func() time.Duration         // tests: by which each sync takes longer
 }
-
-// syncWindow is the least time between two syncs of a node under load.
-const syncWindow = 4 * time.Millisecond
 
 // Node is a store and the engine over it. It implements shard.Store.
 type Node struct {
@@ -101,7 +100,8 @@ func (n *Node) born() error {
 func (n *Node) Start(leading cluster.Leading) error {
 	engine, err := cluster.Start(cluster.EngineConfig{
 		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.watch(leading), Meta: n.meta,
-		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint, Window: syncWindow,
+		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
+		Window: n.cfg.BatchWindow,
 	})
 	if err != nil {
 		return fmt.Errorf("raft: %w", err)
