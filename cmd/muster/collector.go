@@ -11,11 +11,11 @@ import (
 // With a small heap, a busy server would collect garbage many times a second, which takes a sixth of its CPU time.
 // Unless gogc is set, it therefore lets garbage grow for garbageTime, up to maxGarbage.
 const (
-	garbageTime = 2 * time.Second
+	garbageTime = 8 * time.Second
 	maxGarbage  = 96 << 20
 )
 
-// collectorPacer sets the garbage collector's percentage after each collection.
+// collectorPacer sets the garbage collector's percentage after each collection, and once a second.
 type collectorPacer struct {
 	percent     int          // of the heap without the store's buffers, which make no garbage
 	least, most int64        // bytes of garbage to allow in any case, and under load
@@ -41,26 +41,31 @@ func (p collectorPacer) run(ctx context.Context) {
 	}
 	defer debug.SetGCPercent(p.percent)
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
-	collected, calm := collections(ctx), time.NewTimer(time.Hour)
-	defer calm.Stop()
+	collected, second := collections(ctx), time.NewTicker(time.Second)
+	defer second.Stop()
 	metrics.Read(heap)
-	for last, allocated := time.Now(), heap[1].Value.Uint64(); ; {
+	var rate, peak float64 // of allocation: in the last second, and the highest that has let the heap grow
+	for allocated, current := heap[1].Value.Uint64(), p.percent; ; {
 		select {
 		case <-collected:
-		case <-calm.C:
-			debug.FreeOSMemory() // collects, which the next iteration hears of
-			continue
+			metrics.Read(heap)
+		case <-second.C:
+			metrics.Read(heap)
+			rate, allocated = float64(heap[1].Value.Uint64()-allocated), heap[1].Value.Uint64()
 		case <-ctx.Done():
 			return
 		}
-		metrics.Read(heap)
 		live := int64(heap[0].Value.Uint64())
-		rate := float64(heap[1].Value.Uint64()-allocated) / max(time.Since(last), time.Millisecond).Seconds()
-		last, allocated = time.Now(), heap[1].Value.Uint64()
 		percent := p.percentFor(live, rate)
-		debug.SetGCPercent(percent)
-		if calm.Stop(); percent > p.percentFor(live, 0) {
-			calm.Reset(2 * garbageTime)
+		if percent != current { // setting it stops the world
+			debug.SetGCPercent(percent)
+			current = percent
+		}
+		if percent > p.percentFor(live, 0) {
+			peak = max(peak, rate)
+		} else if rate < peak/10 {
+			peak = 0
+			debug.FreeOSMemory()
 		}
 	}
 }

@@ -112,7 +112,7 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 		percent    int
 	}{
 		{"core", "default", 0, 120}, {"core", "flag", 0, 24}, {"core", "GOGC", 0, 24},
-		{"both", "default", 1, 24}, {"both", "default", 20, 50},
+		{"both", "default", 1, 24}, {"both", "default", 5, 50},
 		{"edge", "default", 500, 120}, {"both", "flag", 500, 24},
 	} {
 		cfg := Config{GOGC: 60}

@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -64,6 +65,7 @@ the server instead, so that closing the terminal ends it.`,
 			defer signal.Stop(hangups)
 			signal.Ignore(syscall.SIGPIPE) // of whoever read the log
 			limitMemory(cfg, from)
+			relaxTimers()
 			cfg.collector = newCollectorPacer(cfg, from)
 			row.Reads(cfg.Records().Newest())
 			stderr := newLogQueue(cfg, cmd.ErrOrStderr())
@@ -97,11 +99,12 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <
 		func(ctx context.Context) { announceReady(ctx, n, stderr) },
 		func(ctx context.Context) { rereadOn(ctx, n, hangups) },
 	)()
+	synced := new(atomic.Uint64)
 	if disk := n.Disk(); disk != nil {
-		cfg.collector.buffers = disk.Store.HeapBytes
-		defer alongside(ctx, func(ctx context.Context) { threads.follow(ctx, &disk.Meter.SyncNanos, cputime.Used) })()
+		cfg.collector.buffers, synced = disk.Store.HeapBytes, &disk.Meter.SyncNanos
 	}
-	defer alongside(ctx, cfg.collector.run)()
+	threads.mayUseOne = cfg.BatchWindow > 0
+	defer alongside(ctx, cfg.collector.run, func(ctx context.Context) { threads.follow(ctx, synced, cputime.Used) })()
 	select {
 	case sig := <-signals:
 		log.Info("draining; a second signal stops the server immediately", "signal", sig, "window", cfg.DrainWindow)

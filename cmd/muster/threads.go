@@ -8,51 +8,90 @@ import (
 	"time"
 )
 
-// threads gives the process one thread more than it has processors while syncs keep it from working. A sync holds the
-// processor of the thread that waits for it, so in a saturated process too few sends share a sync, and their rate
-// halves. Otherwise the additional thread mostly looks for work in vain, which costs up to a quarter of the CPU time.
-type threads struct{ more atomic.Int32 }
+// threads adapts GOMAXPROCS to the load. A spare thread costs CPU time, because Go wakes it whenever one goroutine
+// hands work to another, and it mostly finds nothing to do.
+type threads struct {
+	mayUseOne bool // the operator accepts some latency in return for CPU time
 
-// needsThread decides from the share of the time that syncs take, and the share of the processors' time that syncs and
-// work take together. The thresholds are lower while the thread is there.
-func (t *threads) needsThread(syncing, occupied float64) bool {
-	if t.more.Load() > 0 {
-		return syncing > 0.25 || syncing > 0.03 && occupied > 0.75
-	}
-	return syncing > 0.35 || syncing > 0.06 && occupied > 0.85
+	mode      threadMode
+	available atomic.Int32 // the number of processors, while GOMAXPROCS differs from it
 }
 
-// processors is how many the process may use.
-func (t *threads) processors() int { return runtime.GOMAXPROCS(0) - int(t.more.Load()) }
+type threadMode int
 
-// follow looks once a second at the total time of all syncs, in ns, and at the process's CPU time, until ctx ends. It
-// does nothing if GOMAXPROCS is set.
+const (
+	threadPerProcessor threadMode = iota
+	// oneThread is for a moderate load, at which spare threads would take a fifth of the CPU time.
+	oneThread
+	// threadForDisk adds one for a saturated process. A sync holds the processor of the thread that waits for it, so
+	// too few writes would share a sync, and their rate would halve.
+	threadForDisk
+)
+
+// choose returns the mode for the time spent on syncs and the CPU time, both per second. Each mode's range is wider
+// while it is in effect.
+func (t *threads) choose(syncing, working float64) threadMode {
+	margin := func(m threadMode, by float64) float64 {
+		if t.mode == m {
+			return by
+		}
+		return 0
+	}
+	occupied := (syncing + working) / float64(t.processors())
+	switch disk := margin(threadForDisk, 0.1); {
+	case syncing > 0.35-disk, syncing > 0.06-disk/3 && occupied > 0.85-disk:
+		return threadForDisk
+	case t.mayUseOne && working > 0.1-margin(oneThread, 0.03) && working < 0.4+margin(oneThread, 0.2):
+		return oneThread
+	}
+	return threadPerProcessor
+}
+
+// processors returns how many the process may use.
+func (t *threads) processors() int {
+	if n := t.available.Load(); n > 0 {
+		return int(n)
+	}
+	return runtime.GOMAXPROCS(0)
+}
+
+// follow watches the total time of all syncs, in ns, and the process's CPU time, until ctx ends. It does nothing if
+// GOMAXPROCS is set.
 func (t *threads) follow(ctx context.Context, synced *atomic.Uint64, cpu func() time.Duration) {
 	if os.Getenv("GOMAXPROCS") != "" {
 		return
 	}
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
-	defer t.set(false)
+	defer t.set(threadPerProcessor)
 	for at, syncedBefore, cpuBefore := time.Now(), synced.Load(), cpu(); ; {
+		interval := time.Second
+		if t.mode == oneThread {
+			interval /= 4 // a burst must soon get all processors
+		}
 		select {
-		case <-tick.C:
+		case <-time.After(interval):
 		case <-ctx.Done():
 			return
 		}
 		now, syncedNow, cpuNow := time.Now(), synced.Load(), cpu()
 		elapsed := float64(now.Sub(at))
-		syncing, working := float64(syncedNow-syncedBefore)/elapsed, float64(cpuNow-cpuBefore)/elapsed
-		t.set(t.needsThread(syncing, (syncing+working)/float64(t.processors())))
+		t.set(t.choose(float64(syncedNow-syncedBefore)/elapsed, float64(cpuNow-cpuBefore)/elapsed))
 		at, syncedBefore, cpuBefore = now, syncedNow, cpuNow
 	}
 }
 
-func (t *threads) set(more bool) {
-	switch {
-	case more && t.more.CompareAndSwap(0, 1):
-		runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + 1)
-	case !more && t.more.CompareAndSwap(1, 0):
+func (t *threads) set(mode threadMode) {
+	if mode == t.mode {
+		return
+	}
+	n := t.processors()
+	t.available.Store(int32(n))
+	switch t.mode = mode; mode {
+	case oneThread:
+		runtime.GOMAXPROCS(1)
+	case threadForDisk:
+		runtime.GOMAXPROCS(n + 1)
+	default:
 		runtime.SetDefaultGOMAXPROCS() // follows the container again
+		t.available.Store(0)
 	}
 }

@@ -43,3 +43,21 @@ func TestThreadForTheDisk(t *testing.T) {
 		}
 	})
 }
+
+func TestOneThreadOnlyUnderModerateLoad(t *testing.T) {
+	defer runtime.SetDefaultGOMAXPROCS()
+	runtime.SetDefaultGOMAXPROCS()
+	usual, batching := runtime.GOMAXPROCS(0), threads{mayUseOne: true}
+	for _, step := range []struct {
+		working float64
+		want    int
+	}{{0.02, usual}, {0.5, usual}, {0.3, 1}, {0.5, 1}, {0.7, usual}, {0.2, 1}, {0.02, usual}} {
+		batching.set(batching.choose(0, step.working))
+		if got := runtime.GOMAXPROCS(0); got != step.want || batching.processors() != usual {
+			t.Errorf("%+v: %d threads for %d processors", step, got, batching.processors())
+		}
+	}
+	if new(threads).choose(0, 0.3) != threadPerProcessor {
+		t.Error("the process gives up threads although batching is off")
+	}
+}
