@@ -28,7 +28,7 @@ CONSOLE := edge/console/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
-.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model conformance kill chaos history fuzz bench peer colyseus release-binary realtime soak lint proto docs defects packages ci clean
+.PHONY: demo build install dist dist-csharp test check integration e2e slowest record-release race sim model conformance kill chaos history fuzz bench size peer colyseus release-binary realtime soak lint proto docs defects packages ci clean
 .PHONY: foreground background prepare programs binaries compile-ahead test-pure test-units test-node test-services test-js test-race test-e2e test-rollout test-packages
 
 ## demo: one node, embedded storage, the demo page; prints its address
@@ -250,6 +250,10 @@ bench: build
 	@for s in floor idle connect watch churn slow send offline groups growth across cluster crowd match; do $(BIN) bench $$s || exit 1; done
 	@$(MAKE) peer && $(BIN) bench peer
 	@$(MAKE) colyseus && $(BIN) bench lobby
+
+## size: 200,000 users while nodes are killed, and 30 minutes of stored messages; needs 12 GiB of memory
+size: build
+	$(BIN) bench size
 
 ## peer: builds Centrifugo, which `muster bench peer` measures beside Muster
 peer:

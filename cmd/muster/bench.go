@@ -37,6 +37,7 @@ Scenarios:
   abuse    one account sends every command at its highest rate and size, beside ordinary users
   search   latency of message search in a million messages, and the CPU and disk that its index adds
   release  CPU, compared with an earlier release (run "make release-binary" first)
+  size     200,000 users while nodes are killed, and 30 minutes of stored messages
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
@@ -79,7 +80,7 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
 		"room: large, paced, small, connect, pages; search: cost, latency; release: model, replicated, reconnect;\n"+
-		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers")
+		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages")
 	f.IntVar(&opt.Rounds, "rounds", 5, "rounds of a comparison, whose result is their median")
 	f.StringVar(&opt.Release, "release", "",
 		"path to an earlier build of muster (default: muster-release in this program's directory)")
@@ -91,8 +92,18 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.Peer, "peer", "", "path to Centrifugo 6 (default: centrifugo in this program's directory)")
 	f.StringVar(&profile, "generator-profile", "", "write a CPU profile of the load generator to this file")
 	cmd.AddCommand(floorServerCommand(), floorWriterCommand(), trioCommand(), populateCommand(), compactCommand(),
-		playersCommand())
+		playersCommand(), watchersCommand())
 	return cmd
+}
+
+// watchersCommand runs one generator process of `bench size`.
+func watchersCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "watchers", Hidden: true, Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return fault(bench.Watchers(cmd.InOrStdin(), cmd.OutOrStdout()))
+		},
+	}
 }
 
 // floorServerCommand runs the baseline server that the benchmark compares Muster with.

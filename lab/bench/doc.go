@@ -34,4 +34,6 @@
 //	match.go                                            matchmaking, simulated by package matchsim
 //	abuse.go, abuse/                                    one hostile account beside ordinary users
 //	search.go, corpus/                                  message search; the generated messages
+//	rounds.go, release.go, reconnect.go, posters.go     comparisons in rounds; those with an earlier release
+//	size.go, watchers.go, sustained.go                  200,000 users; half an hour of messages
 package bench

@@ -81,6 +81,7 @@ type view struct {
 	seq   uint64
 	sent  int64 // generator's clock when the change was sent; 0: no stamp
 
+	stale   bool // the edge node has lost contact with the user's shard
 	initial bool // the first view of a user whom a reply listed as pending
 }
 
@@ -108,7 +109,7 @@ func eachView(line []byte, f func(view)) {
 			rest, line = entry[:next], entry
 			at = next
 		}
-		v := view{user: -1}
+		v := view{user: -1, stale: bytes.Contains(rest, []byte(`"stale":true`))}
 		if len(rest) > 0 && rest[0] == 'u' {
 			v.user = int(number(rest[1:]))
 		}

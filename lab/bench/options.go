@@ -8,7 +8,7 @@ import (
 // Scenarios in the order in which they are documented.
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
-	"peer", "room", "crowd", "lobby", "match", "abuse", "search", "release",
+	"peer", "room", "crowd", "lobby", "match", "abuse", "search", "release", "size",
 }
 
 // Options of one call.

@@ -24,3 +24,6 @@ func FloorServer(string, int, int) error { return errLinux }
 
 // Players is there on Linux only.
 func Players(context.Context, string, int, int, io.Writer) error { return errLinux }
+
+// Watchers is there on Linux only.
+func Watchers(io.Reader, io.Writer) error { return errLinux }

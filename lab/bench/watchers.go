@@ -1,0 +1,229 @@
+//go:build linux
+
+package bench
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/netip"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+)
+
+// The messages between `bench size` and a generator process. The setup and each order are answered with a report.
+type (
+	watchersSetup struct {
+		Edges        []netip.AddrPort // users who lose their connection avoid the last one
+		First, Users int
+	}
+	watchersOrder struct {
+		Duration  time.Duration
+		PerSecond float64 // status changes
+	}
+	watchersReport struct {
+		Error         string
+		Latency       *hdrhistogram.Snapshot // from a status change until a watcher sees it, in µs
+		FalseOffline  int                    // views that show a user offline; nobody ever leaves
+		Stale         int                    // views that are marked as possibly outdated
+		Reconnects    int
+		LastReconnect time.Duration // since the order
+	}
+)
+
+// watchers is a ring of users, each of whom watches the idleWatches before them. Neighbors use different edge nodes.
+// Like an SDK, they reconnect and repeat unanswered commands.
+type watchers struct {
+	*fleet
+	watchersSetup
+	latest  []uint64          // for each user, the number of their latest status
+	seen    []view            // for each watch, the last view
+	unacked map[*member]int64 // when a status was first sent, by the engine's clock
+	timers  []watchersTimer
+	began   time.Time // of the current order
+	latency *times
+	report  watchersReport
+}
+
+type watchersTimer struct {
+	at  time.Time
+	run func()
+}
+
+// Watchers is a generator process of `bench size`. It runs until its input ends.
+func Watchers(in io.Reader, out io.Writer) error {
+	runtime.GOMAXPROCS(1)
+	w, input := &watchers{unacked: map[*member]int64{}, latency: newTimes()}, json.NewDecoder(in)
+	if err := input.Decode(&w.watchersSetup); err != nil {
+		return err
+	}
+	orders := make(chan watchersOrder)
+	go func() {
+		defer close(orders)
+		for order := (watchersOrder{}); input.Decode(&order) == nil; {
+			orders <- order
+		}
+	}()
+	for err := w.connectAll(); ; {
+		if w.report.Latency = w.latency.all.Export(); err != nil {
+			w.report.Error = err.Error()
+		}
+		if unsent := json.NewEncoder(out).Encode(w.report); unsent != nil || err != nil {
+			return unsent
+		}
+		w.report, w.latency = watchersReport{}, newTimes()
+		order, more := w.awaitOrder(orders)
+		if !more {
+			return nil
+		}
+		err = w.changeStatuses(order)
+	}
+}
+
+func (w *watchers) connectAll() (err error) {
+	t := &target{addr: w.Edges[0], edges: w.Edges, path: "/v1/ws"}
+	if w.fleet, err = newFleet(t, Options{Key: childKey}); err != nil {
+		return err
+	}
+	w.latest, w.seen = make([]uint64, w.Users), make([]view, w.Users*idleWatches)
+	w.view, w.reply = w.recordView, func(m *member) { delete(w.unacked, m) }
+	for i := range w.Users {
+		watch := make([]int, idleWatches)
+		for d := range watch {
+			watch[d] = w.First + (i-d-1+w.Users)%w.Users
+		}
+		m, err := w.add(w.First+i, "d1", watch...)
+		if err != nil {
+			return err
+		}
+		m.line, m.gone = w.receive, w.reconnect
+	}
+	if err := w.connect(w.members, 256, 10*time.Minute, func(int) { w.runTimers() }); err != nil {
+		return err
+	}
+	return w.converge()
+}
+
+func (w *watchers) awaitOrder(orders <-chan watchersOrder) (watchersOrder, bool) {
+	for {
+		select {
+		case order, more := <-orders:
+			return order, more
+		default:
+			w.e.gather(100 * time.Millisecond)
+			w.runTimers()
+		}
+	}
+}
+
+func (w *watchers) changeStatuses(order watchersOrder) error {
+	w.began = time.Now()
+	for next := w.began; time.Since(w.began) < order.Duration; w.runTimers() {
+		if wait := time.Until(next); wait > 0 {
+			w.e.poll(min(wait, 50*time.Millisecond))
+			continue
+		}
+		next = next.Add(time.Duration(rand.ExpFloat64() / order.PerSecond * float64(time.Second)))
+		if m := pick(w.members); w.unacked[m] == 0 {
+			w.latest[m.user-w.First]++
+			w.unacked[m] = w.e.now()
+			w.sendStatus(m)
+		}
+	}
+	return w.converge()
+}
+
+// sendStatus sends a user's unacknowledged status, if there is one. The server stores it.
+func (w *watchers) sendStatus(m *member) {
+	if sent := w.unacked[m]; sent != 0 && m.ready {
+		w.e.send(&m.client, textFrame(`{"id":9,"status":{"text":"%d.%d"}}`, w.latest[m.user-w.First], sent))
+	}
+}
+
+func (w *watchers) receive(from *client, text []byte) {
+	switch m := from.owner; {
+	case !bytes.Contains(text, errorKey):
+		line(from, text)
+	case m.ready:
+		w.retry(func() { w.sendStatus(m) })
+	default:
+		w.e.drop(from, nil)
+	}
+}
+
+func (w *watchers) reconnect(c *client, cause error) {
+	m := c.owner
+	m.leaving = true // so that the fleet does not fail
+	gone(c, cause)
+	m.after = func() {
+		w.report.Reconnects, w.report.LastReconnect = w.report.Reconnects+1, time.Since(w.began)
+		w.sendStatus(m)
+	}
+	w.retry(func() {
+		if err := w.e.dial(c, pick(w.Edges[:len(w.Edges)-1])); err != nil {
+			w.fail(err)
+		}
+	})
+}
+
+// retry runs a function after a random delay.
+func (w *watchers) retry(run func()) {
+	w.timers = append(w.timers, watchersTimer{time.Now().Add(rand.N(2 * time.Second)), run})
+}
+
+func (w *watchers) runTimers() {
+	now, all := time.Now(), w.timers
+	w.timers = nil // a timer may add another
+	all = slices.DeleteFunc(all, func(t watchersTimer) (due bool) {
+		if due = !t.at.After(now); due {
+			t.run()
+		}
+		return due
+	})
+	w.timers = append(all, w.timers...)
+}
+
+func (w *watchers) recordView(m *member, v view) {
+	d := (m.user - v.user - 1 + w.Users) % w.Users
+	if d < 0 || d >= idleWatches || m.watch[d] != v.user {
+		w.fail(fmt.Errorf("u%d received an update for u%d without watching that user", m.user, v.user))
+		return
+	}
+	last := &w.seen[(m.user-w.First)*idleWatches+d]
+	switch {
+	case v.state == 'f':
+		w.report.FalseOffline++
+		v.seq = last.seq // an offline user has no text
+	case v.stale:
+		w.report.Stale++
+		v.seq = last.seq
+	case v.seq > last.seq:
+		w.latency.add(time.Duration(w.e.now() - v.sent))
+	}
+	*last = v
+}
+
+// converge waits until all users are connected, and every watcher sees them online with their latest status.
+func (w *watchers) converge() error {
+	const patience = 3 * time.Minute
+	for deadline := time.Now().Add(patience); ; w.runTimers() {
+		w.e.idle(250 * time.Millisecond)
+		wrong := 0
+		for _, v := range w.seen {
+			if v.state == 0 || v.state == 'f' || v.stale || v.seq != w.latest[v.user-w.First] {
+				wrong++
+			}
+		}
+		if err := w.err(); err != nil || wrong == 0 && w.up == w.Users {
+			return err
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("after %v, %d views are wrong and %d users disconnected", patience, wrong, w.Users-w.up)
+		}
+	}
+}
