@@ -30,10 +30,13 @@ func (l *load) record(began time.Time, took time.Duration, processors func() int
 	if age := at - l.period; age >= loadPeriod {
 		cpu := cputime.Used().Microseconds()
 		l.share = float64(l.spent) / float64(age)
-		if float64(cpu-l.cpu) > saturation*float64(age)*float64(processors()) {
+		switch used, available := float64(cpu-l.cpu), float64(age)*float64(processors()); {
+		case used > saturation*available:
 			l.pressure = min(l.pressure+1, maxPressure)
-		} else {
+		case used > available/2:
 			l.pressure = max(l.pressure-age/loadPeriod, 0)
+		default:
+			l.pressure = 0
 		}
 		l.period, l.spent, l.cpu = at, 0, cpu
 	}
