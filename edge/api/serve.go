@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
 	"runtime/debug"
 	"slices"
 	"strconv"
@@ -174,7 +173,11 @@ func needsKey(r *http.Request, route string) bool {
 	return strings.HasPrefix(path, "/v1/") && !strings.HasPrefix(path, "/v1/openapi.")
 }
 
-var missingID = regexp.MustCompile(`//|/\.\.?(/|$)`)
+// lacksID reports whether a path has an empty segment in its middle, or the segment "." or "..".
+func lacksID(path string) bool {
+	closed := path + "/"
+	return strings.Contains(path, "//") || strings.Contains(closed, "/./") || strings.Contains(closed, "/../")
+}
 
 // admit checks the key of what needs one, then whether the route exists.
 func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app string, bound bool, refused *Error) {
@@ -190,7 +193,7 @@ func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app s
 		return "", false, badRequest("path and query: must be valid UTF-8")
 	}
 	// The router would send the client to the path without it: from a contact called .. to the erasure of its user.
-	if missingID.MatchString(r.URL.EscapedPath()) {
+	if lacksID(r.URL.EscapedPath()) {
 		return "", false, httpError(http.StatusNotFound, "no such path: an ID in the path is empty or invalid")
 	}
 	if route != "" {
@@ -236,7 +239,11 @@ func isText(u *url.URL) bool {
 const loneSlash = "\x00"
 
 func markSlash(r *http.Request) *http.Request {
-	segments := strings.Split(r.URL.EscapedPath(), "/")
+	escaped := r.URL.EscapedPath()
+	if !strings.Contains(escaped, "%") {
+		return r
+	}
+	segments := strings.Split(escaped, "/")
 	marked := false
 	for i, s := range segments {
 		switch strings.ToUpper(s) {
