@@ -112,6 +112,19 @@ func IDsBefore(hour uint64) Range {
 	return Range{[]byte{kindDedupe}, codec.AppendNumber([]byte{kindDedupe}, hour)}
 }
 
+// IDsFrom returns the range of all dedupe rows of an hour and of later ones.
+func IDsFrom(hour uint64) Range { return Range{IDsBefore(hour).To, []byte{kindDedupe + 1}} }
+
+// SplitDedupeKey returns the part of a dedupe row's key before the client ID, and the time in that ID. ok is false for
+// the key of another row.
+func SplitDedupeKey(key []byte) (scope []byte, at time.Time, ok bool) {
+	n := len(key) - 16
+	if n < 1 || key[0] != kindDedupe {
+		return nil, at, false
+	}
+	return key[:n], IDTime([16]byte(key[n:])), true
+}
+
 // TransferKey returns the key of an outgoing transfer.
 func TransferKey(seq uint64) []byte { return codec.AppendNumber([]byte{kindTransfer}, seq) }
 

@@ -28,6 +28,7 @@
 //	supervisor.go                       panics and parking
 //	timers.go, sweep.go, clock.go       deadlines, expiry, idle shards and time
 //	outcomes.go                         recorded rejections, which delayed copies of a request get too
+//	freshids.go                         recognizing new client IDs without a read
 //	events.go                           the event log
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
 //	mailbox.go, outlet.go               the way in and the way out

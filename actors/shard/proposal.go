@@ -94,6 +94,9 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 		p.Writes = slices.Insert(p.Writes, 0, row.Put(row.CountersKey(), row.EncodeCounters(st.counters)))
 	}
 	first, writes := len(st.inFlight), p.Writes
+	for i := range writes {
+		st.fresh.add(writes[i].Key)
+	}
 	for n := p.countFitting(); n < len(p.Writes); n = p.countFitting() {
 		st.enqueue(&Proposal{Writes: p.Writes[:n:n], byCommand: p.byCommand}, now)
 		p.Writes = p.Writes[n:]

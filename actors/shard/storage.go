@@ -58,6 +58,7 @@ type Storage struct {
 	full        bool  // the store has no space
 	work        int   // of all reads through Rows so far; see link.WorkPerRow
 	uncommitted map[string]uncommittedRow
+	fresh       freshIDs
 	deferred    []row.Write
 	queues      map[core.Actor]Queue
 	reads       []heldRead // in the order of their proposals
@@ -91,6 +92,7 @@ func (st *Storage) reset(s *Shard) {
 
 func (st *Storage) open(s *Shard) {
 	st.reset(s)
+	st.fresh.open(st, s.Now())
 	v, ok, err := st.GetCommitted(row.CountersKey())
 	if s.Must(err); ok {
 		st.counters, err = row.DecodeCounters(v)
@@ -102,6 +104,9 @@ func (st *Storage) open(s *Shard) {
 func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) {
 	if r, ok := st.uncommitted[string(key)]; ok {
 		return r.value, r.value != nil, nil
+	}
+	if st.fresh.isFresh(key) {
+		return nil, false, nil
 	}
 	return st.GetCommitted(key)
 }
