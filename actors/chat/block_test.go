@@ -270,3 +270,26 @@ func TestScheduledMessageOfABlockedUserIsHidden(t *testing.T) {
 		t.Errorf("the pushes are %v", out.Publishes)
 	}
 }
+
+func TestBothFormsOfAnEmojiAreOneReactionBehindABlock(t *testing.T) {
+	w, blockAnn := directRoom(t)
+	at := w.sendMessage("bob")
+	react := func(user, key string, end bool, want uint32) {
+		t.Helper()
+		out := w.do(user, fmt.Sprintf(`"react":{"offset":%d,"key":"%s","end":%v}`, at, key, end))
+		if got := out.Reply.Body.GetReact().GetReactions(); len(got) != 1 || uint32(got[0].Count) != want {
+			t.Errorf("%s sees %v, want one reaction with a count of %d", user, got, want)
+		}
+	}
+	const plain, selected = "👍", "👍\ufe0f"
+	blockAnn(true)
+	react("ann", selected, false, 1)
+	react("bob", plain, false, 1)
+	react("ann", selected, false, 2)
+	blockAnn(false)
+	react("ann", selected, true, 1)
+	react("ann", selected, false, 2)
+	react("bob", plain, false, 2)
+	react("ann", selected, true, 1)
+	react("bob", plain, false, 1)
+}

@@ -37,7 +37,7 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 		return CanSend(s, me)
 	}
 	counts, keys := reader.Reactions(target)
-	m = &wire.React{Offset: m.Offset, Key: storedKey(m.Key, keys, counts), End: m.End}
+	m = inStoredForm(m, keys, counts)
 	if slices.Contains(keys, m.Key) == m.End {
 		before := len(counts)
 		switch counts, keys = countReaction(counts, m), toggleKey(keys, m); {
@@ -52,6 +52,11 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: history.MarkOwn(counts, keys)}
 	s.publish(&wire.Push{Reacted: []*wire.Reacted{result}}, s.In.User)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_React{React: result}}}
+}
+
+// inStoredForm returns a reaction with its storedKey. A private view and the shared reactions can use different forms.
+func inStoredForm(m *wire.React, own []string, counts []*wire.Reaction) *wire.React {
+	return &wire.React{Offset: m.Offset, Key: storedKey(m.Key, own, counts), End: m.End}
 }
 
 // storedKey returns the form of a key that the caller or the message already uses, or else the key. An earlier release
@@ -118,6 +123,7 @@ func (s *Step) storeReaction(
 	if !shared || target.PrivateReactions(number) != nil {
 		target.EnsureView(number).Reactions = &schema.PrivateReactions{Counts: counts, Keys: keys}
 		keys = core.Read[schema.ReactionKeys](s.Rows, keysRow).Keys
+		m = inStoredForm(m, keys, target.Message.Reactions)
 		if shared = shared && slices.Contains(keys, m.Key) == m.End; shared {
 			counts, keys = countReaction(target.Message.Reactions, m), toggleKey(keys, m)
 		}
@@ -151,7 +157,7 @@ func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []
 	target.Message.Reactions = counts
 	for _, v := range target.Views {
 		if v.Member != number && v.Reactions != nil {
-			v.Reactions.Counts = countReaction(v.Reactions.Counts, m)
+			v.Reactions.Counts = countReaction(v.Reactions.Counts, inStoredForm(m, nil, v.Reactions.Counts))
 		}
 	}
 }
