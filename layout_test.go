@@ -204,7 +204,9 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"edge/conn": {
-		module:     []string{"actors/link", "clients/wire", "edge/netpoll", "node/batching", "node/nonblock"},
+		module: []string{
+			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "node/batching", "node/nonblock",
+		},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
 	"edge/hub": {
@@ -313,8 +315,8 @@ var generic = map[string][]string{
 		"clients/wire", "persistence/packed",
 	},
 	"edge/hub": {
-		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "node/batching", "node/cputime",
-		"node/nonblock",
+		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "edge/workers", "node/batching",
+		"node/cputime", "node/nonblock",
 	},
 }
 

@@ -54,15 +54,19 @@ func (s *Socket) Close(why CloseReason) {
 	s.server.wheel.schedule(s, now+closeTimeout)
 }
 
-// Bye closes the socket normally, at the client's request.
-func (s *Socket) Bye() {
+// Bye answers the command bye and closes the socket normally, with a single write.
+func (s *Socket) Bye(reply *wire.Reply) {
 	from, ok := s.Advance(closing)
 	if !ok {
 		return
 	}
 	now, normal := s.server.Now(), wire.CloseCode(websocket.StatusNormalClosure)
 	s.deadline.Store(now + closeTimeout)
-	s.out.finish(now, closeFrame(uint16(normal), normal.Reason()))
+	var last []byte
+	if reply.Id != 0 {
+		last = s.adapt(ReplyFrame(reply))
+	}
+	s.out.finish(now, append(last, closeFrame(uint16(normal), normal.Reason())...))
 	s.reportEnd(from, CloseReason{Cause: link.Cause_BYE})
 	s.server.wheel.schedule(s, now+closeTimeout)
 }

@@ -5,46 +5,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
-	"sync/atomic"
 
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
 )
 
-const (
-	maxUnverified  = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
-	maxIdleReaders = 128      // about as many as read concurrently when many clients connect at once
-)
-
-// readerPool reads from sockets that have data. It reuses goroutines, because a new one has to grow its stack for each
-// command.
-type readerPool struct {
-	work chan *Socket
-	idle atomic.Int32
-}
-
-// read hands a socket to an idle goroutine or starts one. It never waits for a busy one, which a client can block by
-// sending half a frame.
-func (p *readerPool) read(s *Socket) {
-	select {
-	case p.work <- s:
-	default:
-		go p.run(s)
-	}
-}
-
-func (p *readerPool) run(s *Socket) {
-	for s != nil {
-		s.in.Run(&s.nc, s.readAvailable)
-		if p.idle.Add(1) > maxIdleReaders {
-			p.idle.Add(-1)
-			return
-		}
-		s = <-p.work // nil when the server closes
-		p.idle.Add(-1)
-	}
-}
+const maxUnverified = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
 
 // Readable is called by the poller.
 func (s *Socket) Readable(ended bool) {
@@ -56,9 +23,11 @@ func (s *Socket) Readable(ended bool) {
 	case s.Phase() == Live:
 		srv.batch.add(s, srv.Count.Commands.Load())
 	default:
-		srv.readers.read(s)
+		srv.readers.Add(s)
 	}
 }
+
+func (s *Socket) handleEvents() { s.in.Run(&s.nc, s.readAvailable) }
 
 // readAvailable reads frames until the kernel's buffer is empty.
 func (s *Socket) readAvailable() {

@@ -8,6 +8,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/netpoll"
+	"muster/edge/workers"
 )
 
 // Config configures a [Server]. The fields are those of edge.Config, which documents them and supplies defaults.
@@ -64,7 +65,7 @@ type Server struct {
 	wall    atomic.Int64 // Unix ms at start, according to the current system clock
 
 	poller     *netpoll.Poller
-	readers    readerPool
+	readers    *workers.Pool[*Socket]
 	batch      *readBatch
 	wheel      wheel
 	admission  admission
@@ -102,8 +103,8 @@ func (c *Counters) Closes() map[wire.CloseCode]int64 {
 // NewServer returns a server. Call Start before it accepts connections.
 func NewServer(cfg Config) (srv *Server, err error) {
 	srv = &Server{cfg: cfg, start: time.Now(), done: make(chan struct{})}
-	srv.readers.work, srv.Users.allocate = make(chan *Socket), cfg.NewUser
-	srv.Users.start, srv.batch = srv.start, newReadBatch(cfg.BatchWindow, srv.readers.read)
+	srv.readers, srv.Users.allocate = workers.New((*Socket).handleEvents), cfg.NewUser
+	srv.Users.start, srv.batch = srv.start, newReadBatch(cfg.BatchWindow, srv.readers.Add)
 	srv.wall.Store(cfg.Clock().UnixMilli())
 	if !cfg.NoPoller {
 		srv.poller, err = netpoll.New()
@@ -128,7 +129,7 @@ func (srv *Server) Close() {
 		srv.poller.Close()
 	}
 	srv.batch.stop()
-	close(srv.readers.work)
+	srv.readers.Close()
 }
 
 // Done returns a channel that is closed when the server stops.

@@ -10,9 +10,12 @@ import (
 	"net"
 	"net/http"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
+
+	"muster/edge/workers"
 )
 
 // Front accepts the clients' connections. What asks for the WebSocket path it parses
@@ -26,25 +29,19 @@ type Front struct {
 	socket http.Handler // of that path
 	rest   *passed
 	log    *slog.Logger
-
-	work    chan net.Conn // a worker takes it that is done with its last one
-	idle    chan struct{} // holds a token for each worker that waits for more work
-	done    chan struct{}
-	workers sync.WaitGroup
+	done   chan struct{}
 
 	mu       sync.Mutex
 	greeting map[net.Conn]struct{} // closed when the front is
 	closed   bool
 }
 
-const idleWorkers = 128 // as many as have work when many clients come at once
-
 // NewFront makes a front of a plain TCP listener. socket answers requests for path; what else
 // comes is accepted from Rest.
 func NewFront(ln net.Listener, path string, socket http.Handler, log *slog.Logger) *Front {
 	f := &Front{
 		ln: ln, start: "GET " + path, socket: socket, log: log,
-		work: make(chan net.Conn), idle: make(chan struct{}, idleWorkers), done: make(chan struct{}),
+		done:     make(chan struct{}),
 		greeting: map[net.Conn]struct{}{},
 	}
 	f.rest = &passed{front: f, conns: make(chan net.Conn)}
@@ -56,7 +53,9 @@ func (f *Front) Rest() net.Listener { return f.rest }
 
 // Serve accepts until the front is closed, and waits for its workers. Other errors pass, such as having no more files to open.
 func (f *Front) Serve() {
-	defer f.workers.Wait()
+	greeters := workers.New(f.greet)
+	defer greeters.Wait()
+	defer greeters.Close()
 	wait := time.Duration(0)
 	for {
 		conn, err := f.ln.Accept()
@@ -74,11 +73,7 @@ func (f *Front) Serve() {
 			continue
 		}
 		wait = 0
-		select {
-		case f.work <- conn:
-		default:
-			f.workers.Go(func() { f.worker(conn) })
-		}
+		greeters.Add(conn)
 	}
 }
 
@@ -109,24 +104,6 @@ func (f *Front) end(conn net.Conn) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.greeting, conn)
-}
-
-// worker greets connections one after another, so that its stack grows once.
-func (f *Front) worker(conn net.Conn) {
-	for {
-		f.greet(conn)
-		select {
-		case f.idle <- struct{}{}:
-		default:
-			return
-		}
-		select {
-		case conn = <-f.work:
-			<-f.idle
-		case <-f.done:
-			return
-		}
-	}
 }
 
 // head is what is needed to read one request; it is used again.
@@ -252,7 +229,8 @@ func (w *answer) WriteHeader(code int) {
 		w.header.Set("Connection", "close")
 		_ = w.conn.SetWriteDeadline(time.Now().Add(headerTimeout))
 	}
-	b := fmt.Appendf(make([]byte, 0, 256), "HTTP/1.1 %d %s\r\n", code, http.StatusText(code))
+	b := strconv.AppendInt(append(make([]byte, 0, 192), "HTTP/1.1 "...), int64(code), 10)
+	b = append(append(append(b, ' '), http.StatusText(code)...), "\r\n"...)
 	for name, values := range w.header {
 		for _, value := range values {
 			b = append(append(append(append(b, name...), ": "...), oneLine.Replace(value)...), "\r\n"...)

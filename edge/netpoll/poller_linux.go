@@ -82,10 +82,7 @@ func (p *Poller) Remove(c net.Conn) {
 	if raw == nil {
 		return
 	}
-	raw.Control(func(fd uintptr) {
-		p.set(int(fd), nil)
-		p.control(syscall.EPOLL_CTL_DEL, int(fd), nil)
-	})
+	raw.Control(func(fd uintptr) { p.set(int(fd), nil) }) // closing the descriptor removes it from the epoll set
 }
 
 // control changes the set while the epoll descriptor is known to be open.
@@ -109,22 +106,28 @@ func (p *Poller) set(fd int, h Handler) {
 func (p *Poller) loop() {
 	defer close(p.done)
 	var events [batch]syscall.EpollEvent
-	n := 0
-	wait := func(fd uintptr) bool {
+	// Returning false waits for the next event. A batch that is not full has left none behind.
+	poll := func(fd uintptr) (more bool) {
 		// It does not wait, so the scheduler need not know: see package nonblock.
-		got, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd,
+		n, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd,
 			uintptr(unsafe.Pointer(&events)), batch, 0, 0, 0)
-		n = int(got)
-		return errno == 0 && n > 0
-	}
-	for p.raw.Read(wait) == nil {
-		p.mu.RLock()
-		for _, e := range events[:n] {
-			if fd := int(e.Fd); fd < len(p.handlers) && p.handlers[fd] != nil {
-				p.handlers[fd].Readable(e.Events&hangup != 0)
-			}
+		if errno != 0 {
+			return errno == syscall.EINTR
 		}
-		p.mu.RUnlock()
+		p.dispatch(events[:n])
+		return n == batch
+	}
+	for p.raw.Read(poll) == nil {
+	}
+}
+
+func (p *Poller) dispatch(events []syscall.EpollEvent) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	for _, e := range events {
+		if fd := int(e.Fd); fd < len(p.handlers) && p.handlers[fd] != nil {
+			p.handlers[fd].Readable(e.Events&hangup != 0)
+		}
 	}
 }
 

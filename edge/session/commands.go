@@ -61,9 +61,8 @@ var localCommands = map[string]func(*Dispatcher, *conn.Socket, *wire.Command) (t
 		return false
 	},
 	"bye": func(_ *Dispatcher, s *conn.Socket, c *wire.Command) bool {
-		s.Reply(request.Of(c).Done(c))
 		s.Set(saidBye, true)
-		s.Bye()
+		s.Bye(request.Of(c).Done(c))
 		return false
 	},
 }
