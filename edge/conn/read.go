@@ -1,17 +1,23 @@
 package conn
 
 import (
-	"context"
-	"encoding/binary"
+	"bufio"
+	"bytes"
 	"errors"
 	"io"
-
-	"github.com/coder/websocket"
+	"sync"
 
 	"muster/clients/wire"
 )
 
-const maxUnverified = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
+const (
+	maxUnverified    = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
+	sharedReadBuffer = 2 << 10  // enough to read a connect and its token with one system call
+	ownReadBuffer    = 256      // for a socket that keeps its decoder while it is idle
+)
+
+// decoders holds the decoders that polled sockets borrow while they have data.
+var decoders = sync.Pool{New: func() any { return &decoder{in: bufio.NewReaderSize(nil, sharedReadBuffer)} }}
 
 // Readable is called by the poller.
 func (s *Socket) Readable(ended bool) {
@@ -31,16 +37,21 @@ func (s *Socket) handleEvents() { s.in.Run(&s.nc, s.readAvailable) }
 
 // readAvailable reads frames until the kernel's buffer is empty.
 func (s *Socket) readAvailable() {
-	for s.readFrame() {
-		if s.br.Buffered() == 0 && s.nc.Drained() {
+	d := decoders.Get().(*decoder)
+	defer decoders.Put(d)
+	d.in.Reset(&s.nc)
+	d.out = s
+	for s.readFrame(d) {
+		if d.in.Buffered() == 0 && s.nc.Drained() {
 			return
 		}
 	}
 }
 
-// readUntilClosed reads from a connection that the poller cannot watch.
-func (s *Socket) readUntilClosed() {
-	for s.readFrame() {
+// readUntilClosed reads from a connection that the poller cannot watch, starting with the bytes in early.
+func (s *Socket) readUntilClosed(early []byte) {
+	d := &decoder{in: bufio.NewReaderSize(io.MultiReader(bytes.NewReader(early), &s.nc), ownReadBuffer), out: s}
+	for s.readFrame(d) {
 	}
 }
 
@@ -50,25 +61,29 @@ var (
 )
 
 // readFrame reads and handles one message. It returns false when there is nothing more to read.
-func (s *Socket) readFrame() bool {
+func (s *Socket) readFrame(d *decoder) bool {
 	if s.Closing() {
-		return s.awaitCloseFrame()
+		return s.awaitCloseFrame(d)
 	}
-	if s.readPingOrPong() {
-		return true
-	}
-	typ, r, err := s.ws.Reader(context.Background())
+	op, err := d.next()
 	if err != nil {
 		s.Lost(err)
 		return false
 	}
+	if op == opPing || op == opPong {
+		if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
+			s.lastRead.Store(s.server.Now())
+			s.chargeFrame()
+		}
+		return true
+	}
 	holder := buffers.get()
-	b, err := s.readMessage(r, *holder)
+	b, err := s.readMessage(d, *holder)
 	defer func() { buffers.put(holder, b) }()
 	switch {
 	case err == nil:
 		if !s.Closing() {
-			s.handleMessage(typ, b)
+			s.handleMessage(op, b)
 		}
 	case errors.Is(err, errTooLarge):
 		s.Fail(wire.CloseDecode)
@@ -83,70 +98,21 @@ func (s *Socket) readFrame() bool {
 	return true
 }
 
-// readPingOrPong handles the next frame if it is a valid WebSocket ping or pong. The library would go on to wait for a
-// message, which blocks a goroutine and hides all pongs until then. Errors are left for the library to report.
-func (s *Socket) readPingOrPong() bool {
-	const masked, maskSize, maxPayload = 0x80, 4, 125
-	head, err := s.br.Peek(2)
-	if err != nil || head[0] != opPing && head[0] != opPong || head[1] < masked || head[1] > masked+maxPayload {
-		return false
-	}
-	frame, err := s.br.Peek(2 + maskSize + int(head[1]-masked))
-	if err != nil {
-		return false
-	}
-	if frame[0] == opPing {
-		mask, payload := frame[2:2+maskSize], frame[2+maskSize:]
-		pong := appendHeader(make([]byte, 0, len(frame)), opPong, len(payload))
-		for i, b := range payload {
-			pong = append(pong, b^mask[i%maskSize])
-		}
-		s.WriteRaw(pong, true)
-	}
-	s.br.Discard(len(frame))
-	if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
-		s.lastRead.Store(s.server.Now())
-		s.chargeFrame()
-	}
-	return true
-}
-
 // awaitCloseFrame discards input until the peer answers the close frame, so that the peer sees the close code and not
 // a TCP reset. The timer wheel closes the transport if no answer comes.
-func (s *Socket) awaitCloseFrame() bool {
-	op, err := s.skipFrame()
+func (s *Socket) awaitCloseFrame(d *decoder) bool {
+	var op byte
+	var err error
+	if s.Is(midFrame) { // the frame boundaries are unknown
+		_, err = d.in.Discard(max(d.in.Buffered(), 1))
+	} else {
+		op, err = d.skipFrame()
+	}
 	if err != nil || op == opClose {
-		s.shutDownReader()
+		s.shutDown()
 		return false
 	}
 	return true
-}
-
-// skipFrame discards a frame and returns its first byte. If the frame boundaries are unknown, it discards some bytes.
-func (s *Socket) skipFrame() (op byte, err error) {
-	if s.Is(midFrame) {
-		var scrap [512]byte
-		_, err := s.br.Read(scrap[:])
-		return 0, err
-	}
-	var head [2]byte
-	if _, err = io.ReadFull(s.br, head[:]); err != nil {
-		return 0, err
-	}
-	var size [8]byte
-	switch short := head[1] & 0x7f; short {
-	case 126:
-		_, err = io.ReadFull(s.br, size[6:])
-	case 127:
-		_, err = io.ReadFull(s.br, size[:])
-	default:
-		size[7] = short
-	}
-	if err == nil {
-		const mask = 4 // bytes in every client frame
-		_, err = io.CopyN(io.Discard, s.br, mask+int64(binary.BigEndian.Uint64(size[:])))
-	}
-	return head[0], err
 }
 
 // readMessage reads a whole message into b, which grows up to the frame limit.
@@ -187,10 +153,10 @@ func (s *Socket) readMessage(r io.Reader, b []byte) (_ []byte, err error) {
 	}
 }
 
-func (s *Socket) handleMessage(typ websocket.MessageType, b []byte) {
+func (s *Socket) handleMessage(op byte, b []byte) {
 	s.lastRead.Store(s.server.Now())
 	switch {
-	case typ == websocket.MessageBinary:
+	case op == opBinary:
 		s.Fail(wire.CloseDecode)
 	case s.speaker != nil:
 		if s.chargeFrame() {
