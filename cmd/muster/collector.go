@@ -49,6 +49,7 @@ func (p collectorPacer) run(ctx context.Context) {
 		select {
 		case <-collected:
 			metrics.Read(heap)
+			rate = max(rate, float64(heap[1].Value.Uint64()-allocated)) // a burst counts before its first second ends
 		case <-second.C:
 			metrics.Read(heap)
 			rate, allocated = float64(heap[1].Value.Uint64()-allocated), heap[1].Value.Uint64()
