@@ -2,6 +2,7 @@ package conn
 
 import (
 	"cmp"
+	"net"
 	"time"
 
 	"github.com/coder/websocket"
@@ -80,7 +81,7 @@ func (s *Socket) Lost(err error) {
 	if from, ok := s.Advance(closing); ok {
 		s.reportEnd(from, CloseReason{Cause: cause})
 	}
-	s.shutDown()
+	s.shutDownReader()
 }
 
 // reportEnd notifies the layers above that the socket has left the given phase and is closing.
@@ -98,13 +99,35 @@ func (s *Socket) reportEnd(from Phase, why CloseReason) {
 
 // shutDown closes the transport. It may be called from any goroutine, more than once.
 func (s *Socket) shutDown() {
+	if s.releaseTransport() && s.ws != nil {
+		go s.ws.CloseNow() // frees the library's resources, but waits for a reader that is still inside the library
+	}
+}
+
+// shutDownReader is shutDown for the reading goroutine, which need not wait for itself.
+func (s *Socket) shutDownReader() {
+	if s.releaseTransport() && s.ws != nil {
+		s.ws.CloseNow()
+	}
+}
+
+func (s *Socket) releaseTransport() (first bool) {
 	if _, ok := s.Advance(closed); !ok {
-		return
+		return false
+	}
+	s.disconnect()
+	s.out.abandon()
+	s.Release()
+	return true
+}
+
+// disconnect closes the descriptor, once.
+func (s *Socket) disconnect() error {
+	if Flag(s.flags.Or(uint32(disconnected)))&disconnected != 0 {
+		return net.ErrClosed
 	}
 	if s.Is(polled) {
 		s.server.poller.Remove(&s.nc)
 	}
-	s.nc.Close()
-	s.out.abandon()
-	s.Release()
+	return s.nc.Close()
 }

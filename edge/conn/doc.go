@@ -1,7 +1,7 @@
 // Package conn holds the client connections of an edge node. It accepts, reads, writes, pings, rate-limits and closes
 // them. It passes decoded commands to a [Handler] and does not know what they mean.
 //
-// An idle socket has no goroutine, buffer or runtime timer. Package netpoll reports when there is data, and a pooled
+// An idle socket has no goroutine and no runtime timer. Package netpoll reports when there is data, and a pooled
 // goroutine reads until the kernel's buffer is empty. All writes go through the socket's sequencer. Server frames are
 // not masked, so one encoding serves every recipient, and it is written straight to the descriptor without blocking. A
 // writing goroutine exists only while the kernel's buffer is full. One timer wheel serves the deadlines of all sockets.
@@ -12,8 +12,7 @@
 //
 //	server.go, socket.go, close.go      the server, a socket and its phases, how a socket ends
 //	table.go, users.go                  finding sockets by index, by ID and by user
-//	accept.go, handshake.go             admitting a connection; the WebSocket handshake
-//	decoder.go, read.go, ratelimit.go   decoding frames, reading commands, rate limits
+//	accept.go, read.go, ratelimit.go    the WebSocket handshake, reading commands, rate limits
 //	readbatch.go                        reading in batches under steady load
 //	work.go                             the budget for expensive commands
 //	write.go, frame.go, sequencer.go    encoding frames and writing them in order

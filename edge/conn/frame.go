@@ -10,12 +10,10 @@ import (
 
 // WebSocket opcodes, with the final bit set because Muster never fragments a message.
 const (
-	opContinuation = 0x80
-	opText         = 0x81
-	opBinary       = 0x82
-	opClose        = 0x88
-	opPing         = 0x89
-	opPong         = 0x8a
+	opText  = 0x81
+	opClose = 0x88
+	opPing  = 0x89
+	opPong  = 0x8a
 )
 
 // MaxHeader is the length of the longest header of a server frame.

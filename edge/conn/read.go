@@ -1,23 +1,17 @@
 package conn
 
 import (
-	"bufio"
-	"bytes"
+	"context"
+	"encoding/binary"
 	"errors"
 	"io"
-	"sync"
+
+	"github.com/coder/websocket"
 
 	"muster/clients/wire"
 )
 
-const (
-	maxUnverified    = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
-	sharedReadBuffer = 2 << 10  // enough to read a connect and its token with one system call
-	ownReadBuffer    = 256      // for a socket that keeps its decoder while it is idle
-)
-
-// decoders holds the decoders that polled sockets borrow while they have data.
-var decoders = sync.Pool{New: func() any { return &decoder{in: bufio.NewReaderSize(nil, sharedReadBuffer)} }}
+const maxUnverified = 64 << 20 // bytes in the read buffers of all unauthenticated sockets together
 
 // Readable is called by the poller.
 func (s *Socket) Readable(ended bool) {
@@ -37,21 +31,16 @@ func (s *Socket) handleEvents() { s.in.Run(&s.nc, s.readAvailable) }
 
 // readAvailable reads frames until the kernel's buffer is empty.
 func (s *Socket) readAvailable() {
-	d := decoders.Get().(*decoder)
-	defer decoders.Put(d)
-	d.in.Reset(&s.nc)
-	d.out = s
-	for s.readFrame(d) {
-		if d.in.Buffered() == 0 && s.nc.Drained() {
+	for s.readFrame() {
+		if s.br.Buffered() == 0 && s.nc.Drained() {
 			return
 		}
 	}
 }
 
-// readUntilClosed reads from a connection that the poller cannot watch, starting with the bytes in early.
-func (s *Socket) readUntilClosed(early []byte) {
-	d := &decoder{in: bufio.NewReaderSize(io.MultiReader(bytes.NewReader(early), &s.nc), ownReadBuffer), out: s}
-	for s.readFrame(d) {
+// readUntilClosed reads from a connection that the poller cannot watch.
+func (s *Socket) readUntilClosed() {
+	for s.readFrame() {
 	}
 }
 
@@ -61,29 +50,25 @@ var (
 )
 
 // readFrame reads and handles one message. It returns false when there is nothing more to read.
-func (s *Socket) readFrame(d *decoder) bool {
+func (s *Socket) readFrame() bool {
 	if s.Closing() {
-		return s.awaitCloseFrame(d)
+		return s.awaitCloseFrame()
 	}
-	op, err := d.next()
+	if s.readPingOrPong() {
+		return true
+	}
+	typ, r, err := s.ws.Reader(context.Background())
 	if err != nil {
 		s.Lost(err)
 		return false
 	}
-	if op == opPing || op == opPong {
-		if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
-			s.lastRead.Store(s.server.Now())
-			s.chargeFrame()
-		}
-		return true
-	}
 	holder := buffers.get()
-	b, err := s.readMessage(d, *holder)
+	b, err := s.readMessage(r, *holder)
 	defer func() { buffers.put(holder, b) }()
 	switch {
 	case err == nil:
 		if !s.Closing() {
-			s.handleMessage(op, b)
+			s.handleMessage(typ, b)
 		}
 	case errors.Is(err, errTooLarge):
 		s.Fail(wire.CloseDecode)
@@ -98,21 +83,70 @@ func (s *Socket) readFrame(d *decoder) bool {
 	return true
 }
 
+// readPingOrPong handles the next frame if it is a valid WebSocket ping or pong. The library would go on to wait for a
+// message, which blocks a goroutine and hides all pongs until then. Errors are left for the library to report.
+func (s *Socket) readPingOrPong() bool {
+	const masked, maskSize, maxPayload = 0x80, 4, 125
+	head, err := s.br.Peek(2)
+	if err != nil || head[0] != opPing && head[0] != opPong || head[1] < masked || head[1] > masked+maxPayload {
+		return false
+	}
+	frame, err := s.br.Peek(2 + maskSize + int(head[1]-masked))
+	if err != nil {
+		return false
+	}
+	if frame[0] == opPing {
+		mask, payload := frame[2:2+maskSize], frame[2+maskSize:]
+		pong := appendHeader(make([]byte, 0, len(frame)), opPong, len(payload))
+		for i, b := range payload {
+			pong = append(pong, b^mask[i%maskSize])
+		}
+		s.WriteRaw(pong, true)
+	}
+	s.br.Discard(len(frame))
+	if s.speaker != nil { // in Muster's own protocol, only a message shows that the client's code is running
+		s.lastRead.Store(s.server.Now())
+		s.chargeFrame()
+	}
+	return true
+}
+
 // awaitCloseFrame discards input until the peer answers the close frame, so that the peer sees the close code and not
 // a TCP reset. The timer wheel closes the transport if no answer comes.
-func (s *Socket) awaitCloseFrame(d *decoder) bool {
-	var op byte
-	var err error
-	if s.Is(midFrame) { // the frame boundaries are unknown
-		_, err = d.in.Discard(max(d.in.Buffered(), 1))
-	} else {
-		op, err = d.skipFrame()
-	}
+func (s *Socket) awaitCloseFrame() bool {
+	op, err := s.skipFrame()
 	if err != nil || op == opClose {
-		s.shutDown()
+		s.shutDownReader()
 		return false
 	}
 	return true
+}
+
+// skipFrame discards a frame and returns its first byte. If the frame boundaries are unknown, it discards some bytes.
+func (s *Socket) skipFrame() (op byte, err error) {
+	if s.Is(midFrame) {
+		var scrap [512]byte
+		_, err := s.br.Read(scrap[:])
+		return 0, err
+	}
+	var head [2]byte
+	if _, err = io.ReadFull(s.br, head[:]); err != nil {
+		return 0, err
+	}
+	var size [8]byte
+	switch short := head[1] & 0x7f; short {
+	case 126:
+		_, err = io.ReadFull(s.br, size[6:])
+	case 127:
+		_, err = io.ReadFull(s.br, size[:])
+	default:
+		size[7] = short
+	}
+	if err == nil {
+		const mask = 4 // bytes in every client frame
+		_, err = io.CopyN(io.Discard, s.br, mask+int64(binary.BigEndian.Uint64(size[:])))
+	}
+	return head[0], err
 }
 
 // readMessage reads a whole message into b, which grows up to the frame limit.
@@ -153,10 +187,10 @@ func (s *Socket) readMessage(r io.Reader, b []byte) (_ []byte, err error) {
 	}
 }
 
-func (s *Socket) handleMessage(op byte, b []byte) {
+func (s *Socket) handleMessage(typ websocket.MessageType, b []byte) {
 	s.lastRead.Store(s.server.Now())
 	switch {
-	case op == opBinary:
+	case typ == websocket.MessageBinary:
 		s.Fail(wire.CloseDecode)
 	case s.speaker != nil:
 		if s.chargeFrame() {

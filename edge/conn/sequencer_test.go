@@ -56,7 +56,7 @@ func TestFramesNeverInterleave(t *testing.T) {
 				if i%2 == 0 {
 					s.out.write(appendFrame(nil, opText, b), true, 1)
 				} else {
-					writeAndClear(s, appendFrame(nil, opText, b))
+					(*transport)(s).writeAndClear(appendFrame(nil, opText, b))
 				}
 			}
 		})
@@ -99,9 +99,9 @@ func TestFramesNeverInterleave(t *testing.T) {
 	}
 }
 
-// writeAndClear writes bytes that are not shared, and then overwrites them.
-func writeAndClear(s *Socket, b []byte) {
-	s.out.write(b, false, 1)
+// writeAndClear writes as the library does: the bytes are its own again afterwards.
+func (t *transport) writeAndClear(b []byte) {
+	(*Socket)(t).out.write(b, false, 1)
 	clear(b)
 }
 

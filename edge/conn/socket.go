@@ -1,8 +1,11 @@
 package conn
 
 import (
+	"bufio"
 	"sync/atomic"
 	"time"
+
+	"github.com/coder/websocket"
 
 	"muster/clients/wire"
 	"muster/edge/netpoll"
@@ -32,9 +35,10 @@ const (
 	shallowJSON    // the client cannot read deeply nested JSON; see shallow.go
 	polled         // the poller watches the descriptor
 	midFrame       // the next bytes are the rest of an oversized message, not the start of a frame
+	disconnected   // the descriptor is closed
 )
 
-var lastFlag = midFrame
+var lastFlag = disconnected
 
 // NewFlag reserves a flag for a feature's own use. Call it only to initialize a package-level variable.
 func NewFlag() Flag {
@@ -58,7 +62,9 @@ type Socket struct {
 	State   any // holds the state of each feature for this socket; see Config.NewSocket
 
 	server  *Server
+	ws      *websocket.Conn // nil for a stream of server-sent events
 	nc      netpoll.Conn
+	br      *bufio.Reader
 	out     sequencer
 	speaker Speaker // nil if the socket speaks Muster's protocol
 

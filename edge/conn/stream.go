@@ -16,6 +16,8 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/coder/websocket"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -158,7 +160,7 @@ func (srv *Server) ReceivePost(m *link.Post) *link.Answer {
 		return &link.Answer{Code: link.Code_CONFLICT, Message: fmt.Sprintf("frame %d must be sent first", t.received+1)}
 	default:
 		t.received++
-		s.handleMessage(opText, m.Frame)
+		s.handleMessage(websocket.MessageText, m.Frame)
 	}
 	return &link.Answer{}
 }
