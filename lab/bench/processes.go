@@ -9,6 +9,7 @@ import (
 	"net"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -234,10 +235,16 @@ func (doc clusterDoc) uneven(n int) error {
 	return nil
 }
 
+// triedPorts keeps freePort from returning a port again before its server listens on it.
+var triedPorts sync.Map
+
 // freePort is a port for TCP and UDP below those that systems give to whoever asks for any.
 func freePort() (int, error) {
 	for range 1000 {
 		port := 10000 + rand.IntN(20000)
+		if _, tried := triedPorts.LoadOrStore(port, true); tried {
+			continue
+		}
 		addr := fmt.Sprintf("127.0.0.1:%d", port)
 		u, err := net.ListenPacket("udp4", addr)
 		if err != nil {
