@@ -15,9 +15,12 @@ func init() {
 			return object{"author": t.other().id}
 		}), allDeleted},
 		"report": {3, generateReport, reported},
-		// A copy outlasts its message, so the queue is not searched for markers. These two return no report.
+		// A copy outlasts its message, so the queue is not searched for markers. These two return no copy.
 		"report.list": {1, func(*turn) object { return object{"after": forever} }, nil},
-		"report.get":  {1, func(*turn) object { return object{"report": 1} }, nil},
+		"report.get": {1, func(t *turn) object {
+			ofUsers := filter(t.openReports(), func(report object) bool { return !report.has("message") })
+			return object{"report": max(pick(t.run, ofUsers...).num("id"), 1)}
+		}, nil},
 		"report.resolve": {1, func(t *turn) object {
 			return object{"reports": []int64{max(pick(t.run, t.openReports()...).num("id"), 1)}}
 		}, func(r *run, s *step) {
@@ -84,6 +87,8 @@ func moderation(r *run) {
 	r.createRoom("team", object{}, ann)
 	r.must(r.client(bob, "room.list", object{"kind": "team"}))
 	r.must(r.client(cat, "report", object{"room": m.id, "offset": r.say(bob, m), "comment": r.mark()}))
+	report := r.must(r.client(cat, "report", object{"user": ann.id, "comment": r.mark()}))
+	r.must(r.server(nil, "report.get", object{"report": report.reply.num("id")}))
 	deletion := r.must(r.client(ann, "delete_all", object{"room": m.id, "author": bob.id}))
 	r.say(bob, m)
 	r.repeat(deletion)

@@ -135,18 +135,23 @@ func (s *socket) call(method string, args object) reply {
 
 // withRetries repeats a request while the cluster is busy or a shard is moving.
 func withRetries(attempt func() reply) (p reply) {
-	unknown := false
+	unknown := "" // the last answer that left the outcome open
 	answered := poll(testkit.Timeout, func() bool {
 		p = attempt()
 		if !p.err.flag("retryable") || p.errorName() == "RATE_LIMITED" {
 			return true
 		}
-		unknown = unknown || p.errorName() != "BUSY"
+		if p.errorName() != "BUSY" {
+			unknown = p.text
+		}
 		return false
 	})
-	// After an unknown outcome, a refusal does not prove that the first attempt did nothing.
-	if !answered || unknown && !p.ok() {
+	if !answered {
 		panic(outage(p.text))
+	}
+	// After an unknown outcome, a refusal does not prove that the first attempt did nothing.
+	if unknown != "" && !p.ok() {
+		panic(outage(unknown + ", and the retry got " + p.text))
 	}
 	return p
 }
