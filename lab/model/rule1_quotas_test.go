@@ -71,10 +71,10 @@ func (r *run) flood(what string, n int, command func(i int) reply) (accepted []r
 	return accepted
 }
 
-// becomesListed waits until a room is first in an outsider's list.
+// becomesListed waits until a room is on the first page of a user's list.
 func (r *run) becomesListed(check, userID, roomID string) {
 	r.eventually(check, func() string {
-		p := r.callAPI(0, userID, "conversations", object{"limit": 5})
+		p := r.callAPI(0, userID, "conversations", object{})
 		return when(p.index("conversations", "room")[roomID] == nil, roomID+" is not in the list of "+userID)
 	})
 }
