@@ -28,9 +28,19 @@ const (
 	threadForDisk
 )
 
+// maxQueueDelay is the queueDelay from which the load is not moderate, however little CPU time the process gets.
+const maxQueueDelay = 20 * time.Millisecond
+
+// queueDelay measures how long a goroutine that is ready has to wait for a thread.
+func queueDelay() time.Duration {
+	began := time.Now()
+	runtime.Gosched()
+	return time.Since(began)
+}
+
 // choose returns the mode for the time spent on syncs and the CPU time, both per second. Each mode's range is wider
 // while it is in effect.
-func (t *threads) choose(syncing, working float64) threadMode {
+func (t *threads) choose(syncing, working float64, queued time.Duration) threadMode {
 	margin := func(m threadMode, by float64) float64 {
 		if t.mode == m {
 			return by
@@ -41,7 +51,8 @@ func (t *threads) choose(syncing, working float64) threadMode {
 	switch disk := margin(threadForDisk, 0.1); {
 	case syncing > 0.35-disk, syncing > 0.06-disk/3 && occupied > 0.85-disk:
 		return threadForDisk
-	case t.mayUseOne && working > 0.1-margin(oneThread, 0.03) && working < 0.4+margin(oneThread, 0.2):
+	case !t.mayUseOne || queued > maxQueueDelay:
+	case working > 0.1-margin(oneThread, 0.03) && working < 0.4+margin(oneThread, 0.2):
 		return oneThread
 	}
 	return threadPerProcessor
@@ -74,7 +85,7 @@ func (t *threads) follow(ctx context.Context, synced *atomic.Uint64, cpu func() 
 		}
 		now, syncedNow, cpuNow := time.Now(), synced.Load(), cpu()
 		elapsed := float64(now.Sub(at))
-		t.set(t.choose(float64(syncedNow-syncedBefore)/elapsed, float64(cpuNow-cpuBefore)/elapsed))
+		t.set(t.choose(float64(syncedNow-syncedBefore)/elapsed, float64(cpuNow-cpuBefore)/elapsed, queueDelay()))
 		at, syncedBefore, cpuBefore = now, syncedNow, cpuNow
 	}
 }

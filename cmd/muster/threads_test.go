@@ -52,12 +52,15 @@ func TestOneThreadOnlyUnderModerateLoad(t *testing.T) {
 		working float64
 		want    int
 	}{{0.02, usual}, {0.5, usual}, {0.3, 1}, {0.5, 1}, {0.7, usual}, {0.2, 1}, {0.02, usual}} {
-		batching.set(batching.choose(0, step.working))
+		batching.set(batching.choose(0, step.working, 0))
 		if got := runtime.GOMAXPROCS(0); got != step.want || batching.processors() != usual {
 			t.Errorf("%+v: %d threads for %d processors", step, got, batching.processors())
 		}
 	}
-	if new(threads).choose(0, 0.3) != threadPerProcessor {
+	if batching.choose(0, 0.3, time.Second) != threadPerProcessor {
+		t.Error("a process that is starved of CPU time gives up threads")
+	}
+	if new(threads).choose(0, 0.3, 0) != threadPerProcessor {
 		t.Error("the process gives up threads although batching is off")
 	}
 }
