@@ -4,6 +4,7 @@ package bench
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -40,6 +41,18 @@ type posted struct {
 	sample
 	latency  *times
 	rejected int64 // requests that were repeated because the server was busy
+}
+
+// withPosters calls run with the posters of a new cluster.
+func (r *runner) withPosters(run func(*posters) error) error {
+	return r.withProcesses(cmp.Or(r.opt.Cores, 3), 0, func(cluster *processes) error {
+		p, err := r.newPosters(cluster)
+		if err != nil {
+			return err
+		}
+		defer p.close()
+		return run(p)
+	})
 }
 
 // newPosters creates the rooms, with ten members each, and opens the connections.

@@ -3,7 +3,6 @@
 package bench
 
 import (
-	"cmp"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -19,24 +18,21 @@ func (r *runner) release() error {
 	if err != nil {
 		return fmt.Errorf("%w: run `make release-binary`, or give the path of an earlier build with --release", err)
 	}
-	against := func(run, unit string, turn func() (cost, float64, error)) func() error {
-		return func() error { return r.compareBuilds(program, run, unit, turn) }
-	}
 	return r.runParts(
-		part{"model", against("simulated game", "second", r.modelTurn)},
-		part{"replicated", against("a message by HTTP on three replicas", "message", r.replicatedTurn)},
+		part{"model", func() error { return r.compareModels(program) }},
+		part{"replicated", func() error { return r.compareReplicated(program) }},
 		part{"reconnect", func() error { return r.compareReconnects(program) }},
 	)
 }
 
-// compareBuilds runs turn for both builds in each round. The servers that it starts are of that build.
-func (r *runner) compareBuilds(program, run, unit string, turn func() (cost, float64, error)) error {
+// compareModels starts a new cluster for each turn, because one process cannot hold the players of two.
+func (r *runner) compareModels(release string) error {
 	defer func() { r.place.program = "" }()
 	c, err := r.compare(builds, func(side int) (cost, float64, error) {
-		r.place.program = [2]string{"", program}[side]
-		return turn()
+		r.place.program = [2]string{"", release}[side]
+		return r.modelTurn()
 	})
-	return r.reportBuilds(run, unit, c, err)
+	return r.reportBuilds("simulated game", "second", c, err)
 }
 
 func (r *runner) reportBuilds(run, unit string, c comparison, err error) error {
@@ -74,21 +70,28 @@ func (r *runner) modelTurn() (c cost, seconds float64, err error) {
 	return c, c.wall.Seconds(), err
 }
 
-// replicatedTurn stores messages at full speed on a new cluster of three nodes.
-func (r *runner) replicatedTurn() (c cost, messages float64, err error) {
-	err = r.withProcesses(cmp.Or(r.opt.Cores, 3), 0, func(p *processes) error {
-		posters, err := r.newPosters(p)
-		if err != nil {
+// compareReplicated stores messages at full speed on a cluster of each build.
+func (r *runner) compareReplicated(release string) error {
+	defer func() { r.place.program = "" }()
+	d := r.turnLength(25 * time.Second)
+	return r.withPosters(func(this *posters) error {
+		if _, err := this.run(time.Second, 0); err != nil { // the servers would close unused connections
 			return err
 		}
-		defer posters.close()
-		d := r.turnLength(25 * time.Second)
-		if _, err = posters.run(d/4, 0); err != nil {
-			return err
-		}
-		got, err := posters.run(d, 0)
-		c, messages = got.cost, got.work
-		return err
+		r.place.program = release
+		return r.withPosters(func(released *posters) error {
+			if _, err := released.run(time.Second, 0); err != nil {
+				return err
+			}
+			c, err := r.compare(builds, func(side int) (cost, float64, error) {
+				p := [2]*posters{this, released}[side]
+				if _, err := p.run(d/4, 0); err != nil { // the other cluster finishes its compactions meanwhile
+					return cost{}, 0, err
+				}
+				got, err := p.run(d, 0)
+				return got.cost, got.work, err
+			})
+			return r.reportBuilds("a message by HTTP on three replicas", "message", c, err)
+		})
 	})
-	return c, messages, err
 }

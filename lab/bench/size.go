@@ -10,9 +10,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"syscall"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
+	"github.com/prometheus/procfs"
 )
 
 const (
@@ -69,6 +71,9 @@ type generator struct {
 // healthy cluster, while an edge node is killed, and while a core node is killed.
 func (p *population) measure(shares int) error {
 	d := p.cluster.r.duration(20 * time.Second) // one interval of pings
+	for _, edge := range p.cluster.edges {
+		yieldToCoreNodes(edge.pid)
+	}
 	empty, err := p.idleUsage(d / 2)
 	if err != nil {
 		return err
@@ -140,6 +145,7 @@ func (p *population) connect(shares int) error {
 		if err := r.place.start(cmd.Start); err != nil {
 			return err
 		}
+		yieldToCoreNodes(cmd.Process.Pid)
 		g := &generator{cmd, in, json.NewDecoder(out)}
 		p.generators = append(p.generators, g)
 		g.send(watchersSetup{Edges: p.cluster.target().edges, First: first, Users: end - first})
@@ -177,6 +183,15 @@ func (p *population) changeStatuses(phase string, d time.Duration, kill *target)
 	p.res.set(phase+"_last_reconnect_s", all.LastReconnect.Seconds())
 	p.res.set(phase+"_status_max_ms", float64(latency.all.Max())/1e3)
 	return latency.put(p.res, phase+"_status")
+}
+
+// yieldToCoreNodes lowers the priority of a process. With equal priorities, three core nodes among 30 busy processes
+// would get a tenth of the machine, which is too little to keep their leases.
+func yieldToCoreNodes(pid int) {
+	threads, _ := procfs.AllThreads(pid)
+	for _, t := range threads {
+		_ = syscall.Setpriority(syscall.PRIO_PROCESS, t.PID, 10) // the thread may have ended
+	}
 }
 
 func (p *population) stop() {

@@ -17,12 +17,7 @@ const (
 
 // sustainedMessages finds the peak rate of three nodes, and then stores messages at a share of it for a long time.
 func (r *runner) sustainedMessages() error {
-	return r.withProcesses(3, 0, func(cluster *processes) error {
-		p, err := r.newPosters(cluster)
-		if err != nil {
-			return err
-		}
-		defer p.close()
+	return r.withPosters(func(p *posters) error {
 		d := r.duration(30 * time.Minute)
 		peak, err := p.runPeriod("peak rate", d/30, 0)
 		if err != nil {
@@ -37,7 +32,7 @@ func (r *runner) sustainedMessages() error {
 			}
 			stored += periods[i].Values["message_count"]
 		}
-		res := newResult("size", fmt.Sprintf("%v of messages on three nodes", d))
+		res := newResult("size", fmt.Sprintf("%v of messages on %d nodes", d, len(p.nodes)))
 		for _, name := range []string{"messages_per_s", "message_p99_ms"} {
 			res.set(name+"_last_to_first", periods[sustainedPeriods-1].Values[name]/periods[0].Values[name])
 		}
@@ -45,7 +40,7 @@ func (r *runner) sustainedMessages() error {
 		res.atMost("size", "message_p99_ms_last_to_first", 1.2, 1.2)
 		res.set("offered_per_s", rate)
 		res.set("messages", stored)
-		res.set("table_bytes_per_message_and_node", float64(tableBytes(r.data))/3/stored)
+		res.set("table_bytes_per_message_and_node", float64(tableBytes(r.data))/float64(len(p.nodes))/stored)
 		return r.done(res, p.checkStored(int(stored)))
 	})
 }

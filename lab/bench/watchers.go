@@ -103,7 +103,7 @@ func (w *watchers) connectAll() (err error) {
 		}
 		m.line, m.gone = w.receive, w.reconnect
 	}
-	if err := w.connect(w.members, 256, 10*time.Minute, func(int) { w.runTimers() }); err != nil {
+	if err := w.connect(w.members, 256, 2*time.Minute, func(int) { w.runTimers() }); err != nil {
 		return err
 	}
 	return w.converge()
