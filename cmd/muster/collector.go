@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 	"time"
 )
 
@@ -14,6 +15,9 @@ const (
 	garbageTime = 8 * time.Second
 	maxGarbage  = 96 << 20
 )
+
+// calmSeconds is how long the extra memory is kept after a burst, so that the next one need not fault it in again.
+const calmSeconds = 10
 
 // collectorPacer sets the garbage collector's percentage after each collection, and once a second.
 type collectorPacer struct {
@@ -44,18 +48,23 @@ func (p collectorPacer) run(ctx context.Context) {
 	collected, second := collections(ctx), time.NewTicker(time.Second)
 	defer second.Stop()
 	metrics.Read(heap)
-	var rate, peak float64 // of allocation: in the last second, and the highest that has let the heap grow
+	var recent [calmSeconds]uint64 // bytes allocated in the current second and in those before it
+	var peak float64               // the highest rate that has let the heap grow
 	for allocated, current := heap[1].Value.Uint64(), p.percent; ; {
+		ticked := false
 		select {
 		case <-collected:
-			metrics.Read(heap)
-			rate = max(rate, float64(heap[1].Value.Uint64()-allocated)) // a burst counts before its first second ends
 		case <-second.C:
-			metrics.Read(heap)
-			rate, allocated = float64(heap[1].Value.Uint64()-allocated), heap[1].Value.Uint64()
+			ticked = true
 		case <-ctx.Done():
 			return
 		}
+		metrics.Read(heap)
+		if recent[0] = heap[1].Value.Uint64() - allocated; ticked {
+			copy(recent[1:], recent[:])
+			allocated = heap[1].Value.Uint64()
+		}
+		rate := float64(slices.Max(recent[:]))
 		live := int64(heap[0].Value.Uint64())
 		percent := p.percentFor(live, rate)
 		if percent != current { // setting it stops the world

@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -93,19 +94,18 @@ func (r *runner) peerWatch() error {
 func (r *runner) peerConnect() error {
 	n := r.conns(5000)
 	for _, watches := range []int{0, min(idleWatches, n-1)} {
-		var more [2]usage
+		var more [2]*usage // of the first round
 		run := fmt.Sprintf("%d users connect, each watching %d", n, watches)
 		res, err := r.byTurns(run, "connects", func(i int) (cost, float64, error) {
-			c, u, err := r.connectTurn(i, n, watches)
-			more[i].rss += u.rss
-			more[i].heap += u.heap
+			c, u, err := r.connectTurn(i, n, watches, more[i] == nil)
+			more[i] = cmp.Or(more[i], &u)
 			return c, float64(n), err
 		})
 		if watches > 0 { // only Muster answers who of them is there, so that the costs do not compare
 			res = newResult("peer", run)
 		}
 		if err == nil {
-			each := func(bytes int64) float64 { return float64(bytes) / 1024 / float64(n*r.rounds()) }
+			each := func(bytes int64) float64 { return float64(bytes) / 1024 / float64(n) }
 			for i, name := range servers {
 				res.set(name+"_rss_per_connection_KB", each(more[i].rss))
 				res.set(name+"_live_heap_per_connection_KB", each(more[i].heap))
@@ -118,8 +118,8 @@ func (r *runner) peerConnect() error {
 	return nil
 }
 
-// connectTurn returns what the connects cost, and how much memory a new server uses more when its garbage is collected.
-func (r *runner) connectTurn(server, n, watches int) (c cost, more usage, err error) {
+// connectTurn returns what the connects cost and, with memory set, how much more of it the server uses once it is idle.
+func (r *runner) connectTurn(server, n, watches int, memory bool) (c cost, more usage, err error) {
 	t, err := r.startServer(server)
 	if err != nil {
 		return c, more, err
@@ -143,12 +143,12 @@ func (r *runner) connectTurn(server, n, watches int) (c cost, more usage, err er
 			r.bar.Show("connecting: "+servers[server], float64(done), float64(n))
 		})
 	})
-	if err != nil {
+	if err != nil || !memory {
 		return c, more, err
 	}
 	f.e.quiet(300*time.Millisecond, 10*time.Second)
 	t.collect()
-	f.e.idle(r.duration(2 * time.Second)) // freed pages go back to the system
+	f.e.idle(r.duration(12 * time.Second)) // freed pages go back to the system
 	after, err := t.usage()
 	more.rss, more.heap = after.rss-before.rss, after.heap-before.heap
 	return c, more, errors.Join(err, f.err())
