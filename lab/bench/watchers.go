@@ -48,6 +48,9 @@ type watchers struct {
 	began   time.Time // of the current order
 	latency *times
 	report  watchersReport
+
+	retries   int
+	rejection string // of the last connect that failed
 }
 
 type watchersTimer struct {
@@ -103,8 +106,8 @@ func (w *watchers) connectAll() (err error) {
 		}
 		m.line, m.gone = w.receive, w.reconnect
 	}
-	if err := w.connect(w.members, 256, 2*time.Minute, func(int) { w.runTimers() }); err != nil {
-		return err
+	if err := w.connect(w.members, 256, 4*time.Minute, func(int) { w.runTimers() }); err != nil {
+		return fmt.Errorf("from u%d on: %w; %d retries, last rejection: %s", w.First, err, w.retries, w.rejection)
 	}
 	return w.converge()
 }
@@ -152,6 +155,7 @@ func (w *watchers) receive(from *client, text []byte) {
 	case m.ready:
 		w.retry(func() { w.sendStatus(m) })
 	default:
+		w.rejection = string(text)
 		w.e.drop(from, nil)
 	}
 }
@@ -173,6 +177,7 @@ func (w *watchers) reconnect(c *client, cause error) {
 
 // retry runs a function after a random delay.
 func (w *watchers) retry(run func()) {
+	w.retries++
 	w.timers = append(w.timers, watchersTimer{time.Now().Add(rand.N(2 * time.Second)), run})
 }
 
