@@ -251,7 +251,7 @@ bench: build
 	@$(MAKE) peer && $(BIN) bench peer
 	@$(MAKE) colyseus && $(BIN) bench lobby
 
-## size: 200,000 users while nodes are killed, and 30 minutes of stored messages; needs 12 GiB of memory
+## size: 200,000 users while nodes are killed, and 30 minutes of stored messages
 size: build
 	$(BIN) bench size
 
