@@ -81,7 +81,7 @@ func TestPeerProtocol(t *testing.T) {
 	if !f.e.until(time.Minute, func() bool { return len(views) == 3 || len(f.failures) > 0 }) || f.err() != nil {
 		t.Fatalf("%v, %v", views, f.err())
 	}
-	for i, want := range []view{{user: 7, state: 'n'}, {7, 'd', 5, 99, false}, {user: 7, state: 'f'}} {
+	for i, want := range []view{{user: 7, state: 'n'}, {7, 'd', 5, 99, false, false}, {user: 7, state: 'f'}} {
 		if views[i] != want {
 			t.Errorf("view %d is %v, want %v", i, views[i], want)
 		}
