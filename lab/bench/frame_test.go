@@ -39,7 +39,9 @@ func TestViewsOfAPush(t *testing.T) {
 	var got []view
 	eachView([]byte(`{"push":{"presence":[{"user":"u17","state":"dnd","ver":[1,2],"text":"5.99"},{"user":"u8","state":"online"},{"user":"x","state":"offline"},{"user":"u1","state":"away","text":""}]}}`),
 		func(v view) { got = append(got, v) })
-	want := []view{{17, 'd', 5, 99, false, false}, {8, 'n', 0, 0, false, false}, {-1, 'f', 0, 0, false, false}, {1, 'a', 0, 0, false, false}}
+	want := []view{
+		{user: 17, state: 'd', seq: 5, sent: 99}, {user: 8, state: 'n'}, {user: -1, state: 'f'}, {user: 1, state: 'a'},
+	}
 	if len(got) != len(want) {
 		t.Fatalf("%d views: %v", len(got), got)
 	}
