@@ -48,7 +48,8 @@ func Clean(text string) string {
 			return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) || strings.ContainsRune(around, r)
 		})
 		text = strings.TrimSuffix(strings.TrimSuffix(text, `\n`), `\r`) // as .env files and JSON write them
-		if !strings.Contains(text, "=") {                               // every API request comes here, and the expression is slow
+		// Every API request comes here, and the expression is slow.
+		if !strings.Contains(text, "=") {
 			continue
 		}
 		if rest := text[len(named.FindString(text)):]; strings.Trim(rest, "=") != "" {
