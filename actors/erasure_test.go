@@ -215,12 +215,12 @@ func TestErasedSenderIsNotDeliveredBeforeTheSweep(t *testing.T) {
 		again := clientID(3)
 		e.replied(e.publishFrom(erasedID, "bobby", again, "from a new user with the ID"))
 		e.reads("bobby", "s", 1, 0, 0)
-		e.got(`1: 3 "from a new user with the ID"`)
+		e.got(`1: 1 "from a new user with the ID"`) // Bobby had never connected, so his emptied outbox was deleted
 		e.detach("bobby", "s", 1, link.Cause_BYE)
 		pass(15 * time.Minute)
 		d.expectGone(t, erasedText)
 		e.replied(e.publishFrom(erasedID, "bobby", again, "from a new user with the ID"))
-		if box := e.outbox("bobby"); box.Head != 3 || box.Entries != 1 {
+		if box := e.outbox("bobby"); box.Head != 1 || box.Entries != 1 {
 			t.Errorf("the new user's entry is lost or doubled: %+v", box)
 		}
 	})

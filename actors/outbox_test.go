@@ -305,7 +305,7 @@ func TestExpiry(t *testing.T) {
 		if s := e.outbox("ann"); s.Entries != 0 || s.Head != 1 {
 			t.Fatalf("%+v", s)
 		}
-		if n := d.count(row.ExpiredBy(1 << 60)); n != 0 {
+		if n := d.count(row.ExpiredBy(1 << 60)); n != 1 { // for the outbox itself, because Ann has never connected
 			t.Fatalf("%d expiry rows", n)
 		}
 	})

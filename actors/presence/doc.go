@@ -45,6 +45,7 @@
 //	claim.go, view.go, rules.go, audience.go, sight.go          what is shown, to whom
 //	relation.go, contact.go, naming.go, notify.go, transfer.go  what a user is to others
 //	outbox.go, delivery.go, dedupe.go, device.go, forget.go     messages
+//	vacate.go                                                   deleting the rows of users who never connected
 //	reach.go, token.go                                          whether and where a push reaches the user
 //	restore.go, fold.go, event.go, explain.go                   records back into a User; events; why it shows what it shows
 //	shard.go, message.go, change.go                             the shard: its inputs, and a change that goes out

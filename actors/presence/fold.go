@@ -29,7 +29,7 @@ func replaces(r Record, to *RecordRow, old RecordRow) bool {
 		return false
 	}
 	switch r := r.(type) {
-	case Erased:
+	case Erased, Vacated:
 		return old.Kind != ofDedupe
 	case EntriesDropped:
 		return old.Kind == OfEntry && old.Offset >= r.From && old.Offset <= r.To

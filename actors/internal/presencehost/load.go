@@ -63,7 +63,7 @@ func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, er
 		return nil, false, err
 	}
 	for r := range h.uncommittedRecords(k) {
-		if p.Note(r); is[presence.Erased](r) {
+		if p.Note(r); is[presence.Erased](r) || is[presence.Vacated](r) {
 			records = nil
 		} else {
 			records = append(records, r)

@@ -82,6 +82,9 @@ func (rs *records) store(
 		} else {
 			firm = append(firm, r)
 		}
+		if at := presence.VacateAt(u.state, r); !at.IsZero() {
+			other = append(other, row.Expiry(at.UnixMilli(), u.Name()))
+		}
 	}
 	if len(firm)+len(other) > 0 {
 		q := u.pending()

@@ -104,7 +104,7 @@ func (u *user) Drained() {
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
 	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
-	out.Records = userrow.ForVersion(out.Records, h.shard.Config.Records())
+	out.Records = userrow.ForVersion(presence.Vacate(u.state, out.Records), h.shard.Config.Records())
 	p, err := h.records.store(u, out.Records, rejection, now)
 	if err != nil && isReport(in) {
 		h.records.addLazy(u.pending(), out.Records)

@@ -69,7 +69,7 @@ func (p *Profile) note(r presence.Record, to *presence.RecordRow) {
 	switch r := r.(type) {
 	case presence.Marker:
 		p.Marker, p.Marked = r, true
-	case presence.Erased:
+	case presence.Erased, presence.Vacated:
 		*p = Profile{}
 	default:
 		p.More = p.More || inUserRange(to)
@@ -116,7 +116,7 @@ func appendRecord(w []row.Write, k presence.Key, r presence.Record, to *presence
 		w = append(w, row.Delete(codec.AppendID(row.UserRow(k, presence.OfCursor), r.Device)))
 	case presence.TransferTaken:
 		return append(w, row.Taken(r.Source, r.Generation, r.Seq, r.Outcome))
-	case presence.Erased:
+	case presence.Erased, presence.Vacated:
 		return append(w, row.User(k).Delete(), row.Delete(row.OnlineKey(k)))
 	}
 	l := kinds[to.Kind]
