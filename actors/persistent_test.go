@@ -257,6 +257,9 @@ func TestLargeFanOutIsPaced(t *testing.T) {
 		if open := c.node.stats.Transfers.Load(); open != 0 {
 			t.Errorf("%d transfers are open when the reply is due", open)
 		}
+		if bulk := c.node.stats.Bulk.Load(); bulk < 900 {
+			t.Errorf("only %d transfers were recognized as bulk", bulk)
+		}
 		c.edges[0].replied(call)
 	})
 }

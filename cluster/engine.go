@@ -39,6 +39,7 @@ type EngineConfig struct {
 	Tick      time.Duration                  // 100 ms
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
 	Window    time.Duration                  // under steady load, the time between two syncs; 0: no batching
+	Bulk      func() uint64                  // counts the writes that do not indicate steady load; may be nil
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
@@ -165,7 +166,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		writes: make(chan *write, 1), written: make(chan error, 1), patience: time.NewTimer(diskPatience),
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
-	e.sure, e.window.length, e.window.load.MinRate = alone, cfg.Window, busyWrites
+	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
 	host.HoldBack(!e.sure)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})

@@ -19,9 +19,9 @@ func (e *Engine) run() {
 	go e.disk()
 	last := time.Now()
 	for late := time.Duration(-1); !e.dead; late = -1 {
-		wake := e.wake
+		wake, ticks := e.wake, ticker.C
 		if at := e.window.turnAt; !at.IsZero() {
-			wake = nil
+			wake, ticks = nil, nil // heartbeats share the packets of the next turn
 			timer.Reset(time.Until(at))
 		} else if at, ok := e.host.Deadline(); ok {
 			timer.Reset(max(0, at-time.Since(e.start)))
@@ -29,7 +29,8 @@ func (e *Engine) run() {
 		select {
 		case <-wake:
 		case <-timer.C:
-		case <-ticker.C:
+			late = e.due(ticker, &last)
+		case <-ticks:
 			late = e.lateness(&last)
 		case err := <-e.written:
 			e.wrote(err)

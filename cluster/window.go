@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	busyWrites  = 250 // per second, from which the loop works in windows
-	maxDeferred = 64  // writes; a larger batch would save little more
+	busyWrites  = 250  // per second, from which the loop works in windows
+	busyRun     = 1000 // writes at that rate before it does; more than one account can cause in a burst
+	maxDeferred = 64   // writes; a larger batch would save little more
 )
 
 // window paces the loop under steady load. The loop then takes its inbox only three times per window, so that messages
@@ -20,15 +21,23 @@ const (
 type window struct {
 	length time.Duration // 0 disables windows
 	load   batching.Detector
+	bulk   func() uint64 // counts writes that one command causes by the hundred, which must not slow everybody down
 
 	writes, synced int64     // proposals and received entries: so far, and as of the last sync
 	turnAt         time.Time // the inbox is not taken before this; zero without steady load
 	syncAt         time.Time // appends wait until this
 }
 
+func newWindow(length time.Duration, bulk func() uint64) window {
+	if bulk == nil {
+		bulk = func() uint64 { return 0 }
+	}
+	return window{length: length, load: batching.Detector{MinRate: busyWrites, MinRun: busyRun}, bulk: bulk}
+}
+
 // beginTurn is called when the loop has taken its inbox. It reports whether appends must wait for a later turn.
 func (w *window) beginTurn(now time.Time) (deferAppends bool) {
-	if w.length == 0 || !w.load.Steady(now, w.writes) {
+	if w.length == 0 || !w.load.Steady(now, w.writes-int64(w.bulk())) {
 		w.turnAt = time.Time{}
 		return false
 	}

@@ -41,6 +41,8 @@ func TestWritesShareSyncsOnlyUnderSteadyLoad(t *testing.T) {
 			return syncs.Load() / 3
 		}
 		writeForASecond(100, 0)
+		writeForASecond(500, 0) // a burst
+		writeForASecond(500, 2*length)
 		writeForASecond(500, 2*length)
 		if got := writeForASecond(500, 2*length); got > 105 {
 			t.Errorf("a node synced %d times in 100 windows", got)
@@ -48,4 +50,21 @@ func TestWritesShareSyncsOnlyUnderSteadyLoad(t *testing.T) {
 		time.Sleep(time.Second)
 		writeForASecond(100, 0)
 	})
+}
+
+func TestBulkWritesDoNotStartWindows(t *testing.T) {
+	for _, isBulk := range []bool{false, true} {
+		var bulk uint64
+		w, now := newWindow(10*time.Millisecond, func() uint64 { return bulk }), time.Now()
+		for range 2000 {
+			if w.writes++; isBulk {
+				bulk++
+			}
+			now = now.Add(time.Millisecond)
+			w.beginTurn(now)
+		}
+		if batches := !w.turnAt.IsZero(); batches == isBulk {
+			t.Errorf("with bulk writes %v, batching is %v", isBulk, batches)
+		}
+	}
 }

@@ -33,7 +33,7 @@ func (n *Node) storage(create *persistence.Identity) (durable.Config, error) {
 	}
 	return durable.Config{
 		Dir: n.cfg.Data, Clock: n.clock, Logger: n.log, Fatal: n.breaks, SyncDelay: n.cfg.syncDelay(),
-		BatchWindow: n.cfg.BatchWindow,
+		BatchWindow: n.cfg.BatchWindow, BulkWrites: func() uint64 { return n.core.Stats().Bulk.Load() },
 		Store: persistence.Options{
 			Create: create, Cluster: n.cfg.ClusterID, Cache: cache, Files: listen.StoreFiles(), Ballast: ballast,
 			Logger: n.log, Fatal: n.breaks,

@@ -102,6 +102,7 @@ type Stats struct {
 	LateTicks   atomic.Uint64 // deadlines delayed by a full mailbox
 	Unreachable atomic.Uint64 // expired leases
 	Proposals   atomic.Uint64 // accepted by the store
+	Bulk        atomic.Uint64 // received transfers that are part of a large fan-out
 	Refused     atomic.Uint64 // rejected by the store
 	Busy        atomic.Uint64 // inputs that were not admitted
 	Flushes     atomic.Uint64 // proposals with only deferred writes

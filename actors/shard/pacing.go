@@ -1,6 +1,7 @@
 package shard
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,22 +11,25 @@ import (
 // pacer spreads the transfers of a large proposal over time. Sent at once, the transfers of a command that names 1,000
 // users fill the mailboxes of all shards, and everybody else's commands wait behind them.
 //
-// A paced transfer is already the first of its line, so pacing never changes the order.
+// Transfers to the same shard leave together, so that they share a log entry and a sync. A paced transfer is already
+// the first of its line, so pacing never changes the order.
 type pacer struct {
 	batches []pacedBatch
 	due     time.Time // zero if there are no batches
 }
 
 type pacedBatch struct {
-	unsent  []*Transfer
-	perTick int
+	unsent []*Transfer   // sorted by target
+	due    time.Time     // of the first
+	gap    time.Duration // after each transfer
 }
 
 const (
-	maxUnpaced     = 16 // transfers of one proposal
-	paceTick       = 2 * time.Millisecond
-	minHeldPerTick = 4
-	maxPacedHeld   = MaxHold * 4 / 5 // the longest delay if a reply waits for the outcomes
+	maxUnpaced = 16 // transfers that are sent at once
+
+	heldGap        = 500 * time.Microsecond // if a reply waits for the outcomes
+	maxPacedHeld   = MaxHold * 4 / 5
+	unheldGap      = 2 * time.Millisecond
 	maxPacedUnheld = 5 * time.Second
 )
 
@@ -48,31 +52,40 @@ func (ts *transfers) release(committed []*Transfer, now time.Time) {
 	if len(paced) == 0 {
 		return
 	}
-	perTick := 1 + len(paced)/int(maxPacedUnheld/paceTick)
+	slices.SortStableFunc(paced, func(a, b *Transfer) int { return cmp.Compare(a.target, b.target) })
+	gap := min(unheldGap, maxPacedUnheld/time.Duration(len(paced)))
 	if paced[0].Held != nil {
-		perTick = max(minHeldPerTick, 1+len(paced)/int(maxPacedHeld/paceTick))
+		gap = min(heldGap, maxPacedHeld/time.Duration(len(paced)))
 	}
-	if ts.pacer.batches = append(ts.pacer.batches, pacedBatch{paced, perTick}); ts.pacer.due.IsZero() {
-		ts.pacer.due = now
-	}
+	ts.pacer.batches, ts.pacer.due = append(ts.pacer.batches, pacedBatch{paced, now, gap}), now
 }
 
-// sendPaced sends the next few transfers of each batch. A late tick sends more, so that load adds no further delay.
+// sendPaced sends the transfers that are due. A late call sends more, so that load adds no further delay.
 func (ts *transfers) sendPaced(now time.Time) {
 	p := &ts.pacer
-	ticks := 1 + int(now.Sub(p.due)/paceTick)
+	p.due = time.Time{}
 	for i := range p.batches {
 		b := &p.batches[i]
-		n := min(ticks*b.perTick, len(b.unsent))
-		for _, t := range b.unsent[:n] {
-			if ts.open[t.seq] == t { // a retry may have delivered it
-				ts.send(t, now)
+		for len(b.unsent) > 0 && !b.due.After(now) {
+			for _, t := range b.takeGroup() {
+				if ts.open[t.seq] == t { // a retry may have delivered it
+					ts.send(t, now)
+				}
 			}
 		}
-		b.unsent = b.unsent[n:]
+		if len(b.unsent) > 0 && (p.due.IsZero() || b.due.Before(p.due)) {
+			p.due = b.due
+		}
 	}
 	p.batches = slices.DeleteFunc(p.batches, func(b pacedBatch) bool { return len(b.unsent) == 0 })
-	if p.due = p.due.Add(time.Duration(ticks) * paceTick); len(p.batches) == 0 {
-		p.due = time.Time{}
+}
+
+// takeGroup removes the next few transfers, which all have the same target.
+func (b *pacedBatch) takeGroup() (group []*Transfer) {
+	n := 1
+	for n < min(len(b.unsent), maxUnpaced) && b.unsent[n].target == b.unsent[0].target {
+		n++
 	}
+	group, b.unsent, b.due = b.unsent[:n], b.unsent[n:], b.due.Add(time.Duration(n)*b.gap)
+	return group
 }

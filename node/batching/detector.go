@@ -16,9 +16,11 @@ const (
 // A Detector is not safe for concurrent use.
 type Detector struct {
 	MinRate float64 // inputs per second from which batching starts
+	MinRun  int64   // inputs that must have arrived at that rate, so that a short burst does not start it
 
 	began, last sample  // the start of the period, and the latest call
 	rate        float64 // inputs per second in the last period
+	calmAt      int64   // the number of inputs at the end of the last period below MinRate
 	credit      float64 // the load is steady while this is positive
 	retryAt     time.Time
 }
@@ -39,7 +41,9 @@ func (d *Detector) Steady(now time.Time, inputs int64) bool {
 	}
 	if elapsed := now.Sub(d.began.at); elapsed >= period {
 		d.rate, d.began = float64(inputs-d.began.inputs)/elapsed.Seconds(), current
-		if d.credit <= 0 && d.rate >= d.MinRate && !now.Before(d.retryAt) {
+		if d.rate < d.MinRate {
+			d.calmAt = inputs
+		} else if d.credit <= 0 && inputs-d.calmAt >= d.MinRun && !now.Before(d.retryAt) {
 			d.credit = d.fullCredit()
 		}
 	}
