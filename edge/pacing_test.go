@@ -31,7 +31,7 @@ func TestLargeCommandsPauseForOtherUsers(t *testing.T) {
 			ann := user(w, "ann")
 			start := time.Now()
 			has(t, asJSON(ann.reply(ann.send(commandOf(t, command)))), `!"error":{"code":107`)
-			if took := time.Since(start); took > 0 != pauses || took > 20*time.Millisecond {
+			if took := time.Since(start); took > 0 != pauses || took > 100*time.Millisecond {
 				t.Errorf("%.40s took %v", command, took)
 			}
 		})
@@ -56,7 +56,7 @@ func TestSocketClosesDuringLargeConnect(t *testing.T) {
 		ann, rooms := w.dial(), roomList("r", 100)
 		ann.raw(`{"id":1,"connect":{"token":"ann","device_id":"d","grace_ms":0,"rooms":` + rooms + `,"watch":` +
 			numbered("u", 1000) + `}}`)
-		time.Sleep(2500 * time.Microsecond)
+		time.Sleep(10 * time.Millisecond)
 		synctest.Wait()
 		if n := w.edge.Stats().Watches; n == 0 || n == 1000 {
 			t.Fatalf("%d watches: the connect is not in progress", n)
@@ -67,5 +67,20 @@ func TestSocketClosesDuringLargeConnect(t *testing.T) {
 			t.Errorf("%d watches remain", n)
 		}
 		user(w, "bob").asks(`"room.enter":{"room":"r99"}`, "bob", "!ann")
+	})
+}
+
+func TestLargeCommandsOfOneUserStartOneAfterAnother(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		ann, bob, query := user(w, "ann"), user(w, "bob"), `"query":{"users":`+numbered("u", 1000)+`}`
+		start := time.Now()
+		ann.raw(`{"id":10,` + query + "}\n" + `{"id":11,` + query + "}\n" + `{"id":12,"status":{"text":"last"}}`)
+		bob.reply(bob.send(commandOf(t, query)))
+		alone := time.Since(start)
+		has(t, asJSON(ann.reply(12)), `!"error"`)
+		if took := time.Since(start); alone > 100*time.Millisecond || took < 125*time.Millisecond {
+			t.Errorf("Bob's query took %v, and the command behind Ann's second one %v", alone, took)
+		}
+		has(t, asJSON(ann.reply(11)), `!"error"`)
 	})
 }

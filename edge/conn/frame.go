@@ -43,11 +43,15 @@ func SealFrame(b []byte) []byte {
 
 // ReplyFrame encodes a reply as a frame.
 func ReplyFrame(r *wire.Reply) []byte {
-	holder := buffers.get()
-	b := r.AppendJSON(NewFrame(*holder))
-	defer buffers.put(holder, b)
-	return bytes.Clone(SealFrame(b))
+	holder := replyBuffers.get()
+	defer replyBuffers.Put(holder)
+	*holder = r.AppendJSON(NewFrame((*holder)[:0]))
+	return bytes.Clone(SealFrame(*holder))
 }
+
+// replyBuffers keeps even the largest buffers, because growing one takes several times its size. They are used only
+// while a reply is encoded, so there is about one per processor.
+var replyBuffers bufferPool
 
 // PushFrame encodes a push as a frame.
 func PushFrame(p *wire.Push) []byte { return ReplyFrame(&wire.Reply{Body: &wire.Reply_Push{Push: p}}) }

@@ -6,13 +6,13 @@ const slowTimeout = 5000 // ms that a write queue may stay full before the socke
 
 // Send writes a reply or push, even if it has no ID.
 func (s *Socket) Send(r *wire.Reply) {
-	holder := buffers.get()
-	b := r.AppendJSON(NewFrame(*holder))
+	holder := replyBuffers.get()
+	defer replyBuffers.Put(holder)
+	*holder = r.AppendJSON(NewFrame((*holder)[:0]))
 	if r.Id != 0 {
-		s.ChargeReply(len(b))
+		s.ChargeReply(len(*holder))
 	}
-	s.Deliver(SealFrame(b), false)
-	buffers.put(holder, b)
+	s.Deliver(SealFrame(*holder), false)
 }
 
 // Reply writes the reply to a command, unless the command had no ID and so asked for none.

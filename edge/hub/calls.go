@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
@@ -210,8 +211,8 @@ func (g *Group) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	if up.Shard >= link.Shards {
 		return nil, errors.New("edge: no such shard")
 	}
-	ctx, cancel := context.WithTimeout(ctx, g.cfg.CallTimeout)
-	defer cancel()
+	timeout := time.NewTimer(g.cfg.CallTimeout)
+	defer timeout.Stop()
 	h, reply, span := g.Hubs.Of(up.Shard), make(chan *link.Down, 1), tracing.From(ctx)
 	h.Send(func() {
 		if h.Term(up.Shard) == 0 { // the process has just started: fail fast, so that the caller tries another node
@@ -233,6 +234,8 @@ func (g *Group) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 			return nil, ErrUnreachable
 		}
 		return d, nil
+	case <-timeout.C:
+		return nil, ErrTimeout
 	case <-ctx.Done():
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			return nil, ErrTimeout

@@ -172,7 +172,7 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 		then(nil)
 	}
 	var failure *wire.Error
-	sv.hub.Pace(len(requests), func(i int) {
+	sv.hub.Pace(len(requests), func(i int) int {
 		up := requests[i]
 		owner := sv.hub.Group.Hubs.Of(up.Shard)
 		receive := func(d *link.Down) {
@@ -192,5 +192,6 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 				owner.Pass(uint32(sv.hub.Index), func() { receive(d) })
 			})
 		})
+		return 0
 	})
 }

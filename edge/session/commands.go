@@ -103,7 +103,7 @@ func (sv *Service) receiveCommand(s *conn.Socket, c *wire.Command) {
 
 // runCommand starts a command, or queues it if it has to wait for an earlier one.
 func (sv *Service) runCommand(s *conn.Socket, c *wire.Command) {
-	if sv.queueIfHeld(s, c) || !admitWork(s, c) {
+	if sv.queueIfHeld(s, c) || sv.delayIfLarge(s, c) || !admitWork(s, c) {
 		return
 	}
 	entry := request.Of(c)

@@ -239,7 +239,7 @@ func (sv *Service) enterRooms(o *opener, rooms []*wire.RoomEnter) {
 	for range rooms {
 		o.snapshot.Add()
 	}
-	sv.hub.Pace(len(rooms), func(i int) {
+	sv.hub.Pace(len(rooms), func(i int) int {
 		switch s, r := o.socket, rooms[i]; {
 		case s.Closing(): // nothing would end the subscription
 			o.snapshot.Done(sv.hub)
@@ -249,6 +249,7 @@ func (sv *Service) enterRooms(o *opener, rooms []*wire.RoomEnter) {
 			denied := wire.CodePermissionDenied.Error("the token is restricted to other rooms", 0)
 			o.addRoom(sv.hub, &wire.RoomEnterReply{Room: r.Room, Error: denied})
 		}
+		return link.WorkPerRoom
 	})
 }
 

@@ -14,6 +14,7 @@
 //	connect.go, queue.go      the command connect; pacing many connects at once
 //	commands.go               checking a command and finding its handler
 //	work.go                   charging expensive commands to their user
+//	spacing.go                starting a user's large commands one after another
 //	transport.go              commands that a core node owns, through package runner
 //	end.go                    what happens when the socket closes
 //	self.go, claims.go        the user's view of themselves; claims that end with the session

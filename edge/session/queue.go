@@ -63,12 +63,17 @@ func (q *connectQueue) slotTime() int64 {
 }
 
 func (sv *Service) queueConnect(o *opener) {
-	if !o.socket.Closing() {
-		sv.openers[o.socket.ID] = o
-		sv.connects.push(o)
-		sv.all.Count.Waiting.Add(1)
-		sv.startConnects(sv.hub.Now())
+	if o.socket.Closing() {
+		return
 	}
+	sv.openers[o.socket.ID] = o
+	if wait := sv.startLarge(o.socket, o.command); wait > 0 {
+		sv.hub.After(wait, func() { sv.queueConnect(o) })
+		return
+	}
+	sv.connects.push(o)
+	sv.all.Count.Waiting.Add(1)
+	sv.startConnects(sv.hub.Now())
 }
 
 // startConnects starts the queued connects for which there is a slot.

@@ -87,6 +87,7 @@ type userState struct {
 	invisible    bool
 	largeReplies uint8  // running commands; see hasLargeReply
 	searches     uint8  // running searches
+	nextLarge    int64  // clock ms; see startLarge
 	selfSum      uint64 // the checksum of the self view that all devices have, or 0 if some lack it
 }
 

@@ -96,7 +96,7 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 	for range queries {
 		all.Add()
 	}
-	from.Pace(len(queries), func(i int) {
+	from.Pace(len(queries), func(i int) int {
 		up := queries[i]
 		h := from.Group.Hubs.Of(up.Shard)
 		from.Pass(up.Shard, func() {
@@ -105,6 +105,7 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 				all.Done(h)
 			})
 		})
+		return link.WorkPerLookup * len(up.GetAsk().GetConsent().GetUsers())
 	})
 }
 

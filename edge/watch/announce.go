@@ -20,15 +20,15 @@ func (sv *Service) announceOnline(a *hub.Announcement) {
 		if newTerm { // versions start again in each term
 			t.version = 0
 		}
-		if !t.online || len(t.rows) == 0 || !a.Covers(t.key) {
+		if !t.online || len(t.rows) == 0 || !a.Covers(t.key()) {
 			continue
 		}
-		m := a.Reserve(8 + len(t.key.App) + len(t.key.ID))
-		if n := len(m.Seen); n == 0 || m.Seen[n-1].App != t.key.App {
-			m.Seen = append(m.Seen, &link.Seen{App: t.key.App})
+		m := a.Reserve(8 + len(t.app.name) + len(t.id))
+		if n := len(m.Seen); n == 0 || m.Seen[n-1].App != t.app.name {
+			m.Seen = append(m.Seen, &link.Seen{App: t.app.name})
 		}
 		seen := m.Seen[len(m.Seen)-1]
-		seen.Users = append(seen.Users, t.key.ID)
+		seen.Users = append(seen.Users, t.id)
 	}
 }
 
@@ -37,7 +37,7 @@ func (sv *Service) announceWatches(a *hub.Announcement) {
 	targets := sv.shards[a.Shard].targets
 	for i := range targets {
 		t := &targets[i]
-		if !a.Covers(t.key) {
+		if len(t.rows) == 0 || !a.Covers(t.key()) {
 			continue
 		}
 		var current *link.Announce
@@ -48,7 +48,7 @@ func (sv *Service) announceWatches(a *hub.Announcement) {
 				continue
 			}
 			if m := a.Reserve(4 + len(s.User.Key.ID)); m != current {
-				current, w = m, &link.Watched{App: t.key.App, User: t.key.ID}
+				current, w = m, &link.Watched{App: t.app.name, User: t.id}
 				m.Watched = append(m.Watched, w)
 				a.Grow(8 + len(w.App) + len(w.User))
 			}
@@ -71,7 +71,7 @@ func (sv *Service) markStale(shards []hub.SilentShard, expired bool) {
 		targets := sv.shards[silent.Shard].targets
 		for i := range targets {
 			t := &targets[i]
-			p := &wire.Presence{User: t.key.ID, State: wire.State_STATE_UNKNOWN}
+			p := &wire.Presence{User: t.id, State: wire.State_STATE_UNKNOWN}
 			if !expired {
 				p.Stale, p.AsOfAt = true, Millis(silent.LastBeat)
 			}

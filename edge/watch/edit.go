@@ -44,7 +44,7 @@ func (sv *Service) distribute(snap *Snapshot, all edit) {
 	snap.Done(sv.hub)
 }
 
-// usersPerTurn is about how many users of one edit a hub handles before it pauses. See [hub.Pause].
+// usersPerTurn is about how many users of one edit a hub handles before it pauses. See [hub.PauseAfter].
 const usersPerTurn = 100
 
 // plannedEdit is a hub's part of an edit, by shard.
@@ -76,7 +76,7 @@ func (sv *Service) applyEdit(snap *Snapshot, e *edit) {
 	if e.replace {
 		stay := setOf(e.add)
 		for _, ref := range sv.ownRefs(s) {
-			if id := sv.target(ref).key.ID; !stay[id] {
+			if id := sv.target(ref).id; !stay[id] {
 				p.remove[ref>>refShift] = append(p.remove[ref>>refShift], id)
 			}
 		}
@@ -108,7 +108,7 @@ func (sv *Service) advanceEdit(p *plannedEdit) bool {
 
 // pauseEdit continues an edit after a pause, and then starts the edits that have waited for it.
 func (sv *Service) pauseEdit(p *plannedEdit) {
-	sv.hub.After(hub.Pause, func() {
+	sv.hub.After(hub.PauseAfter(usersPerTurn*link.WorkPerLookup), func() {
 		if !sv.advanceEdit(p) {
 			sv.pauseEdit(p)
 			return
@@ -129,7 +129,7 @@ func (sv *Service) finishEdit(snap *Snapshot) {
 		for _, ref := range sv.ownRefs(s) {
 			t := sv.target(ref)
 			if r := t.row(s.Index); r != nil {
-				r.set(rowQuiet, !snap.visible[t.key.ID])
+				r.set(rowQuiet, !snap.visible[t.id])
 			}
 		}
 		sv.hub.Out.Wake(s)

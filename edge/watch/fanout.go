@@ -90,8 +90,8 @@ func (sv *Service) NextFrame(s *conn.Socket, p *hub.Pending, now int64) (frame [
 		if r == nil || !r.is(rowQueued) {
 			continue
 		}
-		if i := t.viewIndex(r.mask()); i >= 0 { // otherwise the mask has changed, and its view is yet to come
-			last = t.views[i]
+		if v := t.sentFor(r.mask()); v != nil && v.current != nil { // otherwise the view for a new mask is yet to come
+			last = v.current
 			b := last.encode()
 			sv.parts, size = append(sv.parts, b), size+len(b)
 		}
@@ -127,7 +127,6 @@ func (sv *Service) Discard(socket uint32, refs []uint32) {
 
 // encodedView is what the watchers with one mask see of a user. It is encoded at most once.
 type encodedView struct {
-	mask          uint32
 	user          string
 	term, version uint64
 	view          *link.View // nil means offline with nothing to show

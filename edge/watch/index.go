@@ -11,26 +11,39 @@ import (
 // shardIndex holds the watched users of one shard.
 type shardIndex struct {
 	term    uint64 // that the targets' versions belong to
-	byKey   map[conn.UserKey]uint32
+	apps    map[string]*appIndex
 	targets []Target
 	free    []uint32 // unused positions in targets
 }
 
-// Target is a user whom some socket on this edge node watches. A pointer to it is valid until the next watch is added.
-type Target struct {
-	key      conn.UserKey
-	rows     []row          // sorted by socket index
-	views    []*encodedView // the current view for each mask; kept only while rows are queued
-	lastSent []viewSum      // for each mask, what its rows were last sent, unless they are queued or owed
-	version  uint64         // of the last change
-	queued   int32          // the number of queued rows
-	online   bool           // the last view was not offline
+// appIndex finds the targets of one app. It exists while there are any.
+type appIndex struct {
+	name string
+	byID map[string]uint32
 }
 
-type viewSum struct {
-	mask uint32
-	sum  uint64
+// Target is a user whom some socket on this edge node watches. A pointer to it is valid until the next watch is added.
+// With many edge nodes, nearly every watch has a target of its own, so its size matters.
+type Target struct {
+	app     *appIndex // nil if the position is unused
+	id      string
+	rows    []row    // sorted by socket index
+	version uint64   // of the last change
+	sent    sentView // for the first mask; most targets have no other
+	queued  int32    // the number of queued rows
+	online  bool     // the last view was not offline
 }
+
+// sentView is a list with one element for each mask of a target.
+type sentView struct {
+	sum     uint64       // of what the mask's rows were last sent, unless they are queued or owed
+	current *encodedView // kept only while rows are queued
+	next    *sentView
+	mask    uint32
+	used    bool
+}
+
+func (t *Target) key() conn.UserKey { return conn.UserKey{App: t.app.name, ID: t.id} }
 
 // row is one socket's watch of a target, in eight bytes.
 type row struct {
@@ -93,8 +106,10 @@ func (sv *Service) target(ref uint32) *Target {
 // Find returns a watched user of one of the hub's shards and their ref, or nil.
 func (sv *Service) Find(shard uint32, app, user string) (t *Target, ref uint32) {
 	sh := &sv.shards[shard]
-	if i, ok := sh.byKey[conn.UserKey{App: app, ID: user}]; ok {
-		return &sh.targets[i], shard<<refShift | i
+	if x := sh.apps[app]; x != nil {
+		if i, ok := x.byID[user]; ok {
+			return &sh.targets[i], shard<<refShift | i
+		}
 	}
 	return nil, 0
 }
@@ -102,17 +117,21 @@ func (sv *Service) Find(shard uint32, app, user string) (t *Target, ref uint32) 
 // findOrAdd returns the ref of a user. The caller must add a row to a new target.
 func (sv *Service) findOrAdd(shard uint32, key conn.UserKey) uint32 {
 	sh := &sv.shards[shard]
-	i, ok := sh.byKey[key]
+	x := sh.apps[key.App]
+	if x == nil {
+		if x = (&appIndex{key.App, map[string]uint32{}}); sh.apps == nil {
+			sh.apps = map[string]*appIndex{}
+		}
+		sh.apps[key.App] = x
+	}
+	i, ok := x.byID[key.ID]
 	if !ok {
 		if n := len(sh.free); n > 0 {
 			i, sh.free = sh.free[n-1], sh.free[:n-1]
 		} else {
 			i, sh.targets = uint32(len(sh.targets)), append(sh.targets, Target{})
 		}
-		if sh.byKey == nil {
-			sh.byKey = map[conn.UserKey]uint32{}
-		}
-		sh.targets[i], sh.byKey[key] = Target{key: key}, i
+		sh.targets[i], x.byID[key.ID] = Target{app: x, id: key.ID}, i
 	}
 	return shard<<refShift | i
 }
@@ -184,7 +203,9 @@ func (sv *Service) removeRow(s *conn.Socket, ref uint32) {
 	sv.Count.Watches.Add(-1)
 	if n := len(t.rows); n == 0 {
 		sh := &sv.shards[ref>>refShift]
-		delete(sh.byKey, t.key)
+		if delete(t.app.byID, t.id); len(t.app.byID) == 0 {
+			delete(sh.apps, t.app.name)
+		}
 		sh.free, *t = append(sh.free, ref&refPosition), Target{}
 	} else if cap(t.rows) > 4*n && n > 16 {
 		t.rows = slices.Clone(t.rows)
@@ -242,7 +263,7 @@ func (sv *Service) eachShard(refs []uint32, f func(shard uint32, users []string)
 	for len(refs) > 0 {
 		shard, users := refs[0]>>refShift, []string(nil)
 		for ; len(refs) > 0 && refs[0]>>refShift == shard; refs = refs[1:] {
-			users = append(users, sv.target(refs[0]).key.ID)
+			users = append(users, sv.target(refs[0]).id)
 		}
 		f(shard, users)
 	}

@@ -1,8 +1,6 @@
 package watch
 
 import (
-	"slices"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/edge/conn"
@@ -135,43 +133,37 @@ func (t *Target) observe(lr *link.Row) {
 
 // setView replaces a target's view for a mask. The caller must call dropUnusedViews after queueing rows.
 func (sv *Service) setView(shard uint32, t *Target, mask uint32, version uint64, v *link.View) {
-	view := &encodedView{mask: mask, user: t.key.ID, term: sv.shards[shard].term, version: version, view: v}
-	if i := t.viewIndex(mask); i >= 0 {
-		t.views[i] = view
-	} else {
-		t.views = append(t.views, view)
-	}
 	t.setSum(mask, sv.sumOf(v))
+	t.sentFor(mask).current = &encodedView{user: t.id, term: sv.shards[shard].term, version: version, view: v}
 }
 
-func (t *Target) viewIndex(mask uint32) int {
-	for i, v := range t.views {
+// sentFor returns nil if no view is known for a mask.
+func (t *Target) sentFor(mask uint32) *sentView {
+	for v := &t.sent; v != nil && v.used; v = v.next {
 		if v.mask == mask {
-			return i
+			return v
 		}
 	}
-	return -1
+	return nil
 }
 
 func (t *Target) dropUnusedViews() {
-	if t.queued == 0 {
-		t.views = nil
+	for v := &t.sent; v != nil && t.queued == 0; v = v.next {
+		v.current = nil
 	}
-}
-
-func (t *Target) sumIndex(mask uint32) int {
-	return slices.IndexFunc(t.lastSent, func(s viewSum) bool { return s.mask == mask })
 }
 
 // setSum records the checksum of the view for a mask. If it has changed, the rows with that mask are owed the view.
 func (t *Target) setSum(mask uint32, sum uint64) {
-	switch i := t.sumIndex(mask); {
-	case i < 0:
-		t.lastSent = append(t.lastSent, viewSum{mask, sum})
-	case t.lastSent[i].sum == sum:
+	switch v := t.sentFor(mask); {
+	case !t.sent.used:
+		t.sent = sentView{sum: sum, mask: mask, used: true}
+	case v == nil:
+		t.sent.next = &sentView{sum: sum, mask: mask, used: true, next: t.sent.next}
+	case v.sum == sum:
 		return
 	default:
-		t.lastSent[i].sum = sum
+		v.sum = sum
 	}
 	for i := range t.rows {
 		if r := &t.rows[i]; r.mask() == mask {
@@ -182,8 +174,8 @@ func (t *Target) setSum(mask uint32, sum uint64) {
 
 // showSame reports whether the last views for two masks are known to be equal.
 func (t *Target) showSame(a, b uint32) bool {
-	i, j := t.sumIndex(a), t.sumIndex(b)
-	return i >= 0 && j >= 0 && t.lastSent[i].sum == t.lastSent[j].sum
+	x, y := t.sentFor(a), t.sentFor(b)
+	return x != nil && y != nil && x.sum == y.sum
 }
 
 // sumOf returns the checksum of what a view shows. A nil view is offline with nothing to show. Why and since when a
