@@ -147,7 +147,7 @@ var rules = map[string]rule{
 	"node/cputime":      {},
 	"node/batching":     {},
 	"cluster/stream": {
-		module: []string{"cluster", "node/nonblock"},
+		module: []string{"cluster", "node/batching", "node/nonblock"},
 		thirdParty: []string{
 			"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb",
 			"golang.org/x/time/rate",

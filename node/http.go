@@ -10,6 +10,7 @@ import (
 	"muster/edge/console"
 	"muster/edge/demo"
 	"muster/edge/listen"
+	"muster/node/nonblock"
 	"net"
 	"net/http"
 	"syscall"
@@ -105,7 +106,8 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	if n.cfg.Pprof {
 		calls = withPprof(calls, apiKeys)
 	}
-	n.serve(ctx, proxies.Handler(calls), n.quotas.API, n.quotas.API.Guard(n.apiListen), nil)
+	backends := n.quotas.API.Guard(nonblock.Listener{Listener: n.apiListen})
+	n.serve(ctx, proxies.Handler(calls), n.quotas.API, backends, nil)
 	return nil
 }
 

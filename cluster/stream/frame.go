@@ -74,14 +74,21 @@ func frameOf(wire uint8, es []envelope) mem.Buffer {
 	for i := range es {
 		size += es[i].size() + binary.MaxVarintLen32
 	}
+	if mem.IsBelowBufferPoolingThreshold(size) { // the pool would clear 4 KiB for it
+		return mem.SliceBuffer(appendFrame(make([]byte, 0, size), wire, es))
+	}
 	pool := mem.DefaultBufferPool()
 	buf := pool.Get(size)
-	b := append((*buf)[:0], wire)
+	*buf = appendFrame((*buf)[:0], wire, es)
+	return mem.NewBuffer(buf, pool)
+}
+
+func appendFrame(b []byte, wire uint8, es []envelope) []byte {
+	b = append(b, wire)
 	for i := range es {
 		b = es[i].append(b)
 	}
-	*buf = b
-	return mem.NewBuffer(buf, pool)
+	return b
 }
 
 // openFrame reads a frame's envelopes; their payloads share its memory. Envelopes of unknown form are counted and skipped.

@@ -3,6 +3,8 @@ package stream
 import (
 	"encoding/binary"
 	"time"
+
+	"muster/node/batching"
 )
 
 // What runs on the stream of pings.
@@ -68,18 +70,18 @@ func (p *peer) endEpoch() {
 	p.liveness.live = false
 }
 
-// pingAll pings all peers and looks who is silent.
+// pingAll pings all peers and checks which are silent. Pings follow the wall clock, so that a node wakes up once for
+// those of all its peers.
 func (n *Net) pingAll() {
-	tick := time.NewTicker(n.cfg.PingEvery)
-	defer tick.Stop()
 	for last := time.Now(); ; {
+		due := batching.Next(last, n.cfg.PingEvery)
 		select {
-		case <-tick.C:
+		case <-time.After(time.Until(due)):
 		case <-n.ctx.Done():
 			return
 		}
 		now := time.Now()
-		late := now.Sub(last) - n.cfg.PingEvery
+		late := now.Sub(due)
 		last = now
 		n.mu.Lock()
 		peers := make([]*peer, 0, len(n.peers))

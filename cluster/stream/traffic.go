@@ -3,7 +3,6 @@ package stream
 import (
 	"net"
 	"sync/atomic"
-	"syscall"
 
 	"muster/node/nonblock"
 )
@@ -14,25 +13,13 @@ func (n *Net) Sent() uint64 { return n.sent.Load() }
 // counted is a connection that counts what is written to it.
 type counted struct {
 	net.Conn
-	raw  syscall.RawConn // nil: it has none
 	sent *atomic.Uint64
 }
 
-func count(c net.Conn, sent *atomic.Uint64) net.Conn { return &counted{c, nonblock.Of(c), sent} }
+func count(c net.Conn, sent *atomic.Uint64) net.Conn { return &counted{nonblock.Wrap(c), sent} }
 
-func (c *counted) Read(b []byte) (int, error) {
-	if c.raw == nil {
-		return c.Conn.Read(b)
-	}
-	return nonblock.Read(c.raw, b)
-}
-
-func (c *counted) Write(b []byte) (n int, err error) {
-	if c.raw == nil {
-		n, err = c.Conn.Write(b)
-	} else {
-		n, err = nonblock.Write(c.raw, b)
-	}
+func (c *counted) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
 	c.sent.Add(uint64(max(n, 0)))
 	return n, err
 }

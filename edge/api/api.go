@@ -150,6 +150,9 @@ func New(cfg Config) (*API, error) {
 func humaConfig(version string) huma.Config {
 	strict := func(data []byte, v any) error {
 		data = inUTF8(data, "")
+		if c, ok := v.(anyCommand); ok && c.UnmarshalJSON(data) == nil {
+			return nil // the checks below ran when the body was decoded for validation
+		}
 		if !utf8.Valid(data) { // the decoder would not say so, and documents pass it as they are
 			return errors.New("not valid UTF-8")
 		}

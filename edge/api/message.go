@@ -44,6 +44,15 @@ func (c *command[T, M]) UnmarshalJSON(b []byte) error {
 	return wire.Decode(b, c.of)
 }
 
+// anyCommand is a body that is or embeds a command. It needs no help from package json, which would scan the text
+// twice more.
+type anyCommand interface {
+	json.Unmarshaler
+	isCommand()
+}
+
+func (*command[T, M]) isCommand() {}
+
 // message returns the decoded message, or an empty one if the request had no body.
 func (c *command[T, M]) message() M {
 	if c == nil || c.of == nil {

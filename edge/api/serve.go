@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"maps"
 	"net/http"
 	"net/url"
@@ -269,6 +270,10 @@ func markSlash(r *http.Request) *http.Request {
 // fields for an act that reads none: a purge with "before" would drop all.
 func (a *API) strictQuery(ctx huma.Context, next func(huma.Context)) {
 	u := ctx.URL()
+	if u.RawQuery == "" && ctx.Operation().RequestBody != nil {
+		next(ctx)
+		return
+	}
 	query, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
 		_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, "query: "+err.Error())
@@ -316,17 +321,18 @@ func (a *API) finish(r *http.Request, route, app string, status int, took time.D
 	route = cmp.Or(route, "none") // not the path: it is the caller's choice and would make labels without end
 	a.metrics.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
 	a.metrics.seconds.WithLabelValues(route).Observe(took.Seconds())
-	log := a.cfg.Log.Debug
+	level := slog.LevelDebug
 	switch {
 	case status == http.StatusNotImplemented: // a setting says so: nothing failed
-		log = a.cfg.Log.Info
+		level = slog.LevelInfo
 	case status >= 500 && route != "GET /readyz":
-		log = a.cfg.Log.Error
+		level = slog.LevelError
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
-		log = a.cfg.Log.Warn
+		level = slog.LevelWarn
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
-		log = a.cfg.Log.Info
+		level = slog.LevelInfo
 	}
-	log("api", "method", r.Method, "path", r.URL.Path, "route", route, "app", app, "status", status,
-		"ms", float64(took.Microseconds())/1000, "client", r.RemoteAddr)
+	a.cfg.Log.LogAttrs(r.Context(), level, "api", slog.String("method", r.Method), slog.String("path", r.URL.Path),
+		slog.String("route", route), slog.String("app", app), slog.Int("status", status),
+		slog.Float64("ms", float64(took.Microseconds())/1000), slog.String("client", r.RemoteAddr))
 }

@@ -63,7 +63,7 @@ func (q *Quota) Admit(conn net.Conn) bool {
 	if descriptor(conn) < limit-part(q.left, limit) || q.makeRoom() {
 		return true
 	}
-	if t, ok := conn.(*net.TCPConn); ok {
+	if t, ok := conn.(interface{ SetLinger(int) error }); ok {
 		_ = t.SetLinger(0)
 	}
 	_ = conn.Close()
