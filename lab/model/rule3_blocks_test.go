@@ -57,8 +57,11 @@ func checkLooksOrdinary(r *run, s *step) {
 	}
 	target := s.room.messageAt(s.args.num("offset") + s.args.num("reply_to"))
 	usable := target != nil && !target.deleted && target.contentFor(s.user) != nil
+	ownFiles := !s.args.has("files") || slices.ContainsFunc(s.room.uploads, func(file *upload) bool {
+		return file.user == s.user && slices.Contains(s.args.strings("files"), file.id)
+	})
 	valid := map[string]bool{
-		"send":  !s.args.has("due") && (usable && target.replyTo == 0 || !s.args.has("reply_to")),
+		"send":  !s.args.has("due") && ownFiles && (usable && target.replyTo == 0 || !s.args.has("reply_to")),
 		"react": usable, "pin": usable, "unpin": usable, "cast": s.roomBefore().exists(),
 		"edit": usable && target.author == s.user, "delete": usable && target.author == s.user,
 	}
