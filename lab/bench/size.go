@@ -39,7 +39,9 @@ func (r *runner) manyUsers() error {
 			defer pop.stop()
 			err := pop.measure(shares)
 			if err == nil && tenth != nil {
-				for _, cost := range []string{"rss_per_user_KB", "live_heap_per_user_KB", "idle_cpu_per_user_µs"} {
+				for _, cost := range []string{
+					"rss_per_user_KB", "live_heap_per_user_KB", "idle_cpu_per_user_µs", "total_idle_cpu_per_user_µs",
+				} {
 					res.set(cost+"_to_a_tenth", res.Values[cost]/tenth.Values[cost])
 					res.atMost("size", cost+"_to_a_tenth", 1.3, 1.3)
 				}
@@ -74,7 +76,7 @@ func (p *population) measure(shares int) error {
 	for _, edge := range p.cluster.edges {
 		yieldToCoreNodes(edge.pid)
 	}
-	empty, err := p.idleUsage(d / 2)
+	empty, err := p.idleUsage(d)
 	if err != nil {
 		return err
 	}
@@ -105,14 +107,12 @@ func (p *population) measure(shares int) error {
 }
 
 // idleUsage lets the servers settle for a time, and measures for as long. It returns their CPU time per second, and
-// their memory. The heap excludes garbage and the stores' buffers.
+// their memory. The heap excludes garbage and the stores' buffers. The CPU time excludes the garbage collection that Go
+// runs every two minutes, which would fall into some measurements and not into others.
 func (p *population) idleUsage(d time.Duration) (sum usage, _ error) {
 	servers, wait := p.cluster.all(), p.cluster.r.newHall(nil)
 	defer wait.close()
 	wait.sleep(d)
-	before, begin := cpuOf(servers), time.Now()
-	wait.sleep(d)
-	sum.cpu = time.Duration(float64(cpuOf(servers)-before) / time.Since(begin).Seconds())
 	for _, t := range servers {
 		rss, err1 := residentBytes(t.pid)
 		t.collect()
@@ -122,7 +122,10 @@ func (p *population) idleUsage(d time.Duration) (sum usage, _ error) {
 		}
 		sum.rss, sum.heap = sum.rss+rss, sum.heap+u.heap-u.storeHeap
 	}
-	return sum, nil
+	before, begin := cpuOf(servers), time.Now()
+	wait.sleep(d)
+	sum.cpu = time.Duration(float64(cpuOf(servers)-before) / time.Since(begin).Seconds())
+	return sum, wait.ctx.Err()
 }
 
 // connect starts the generators, which connect their users one generator after the other.
@@ -190,7 +193,7 @@ func (p *population) changeStatuses(phase string, d time.Duration, kill *target)
 func yieldToCoreNodes(pid int) {
 	threads, _ := procfs.AllThreads(pid)
 	for _, t := range threads {
-		_ = syscall.Setpriority(syscall.PRIO_PROCESS, t.PID, 10) // the thread may have ended
+		_ = syscall.Setpriority(syscall.PRIO_PROCESS, t.PID, 5) // the thread may have ended
 	}
 }
 

@@ -49,6 +49,8 @@ type watchers struct {
 	latency *times
 	report  watchersReport
 
+	offline   []*member        // those who wait for their turn to reconnect
+	dialing   map[*member]bool // those who are reconnecting
 	retries   int
 	rejection string // of the last connect that failed
 }
@@ -61,7 +63,8 @@ type watchersTimer struct {
 // Watchers is a generator process of `bench size`. It runs until its input ends.
 func Watchers(in io.Reader, out io.Writer) error {
 	runtime.GOMAXPROCS(1)
-	w, input := &watchers{unacked: map[*member]int64{}, latency: newTimes()}, json.NewDecoder(in)
+	w := &watchers{unacked: map[*member]int64{}, dialing: map[*member]bool{}, latency: newTimes()}
+	input := json.NewDecoder(in)
 	if err := input.Decode(&w.watchersSetup); err != nil {
 		return err
 	}
@@ -164,15 +167,27 @@ func (w *watchers) reconnect(c *client, cause error) {
 	m := c.owner
 	m.leaving = true // so that the fleet does not fail
 	gone(c, cause)
+	delete(w.dialing, m)
 	m.after = func() {
+		delete(w.dialing, m)
 		w.report.Reconnects, w.report.LastReconnect = w.report.Reconnects+1, time.Since(w.began)
 		w.sendStatus(m)
 	}
-	w.retry(func() {
-		if err := w.e.dial(c, pick(w.Edges[:len(w.Edges)-1])); err != nil {
+	w.retry(func() { w.offline = append(w.offline, m) })
+}
+
+// maxDialing limits the reconnects that a generator has in flight. Each edge node limits its own as if it had the
+// machine to itself, so together they would starve the core nodes.
+const maxDialing = 16
+
+func (w *watchers) dialOffline() {
+	for len(w.offline) > 0 && len(w.dialing) < maxDialing {
+		m := w.offline[0]
+		w.offline, w.dialing[m] = w.offline[1:], true
+		if err := w.e.dial(&m.client, pick(w.Edges[:len(w.Edges)-1])); err != nil {
 			w.fail(err)
 		}
-	})
+	}
 }
 
 // retry runs a function after a random delay.
@@ -191,6 +206,7 @@ func (w *watchers) runTimers() {
 		return due
 	})
 	w.timers = append(all, w.timers...)
+	w.dialOffline()
 }
 
 func (w *watchers) recordView(m *member, v view) {
