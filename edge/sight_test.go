@@ -213,3 +213,19 @@ func TestEnteringBesideABlock(t *testing.T) {
 		}
 	})
 }
+
+func TestBlockHidesAnOccupantInTheirGracePeriod(t *testing.T) {
+	inBubble(t, func(t *testing.T, w *world) {
+		ann, bob, cat := occupies(w, "ann"), occupies(w, "bob"), occupies(w, "cat")
+		bob.sees()
+		ann.ws.CloseNow()
+		synctest.Wait()
+		bob.raw(`{"block":{"add":["ann"]}}`)
+		if got := bob.sees(); got != "bob:online cat:online" {
+			t.Errorf("the blocker sees %s", got)
+		}
+		if got := cat.sees(); got != "ann:online bob:online cat:online" {
+			t.Errorf("another occupant sees %s", got)
+		}
+	})
+}

@@ -116,3 +116,21 @@ func (r *Room) loseEdge(e core.Edge, kept map[holder]bool, c core.Cause) {
 		r.loseConn(p, c, r.graceFor(c))
 	}
 }
+
+const (
+	unknownSight = 7   // no edge node reports this value
+	maxRechecked = 100 // places in their grace period; more could make a room switch to Counted
+)
+
+// recheckDisconnected is called with the Sight that a user reports. If that is restricted, the cause may be a new block
+// with an occupant who is disconnected and so cannot report it. Such occupants get a Sight, which makes edge nodes ask.
+func (r *Room) recheckDisconnected(reported uint64) {
+	if reported == 0 || len(r.lost) > maxRechecked {
+		return
+	}
+	for _, p := range r.lost {
+		if m := r.members[p.user]; m.now.Sight == 0 {
+			r.changeMember(m, func() { m.now.Sight = unknownSight })
+		}
+	}
+}

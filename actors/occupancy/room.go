@@ -130,6 +130,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		out.Reply = &Reply{}
 	case Update:
 		r.update(in)
+		r.recheckDisconnected(in.Sight)
 	case Typing:
 		out.Sends = r.typing(in)
 	case Announce:
@@ -186,6 +187,7 @@ func (r *Room) enter(in Enter) *Reply {
 		return refused
 	}
 	r.admitSession(in)
+	r.recheckDisconnected(in.Sight)
 	p := r.places[in.holder()]
 	reply := &Reply{InfoAt: p.infoAt}
 	if m := r.members[in.User]; m != nil && m.isVisible() {
@@ -250,6 +252,8 @@ func (r *Room) occupy(p *place, in Enter) {
 		}
 		if len(m.places) == 0 || m.now.Version.Less(in.Version) {
 			r.setState(m, in.State, in.Version, in.Hidden, in.Sight)
+		} else if m.now.Version == in.Version && (in.Sight != 0 || m.now.Sight == unknownSight) {
+			m.now.Sight = in.Sight // a block does not change the version
 		}
 		if in.EnteredAt > 0 { // the user is in the room since the earliest of its places
 			m.now.EnteredAt = min(m.now.EnteredAt, in.EnteredAt)

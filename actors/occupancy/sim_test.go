@@ -70,6 +70,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	case Enter:
 		if !refused {
 			m.enter(in)
+			m.recheck(in.Sight)
 		}
 	case Leave:
 		if p, ok := m.seats[in.Session]; ok && p.User == in.User && p.Conn == in.Conn && p.until.IsZero() {
@@ -79,6 +80,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 		if u, ok := m.shows[in.User]; ok && !in.Version.Less(u.Version) {
 			m.shows[in.User] = in
 		}
+		m.recheck(in.Sight)
 	case EdgeLost:
 		m.loseAll(now, in.Edge, nil, core.NodeLost)
 	case Announce:
@@ -111,6 +113,18 @@ func (m *model) enter(in Enter) {
 	}
 	if u, ok := m.shows[in.User]; !ok || u.Version.Less(in.Version) {
 		m.shows[in.User] = Update{in.User, in.State, in.Version, in.Hidden, in.Sight}
+	} else if u.Version == in.Version && (in.Sight != 0 || u.Sight == unknownSight) {
+		u.Sight = in.Sight
+		m.shows[in.User] = u
+	}
+}
+
+func (m *model) recheck(reported uint64) {
+	for _, p := range m.seats {
+		if u := m.shows[p.User]; reported != 0 && !p.until.IsZero() && u.Sight == 0 {
+			u.Sight = unknownSight
+			m.shows[p.User] = u
+		}
 	}
 }
 
