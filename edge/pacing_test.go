@@ -84,3 +84,19 @@ func TestLargeCommandsOfOneUserStartOneAfterAnother(t *testing.T) {
 		has(t, asJSON(ann.reply(11)), `!"error"`)
 	})
 }
+
+func TestDelayedCommandsRunWhenTheClientLeaves(t *testing.T) {
+	for _, saysBye := range []bool{true, false} {
+		talking(t, func(t *testing.T, w *world) {
+			ann, query := user(w, "ann"), `{"query":{"users":`+numbered("u", 1000)+"}}\n"
+			ann.raw(query + query + `{"block":{"add":["eve"]}}`)
+			if synctest.Wait(); saysBye {
+				ann.raw(`{"bye":{}}`)
+			} else {
+				ann.ws.CloseNow()
+			}
+			time.Sleep(time.Second)
+			user(w, "ann").asks(`"contacts":{}`, "eve")
+		})
+	}
+}

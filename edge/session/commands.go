@@ -144,7 +144,7 @@ func holdBehind(s *conn.Socket, c *wire.Command) { stateOf(s).ensureExtra().held
 func (sv *Service) releaseHeld(s *conn.Socket, from int) {
 	x := stateOf(s).extra
 	held := x.held[from:]
-	x.held = nil
+	x.held, x.delayed = nil, false
 	for _, c := range held {
 		sv.resumeCommand(s, c)
 	}
@@ -180,7 +180,7 @@ func (sv *Service) watchCommand(s *conn.Socket, c *wire.Command) *request.Fault 
 }
 
 func (sv *Service) retryWatch(s *conn.Socket) {
-	if x := stateOf(s).extra; x != nil && x.held != nil && x.held[0].GetWatch() != nil {
+	if x := stateOf(s).extra; x != nil && x.held != nil && !x.delayed && x.held[0].GetWatch() != nil {
 		sv.releaseHeld(s, 0)
 	}
 }

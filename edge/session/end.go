@@ -22,6 +22,9 @@ func (sv *Service) endSession(s *conn.Socket, cause link.Cause) {
 	if o := sv.openers[s.ID]; o != nil {
 		sv.removeOpener(o, hub.SocketEnded)
 	}
+	if cause == link.Cause_BYE || cause == link.Cause_GONE {
+		sv.runDelayed(s)
+	}
 	if cause == link.Cause_BYE {
 		sv.runHeldDeviceCommands(s)
 	}

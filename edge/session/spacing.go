@@ -31,7 +31,7 @@ func (sv *Service) startLarge(s *conn.Socket, c *wire.Command) (wait time.Durati
 // delayIfLarge reports whether a command has to wait. If so, the socket's later commands wait behind it. A command that
 // the user has no budget for does not wait to be rejected.
 func (sv *Service) delayIfLarge(s *conn.Socket, c *wire.Command) bool {
-	if s.WorkWait() > 0 {
+	if s.WorkWait() > 0 || s.Closing() {
 		return false
 	}
 	wait := sv.startLarge(s, c)
@@ -39,10 +39,26 @@ func (sv *Service) delayIfLarge(s *conn.Socket, c *wire.Command) bool {
 		return false
 	}
 	holdBehind(s, c)
+	stateOf(s).extra.delayed = true
 	sv.hub.After(wait, func() {
-		if x := stateOf(s).extra; x != nil && x.held != nil && x.held[0] == c { // retryWatch may have released it
+		if !s.Closing() { // otherwise, see runDelayed
 			sv.releaseHeld(s, 0)
 		}
 	})
 	return true
+}
+
+// runDelayed runs the delayed commands of a client that has left. Without the delay, they would have run by now.
+func (sv *Service) runDelayed(s *conn.Socket) {
+	x := stateOf(s).extra
+	if x == nil || !x.delayed {
+		return
+	}
+	held := x.held
+	x.held, x.delayed = nil, false
+	for _, c := range held {
+		if sv.all.checkCaps(s, request.Of(c), c) {
+			sv.runCommand(s, c)
+		}
+	}
 }

@@ -37,6 +37,7 @@ type extra struct {
 	guest      time.Duration   // from the token
 	attributes string          // from the token
 	held       []*wire.Command // a command that holds back later ones, followed by those
+	delayed    bool            // the first of them has not started; see delayIfLarge
 }
 
 // NewSocket is the allocator for conn.Config.
