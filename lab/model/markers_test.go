@@ -59,6 +59,10 @@ func (r *run) updateVisibility() {
 			viewers = append(viewers, u.session.viewer)
 		}
 	}
+	r.recordVisibleTo(viewers...)
+}
+
+func (r *run) recordVisibleTo(viewers ...*viewer) {
 	for _, m := range r.markers {
 		for _, v := range viewers {
 			if m.audience(v) == "" {

@@ -123,6 +123,7 @@ func (all *results) play(t *testing.T, c *cluster, s scenario) {
 	maps.Copy(all.succeeded, r.succeeded)
 	for _, v := range r.violations {
 		if *survey {
+			t.Logf("%s: %s: %.300s", s, v.check, v.detail)
 			all.byCheck[v.check] = append(all.byCheck[v.check], describe(s, v))
 		} else {
 			t.Error(describe(s, v))

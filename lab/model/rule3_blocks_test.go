@@ -56,7 +56,7 @@ func checkLooksOrdinary(r *run, s *step) {
 		return
 	}
 	target := s.room.messageAt(s.args.num("offset") + s.args.num("reply_to"))
-	usable := target != nil && !target.deleted && target.contentFor(s.user) != nil
+	usable := slices.Contains(s.room.visibleMessages(s.user), target) && !target.deleted
 	ownFiles := !s.args.has("files") || slices.ContainsFunc(s.room.uploads, func(file *upload) bool {
 		return file.user == s.user && slices.Contains(s.args.strings("files"), file.id)
 	})

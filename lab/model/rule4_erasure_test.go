@@ -32,11 +32,13 @@ func (r *run) erase(u *user, withMessages bool) {
 	r.event("DELETE "+target, func() {
 		r.require(r.callRoute(r.rand.IntN(2), "DELETE", target, nil))
 		r.users = slices.DeleteFunc(r.users, func(other *user) bool { return other == u })
-		u.erased, u.messagesErased = true, withMessages
 		for _, other := range r.users {
 			delete(other.blocks, u)
 		}
-		clear(u.blocks)
+		if clear(u.blocks); u.session != nil { // other shards may lift the blocks a moment before the socket closes
+			r.recordVisibleTo(u.session.viewer)
+		}
+		u.erased, u.messagesErased = true, withMessages
 		for _, m := range r.rooms {
 			m.eraseAuthor(u)
 		}
