@@ -153,11 +153,19 @@ func reportFootprints(res *Result, first footprint, samples []footprint, slice t
 	}
 	middle, last := samples[abuseSlices/2], samples[abuseSlices]
 	commands := abuse.Rate * slice.Seconds() * abuseSlices / 2
-	res.set("late_heap_growth_%", 100*(last.heap/middle.heap-1))
+	res.set("late_heap_growth_%", 100*(peakHeap(samples[abuseSlices/2+1:])/peakHeap(samples[:abuseSlices/2+1])-1))
 	res.set("late_stored_bytes_per_command", (last.stored-middle.stored)/commands)
 	res.atMost("abuse", "late_heap_growth_%", 10, 25)
 	// Each successful write leaves its client ID for a day, and an ended room its ID.
 	res.atMost("abuse", "late_stored_bytes_per_command", 256, 1024)
+}
+
+// peakHeap is compared instead of single samples, which depend on how recently a large command has run.
+func peakHeap(samples []footprint) (peak float64) {
+	for _, s := range samples {
+		peak = max(peak, s.heap)
+	}
+	return peak
 }
 
 // bystanders are ordinary users, each with a room of their own, beside some listed lobbies.

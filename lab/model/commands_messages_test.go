@@ -168,6 +168,9 @@ func chunkAppended(r *run, s *step) {
 
 func reacted(r *run, s *step) {
 	key := reaction{s.user, strings.TrimSuffix(s.args.str("key"), emojiStyle)}
+	if own := r.target(s).contentFor(s.user); own != nil && own.reactions[key] != s.args.flag("end") {
+		return // a repeat does not publish what the user did during a block
+	}
 	r.target(s).change(s, func(c *content) {
 		if c.reactions[key] = true; s.args.flag("end") {
 			delete(c.reactions, key)
