@@ -45,7 +45,7 @@ func (e *Engine) run() {
 		if e.dead {
 			return
 		}
-		if e.writing != nil || e.host.defersAppends {
+		if e.writing != nil || e.host.batching.DeferAppends {
 			continue
 		}
 		for group, s := range e.staged { // raft did not want it
@@ -63,7 +63,7 @@ func (e *Engine) findWork() bool {
 		return e.host.Busy()
 	}
 	took := e.take()
-	e.host.DeferAppends(e.window.beginTurn(now))
+	e.host.SetBatching(e.window.beginTurn(now))
 	return took || e.host.Busy()
 }
 

@@ -94,7 +94,9 @@ func (h *Host) collect() *Turn {
 			h.drop(g, first, second)
 			continue
 		}
-		g.flush()
+		if g.reads.ask(g); !g.defersProposals() {
+			g.flush()
+		}
 		g.accept(first)
 		g.store(first, second)
 	}
@@ -178,7 +180,7 @@ func (g *group) store(first, second *Turn) {
 		applied = g.apply(first, g.unwritten.applies)
 		g.unwritten.applies, g.trims = nil, false
 	}
-	if g.host.defersAppends {
+	if g.host.batching.DeferAppends {
 		return
 	}
 	for i, m := range g.unwritten.appends {

@@ -47,6 +47,11 @@ func TestWritesShareSyncsOnlyUnderSteadyLoad(t *testing.T) {
 		if got := writeForASecond(500, 2*length); got > 105 {
 			t.Errorf("a node synced %d times in 100 windows", got)
 		}
+		before, _ := c.leader(0).engine.Status(1) // the group of shard 0
+		writeForASecond(1000, 2*length)
+		if after, _ := c.leader(0).engine.Status(1); after.Last-before.Last > 105 || after.Last == before.Last {
+			t.Errorf("a shard appended %d entries in 100 windows", after.Last-before.Last)
+		}
 		time.Sleep(time.Second)
 		writeForASecond(100, 0)
 	})
