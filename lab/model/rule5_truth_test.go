@@ -200,7 +200,16 @@ func init() {
 		opening{"full session", fullSession}, opening{"delayed quit", delayedQuit},
 		opening{"exact input", exactInput}, opening{"declined match", declinedMatch},
 		opening{"switch and back", switchAndBack}, opening{"scheduled after quit", scheduledAfterQuit},
+		opening{"seated elsewhere", seatedElsewhere},
 	)
+}
+
+// seatedElsewhere sends seat data with a join that is rejected only after its seat was pending.
+func seatedElsewhere(r *run) {
+	ann, bob := r.users[0], r.users[1]
+	r.createRoom("arena", object{}, ann)
+	m := r.createRoom("arena", object{"join": "everyone"}, bob)
+	r.client(ann, "room.join", object{"room": m.id, "data": object{"public": object{"note": r.mark()}}})
 }
 
 // fullSession creates and joins lobbies in a session that cannot enter another room.

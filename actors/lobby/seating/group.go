@@ -41,6 +41,16 @@ type GroupChanges struct {
 	partlyReleased bool // a pending seat that had to be decided together with others is gone
 }
 
+// publicSeat returns a copy of what members see of a seat, which may be nil. A pending seat shows no data, because its
+// join may yet be rejected.
+func publicSeat(seat *Seat) *wire.Seat {
+	shown := proto.CloneOf(seat.GetShown())
+	if shown.GetState() == Pending {
+		shown.Public = seat.Reservation.GetReserved().GetPublic()
+	}
+	return shown
+}
+
 // IsPending reports whether a user's seat waits for their seats actor.
 func (l *Lobby) IsPending(user string) bool { return l.seats[user].GetShown().GetState() == Pending }
 

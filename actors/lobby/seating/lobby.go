@@ -92,7 +92,7 @@ func (s *Step) Changed() []string { return s.changed }
 
 // Describe adds a user's seat to their change in an entry, or the reason why the seat is gone.
 func (s *Step) Describe(c *wire.MemberChange) {
-	c.Seat, c.Reason = proto.CloneOf(s.seats[c.User].GetShown()), s.reasons[c.User]
+	c.Seat, c.Reason = publicSeat(s.seats[c.User]), s.reasons[c.User]
 }
 
 // Flush returns the rows that have changed, and the lobby's status if that has changed.
@@ -135,7 +135,7 @@ func (s *Step) status() *wire.Lobby {
 func (s *Step) Snapshot() *wire.Lobby {
 	all := s.status()
 	for user, seat := range s.seats {
-		shown := proto.CloneOf(seat.Shown)
+		shown := publicSeat(seat)
 		shown.User, all.Seats = user, append(all.Seats, shown)
 	}
 	slices.SortFunc(all.Seats, func(a, b *wire.Seat) int { return cmp.Compare(a.Number, b.Number) })
