@@ -33,9 +33,11 @@ func TestInventedUsersLeaveNothing(t *testing.T) {
 			}
 			e.replied(e.act("ann", &link.Act{What: &link.Act_Audience{Audience: &link.Audience{Rules: rules}}}))
 		}
-		e.replied(e.act("ann", &link.Act{What: &link.Act_NotifyWhen{NotifyWhen: &link.NotifyWhen{User: "ghost-awaited"}}}))
+		awaited := &link.NotifyWhen{User: "ghost-awaited"}
+		e.replied(e.act("ann", &link.Act{What: &link.Act_NotifyWhen{NotifyWhen: awaited}}))
 		e.offset(e.publishFrom("ann", "ghost-recipient", clientID(1), "hello"))
-		e.offset(e.publish("ghost-brief", clientID(2), "1", func(p *link.Publish) { p.Sender, p.TtlMs = "ann", 10_000 }))
+		brief := func(p *link.Publish) { p.Sender, p.TtlMs = "ann", 10_000 }
+		e.offset(e.publish("ghost-brief", clientID(2), "1", brief))
 		create := &wire.RoomCreate{Kind: "team", Members: []string{"ghost-member"}}
 		e.replied(e.tell("team:a", &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}}))
 		e.replied(e.tell("team:a", &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: &wire.RoomEnd{}}}))

@@ -25,7 +25,8 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
 		return
 	}
 	entry, from := request.Of(c), d.caller(s)
-	if !d.checkCaps(s, entry, c) {
+	local := localCommands[entry.Name]
+	if !d.checkCaps(s, entry, c) || local == nil && rejectIfOverdrawn(s, c) { // validation can be expensive too
 		return
 	}
 	if bad := cmp.Or(entry.Check(from, c), AllowedRooms(s).Check(from, c)); bad != nil {
@@ -36,7 +37,7 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
 		s.Reject(c.Id, err)
 		return
 	}
-	if local := localCommands[entry.Name]; local != nil && !local(d, s, c) {
+	if local != nil && !local(d, s, c) {
 		return
 	}
 	sv := d.home(s)

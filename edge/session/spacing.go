@@ -15,7 +15,7 @@ const (
 	spacingFactor = 5    // the time until the next one may start, as a multiple of the work
 )
 
-// startLarge returns how long a command must wait for the user's previous large one. If that is 0, it counts as started.
+// startLarge returns how long a command must wait for the user's previous large one. If 0, it counts as started.
 func (sv *Service) startLarge(s *conn.Socket, c *wire.Command) (wait time.Duration) {
 	work, u, now := request.Work(c), userOf(s.User), sv.hub.Now()
 	switch {

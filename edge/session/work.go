@@ -21,10 +21,8 @@ func hasLargeReply(c *wire.Command) bool {
 // admitWork is the gate for the cost of commands. It charges what a command is expected to cost, or rejects the command
 // and returns false. Call it in the socket's home hub.
 func admitWork(s *conn.Socket, c *wire.Command) bool {
-	outboxAck := c.GetAck() != nil && len(c.GetAck().Rooms) == 0 // dropping it would cause redeliveries
-	switch wait := s.WorkWait(); {
-	case wait > 0 && !outboxAck:
-		s.RejectWork(c.Id, wait)
+	switch {
+	case rejectIfOverdrawn(s, c):
 	case hasLargeReply(c) && (s.Congested() || userOf(s.User).largeReplies >= maxLargeReplies):
 		s.Reject(c.Id, wire.CodeBusy.Error("earlier large replies have not been read yet", request.RetryDelay))
 	default:
@@ -32,6 +30,17 @@ func admitWork(s *conn.Socket, c *wire.Command) bool {
 		return true
 	}
 	return false
+}
+
+// rejectIfOverdrawn rejects a command, and returns true, if its user has no budget left.
+func rejectIfOverdrawn(s *conn.Socket, c *wire.Command) bool {
+	outboxAck := c.GetAck() != nil && len(c.GetAck().Rooms) == 0 // dropping it would cause redeliveries
+	wait := s.WorkWait()
+	if wait == 0 || outboxAck {
+		return false
+	}
+	s.RejectWork(c.Id, wait)
+	return true
 }
 
 // chargeResponse charges the work that a shard reports, as far as admitWork has not foreseen it.

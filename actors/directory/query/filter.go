@@ -25,7 +25,7 @@ var operators = map[string]func(have, want any) bool{
 	"<=":  ordered(func(c int) bool { return c <= 0 }),
 	">":   ordered(func(c int) bool { return c > 0 }),
 	">=":  ordered(func(c int) bool { return c >= 0 }),
-	"in":  func(have, want any) bool { return typeOf(have) != none && want.(map[any]bool)[have] },
+	"in":  func(have, want any) bool { return want.(*valueSet).contains(have) },
 	"has": contains,
 	"prefix": func(have, want any) bool {
 		text, ok := have.(string)
@@ -40,22 +40,21 @@ func parseFilter(m *wire.LobbyFilter) (f filter, err error) {
 	if f.holds = operators[cmp.Or(m.Op, "=")]; f.holds == nil {
 		return f, errors.New("op: must be =, !=, <, <=, >, >=, in, prefix or has")
 	}
-	if len(m.Value) > wire.MaxFilterValue || json.Unmarshal([]byte(m.Value), &f.value) != nil {
+	if len(m.Value) > wire.MaxFilterValue || !json.Valid([]byte(m.Value)) {
 		return f, fmt.Errorf("value: must be JSON of at most %d bytes", wire.MaxFilterValue)
 	}
-	switch list, isList := f.value.([]any); {
-	case m.Op == "in" && (!isList || slices.ContainsFunc(list, func(v any) bool { return typeOf(v) == none })):
-		return f, errors.New("value: must be an array of numbers, strings or booleans")
+	if m.Op == "in" {
+		set := parseSet(m.Value)
+		if f.value = set; set == nil {
+			return f, errors.New("value: must be an array of numbers, strings or booleans")
+		}
+		return f, nil
+	}
+	switch err := json.Unmarshal([]byte(m.Value), &f.value); {
 	case m.Op == "prefix" && typeOf(f.value) != text:
 		return f, errors.New("value: must be a string")
-	case m.Op != "in" && typeOf(f.value) == none:
+	case err != nil || typeOf(f.value) == none:
 		return f, errors.New("value: must be a number, a string or a boolean")
-	case m.Op == "in":
-		set := map[any]bool{}
-		for _, item := range list {
-			set[item] = true
-		}
-		f.value = set
 	}
 	f.scans = m.Op == "has"
 	return f, nil
