@@ -290,6 +290,7 @@ func TestExpensiveCommandsAreChargedToTheirUser(t *testing.T) {
 			}
 			ann.asks(`"contacts":{}`)
 			if name == "adder" { // reconnecting does not help
+				eve.asks(`"room.add":{"room":"","users":[""]}`, "too expensive") // not even validated
 				eve.reply(eve.send(commandOf(t, `"bye":{}`)))
 				w.dial().asks(`"connect":{"token":"`+name+`","device_id":"d2"}`, "RATE_LIMITED")
 			}

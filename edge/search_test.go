@@ -113,3 +113,21 @@ func TestSearchIsCharged(t *testing.T) {
 		ann.asks(`"search":{"query":"works"}`, "still works")
 	})
 }
+
+func TestLongSearchPauses(t *testing.T) {
+	withSearch(t, func(t *testing.T, w *world) {
+		w.backend(`"room.create":{"room":"team:1","members":["ann"]}`)
+		for range 16 {
+			w.backend(`"send":{"room":"team:1",$id,"body":%q}`, strings.Repeat("filler ", 2000))
+		}
+		ann := user(w, "ann")
+		for limit, want := range map[int]time.Duration{1: 0, 16: 2 * time.Millisecond} {
+			start := time.Now()
+			command := commandOf(t, fmt.Sprintf(`"search":{"room":"team:1","query":"filler","limit":%d}`, limit))
+			found := ann.reply(ann.send(command)).GetSearch().GetMessages()
+			if took := time.Since(start); len(found) != limit || took != want {
+				t.Errorf("found %d of %d messages after %v, want %v", len(found), limit, took, want)
+			}
+		}
+	})
+}

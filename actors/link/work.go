@@ -3,15 +3,15 @@ package link
 // Work is an estimate of processor time in microseconds. It is computed from counts, never measured, so a busy machine
 // does not use up anybody's budget. Shards report it in Acted and Answer, and edge nodes charge it to the caller.
 const (
-	WorkPerCommand   = 200 // an ordinary command, which the rate limit on commands already covers
-	WorkPerTransfer  = 100 // a message to another actor, with its commits
-	WorkPerFile      = 100 // a request to the file store
-	WorkPerRoom      = 30  // a request that loads one more room
-	WorkPerLookup    = 25  // the presence of one user
-	WorkPerRow       = 1   // a row that is read, and each KiB of it
-	WorkPerReplyKiB  = 16  // encoding and writing
-	WorkPerJSONKiB   = 60  // parsing JSON into values, as for a merge patch
-	WorkPerFilterKiB = 250 // the values of lobby filters, which several nodes parse and index
+	WorkPerCommand   = 200  // an ordinary command, which the rate limit on commands already covers
+	WorkPerTransfer  = 100  // a message to another actor, with its commits
+	WorkPerFile      = 100  // a request to the file store
+	WorkPerRoom      = 30   // a request that loads one more room
+	WorkPerLookup    = 25   // the presence of one user
+	WorkPerRow       = 1    // a row that is read, and each KiB of it
+	WorkPerReplyKiB  = 16   // encoding and writing
+	WorkPerJSONKiB   = 60   // parsing JSON into values, as for a merge patch
+	WorkPerFilterKiB = 1000 // the values of lobby filters, which several nodes parse and index
 )
 
 // Work returns what the request that a message answers has cost its shard.

@@ -26,6 +26,9 @@ const (
 	Rate = 50
 	// sockets is how many it takes to reach Rate within the default of --conn-rate.
 	sockets = 3
+	// drift keeps the attack out of step with the ordinary users. Otherwise its commands would always or never coincide
+	// with theirs, depending on when the two started.
+	drift = 37 * time.Microsecond
 )
 
 // Config describes the server and the account's targets.
@@ -89,7 +92,7 @@ func (a *Account) Close() {
 
 // Attack sends the given commands in turn until ctx ends. It does not wait for replies, and ignores rejections.
 func (a *Account) Attack(ctx context.Context, methods []string) error {
-	tick := time.NewTicker(time.Second / Rate)
+	tick := time.NewTicker(time.Second/Rate - drift)
 	defer tick.Stop()
 	for {
 		select {
