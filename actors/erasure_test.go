@@ -305,3 +305,23 @@ func TestErasureSearchesALongLogForMentions(t *testing.T) {
 		d.expectGone(t, erasedID)
 	})
 }
+
+// A lobby reports the end of an invite after its shard has stored the tombstone.
+func TestErasureRemovesLateEventsSoon(t *testing.T) {
+	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {
+		e := c.edges[0]
+		pass(4 * time.Second)
+		e.replied(e.orders("bob", "game:b", patientLobby(4)))
+		e.replied(e.orders("bob", "game:b", `"lobby.invite":{"users":["`+erasedID+`"]}`))
+		pass(time.Second)
+		e.replied(e.act(erasedID, &link.Act{What: &link.Act_Erase{Erase: true}}))
+		d.hold(true)
+		for shard := range uint32(link.Shards) {
+			e.ask(shard, &link.Ask{What: &link.Ask_Erased{Erased: &link.Erased{User: erasedID}}})
+		}
+		pass(500 * time.Millisecond)
+		d.hold(false)
+		pass(15 * time.Second)
+		d.expectGone(t, erasedID)
+	})
+}

@@ -79,8 +79,12 @@ func (h *Host) redactEvent(p *shard.Proposal, r inventory.Row, now time.Time) {
 			red.remove(red.data, "preview")
 		}
 	}
+	whole := red.apply()
+	if red.postponed {
+		h.sweeper.planBy(now.Add(settleFor - age))
+	}
 	switch {
-	case red.apply():
+	case whole:
 		e.Type, e.User, e.Json = ErasedEvent, "", "{}"
 	case red.changed:
 		e.Json = string(encode(red.data))
@@ -115,6 +119,7 @@ type redaction struct {
 	tombstones *erasure.Set
 	data       object
 	settled    bool
+	postponed  bool // the event names an erased user, but is not settled
 	changed    bool
 }
 
@@ -125,9 +130,14 @@ func (r *redaction) find(user string) *erasure.Tombstone {
 // erased reports whether a user must be removed. ending means that the event may report their erasure.
 func (r *redaction) erased(user string, ending bool) bool {
 	if ending {
-		return r.settled && r.find(user) != nil
+		return r.onceSettled(r.find(user) != nil)
 	}
 	return r.find(user).Covers(r.At)
+}
+
+func (r *redaction) onceSettled(erased bool) bool {
+	r.postponed = r.postponed || erased && !r.settled
+	return erased && r.settled
 }
 
 func (r *redaction) remove(from object, keys ...string) {
@@ -144,7 +154,7 @@ func (r *redaction) apply() (whole bool) {
 	case strings.HasPrefix(r.Type, link.ChannelEventType):
 		return r.erased(r.data.text("user_id"), r.Type == link.ChannelEventType+"member_removed")
 	case r.Type == "user.offline":
-		return r.settled && r.erased(r.User, false)
+		return r.onceSettled(r.erased(r.User, false))
 	case r.Type == "queue.ticket":
 		return r.removeTicketUsers()
 	case r.Type == presence.EventExpired:

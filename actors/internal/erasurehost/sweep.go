@@ -12,7 +12,8 @@ import (
 	"muster/actors/row"
 )
 
-// A shard makes up to three passes for an erasure: at once, after settleFor, and after keepFor.
+// A shard makes three passes for an erasure: at once, after settleFor, and after keepFor. It adds one if an event was
+// too new to redact.
 const (
 	settleFor = 10 * time.Second // by then, rooms and queues have normally reacted, and the backend has their events
 	keepFor   = 10 * time.Minute // by then, so have those that a failover held up
