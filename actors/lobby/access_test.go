@@ -75,3 +75,14 @@ func TestOwnerAndFlagOutlastAnOutage(t *testing.T) {
 	h.is("open ann*+~ bob")
 	h.turns(6*time.Second, "open ann~ bob*")
 }
+
+func TestInviteOutlastsAReservation(t *testing.T) {
+	h := newHall(t, `"capacity":4`)
+	h.connects(true, "ann")
+	h.does("ann", `"lobby.invite":{"users":["cat"]}`)
+	h.does("ann", `"lobby.reserve":{"users":["cat"],"ttl_ms":1000}`)
+	h.wait(2 * time.Second)
+	if invited, _ := h.room.seats.Guests(); len(invited) != 1 || h.room.seats.HasSeat("cat") {
+		t.Errorf("%v are invited, and the seat exists: %v", invited, h.room.seats.HasSeat("cat"))
+	}
+}

@@ -103,9 +103,11 @@ func (s *Step) GiveSeats(wants []Want, state string, until int64) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// FreeSeat removes a user's seat, invite and waitlist place.
+// FreeSeat removes a user's seat, invite and waitlist place. An invite outlasts a seat that times out.
 func (s *Step) FreeSeat(user, reason string) {
-	s.dropPass(&s.invites, user, reason)
+	if reason != Timeout {
+		s.dropPass(&s.invites, user, reason)
+	}
 	s.dropPass(&s.waitlist, user, reason)
 	if s.seats[user] != nil {
 		s.releaseReservation(user)
