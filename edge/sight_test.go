@@ -229,3 +229,32 @@ func TestBlockHidesAnOccupantInTheirGracePeriod(t *testing.T) {
 		}
 	})
 }
+
+func TestPrivacyChangesReachRoomsDuringTheGracePeriod(t *testing.T) {
+	inBubble(t, func(t *testing.T, w *world) {
+		ann, bob := occupies(w, "ann"), occupies(w, "bob")
+		bob.sees()
+		ann.ws.CloseNow()
+		synctest.Wait()
+		otherTab := w.dial()
+		otherTab.asks(`"connect":{"token":"ann","device_id":"other"}`)
+		otherTab.asks(`"audience":{"state":{"rule":"nobody"}}`)
+		if got := bob.sees(); got != "ann:offline bob:online" {
+			t.Errorf("the other occupant sees %s", got)
+		}
+	})
+}
+
+func TestUnblockShowsAnOccupantWithoutASocket(t *testing.T) {
+	inBubble(t, func(t *testing.T, w *world) {
+		ann, bob := occupies(w, "ann"), occupies(w, "bob")
+		bob.raw(`{"block":{"add":["ann"]}}`)
+		bob.sees()
+		ann.ws.CloseNow()
+		synctest.Wait()
+		bob.raw(`{"block":{"remove":["ann"]}}`)
+		if got := bob.sees(); got != "ann:online bob:online" {
+			t.Errorf("the other occupant sees %s", got)
+		}
+	})
+}

@@ -47,14 +47,19 @@ func (s *Shard) takeReport(now int64, in StepReport, out *Effects) {
 		}
 		s.change(now, u, old, p.View, false, out)
 	}
-	if p.Self != nil {
-		for _, edge := range p.Edges {
+	tell := func(edge Edge) {
+		if p.Self != nil {
 			s.toEdge(edge, &SelfView{u.key.App, u.key.User, u.version, p.Self}, out)
+		} else if p.Resight != nil {
+			s.toEdge(edge, &Resight{u.key.App, u.key.User, *p.Resight}, out)
 		}
 	}
-	if p.Resight != nil {
-		for _, edge := range p.Edges {
-			s.toEdge(edge, &Resight{u.key.App, u.key.User, *p.Resight}, out)
+	for _, edge := range p.Edges {
+		tell(edge)
+	}
+	for _, edge := range p.GraceEdges {
+		if !slices.Contains(p.Edges, edge) {
+			tell(edge)
 		}
 	}
 	s.reap(u)

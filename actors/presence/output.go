@@ -51,17 +51,18 @@ type CloseConn struct {
 
 // Shown is what a user shows now, complete, for its Shard. Immutable.
 type Shown struct {
-	View     *View
-	Audience *Audience // nil: the application's
-	Presumed bool      // nothing but a presumed session: View is a guess
-	Self     *Self     // nil when no conn is live
-	Resight  *uint64   // Self.Sight, if that has changed and Self is nil
-	Edges    []Edge    // that hold live conns, sorted, each once
-	Live     int       // sessions with a conn
-	Detached int       // sessions without one, in grace
-	Lost     int       // sessions that this step detached without a goodbye, less those that it brought back
-	LostAt   time.Time // when the last session in grace was lost; zero if none is
-	Until    time.Time // when View or Audience end by themselves; zero: never
+	View       *View
+	Audience   *Audience // nil: the application's
+	Presumed   bool      // nothing but a presumed session: View is a guess
+	Self       *Self     // nil when no edge needs it
+	Resight    *uint64   // Self.Sight, if that has changed and Self is nil
+	Edges      []Edge    // that hold live conns, sorted, each once
+	GraceEdges []Edge    // that held the sessions in grace, likewise; they update the rooms of those
+	Live       int       // sessions with a conn
+	Detached   int       // sessions without one, in grace
+	Lost       int       // sessions that this step detached without a goodbye, less those that it brought back
+	LostAt     time.Time // when the last session in grace was lost; zero if none is
+	Until      time.Time // when View or Audience end by themselves; zero: never
 }
 
 // Self is the user's own, exact view.

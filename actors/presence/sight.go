@@ -111,7 +111,7 @@ func (u *User) updateSight(p *Shown) {
 		return
 	}
 	s := u.sight()
-	if p.Self == nil && p.Live > 0 && s != u.optional.sight {
+	if p.Self == nil && (p.Live > 0 || p.GraceEdges != nil) && s != u.optional.sight {
 		p.Resight = &s
 	}
 	u.optional.sight = s

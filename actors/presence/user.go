@@ -197,7 +197,7 @@ func (u *User) publish(now int64, out *Output) {
 		p.Audience = u.optional.audience
 	}
 	u.count(p)
-	if p.Live > 0 && (changed || u.dirty == dirtySelf) {
+	if p.Live > 0 && changed || u.dirty == dirtySelf && (p.Live > 0 || p.GraceEdges != nil && p.Lost == 0) {
 		if p.Self = out.Reply.Self; p.Self == nil {
 			p.Self = u.selfView(now)
 		}
@@ -266,7 +266,9 @@ func (u *User) count(p *Shown) {
 			p.Live++
 			p.Edges = insertEdge(p.Edges, s.conn.Holder())
 		case inGrace:
-			p.Detached++
+			if p.Detached++; s.conn.ID != 0 {
+				p.GraceEdges = insertEdge(p.GraceEdges, s.conn.Holder())
+			}
 			presumed = presumed || s.id == ""
 			if at := instant(s.off); at.After(p.LostAt) {
 				p.LostAt = at

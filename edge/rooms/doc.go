@@ -14,5 +14,6 @@
 //	changes.go      pushes about occupants, as each subscriber sees them
 //	visibility.go   asking who sees whom, without reordering a room's pushes
 //	self.go         keeping a user's own state up to date in their rooms
+//	disconnected.go the same during a grace period
 //	window.go       the command room.window
 package rooms

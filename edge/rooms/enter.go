@@ -257,6 +257,9 @@ func (sv *Service) LeaveAll(s *conn.Socket, cause link.Cause) {
 	if len(all.list) == 0 {
 		return
 	}
+	if cause != link.Cause_BYE {
+		sv.absent.add(sv.hub, s)
+	}
 	var grace *link.SessionGrace
 	if cause != link.Cause_CAUSE_UNSPECIFIED && cause != link.Cause_REPLACED { // those may go on with another socket
 		grace = &link.SessionGrace{

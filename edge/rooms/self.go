@@ -25,34 +25,51 @@ func appearanceOf(u *conn.User) *Appearance {
 	return u.State.(interface{ appearance() *Appearance }).appearance()
 }
 
-func occupantOf(u *conn.User) *link.Occupant {
-	a := appearanceOf(u)
-	o := &link.Occupant{User: u.Key.ID, State: a.state, Term: a.term, Version: a.version, Hidden: a.hidden}
+func occupantOf(u *conn.User) *link.Occupant { return appearanceOf(u).occupant(u.Key.ID) }
+
+func (a *Appearance) occupant(user string) *link.Occupant {
+	o := &link.Occupant{User: user, State: a.state, Term: a.term, Version: a.version, Hidden: a.hidden}
 	if a.sight != 0 { // varies with the term, so that an edge node that could not ask the old leader asks the new one
 		o.Sight = a.sight + a.term*8
 	}
 	return o
 }
 
-// SetAppearance takes a user's view of themselves from their shard, and updates their rooms if others see a change.
-func (sv *Service) SetAppearance(u *conn.User, term uint64, v *link.SelfView) {
-	a := appearanceOf(u)
+// setView takes a user's view of themselves, and reports whether others see a change.
+func (a *Appearance) setView(term uint64, v *link.SelfView) bool {
 	was := *a
 	*a = Appearance{hidden: v.Invisible, sight: v.Sight, term: term, version: v.Version}
 	if v.View != nil && v.Everyone&uint32(presence.FieldState) != 0 && !v.Invisible {
 		a.state = v.View.State
 	}
-	if was.state != a.state || was.sight != a.sight || a.sight != 0 && was.term != term || was.hidden != a.hidden {
+	return was.state != a.state || was.sight != a.sight || a.sight != 0 && was.term != term || was.hidden != a.hidden
+}
+
+func (a *Appearance) setSight(sight uint64) (changed bool) {
+	changed, a.sight = a.sight != sight, sight
+	return changed
+}
+
+// SetAppearance takes a user's view of themselves from their shard, and updates their rooms if others see a change.
+func (sv *Service) SetAppearance(u *conn.User, term uint64, v *link.SelfView) {
+	if appearanceOf(u).setView(term, v) {
 		sv.publishAppearance(u)
 	}
 }
 
+// SetAbsentAppearance is SetAppearance for the rooms of a user's sessions that are in their grace period.
+func (sv *Service) SetAbsentAppearance(term uint64, v *link.SelfView) {
+	user := conn.UserKey{App: v.App, ID: v.User}
+	sv.absent.update(sv.hub, user, func(a *Appearance) bool { return a.setView(term, v) })
+}
+
 // applyResight tells a user's rooms that some viewers now see them differently.
 func (sv *Service) applyResight(m *link.Resight) {
-	if u := sv.hub.Conns.Users.Get(m.App, m.User); u != nil && appearanceOf(u).sight != m.Sight {
-		appearanceOf(u).sight = m.Sight
+	if u := sv.hub.Conns.Users.Get(m.App, m.User); u != nil && appearanceOf(u).setSight(m.Sight) {
 		sv.publishAppearance(u)
 	}
+	user := conn.UserKey{App: m.App, ID: m.User}
+	sv.absent.update(sv.hub, user, func(a *Appearance) bool { return a.setSight(m.Sight) })
 }
 
 // publishAppearance sends a user's appearance to each room that they occupy, once.

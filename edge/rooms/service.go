@@ -21,6 +21,7 @@ type Service struct {
 	peers    hub.PerHub[*Service]
 	rooms    [link.Shards]map[Key]*Room
 	offers   map[offerKey]*Offer
+	absent   disconnected
 	observer Observer
 	joined   []byte // scratch space
 }
