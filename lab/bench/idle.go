@@ -117,7 +117,7 @@ func (r *runner) idleCPU(res *Result, f *fleet, n int) (cpu, floor float64, err 
 	}
 	res.set("core_messages_per_ping", (after-messages)/max(answered, 1))
 	res.set("pings_per_s", answered/wall.Seconds())
-	res.set("mean_ping_interval_s", rounds/answered)
+	res.set("mean_ping_interval_s", rounds/max(answered, 1))
 	if answered < rounds/20*0.9 && d >= 20*time.Second {
 		return cpu, floor, fmt.Errorf("%.0f pings in %v are too few for %d connections at 20 s", answered, wall.Round(time.Second), n)
 	}

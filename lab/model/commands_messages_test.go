@@ -108,7 +108,7 @@ func messageSent(r *run, s *step) {
 // addMessage records a message that the step has stored at the position in entry.
 func (r *run) addMessage(s *step, entry object, body string) *message {
 	m := &message{offset: entry.num("offset"), at: entry.num("at"), author: s.user, contents: map[*user]*content{}}
-	viewers := s.room.pair
+	viewers := append([]*user{backendView}, s.room.pair...)
 	if !s.room.isDirect() {
 		viewers = []*user{nil}
 	} else if s.blocked {

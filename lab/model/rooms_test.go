@@ -46,6 +46,9 @@ type message struct {
 	contents map[*user]*content
 }
 
+// backendView is the key of what the backend sees in a direct room: the content without any blocked user's changes.
+var backendView = new(user)
+
 type content struct {
 	body, text string
 	reactions  map[reaction]bool
