@@ -15,6 +15,7 @@
 //
 //	api.go, serve.go, http.go, keys.go, errors.go  every request: its key, its encoding, its errors
 //	routes.go, params.go, message.go, command.go   commands: their operations, parameters and bodies; running one
+//	plainsend.go                                   a shortcut for the most frequent command
 //	users.go, item.go                              user IDs; the items of a batch
 //	presence.go, lists.go, rooms.go                reading presence and occupants
 //	chat.go, members.go                            persistent rooms and their members

@@ -162,7 +162,9 @@ func (a *API) serveTraced(w *recorder, r *http.Request, route string) {
 			span.Text("muster.app", appOf(r.Context())).Number("http.response.status_code", uint64(w.status)).End(cause)
 		}()
 	}
-	a.mux.ServeHTTP(w, r)
+	if route != sendRoute || !servePlainSend(a, w, r) {
+		a.mux.ServeHTTP(w, r)
+	}
 }
 
 // needsKey goes by the route, not by the path, which a client may write in many ways.
