@@ -144,7 +144,7 @@ var rules = map[string]rule{
 	"cluster/bootstrap": {},
 	"cluster/injected":  {},
 	"node/nonblock":     {},
-	"node/cputime":      {},
+	"node/cputime":      {thirdParty: []string{"github.com/prometheus/procfs", "golang.org/x/sys"}},
 	"node/batching":     {},
 	"cluster/stream": {
 		module: []string{"cluster", "node/batching", "node/nonblock"},

@@ -40,6 +40,7 @@ type EngineConfig struct {
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
 	Window    time.Duration                  // under steady load, the time between two syncs; 0: no batching
 	Bulk      func() uint64                  // counts the writes that do not indicate steady load; may be nil
+	Saturated func() bool                    // whether the processors are, which stretches Window; may be nil
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
@@ -167,6 +168,9 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
 	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
+	if cfg.Transport != nil { // a single node has no packets to save
+		e.window.saturated = cfg.Saturated
+	}
 	host.HoldBack(!e.sure)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})

@@ -12,6 +12,15 @@ const (
 	maxDeferred = 64   // writes; a larger batch would save little more
 )
 
+// When the processors are saturated, writes queue anyway, and larger batches are what shortens the queue. The rate then
+// varies too much for the ordinary detector.
+const (
+	overloadWrites      = 500 // per second
+	overloadStretch     = 2   // of the window
+	overloadMaxDeferred = 4 * maxDeferred
+	overloadGap         = 250 * time.Millisecond
+)
+
 // window paces the loop under steady load. The loop then takes its inbox only three times per window, so that messages
 // share packets, and appends to the logs only once, so that entries share a sync.
 //
@@ -23,12 +32,15 @@ type window struct {
 	load   batching.Detector
 	bulk   func() uint64 // counts writes that one command causes by the hundred, which must not slow everybody down
 
+	overload  batching.Detector
+	saturated func() bool // nil if windows never stretch
+
 	writes        int64     // proposals and received entries so far
 	turnAt        time.Time // the inbox is not taken before this; zero without steady load
 	propose, sync phase
 }
 
-// phase is something that the loop does once per window, or after maxDeferred writes.
+// phase is something that the loop does once per window, or earlier after many writes.
 type phase struct {
 	due    time.Time
 	writes int64 // as of the last time
@@ -45,31 +57,47 @@ func newWindow(length time.Duration, bulk func() uint64) window {
 	if bulk == nil {
 		bulk = func() uint64 { return 0 }
 	}
-	return window{length: length, load: batching.Detector{MinRate: busyWrites, MinRun: busyRun}, bulk: bulk}
+	return window{
+		length: length, load: batching.Detector{MinRate: busyWrites, MinRun: busyRun}, bulk: bulk,
+		overload: batching.Detector{MinRate: overloadWrites, Gap: overloadGap},
+	}
+}
+
+// limits returns the length of windows and the most writes that wait for a phase, or zeros without steady load.
+func (w *window) limits(now time.Time) (length time.Duration, writes int64) {
+	if w.length == 0 {
+		return 0, 0
+	}
+	inputs := w.writes - int64(w.bulk())
+	switch steady := w.load.Steady(now, inputs); {
+	case w.saturated != nil && w.overload.Steady(now, inputs) && w.saturated():
+		return overloadStretch * w.length, overloadMaxDeferred
+	case steady:
+		return w.length, maxDeferred
+	}
+	return 0, 0
 }
 
 // beginTurn is called when the loop has taken its inbox.
 func (w *window) beginTurn(now time.Time) Batching {
-	if w.length == 0 || !w.load.Steady(now, w.writes-int64(w.bulk())) {
+	length, maxWrites := w.limits(now)
+	if length == 0 {
 		w.turnAt = time.Time{}
 		return Batching{}
 	}
-	third := max(w.length/3, 1)
-	end := batching.Next(now, w.length)
+	// start reports whether a phase is due, and if so schedules it again, for a time before the end of a window.
+	start := func(p *phase, beforeEnd time.Duration) bool {
+		if now.Before(p.due) && w.writes-p.writes < maxWrites {
+			return false
+		}
+		*p = phase{batching.Next(now.Add(beforeEnd), length).Add(-beforeEnd), w.writes}
+		return true
+	}
+	third, end := max(length/3, 1), batching.Next(now, length)
 	w.turnAt = end.Add(-(end.Sub(now) - 1).Truncate(third))
 	return Batching{
-		DeferProposals: !w.start(&w.propose, now, 2*third), DeferAppends: !w.start(&w.sync, now, third),
-		OneInFlight: true,
+		DeferProposals: !start(&w.propose, 2*third), DeferAppends: !start(&w.sync, third), OneInFlight: true,
 	}
-}
-
-// start reports whether a phase is due, and if so schedules it again, for a time before the end of a window.
-func (w *window) start(p *phase, now time.Time, beforeEnd time.Duration) bool {
-	if now.Before(p.due) && w.writes-p.writes < maxDeferred {
-		return false
-	}
-	*p = phase{batching.Next(now.Add(beforeEnd), w.length).Add(-beforeEnd), w.writes}
-	return true
 }
 
 // SetBatching applies to the following turns. Deferred work is looked at again only when this is next called.

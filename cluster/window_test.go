@@ -73,3 +73,25 @@ func TestBulkWritesDoNotStartWindows(t *testing.T) {
 		}
 	}
 }
+
+func TestSaturationStretchesWindows(t *testing.T) {
+	const length = 10 * time.Millisecond
+	for _, c := range []struct {
+		perSecond time.Duration
+		saturated bool
+		want      time.Duration
+	}{{100, true, 0}, {400, true, length}, {1000, false, length}, {1000, true, 2 * length}} {
+		w, now := newWindow(length, nil), time.Now()
+		w.saturated = func() bool { return c.saturated }
+		for range 2000 {
+			w.writes, now = w.writes+1, now.Add(time.Second/c.perSecond)
+			w.beginTurn(now)
+		}
+		if got, _ := w.limits(now); got != c.want {
+			t.Errorf("%d writes a second, saturated %v: windows of %v, want %v", c.perSecond, c.saturated, got, c.want)
+		}
+		if got, _ := w.limits(now.Add(time.Second)); got != 0 {
+			t.Errorf("%d writes a second: windows of %v after the writes have stopped", c.perSecond, got)
+		}
+	}
+}

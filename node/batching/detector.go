@@ -1,6 +1,9 @@
 package batching
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 const (
 	period     = 500 * time.Millisecond // over which the rate is measured
@@ -15,8 +18,9 @@ const (
 // tell them apart, so batching starts after a busy period and stops as soon as the input falls behind its earlier rate.
 // A Detector is not safe for concurrent use.
 type Detector struct {
-	MinRate float64 // inputs per second from which batching starts
-	MinRun  int64   // inputs that must have arrived at that rate, so that a short burst does not start it
+	MinRate float64       // inputs per second from which batching starts
+	MinRun  int64         // inputs that must have arrived at that rate, so that a short burst does not start it
+	Gap     time.Duration // a pause in the input that does not stop it; the default is 50 ms
 
 	began, last sample  // the start of the period, and the latest call
 	rate        float64 // inputs per second in the last period
@@ -51,5 +55,7 @@ func (d *Detector) Steady(now time.Time, inputs int64) bool {
 	return d.credit > 0
 }
 
-// fullCredit covers the random variation of a low rate, and a gap of 50 ms at a high one.
-func (d *Detector) fullCredit() float64 { return max(minCredit, d.rate/20) }
+// fullCredit covers the random variation of a low rate, and Gap at a high one.
+func (d *Detector) fullCredit() float64 {
+	return max(minCredit, d.rate*cmp.Or(d.Gap, 50*time.Millisecond).Seconds())
+}

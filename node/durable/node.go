@@ -33,6 +33,7 @@ type Config struct {
 
 	BatchWindow time.Duration // the least time between two syncs under steady load
 	BulkWrites  func() uint64 // see cluster.EngineConfig.Bulk; called only after Start
+	Saturated   func() bool   // see cluster.EngineConfig
 
 	Failpoint func(cluster.Failpoint) bool // tests: see cluster.EngineConfig
 	SyncDelay func() time.Duration         // tests: by which each sync takes longer
@@ -102,7 +103,7 @@ func (n *Node) Start(leading cluster.Leading) error {
 	engine, err := cluster.Start(cluster.EngineConfig{
 		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.watch(leading), Meta: n.meta,
 		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
-		Window: n.cfg.BatchWindow, Bulk: n.cfg.BulkWrites,
+		Window: n.cfg.BatchWindow, Bulk: n.cfg.BulkWrites, Saturated: n.cfg.Saturated,
 	})
 	if err != nil {
 		return fmt.Errorf("raft: %w", err)
