@@ -17,7 +17,23 @@ const (
 )
 
 // calmSeconds is how long the extra memory is kept after a burst, so that the next one need not fault it in again.
-const calmSeconds = 10
+const calmSeconds = 15
+
+// rateStep keeps a short burst from getting the extra memory. Objects that survive it, such as new connections, would
+// be scattered over pages that can then not be returned.
+const rateStep = 2 << 20
+
+// allocationRate is the sustained rate of allocation, in bytes per second. It rises by at most rateStep a second.
+type allocationRate struct {
+	recent    [calmSeconds]uint64
+	sustained uint64
+}
+
+func (r *allocationRate) addSecond(bytes uint64) {
+	copy(r.recent[1:], r.recent[:])
+	r.recent[0] = min(bytes, r.sustained+rateStep)
+	r.sustained = slices.Max(r.recent[:])
+}
 
 // collectorPacer sets the garbage collector's percentage after each collection, and once a second.
 type collectorPacer struct {
@@ -48,8 +64,8 @@ func (p collectorPacer) run(ctx context.Context) {
 	collected, second := collections(ctx), time.NewTicker(time.Second)
 	defer second.Stop()
 	metrics.Read(heap)
-	var recent [calmSeconds]uint64 // bytes allocated in the current second and in those before it
-	var peak float64               // the highest rate that has let the heap grow
+	var allocation allocationRate
+	var peak float64 // the highest rate that has let the heap grow
 	for allocated, current := heap[1].Value.Uint64(), p.percent; ; {
 		ticked := false
 		select {
@@ -60,11 +76,11 @@ func (p collectorPacer) run(ctx context.Context) {
 			return
 		}
 		metrics.Read(heap)
-		if recent[0] = heap[1].Value.Uint64() - allocated; ticked {
-			copy(recent[1:], recent[:])
+		if ticked {
+			allocation.addSecond(heap[1].Value.Uint64() - allocated)
 			allocated = heap[1].Value.Uint64()
 		}
-		rate := float64(slices.Max(recent[:]))
+		rate := float64(allocation.sustained)
 		live := int64(heap[0].Value.Uint64())
 		percent := p.percentFor(live, rate)
 		if percent != current { // setting it stops the world
@@ -73,7 +89,7 @@ func (p collectorPacer) run(ctx context.Context) {
 		}
 		if percent > p.percentFor(live, 0) {
 			peak = max(peak, rate)
-		} else if rate < peak/10 {
+		} else if rate < peak/4 {
 			peak = 0
 			debug.FreeOSMemory()
 		}

@@ -124,3 +124,17 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 		}
 	}
 }
+
+func TestAllocationRateIgnoresShortBursts(t *testing.T) {
+	var r allocationRate
+	for _, c := range []struct{ seconds, mib, want uint64 }{
+		{2, 100, 4}, {9, 15, 15}, {calmSeconds - 1, 0, 15}, {1, 0, 0},
+	} {
+		for range c.seconds {
+			r.addSecond(c.mib << 20)
+		}
+		if r.sustained != c.want<<20 {
+			t.Errorf("%+v: got %d MiB a second", c, r.sustained>>20)
+		}
+	}
+}
