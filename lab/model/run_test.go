@@ -265,7 +265,8 @@ func (r *run) send(s *step) {
 		s.reply = r.callWithoutSession(s.node, r.token(s.user.id, s.rights), s.method, s.args)
 	default:
 		s.reply = r.callAPI(s.node, s.user.userID(), s.method, s.args)
-		if s.errorMentions("client_id") && s.reply.errorName() == "BAD_REQUEST" && s.args.has("client_id") {
+		refusesField := s.errorMentions("client_id") && !s.errorMentions("already rejected")
+		if refusesField && s.reply.errorName() == "BAD_REQUEST" && s.args.has("client_id") {
 			r.violate("truth/client-id-refused", "%s over HTTP: %s", s.method, s.reply.text)
 			delete(s.args, "client_id")
 			s.reply = r.callAPI(s.node, s.user.userID(), s.method, s.args)
