@@ -20,6 +20,9 @@ import (
 const (
 	socketsPerProcess = 14_000 // stays below 20,000 open files, and within half of the ephemeral ports
 	statusesPerSecond = 100    // in the whole cluster
+
+	// pingInterval is three times the default, at which the pings of 200,000 users take most of two processors.
+	pingInterval = time.Minute
 )
 
 // size measures a cluster with very many users, and one that stores messages for a long time.
@@ -29,6 +32,9 @@ func (r *runner) size() error {
 
 // manyUsers runs a tenth of the users and then all of them, and compares what each user costs.
 func (r *runner) manyUsers() error {
+	given := r.opt
+	defer func() { r.opt = given }()
+	r.opt.Serve = append([]string{"--ping=" + pingInterval.String()}, given.Serve...)
 	var tenth *Result
 	for _, users := range []int{r.conns(200_000) / 10, r.conns(200_000)} {
 		users = max(users, 2*idleWatches)
@@ -72,7 +78,7 @@ type generator struct {
 // measure reports the cost of idle users beyond that of the empty cluster. It then has users change their status: in a
 // healthy cluster, while an edge node is killed, and while a core node is killed.
 func (p *population) measure(shares int) error {
-	d := p.cluster.r.duration(20 * time.Second) // one interval of pings
+	d := p.cluster.r.duration(20 * time.Second)
 	for _, edge := range p.cluster.edges {
 		yieldToCoreNodes(edge.pid)
 	}
@@ -85,7 +91,7 @@ func (p *population) measure(shares int) error {
 		return err
 	}
 	p.res.set("connects_per_s", float64(p.users)/time.Since(begin).Seconds())
-	full, err := p.idleUsage(d)
+	full, err := p.idleUsage(p.cluster.r.duration(pingInterval))
 	if err != nil {
 		return err
 	}

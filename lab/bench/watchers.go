@@ -234,6 +234,9 @@ func (w *watchers) converge() error {
 	const patience = 3 * time.Minute
 	for deadline := time.Now().Add(patience); ; w.runTimers() {
 		w.e.idle(250 * time.Millisecond)
+		if w.up < w.Users && w.err() == nil && time.Now().Before(deadline) {
+			continue // checking all views would take CPU time from the servers
+		}
 		wrong := 0
 		for _, v := range w.seen {
 			if v.state == 0 || v.state == 'f' || v.stale || v.seq != w.latest[v.user-w.First] {
