@@ -2,6 +2,7 @@ package link
 
 import (
 	"encoding/binary"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -257,6 +258,10 @@ func (c *coreEnd) beat(payload []byte) {
 	}
 }
 
+// decodingBulk limits how many announcements are decoded at once. After a failover they arrive from all edge nodes, and
+// heartbeats must not wait behind all of them for a processor.
+var decodingBulk = make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))
+
 // take takes a frame of messages.
 func (c *coreEnd) take(class Class, payload []byte) {
 	l := &c.readers[class]
@@ -265,6 +270,10 @@ func (c *coreEnd) take(class Class, payload []byte) {
 	epoch := c.epoch.Load()
 	batch := c.batches[class][:0]
 	v := l.take(payload, epoch, true, func(after uint64, b []byte) bool {
+		if class == Bulk {
+			decodingBulk <- struct{}{}
+			defer func() { <-decodingBulk }()
+		}
 		m := new(Up)
 		if proto.Unmarshal(b, m) != nil {
 			return false

@@ -25,9 +25,7 @@ func (s *Shard) dispatch(m *link.Up, now time.Time) {
 	}
 	switch b := m.GetBody().(type) {
 	case *link.Up_Announce:
-		s.node.announcing <- struct{}{}
-		defer func() { <-s.node.announcing }()
-		s.edges.announce(Sender(m), b.Announce, now)
+		s.RunRecovery(func() { s.edges.announce(Sender(m), b.Announce, now) })
 	case *link.Up_Ask:
 		s.answerQuery(&Query{Ask: b.Ask, From: Sender(m), shard: s}, now)
 	case *link.Up_Transfer:

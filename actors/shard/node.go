@@ -140,9 +140,7 @@ type Node struct {
 	gone      map[core.Edge]time.Time                     // when edge processes were found dead
 	downlinks atomic.Pointer[map[core.Edge]link.Downlink] // a copy of links for readers
 
-	// announcing has a token for each shard that is applying an announcement. After a failover, that is seconds of work
-	// in many shards. If all were runnable at once, Raft's heartbeats would wait behind them, causing another one.
-	announcing chan struct{}
+	recovering chan struct{} // has a token for each shard in RunRecovery
 }
 
 // stormCounts is a shard's part of the storm guard's counts.
@@ -160,7 +158,7 @@ func NewNode(cfg Config, install func(*Shard)) (*Node, error) {
 		return nil, fmt.Errorf("actors: event retention is %v, must be from 1h to 720h", cfg.EventsKept)
 	}
 	n := &Node{cfg: cfg, links: map[core.Edge]*edgeLink{}, gone: map[core.Edge]time.Time{}}
-	n.announcing = make(chan struct{}, runtime.GOMAXPROCS(0))
+	n.recovering = make(chan struct{}, runtime.GOMAXPROCS(0))
 	n.publishLinks()
 	for i := range n.shards {
 		s := newShard(n, uint32(i))

@@ -194,3 +194,12 @@ func (s *Shard) closeOnPanic(out *outlet) {
 		s.endTerm(out)
 	}
 }
+
+// RunRecovery runs work that grows with the number of the shard's sessions, in a few shards at a time. After a
+// failover, that is seconds of work in many shards. If all were runnable at once, Raft's heartbeats would wait behind
+// them, causing another one. Calls must not be nested.
+func (s *Shard) RunRecovery(work func()) {
+	s.node.recovering <- struct{}{}
+	defer func() { <-s.node.recovering }()
+	work()
+}

@@ -182,7 +182,14 @@ func (h *Host) send(k core.Key, in presence.Input, now time.Time) {
 func (h *Host) Deadline() (time.Time, bool) { return h.state.Deadline() }
 
 // Fire implements shard.Timer.
-func (h *Host) Fire(now time.Time) { h.step(presence.Tick{}, nil, now) }
+func (h *Host) Fire(now time.Time) {
+	tick := func() { h.step(presence.Tick{}, nil, now) }
+	if h.state.Settling() { // the end of settling loads all users who have not been announced
+		h.shard.RunRecovery(tick)
+	} else {
+		tick()
+	}
+}
 
 // exchangeLoad reports the shard's counts to the storm guard and gives it the cluster's.
 func (h *Host) exchangeLoad(now time.Time) (busy bool) {
