@@ -195,11 +195,11 @@ func (p *population) changeStatuses(phase string, d time.Duration, kill *target)
 }
 
 // yieldToCoreNodes lowers the priority of a process. With equal priorities, three core nodes among 30 busy processes
-// would get a tenth of the machine, which is too little to keep their leases.
+// would get a tenth of the machine, and a garbage collection would stall them for longer than their leases.
 func yieldToCoreNodes(pid int) {
 	threads, _ := procfs.AllThreads(pid)
 	for _, t := range threads {
-		_ = syscall.Setpriority(syscall.PRIO_PROCESS, t.PID, 5) // the thread may have ended
+		_ = syscall.Setpriority(syscall.PRIO_PROCESS, t.PID, 12) // the thread may have ended
 	}
 }
 

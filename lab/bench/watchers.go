@@ -109,7 +109,7 @@ func (w *watchers) connectAll() (err error) {
 		}
 		m.line, m.gone = w.receive, w.reconnect
 	}
-	if err := w.connect(w.members, 256, 4*time.Minute, func(int) { w.runTimers() }); err != nil {
+	if err := w.connect(w.members, 96, 4*time.Minute, func(int) { w.runTimers() }); err != nil {
 		return fmt.Errorf("from u%d on: %w; %d retries, last rejection: %s", w.First, err, w.retries, w.rejection)
 	}
 	return w.converge()
@@ -178,7 +178,7 @@ func (w *watchers) reconnect(c *client, cause error) {
 
 // maxDialing limits the reconnects that a generator has in flight. Each edge node limits its own as if it had the
 // machine to itself, so together they would starve the core nodes.
-const maxDialing = 16
+const maxDialing = 6
 
 func (w *watchers) dialOffline() {
 	for len(w.offline) > 0 && len(w.dialing) < maxDialing {
