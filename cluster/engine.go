@@ -40,7 +40,7 @@ type EngineConfig struct {
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
 	Window    time.Duration                  // under steady load, the time between two syncs; 0: no batching
 	Bulk      func() uint64                  // counts the writes that do not indicate steady load; may be nil
-	Saturated func() bool                    // whether the processors are, which stretches Window; may be nil
+	Saturated func() bool                    // reports CPU saturation, which doubles Window; may be nil
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic

@@ -57,7 +57,7 @@ type Shown struct {
 	Self       *Self     // nil when no edge needs it
 	Resight    *uint64   // Self.Sight, if that has changed and Self is nil
 	Edges      []Edge    // that hold live conns, sorted, each once
-	GraceEdges []Edge    // that held the sessions in grace, likewise; they update the rooms of those
+	GraceEdges []Edge    // the last edges of the sessions in grace, which update those sessions' rooms
 	Live       int       // sessions with a conn
 	Detached   int       // sessions without one, in grace
 	Lost       int       // sessions that this step detached without a goodbye, less those that it brought back

@@ -197,7 +197,9 @@ func (u *User) publish(now int64, out *Output) {
 		p.Audience = u.optional.audience
 	}
 	u.count(p)
-	if p.Live > 0 && changed || u.dirty == dirtySelf && (p.Live > 0 || p.GraceEdges != nil && p.Lost == 0) {
+	forSockets := p.Live > 0 && (changed || u.dirty == dirtySelf)
+	forGraceRooms := p.GraceEdges != nil && u.dirty == dirtySelf && p.Lost == 0 // not for the disconnect itself
+	if forSockets || forGraceRooms {
 		if p.Self = out.Reply.Self; p.Self == nil {
 			p.Self = u.selfView(now)
 		}

@@ -38,3 +38,14 @@ func TestPlainSendAnswersLikeTheOperation(t *testing.T) {
 		t.Error("an ordinary request does not take the shortcut")
 	}
 }
+
+// The body that reaches the shortcut is longer than the one that was sent.
+func TestCompressedSend(t *testing.T) {
+	a := newAPI(t, newFake(t))
+	do(a, newRequest("POST", "/v1/rooms", `{"room":"team:a"}`))
+	r := newRequest("POST", "/v1/rooms/team:a/messages", gzipped(`{"body":"`+strings.Repeat("x", 1000)+`"}`))
+	r.Header.Set("Content-Encoding", "gzip")
+	if w := do(a, r); !strings.Contains(w.Body.String(), `"offset"`) {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+}

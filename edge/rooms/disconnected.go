@@ -20,18 +20,18 @@ const (
 // only this edge node can tell those rooms if the user hides meanwhile. It doesn't learn when a grace period ends, but
 // a room ignores updates about users who have left.
 type disconnected struct {
-	current, previous map[conn.UserKey]*absentUser // generations, which last for longestGrace
+	current, previous map[conn.UserKey]*disconnectedUser // generations, which last for longestGrace
 	aging             bool
 }
 
-type absentUser struct {
+type disconnectedUser struct {
 	Appearance
 	rooms []string // the latest wire.MaxRooms
 }
 
 // add records the rooms that a socket occupies.
 func (d *disconnected) add(h *hub.Hub, s *conn.Socket) {
-	u := cmp.Or(d.current[s.User.Key], d.previous[s.User.Key], &absentUser{})
+	u := cmp.Or(d.current[s.User.Key], d.previous[s.User.Key], &disconnectedUser{})
 	for _, v := range visitsOf(s).list {
 		if v.occupy && !slices.Contains(u.rooms, v.room) {
 			u.rooms = append(u.rooms, v.room)
@@ -45,7 +45,7 @@ func (d *disconnected) add(h *hub.Hub, s *conn.Socket) {
 		d.current, d.previous = nil, d.current
 	}
 	if d.current == nil {
-		d.current = map[conn.UserKey]*absentUser{}
+		d.current = map[conn.UserKey]*disconnectedUser{}
 	}
 	if d.current[s.User.Key] = u; !d.aging {
 		d.age(h)

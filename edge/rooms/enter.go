@@ -258,7 +258,7 @@ func (sv *Service) LeaveAll(s *conn.Socket, cause link.Cause) {
 		return
 	}
 	if cause != link.Cause_BYE {
-		sv.absent.add(sv.hub, s)
+		sv.disconnected.add(sv.hub, s)
 	}
 	var grace *link.SessionGrace
 	if cause != link.Cause_CAUSE_UNSPECIFIED && cause != link.Cause_REPLACED { // those may go on with another socket

@@ -57,10 +57,10 @@ func (sv *Service) SetAppearance(u *conn.User, term uint64, v *link.SelfView) {
 	}
 }
 
-// SetAbsentAppearance is SetAppearance for the rooms of a user's sessions that are in their grace period.
-func (sv *Service) SetAbsentAppearance(term uint64, v *link.SelfView) {
+// SetDisconnectedAppearance is SetAppearance for the rooms of a user's sessions that are in their grace period.
+func (sv *Service) SetDisconnectedAppearance(term uint64, v *link.SelfView) {
 	user := conn.UserKey{App: v.App, ID: v.User}
-	sv.absent.update(sv.hub, user, func(a *Appearance) bool { return a.setView(term, v) })
+	sv.disconnected.update(sv.hub, user, func(a *Appearance) bool { return a.setView(term, v) })
 }
 
 // applyResight tells a user's rooms that some viewers now see them differently.
@@ -69,7 +69,7 @@ func (sv *Service) applyResight(m *link.Resight) {
 		sv.publishAppearance(u)
 	}
 	user := conn.UserKey{App: m.App, ID: m.User}
-	sv.absent.update(sv.hub, user, func(a *Appearance) bool { return a.setSight(m.Sight) })
+	sv.disconnected.update(sv.hub, user, func(a *Appearance) bool { return a.setSight(m.Sight) })
 }
 
 // publishAppearance sends a user's appearance to each room that they occupy, once.

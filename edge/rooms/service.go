@@ -17,13 +17,13 @@ import (
 // A room exists exactly while it has subscriptions. The socket's home hub lists the same rooms in [Visits]. It adds a
 // room there before the subscription exists, so a session that ends always leaves every room.
 type Service struct {
-	hub      *hub.Hub
-	peers    hub.PerHub[*Service]
-	rooms    [link.Shards]map[Key]*Room
-	offers   map[offerKey]*Offer
-	absent   disconnected
-	observer Observer
-	joined   []byte // scratch space
+	hub          *hub.Hub
+	peers        hub.PerHub[*Service]
+	rooms        [link.Shards]map[Key]*Room
+	offers       map[offerKey]*Offer
+	disconnected disconnected
+	observer     Observer
+	joined       []byte // scratch space
 }
 
 // Observer is a feature that sends its own pushes to subscribers. It is called in the hub of the room.

@@ -123,7 +123,7 @@ func (sv *Service) receive(m *link.Down) bool {
 	switch b := m.Body.(type) {
 	case *link.Down_Self:
 		sv.pushSelf(m.Term, b.Self)
-		sv.rooms.SetAbsentAppearance(m.Term, b.Self)
+		sv.rooms.SetDisconnectedAppearance(m.Term, b.Self)
 	case *link.Down_Outbox:
 		sv.deliverOutbox(b.Outbox)
 	case *link.Down_Close:

@@ -148,7 +148,7 @@ func (r *runner) connectTurn(server, n, watches int, memory bool) (c cost, more 
 	}
 	f.e.quiet(300*time.Millisecond, 10*time.Second)
 	t.collect()
-	f.e.idle(r.duration(12 * time.Second)) // freed pages go back to the system
+	f.e.idle(r.duration(17 * time.Second)) // freed pages go back to the system
 	after, err := t.usage()
 	more.rss, more.heap = after.rss-before.rss, after.heap-before.heap
 	return c, more, errors.Join(err, f.err())
