@@ -37,7 +37,8 @@ type sample struct {
 // Steady reports whether to batch now. inputs is the number of all inputs so far.
 func (d *Detector) Steady(now time.Time, inputs int64) bool {
 	current := sample{now, inputs}
-	if d.credit > 0 {
+	wasSteady := d.credit > 0 // a call that finds the load gone must not restart it from the rate before the pause
+	if wasSteady {
 		expected := keptShare * max(d.rate, d.MinRate) * now.Sub(d.last.at).Seconds()
 		if d.credit = min(d.credit+float64(inputs-d.last.inputs)-expected, d.fullCredit()); d.credit <= 0 {
 			d.retryAt = d.last.at.Add(retryDelay)
@@ -47,7 +48,7 @@ func (d *Detector) Steady(now time.Time, inputs int64) bool {
 		d.rate, d.began = float64(inputs-d.began.inputs)/elapsed.Seconds(), current
 		if d.rate < d.MinRate {
 			d.calmAt = inputs
-		} else if d.credit <= 0 && inputs-d.calmAt >= d.MinRun && !now.Before(d.retryAt) {
+		} else if !wasSteady && inputs-d.calmAt >= d.MinRun && !now.Before(d.retryAt) {
 			d.credit = d.fullCredit()
 		}
 	}
