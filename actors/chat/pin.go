@@ -65,11 +65,14 @@ func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
 	return done
 }
 
-// handleUnpin removes a pin. A pin that the caller cannot see stays, and the reply does not reveal it.
+// handleUnpin removes a pin. It rejects an offset from before the caller's history, whether or not that is pinned.
 func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
 	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Unpin{Unpin: &wire.Empty{}}}}
-	i := findPin(s.head.Pins, me, m.Offset)
-	target := readPinnable(s.reader(me), m.Offset)
+	reader := s.reader(me)
+	if m.Offset < reader.Floor {
+		return rejectNoMessage("unpin.offset")
+	}
+	i, target := findPin(s.head.Pins, me, m.Offset), readPinnable(reader, m.Offset)
 	if i < 0 || target == nil {
 		return done
 	}

@@ -152,7 +152,7 @@ func TestPinsDoNotNameAnErasedUser(t *testing.T) {
 
 func TestPinsHideEarlierHistory(t *testing.T) {
 	w := roomWith(t, `"history":"since_join"`)
-	early := w.sendMessage("bob")
+	early, unpinned := w.sendMessage("bob"), w.sendMessage("bob")
 	w.do("ann", pinCommand(early))
 	w.quit("bob")
 	w.add("ann", "moderator", "bob", "eve")
@@ -160,7 +160,8 @@ func TestPinsHideEarlierHistory(t *testing.T) {
 	for _, user := range []string{"bob", "eve"} {
 		w.wantPins(user, late)
 		w.do(user, pinCommand(early), noMessage)
-		w.wantPinEvents(0, w.do(user, unpinCommand(early)))
+		w.do(user, unpinCommand(early), "refused: unpin.offset")
+		w.do(user, unpinCommand(unpinned), "refused: unpin.offset")
 	}
 	w.wantPins("ann", late, early)
 }

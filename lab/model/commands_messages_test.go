@@ -182,7 +182,7 @@ func pinChanged(r *run, s *step) {
 	pins, m := s.room.view.pins, r.target(s)
 	if s.byClient() && s.room.isDirect() {
 		pins = s.user.reader.call("pins", object{"room": s.room.id}).objects("messages")
-	} else if s.room.isDirect() || s.byClient() && s.room.beforeJoin(s.user, m) {
+	} else if s.room.isDirect() {
 		return
 	}
 	pinned := slices.ContainsFunc(pins, func(e object) bool { return e.num("offset") == m.offset })
