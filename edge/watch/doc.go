@@ -8,6 +8,7 @@
 // Reading order:
 //
 //	service.go, index.go     one hub's share of the feature; who watches whom
+//	idtable.go               finding a watched user by ID
 //	commands.go, edit.go     the commands watch and query; changing a watch list
 //	snapshot.go              the presences in a reply, collected from all hubs
 //	views.go, fanout.go      what shards report; when and how it is written to sockets

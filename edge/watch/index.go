@@ -19,7 +19,7 @@ type shardIndex struct {
 // appIndex finds the targets of one app. It exists while there are any.
 type appIndex struct {
 	name string
-	byID map[string]uint32
+	byID idTable
 }
 
 // Target is a user whom some socket on this edge node watches. A pointer to it is valid until the next watch is added.
@@ -107,7 +107,7 @@ func (sv *Service) target(ref uint32) *Target {
 func (sv *Service) Find(shard uint32, app, user string) (t *Target, ref uint32) {
 	sh := &sv.shards[shard]
 	if x := sh.apps[app]; x != nil {
-		if i, ok := x.byID[user]; ok {
+		if i, ok := x.byID.find(sh.targets, user); ok {
 			return &sh.targets[i], shard<<refShift | i
 		}
 	}
@@ -119,19 +119,20 @@ func (sv *Service) findOrAdd(shard uint32, key conn.UserKey) uint32 {
 	sh := &sv.shards[shard]
 	x := sh.apps[key.App]
 	if x == nil {
-		if x = (&appIndex{key.App, map[string]uint32{}}); sh.apps == nil {
+		if x = (&appIndex{name: key.App}); sh.apps == nil {
 			sh.apps = map[string]*appIndex{}
 		}
 		sh.apps[key.App] = x
 	}
-	i, ok := x.byID[key.ID]
+	i, ok := x.byID.find(sh.targets, key.ID)
 	if !ok {
 		if n := len(sh.free); n > 0 {
 			i, sh.free = sh.free[n-1], sh.free[:n-1]
 		} else {
 			i, sh.targets = uint32(len(sh.targets)), append(sh.targets, Target{})
 		}
-		sh.targets[i], x.byID[key.ID] = Target{app: x, id: key.ID}, i
+		sh.targets[i] = Target{app: x, id: key.ID}
+		x.byID.add(sh.targets, i)
 	}
 	return shard<<refShift | i
 }
@@ -203,7 +204,7 @@ func (sv *Service) removeRow(s *conn.Socket, ref uint32) {
 	sv.Count.Watches.Add(-1)
 	if n := len(t.rows); n == 0 {
 		sh := &sv.shards[ref>>refShift]
-		if delete(t.app.byID, t.id); len(t.app.byID) == 0 {
+		if t.app.byID.remove(sh.targets, t.id); t.app.byID.len == 0 {
 			delete(sh.apps, t.app.name)
 		}
 		sh.free, *t = append(sh.free, ref&refPosition), Target{}
