@@ -246,6 +246,20 @@ func TestThreadsHaveTheirOwnUnreadCounts(t *testing.T) {
 	w.wantNoIndexRows()
 }
 
+func TestThreadOfAHiddenMessageIsListedWithoutIt(t *testing.T) {
+	w, blockAnn := directRoom(t)
+	blockAnn(true)
+	hidden := w.post("ann", 0)
+	w.post("ann", hidden)
+	w.do("bob", `"threads":{}`, `{"threads":{}}`)
+	blockAnn(false)
+	reply := w.post("ann", hidden)
+	got := w.do("bob", `"threads":{}`).Reply.Body.GetThreads().Threads
+	if len(got) != 1 || got[0].Message != nil || got[0].Last.Offset != reply || got[0].Replies != 1 {
+		t.Errorf("bob has the threads %v, want one with only the reply %d", got, reply)
+	}
+}
+
 func TestThreadsAndReactorsArePaged(t *testing.T) {
 	w := roomWith(t, "")
 	target := w.post("ann", 0)

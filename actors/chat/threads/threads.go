@@ -77,9 +77,10 @@ func (r *Reader) List(before uint64, maxBytes int) *wire.ThreadsReply {
 	return page
 }
 
-// parent returns a message with the caller's view applied, or nil unless they may read its last reply.
+// parent returns a message with the caller's view applied, or nil unless they may read its last reply. They need
+// not be allowed to read the message itself.
 func (r *Reader) parent(offset uint64) *schema.Entry {
-	if e := r.View(offset); e != nil && !r.Hidden(e) && e.LastReply >= r.first() {
+	if e := r.View(offset); e != nil && e.LastReply >= r.first() {
 		return e
 	}
 	return nil
@@ -108,7 +109,7 @@ func (r *Reader) Thread(offset, read uint64) *wire.RoomThread {
 		Room: parent.Message.Room, Offset: offset, Replies: parent.Message.Replies,
 		Last: schema.Preview(r.View(parent.LastReply).GetMessage()),
 	}
-	if offset >= r.Floor {
+	if offset >= r.Floor && !r.Hidden(parent) {
 		t.Message = r.Present(schema.ReadEntry(r.Rows, offset))
 	}
 	if !r.Member.IsMember() {
