@@ -230,8 +230,9 @@ func (r *run) observeRoom(m *room) {
 // isChanging reports whether a lobby is in a state that ends without another command.
 func (v *roomView) isChanging() bool {
 	pending := func(seat object) bool { return seat.str("state") == "pending" }
+	usesHook := !strings.HasPrefix(v.state.str("room"), "game:") // only that kind lets its owner start the server
 	return v.state.str("lobby.phase") == "countdown" || slices.ContainsFunc(v.state.objects("lobby.seats"), pending) ||
-		v.state.str("lobby.phase") == "allocating" && strings.HasPrefix(v.state.str("room"), "hosted:") ||
+		v.state.str("lobby.phase") == "allocating" && usesHook ||
 		v.state.flag("settings.lobby.code") && !v.state.has("lobby.code")
 }
 
