@@ -231,18 +231,23 @@ func TestBlockHidesAnOccupantInTheirGracePeriod(t *testing.T) {
 }
 
 func TestPrivacyChangesReachRoomsDuringTheGracePeriod(t *testing.T) {
-	inBubble(t, func(t *testing.T, w *world) {
-		ann, bob := occupies(w, "ann"), occupies(w, "bob")
-		bob.sees()
-		ann.ws.CloseNow()
-		synctest.Wait()
-		otherTab := w.dial()
-		otherTab.asks(`"connect":{"token":"ann","device_id":"other"}`)
-		otherTab.asks(`"audience":{"state":{"rule":"nobody"}}`)
-		if got := bob.sees(); got != "ann:offline bob:online" {
-			t.Errorf("the other occupant sees %s", got)
-		}
-	})
+	for hide, want := range map[string]string{
+		`"audience":{"state":{"rule":"nobody"}}`: "ann:offline bob:online",
+		`"status":{"state":"invisible"}`:         "bob:online",
+	} {
+		inBubble(t, func(t *testing.T, w *world) {
+			ann, bob := occupies(w, "ann"), occupies(w, "bob")
+			bob.sees()
+			ann.ws.CloseNow()
+			synctest.Wait()
+			otherTab := w.dial()
+			otherTab.asks(`"connect":{"token":"ann","device_id":"other"}`)
+			otherTab.asks(hide)
+			if got := bob.sees(); got != want {
+				t.Errorf("after %s, the other occupant sees %s", hide, got)
+			}
+		})
+	}
 }
 
 func TestUnblockShowsAnOccupantWithoutASocket(t *testing.T) {
