@@ -237,17 +237,40 @@ func (w *watchers) converge() error {
 		if w.up < w.Users && w.err() == nil && time.Now().Before(deadline) {
 			continue // checking all views would take CPU time from the servers
 		}
-		wrong := 0
-		for _, v := range w.seen {
-			if v.state == 0 || v.state == 'f' || v.stale || v.seq != w.latest[v.user-w.First] {
-				wrong++
-			}
-		}
-		if err := w.err(); err != nil || wrong == 0 && w.up == w.Users {
+		wrong, example := w.wrongViews()
+		if err := w.err(); err != nil || len(wrong) == 0 && w.up == w.Users {
 			return err
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("after %v, %d views are wrong and %d users disconnected", patience, wrong, w.Users-w.up)
+			return fmt.Errorf("after %v, %d users are disconnected and %d statuses unacknowledged; wrong views: %v; %s",
+				patience, w.Users-w.up, len(w.unacked), wrong, example)
 		}
 	}
+}
+
+// wrongViews counts the wrong views by their fault, and describes one of them.
+func (w *watchers) wrongViews() (counts map[string]int, example string) {
+	counts = map[string]int{}
+	for i, v := range w.seen {
+		var fault string
+		switch {
+		case v.state == 0:
+			fault = "missing"
+		case v.stale:
+			fault = "stale"
+		case v.state == 'f':
+			fault = "offline"
+		case v.seq != w.latest[v.user-w.First]:
+			fault = "outdated"
+		default:
+			continue
+		}
+		if counts[fault]++; example == "" {
+			watcher := w.members[i/idleWatches]
+			user := watcher.watch[i%idleWatches]
+			example = fmt.Sprintf("u%d's view of u%d is %s, with status %d of %d",
+				watcher.user, user, fault, v.seq, w.latest[user-w.First])
+		}
+	}
+	return counts, example
 }
