@@ -242,8 +242,9 @@ func (w *watchers) converge() error {
 			return err
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("after %v, %d users are disconnected and %d statuses unacknowledged; wrong views: %v; %s",
-				patience, w.Users-w.up, len(w.unacked), wrong, example)
+			return fmt.Errorf("after %v, %d users are disconnected (last reconnect after %v, last rejection: %s) and "+
+				"%d statuses unacknowledged; wrong views: %v; %s",
+				patience, w.Users-w.up, w.report.LastReconnect, w.rejection, len(w.unacked), wrong, example)
 		}
 	}
 }
