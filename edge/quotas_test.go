@@ -81,10 +81,25 @@ func TestReopenedRoomsCountTowardsTheirOrigin(t *testing.T) {
 			rooms = append(rooms, eve.createRoom(withAnn+`,"settings":{"closed":true}`, `"members":2`))
 		}
 		for _, room := range rooms {
-			eve.send(commandOf(t, `"room.set":{`+room+`,"settings":{"closed":false}}`))
+			eve.asks(`"room.set":{`+room+`,"settings":{"closed":false}}`, `"members":2`)
+			ann.asks(`"room.get":{`+room+`}`, `"role":"member"`)
 		}
 		if n := ann.countConversations(); n != 2 {
 			t.Errorf("one stranger has added %d conversations", n)
+		}
+	})
+}
+
+func TestReopeningIgnoresTheQuotaForOwnRoomsAndTheBackend(t *testing.T) {
+	withQuotas(t, conversations.Quotas{Conversations: 1, FromStrangers: 1}, func(t *testing.T, w *world) {
+		const closed = `,"settings":{"closed":true}`
+		ann, eve := user(w, "ann"), user(w, "eve")
+		own, added := ann.createRoom(`"kind":"team"`+closed), eve.createRoom(withAnn+closed)
+		ann.createRoom(`"kind":"team"`)
+		eve.createRoom(withAnn, `"members":2`)
+		ann.asks(`"room.set":{`+own+`,"settings":{"closed":false}}`, `"role":"owner"`)
+		if w.backend(`"room.set":{%s,"settings":{"closed":false}}`, added) == nil || ann.countConversations() != 4 {
+			t.Errorf("%d of 4 conversations are listed", ann.countConversations())
 		}
 	})
 }
@@ -175,6 +190,7 @@ func TestBansAndInvitesCountTowardsNamedUsers(t *testing.T) {
 		eve.asks(`"room.remove":{`+room+`,"ban":true,"users":`+userList("b", 2)+`}`, "LIMIT_EXCEEDED")
 		eve.asks(`"room.remove":{` + room + `,"ban":true,"users":["b0"]}`)
 		eve.asks(`"room.add":{`+room+`,"users":["new"]}`, "LIMIT_EXCEEDED")
+		eve.asks(`"room.mute":{`+room+`,"users":["new"],"until":9007199254740991}`, "LIMIT_EXCEEDED")
 		eve.asks(`"room.remove":{` + room + `,"ban":true,"users":["m0"]}`)
 		if w.backend(`"room.remove":{%s,"ban":true,"users":%s}`, room, userList("x", 10)) == nil {
 			t.Error("the quota binds the backend")

@@ -56,6 +56,8 @@ func TestMuteReachesUserWhoHasQuit(t *testing.T) {
 	}
 	w.do("", `"room.mute":{"users":["zoe"],`+forever+`}`)
 	w.rejects("zoe", hi, "muted")
+	w.do("ann", `"room.mute":{"users":["eve"],`+forever+`}`)
+	w.rejects("eve", hi, "muted")
 	w.do("bob", `"room.join":{}`)
 	w.rejects("bob", hi, "muted")
 }

@@ -100,7 +100,7 @@ func reportToCreator(s *Step, user string, m *schema.Message) {
 func handleWithinQuota(s *Step, me *schema.Member) kernel.Reply {
 	added := countNewUsers(s)
 	if limit := s.Env.NamedUsers; added > 0 && limit > 0 && int(me.Named)+added > limit {
-		return kernel.Reject(core.Limit, "a member can add, invite or ban at most %d users in a room", limit)
+		return kernel.Reject(core.Limit, "a member can add, invite, ban or mute at most %d users in a room", limit)
 	}
 	r := s.command.handle(s, me)
 	if added > 0 && r.OK() && me.IsMember() {
@@ -123,6 +123,10 @@ func countNewUsers(s *Step) (n int) {
 		users = m.Users
 	case *wire.RoomRemove:
 		if m.Ban {
+			users = m.Users
+		}
+	case *wire.RoomMute:
+		if muteEnd(m) > s.Now {
 			users = m.Users
 		}
 	case *wire.LobbyReserve, *wire.LobbyInvite:

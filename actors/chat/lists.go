@@ -121,7 +121,11 @@ func (s *Step) updateAllLists() {
 			return
 		}
 		if m.IsMember() {
-			s.updateList(at.ID, m)
+			update := listUpdate(s, m)
+			if update.GetMember() {
+				update.Reopened, update.ByBackend = true, update.ByBackend || s.head.ReopenedByBackend
+			}
+			s.sendToList(at.ID, update)
 		}
 	}
 }

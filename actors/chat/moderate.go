@@ -137,16 +137,14 @@ func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
 
 // handleMute prevents users from writing until a given time. A final mute stays final until it ends.
 //
-// The mute of a user who is not a member is stored without an entry, so that quitting first does not evade it. A client
-// can mute only users whom the room already names, and so cannot create rows.
+// The mute of a user who is not a member is stored without an entry, so that quitting first does not evade it.
 func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
 	var changes []*wire.MemberChange
 	until := muteEnd(m)
 	for _, user := range SortedSet(m.Users) {
 		target := s.Member(user)
 		moves := ifFuture(target.MutedUntil, s.Now) != ifFuture(until, s.Now)
-		known := target.IsMember() || target.LastNamed != 0 || target.LastEntry != 0 || target.MutedUntil != 0
-		if !moves && !m.Final || !known && !s.In.Backend {
+		if !moves && !m.Final {
 			continue
 		}
 		target.MuteFinal = until > s.Now && (m.Final || target.HasFinalMute(s.Now))

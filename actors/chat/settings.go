@@ -92,7 +92,7 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 		s.head.MaintenanceAt = s.Now + 1
 	}
 	if wasClosed != s.room.settings.GetClosed() {
-		s.head.ListCursor = "\x00"
+		s.head.ListCursor, s.head.ReopenedByBackend = "\x00", wasClosed && s.In.Backend
 		s.updateAllLists()
 		s.Out.LaterMessages = max(int(s.head.Members)-listsPerStep, 0)
 	}

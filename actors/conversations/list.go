@@ -168,9 +168,9 @@ func (l *list) updateMembership(
 		if listed && c.Settings.GetMarkedFrom() != 0 && !m.Ended {
 			sendMark(out, room, 0)
 		}
-	case !env.Quotas.Admit(rows, c.Origin):
-		if c.Origin.GetStranger() && env.AwaitsContacts() {
-			out.Redeliver = true
+	case !(m.Reopened && c.Origin == nil) && !env.Quotas.Admit(rows, c.Origin):
+		// Rooms that others added are checked again when they reopen, or closing them would evade the quota.
+		if out.Redeliver = c.Origin.GetStranger() && env.AwaitsContacts(); out.Redeliver || m.Reopened {
 			return kernel.Reply{}
 		}
 		return chat.RejectFullList()

@@ -17,7 +17,7 @@ type Quotas struct {
 	FromOneUser    int `name:"max-added-conversations" topic:"limits" default:"250" min:"1" max:"10000" help:"Maximum number of a user's conversations that were added by any one other user."`
 	CreatedRooms   int `name:"max-created-rooms" topic:"limits" default:"10000" min:"1" max:"1000000000" help:"Maximum number of rooms, including direct rooms, that one user's clients have created and that have not ended."`
 	CreatedLobbies int `name:"max-created-lobbies" topic:"limits" default:"200" min:"1" max:"1000000000" help:"Maximum number of lobbies that one user's clients have created and that have not ended."`
-	NamedUsers     int `name:"max-named-users" topic:"limits" default:"20000" min:"1" max:"1000000000" help:"Maximum number of users that one member can bring into a room's records by adding, inviting or banning them."`
+	NamedUsers     int `name:"max-named-users" topic:"limits" default:"20000" min:"1" max:"1000000000" help:"Maximum number of users that one member can bring into a room's records by adding, inviting, banning or muting them."`
 }
 
 // WithDefaults returns the quotas with each zero field set to its default.

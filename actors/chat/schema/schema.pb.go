@@ -101,31 +101,32 @@ type Head struct {
 	LastDeleted uint64                 `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"` // the highest offset in a DeletedBlock
 	IndexedFrom uint64                 `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"` // deletions and threads are indexed from this offset on; 0 if an earlier release
 	// has changed the log and indexing has not begun
-	HasIndexes      bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"`                // the room may have rows of the kinds in IndexRanges
-	Search          *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                                           // absent if the room has no search index
-	Seal            uint64       `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`                                             // a checksum of the log's state, which adc6776 does not update; see CheckSeal
-	ReactorsChecked uint32       `protobuf:"varint,202,opt,name=reactors_checked,json=reactorsChecked,proto3" json:"reactors_checked,omitempty"` // while indexing: the last Reactor row that was compared with its member
-	Members         uint32       `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Owner           string       `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
-	LastJoin        uint64       `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
-	JoinRequests    uint32       `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
-	Numbers         uint32       `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
-	HasReceipts     bool         `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
-	ClientTimeouts  bool         `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"` // a client has extended how long the lobby survives without connected members
-	ClosedFinal     bool         `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`          // only the backend can reopen the room; ignored while it is open
-	HadFinal        bool         `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                   // the room has had a final ban, mute or closure
-	ReservedUntil   int64        `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`    // an ended room keeps its ID at least until this time
-	Timer           int64        `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                         // the timer that the shard has stored: the earliest of all times in this row
-	MaintenanceAt   int64        `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`    // when to trim the log, or to update the next batch of conversation lists
-	ListCursor      string       `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`              // the lists of members from this ID on do not know yet that the room closed or opened
-	NextRound       *Round       `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                 // the planned push round
-	Round           *Round       `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                          // the push round in progress
-	RoundAt         int64        `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                      // when the last push round began
-	Deletions       []*Deletion  `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                 // the unfinished work of delete_all, in the order of its next steps
-	DeletionAt      int64        `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`            // when that continues
-	Imported        *Imported    `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`                                   // set if an import created the room
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	HasIndexes        bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"`                // the room may have rows of the kinds in IndexRanges
+	Search            *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                                           // absent if the room has no search index
+	Seal              uint64       `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`                                             // a checksum of the log's state, which adc6776 does not update; see CheckSeal
+	ReactorsChecked   uint32       `protobuf:"varint,202,opt,name=reactors_checked,json=reactorsChecked,proto3" json:"reactors_checked,omitempty"` // while indexing: the last Reactor row that was compared with its member
+	Members           uint32       `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
+	Owner             string       `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
+	LastJoin          uint64       `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
+	JoinRequests      uint32       `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
+	Numbers           uint32       `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
+	HasReceipts       bool         `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	ClientTimeouts    bool         `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"`            // a client has extended how long the lobby survives without connected members
+	ClosedFinal       bool         `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`                     // only the backend can reopen the room; ignored while it is open
+	HadFinal          bool         `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                              // the room has had a final ban, mute or closure
+	ReservedUntil     int64        `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`               // an ended room keeps its ID at least until this time
+	Timer             int64        `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                                    // the timer that the shard has stored: the earliest of all times in this row
+	MaintenanceAt     int64        `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`               // when to trim the log, or to update the next batch of conversation lists
+	ListCursor        string       `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`                         // the lists of members from this ID on do not know yet that the room closed or opened
+	ReopenedByBackend bool         `protobuf:"varint,41,opt,name=reopened_by_backend,json=reopenedByBackend,proto3" json:"reopened_by_backend,omitempty"` // with list_cursor: quotas do not apply to those lists
+	NextRound         *Round       `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                            // the planned push round
+	Round             *Round       `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                                     // the push round in progress
+	RoundAt           int64        `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                                 // when the last push round began
+	Deletions         []*Deletion  `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                            // the unfinished work of delete_all, in the order of its next steps
+	DeletionAt        int64        `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`                       // when that continues
+	Imported          *Imported    `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`                                              // set if an import created the room
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Head) Reset() {
@@ -436,6 +437,13 @@ func (x *Head) GetListCursor() string {
 		return x.ListCursor
 	}
 	return ""
+}
+
+func (x *Head) GetReopenedByBackend() bool {
+	if x != nil {
+		return x.ReopenedByBackend
+	}
+	return false
 }
 
 func (x *Head) GetNextRound() *Round {
@@ -1999,6 +2007,7 @@ type Message struct {
 	AddedBy       string         `protobuf:"bytes,40,opt,name=added_by,json=addedBy,proto3" json:"added_by,omitempty"`                    // with member: the user whose command made this user a member, if it just did
 	ByBackend     bool           `protobuf:"varint,41,opt,name=by_backend,json=byBackend,proto3" json:"by_backend,omitempty"`             // with member: the backend sent that command
 	Created       Creation       `protobuf:"varint,42,opt,name=created,proto3,enum=muster.chat.Creation" json:"created,omitempty"`        // with member: the user created the room
+	Reopened      bool           `protobuf:"varint,43,opt,name=reopened,proto3" json:"reopened,omitempty"`                                // with member: the room was closed until now, and the user stays a member in any case
 	UnlessBlocked bool           `protobuf:"varint,70,opt,name=unless_blocked,json=unlessBlocked,proto3" json:"unless_blocked,omitempty"` // with member: do not add the room if the user has blocked the peer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2146,6 +2155,13 @@ func (x *Message) GetCreated() Creation {
 	return Creation_NOT_CREATED
 }
 
+func (x *Message) GetReopened() bool {
+	if x != nil {
+		return x.Reopened
+	}
+	return false
+}
+
 func (x *Message) GetUnlessBlocked() bool {
 	if x != nil {
 		return x.UnlessBlocked
@@ -2256,7 +2272,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\xe2\v\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\x92\f\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
@@ -2304,7 +2320,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x05timer\x18\x14 \x01(\x03R\x05timer\x12%\n" +
 	"\x0emaintenance_at\x18\x0f \x01(\x03R\rmaintenanceAt\x12\x1f\n" +
 	"\vlist_cursor\x18\x13 \x01(\tR\n" +
-	"listCursor\x121\n" +
+	"listCursor\x12.\n" +
+	"\x13reopened_by_backend\x18) \x01(\bR\x11reopenedByBackend\x121\n" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
@@ -2456,7 +2473,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x06edited\x18\xe1\x01 \x03(\x04R\x06edited\x12\x1e\n" +
 	"\n" +
 	"correct_at\x18\xe2\x01 \x01(\x03R\tcorrectAt\x12$\n" +
-	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\"\xe7\x03\n" +
+	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\"\x83\x04\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +
@@ -2472,7 +2489,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\badded_by\x18( \x01(\tR\aaddedBy\x12\x1d\n" +
 	"\n" +
 	"by_backend\x18) \x01(\bR\tbyBackend\x12/\n" +
-	"\acreated\x18* \x01(\x0e2\x15.muster.chat.CreationR\acreated\x12%\n" +
+	"\acreated\x18* \x01(\x0e2\x15.muster.chat.CreationR\acreated\x12\x1a\n" +
+	"\breopened\x18+ \x01(\bR\breopened\x12%\n" +
 	"\x0eunless_blocked\x18F \x01(\bR\runlessBlockedB\x06\n" +
 	"\x04what\"\\\n" +
 	"\tScheduled\x125\n" +
