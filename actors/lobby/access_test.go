@@ -45,6 +45,21 @@ func TestLineWaitsForLockAndBackfill(t *testing.T) {
 	h.is("in_game/started ann*+ cat")
 }
 
+func TestSilencedHostCannotChangeServerData(t *testing.T) {
+	for _, silence := range []string{
+		`"room.mute":{"users":["ann"],"until":9007199254740991}`, `"room.set":{"settings":{"closed":true}}`,
+	} {
+		h := newHall(t, `"countdown_ms":0,"server":"owner"`)
+		h.does("ann", `"lobby.start":{}`)
+		h.does("ann", `"lobby.server":{"address":"here","data":{"map":1}}`)
+		h.does("", silence)
+		h.gets(core.Denied, "ann", `"lobby.server":{"data":{"map":2}}`)
+		h.does("ann", `"lobby.server":{"data":{"map":1}}`)
+		h.does("", `"lobby.server":{"data":{"map":3}}`)
+		h.does("ann", `"lobby.server":{"end":true}`)
+	}
+}
+
 func TestGameIsForItsPlayers(t *testing.T) {
 	h := newHall(t, `"countdown_ms":0,"server":"none"`)
 	h.does("bob", `"room.join":{"type":"spectator"}`)

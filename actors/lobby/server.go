@@ -3,6 +3,8 @@ package lobby
 import (
 	"slices"
 
+	"muster/actors/chat"
+	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
@@ -12,7 +14,8 @@ import (
 const launchNoticeMs = 120_000
 
 func init() {
-	register((*wire.Command).GetLobbyServer, (*step).handleServer, ownerOnly)
+	register((*wire.Command).GetLobbyServer, (*step).handleServer, ownerOnly,
+		ifServerDataChanges(chat.NotMuted), ifServerDataChanges(chat.NotClosed))
 	register((*wire.Command).GetLobbyToken, (*step).handleToken)
 }
 
@@ -57,6 +60,18 @@ func allowedForServer(c *wire.Command, ownsLobby bool) bool {
 		return ownsLobby
 	}
 	return false
+}
+
+// ifServerDataChanges returns a chat.Rule that applies only to a lobby.server with new data, which is content that all
+// players receive. The rest of that command keeps a game running.
+func ifServerDataChanges(rule chat.Rule) chat.Rule {
+	return func(s *chat.Step, me *schema.Member) kernel.Reply {
+		data := s.In.Command.GetLobbyServer().GetData()
+		if data == "" || data == s.Extension().(*step).seats().ServerData() {
+			return kernel.Reply{}
+		}
+		return rule(s, me)
+	}
 }
 
 // handleServer applies an update from the game server. Without a launch webhook, the owner sends it.

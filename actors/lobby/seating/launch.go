@@ -117,6 +117,9 @@ func (s *Step) leaseEnds() int64 {
 
 func (s *Step) serverDeadline() int64 { return core.Earlier(s.nextHookCall(), s.leaseEnds()) }
 
+// ServerData returns the data of the current launch, as JSON.
+func (s *Step) ServerData() string { return s.shown().Data }
+
 // ApplyServerUpdate applies a lobby.server command.
 func (s *Step) ApplyServerUpdate(m *wire.LobbyServer) kernel.Reply {
 	shown := s.shown()
