@@ -3,7 +3,10 @@ package shard
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
+	"maps"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -155,6 +158,14 @@ func (oc *Outcomes) newestOfHour(id kernel.ClientID) []byte {
 		oc.newest[row.Hour(id)] = newest
 	}
 	return newest
+}
+
+// ForgetUser drops the details of the rejections that may name a user. Their codes remain.
+func (oc *Outcomes) ForgetUser(id string) {
+	quoted, _ := json.Marshal(id) // cannot fail for a string
+	maps.DeleteFunc(oc.details, func(_ uint64, r kernel.Reply) bool {
+		return strings.Contains(r.Message, id) || strings.Contains(r.Data, string(quoted))
+	})
 }
 
 // dropCaches frees what can be read again or is only useful for a short time.

@@ -118,6 +118,7 @@ func (h *Host) Record(p *shard.Proposal, user core.Key, messages, own bool, now 
 		t = h.extend(user, now.UnixMilli(), messages)
 	}
 	t.Guest = nil
+	h.shard.Storage.Outcomes.ForgetUser(user.User)
 	if h.store(p, erasure.HashOf(user), t); own {
 		record := h.ReadRecord(user)
 		record.At, record.MessagesAt = max(record.At, t.At), max(record.MessagesAt, t.MessagesAt)
