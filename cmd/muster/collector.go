@@ -21,7 +21,7 @@ const calmSeconds = 15
 
 // rateStep keeps a short burst from getting the extra memory. Objects that survive it, such as new connections, would
 // be scattered over pages that can then not be returned.
-const rateStep = 2 << 20
+const rateStep = 4 << 20
 
 // allocationRate is the sustained rate of allocation, in bytes per second. It rises by at most rateStep a second.
 type allocationRate struct {
@@ -33,6 +33,11 @@ func (r *allocationRate) addSecond(bytes uint64) {
 	copy(r.recent[1:], r.recent[:])
 	r.recent[0] = min(bytes, r.sustained+rateStep)
 	r.sustained = slices.Max(r.recent[:])
+}
+
+// including returns the rate with the bytes of the current second, so that a burst gets its first step at once.
+func (r *allocationRate) including(bytes uint64) uint64 {
+	return min(max(bytes, r.sustained), r.sustained+rateStep)
 }
 
 // collectorPacer sets the garbage collector's percentage after each collection, and once a second.
@@ -80,7 +85,7 @@ func (p collectorPacer) run(ctx context.Context) {
 			allocation.addSecond(heap[1].Value.Uint64() - allocated)
 			allocated = heap[1].Value.Uint64()
 		}
-		rate := float64(allocation.sustained)
+		rate := float64(allocation.including(heap[1].Value.Uint64() - allocated))
 		live := int64(heap[0].Value.Uint64())
 		percent := p.percentFor(live, rate)
 		if percent != current { // setting it stops the world

@@ -128,13 +128,16 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 func TestAllocationRateIgnoresShortBursts(t *testing.T) {
 	var r allocationRate
 	for _, c := range []struct{ seconds, mib, want uint64 }{
-		{2, 100, 4}, {9, 15, 15}, {calmSeconds - 1, 0, 15}, {1, 0, 0},
+		{2, 100, 8}, {9, 15, 15}, {calmSeconds - 1, 0, 15}, {1, 0, 0},
 	} {
 		for range c.seconds {
 			r.addSecond(c.mib << 20)
 		}
 		if r.sustained != c.want<<20 {
 			t.Errorf("%+v: got %d MiB a second", c, r.sustained>>20)
+		}
+		if calm, burst := r.including(0), r.including(100<<20); calm != r.sustained || burst != calm+rateStep {
+			t.Errorf("%+v: the next second starts with %d if calm and %d in a burst", c, calm, burst)
 		}
 	}
 }
