@@ -19,14 +19,16 @@ import (
 // the operation in routes.go, so that only huma reports invalid input.
 
 const (
-	sendRoute       = "POST /v1/rooms/{room}/messages"
+	sendPath        = "/v1/rooms/{room}/messages"
+	sendRoute       = "POST " + sendPath
 	maxPlainSend    = 2 * wire.MaxBody
 	bodyReadTimeout = 5 * time.Second // as in huma
 )
 
 // servePlainSend answers a request for sendRoute, or returns false and leaves it readable.
 func servePlainSend(a *API, w http.ResponseWriter, r *http.Request) bool {
-	room := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/v1/rooms/"), "/messages")
+	before, after, _ := strings.Cut(sendPath, "{room}")
+	room := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, before), after)
 	user, named := strings.CutPrefix(r.URL.RawQuery, "user=")
 	plainQuery := r.URL.RawQuery == "" || named && !strings.ContainsAny(user, "&;%+") && a.badUser(user) == nil
 	if !plainQuery || !wire.ValidRoom(room) || r.ContentLength <= 0 || r.ContentLength > maxPlainSend {
