@@ -168,7 +168,9 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
 	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
-	if cfg.Transport != nil { // a single node has no packets to save
+	if cfg.Transport == nil { // a single node has no packets to save
+		e.window.load.MinRate = busyWritesAlone
+	} else {
 		e.window.saturated = cfg.Saturated
 	}
 	host.HoldBack(!e.sure)

@@ -10,6 +10,9 @@ const (
 	busyWrites  = 250  // per second, from which the loop works in windows
 	busyRun     = 1000 // writes at that rate before it does; more than one account can cause in a burst
 	maxDeferred = 64   // writes; a larger batch would save little more
+
+	// busyWritesAlone replaces busyWrites on a single node. It saves only syncs, which cost little below this rate.
+	busyWritesAlone = 750
 )
 
 // When the processors are saturated, writes queue anyway, and larger batches are what shortens the queue. The rate then
