@@ -79,10 +79,11 @@ type generator struct {
 // healthy cluster, while an edge node is killed, and while a core node is killed.
 func (p *population) measure(shares int) error {
 	d := p.cluster.r.duration(20 * time.Second)
+	idle := p.cluster.r.duration(pingInterval) // the same for both measurements, whose difference is small
 	for _, edge := range p.cluster.edges {
 		yieldToCoreNodes(edge.pid)
 	}
-	empty, err := p.idleUsage(d)
+	empty, err := p.idleUsage(idle)
 	if err != nil {
 		return err
 	}
@@ -91,7 +92,7 @@ func (p *population) measure(shares int) error {
 		return err
 	}
 	p.res.set("connects_per_s", float64(p.users)/time.Since(begin).Seconds())
-	full, err := p.idleUsage(p.cluster.r.duration(pingInterval))
+	full, err := p.idleUsage(idle)
 	if err != nil {
 		return err
 	}
