@@ -282,7 +282,7 @@ func TestExpensiveCommandsAreChargedToTheirUser(t *testing.T) {
 			w.backend(`"room.create":{"room":"game:%d","settings":{"lobby":{"listed":true,"empty_ms":3600000}},`+
 				`"document":{"public":{"a":[%s1]}}}`, i, strings.Repeat("0,", 900))
 		}
-		w.backend(`"room.create":{"room":"team:big","members":["reader"]}`)
+		w.backend(`"room.create":{"room":"team:big","members":["reader","writer"]}`)
 		for range 20 {
 			w.backend(`"send":{"room":"team:big",$id,"body":"%016000d"}`, 0)
 		}
@@ -292,6 +292,7 @@ func TestExpensiveCommandsAreChargedToTheirUser(t *testing.T) {
 		for name, command := range map[string]string{
 			"lister": `"lobby.list":{` + query + `}`,
 			"joiner": `"room.join":{$id,"quick":{` + query + `}}`,
+			"writer": `"send":{"room":"team:big",$id,"body":"` + strings.Repeat(" ", 16000) + `"}`,
 			"adder":  `"room.add":{"room":"team:none","users":` + userList("u", 1000) + `}`,
 			"reader": `"histories":{"rooms":[` + strings.Repeat(`{"room":"team:big"},`, 49) + `{"room":"team:big"}]}`,
 		} {

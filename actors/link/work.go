@@ -10,6 +10,7 @@ const (
 	WorkPerLookup    = 25   // the presence of one user
 	WorkPerRow       = 1    // a row that is read, and each KiB of it
 	WorkPerReplyKiB  = 16   // encoding and writing
+	WorkPerInputKiB  = 50   // of a command: decoding, copying, storing and relaying
 	WorkPerJSONKiB   = 60   // parsing JSON into values, as for a merge patch
 	WorkPerFilterKiB = 1000 // the values of lobby filters, which several nodes parse and index
 )

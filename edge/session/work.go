@@ -1,6 +1,8 @@
 package session
 
 import (
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/conn"
@@ -26,7 +28,7 @@ func admitWork(s *conn.Socket, c *wire.Command) bool {
 	case hasLargeReply(c) && (s.Congested() || userOf(s.User).largeReplies >= maxLargeReplies):
 		s.Reject(c.Id, wire.CodeBusy.Error("earlier large replies have not been read yet", request.RetryDelay))
 	default:
-		s.ChargeWork(request.Work(c))
+		s.ChargeWork(request.Work(c) + link.WorkPerInputKiB*proto.Size(c)>>10)
 		return true
 	}
 	return false
