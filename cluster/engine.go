@@ -169,7 +169,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 	}
 	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
 	if cfg.Transport == nil { // a single node has no packets to save
-		e.window.load.MinRate = busyWritesAlone
+		e.window.load.MinRate, e.window.load.MinRun = busyWritesAlone, 0
 	} else {
 		e.window.saturated = cfg.Saturated
 	}

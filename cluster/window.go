@@ -11,7 +11,8 @@ const (
 	busyRun     = 1000 // writes at that rate before it does; more than one account can cause in a burst
 	maxDeferred = 64   // writes; a larger batch would save little more
 
-	// busyWritesAlone replaces busyWrites on a single node. It saves only syncs, which cost little below this rate.
+	// busyWritesAlone replaces busyWrites and busyRun on a single node. There, windows save only syncs, which cost
+	// little below this rate. One account cannot keep it up.
 	busyWritesAlone = 750
 )
 

@@ -59,13 +59,16 @@ func TestWritesShareSyncsOnlyUnderSteadyLoad(t *testing.T) {
 
 // One account that sends large messages at its full rate causes over 200 writes a second.
 func TestSingleNodeBatchesFromAHigherRate(t *testing.T) {
-	for perSecond, wantDelay := range map[int]bool{500: false, 1000: true} {
+	for _, load := range []struct {
+		perSecond, writes int
+		wantDelay         bool
+	}{{500, 1500, false}, {1000, 950, true}} {
 		synctest.Test(t, func(t *testing.T) {
 			c := newCluster(t, 1, 1, 1, func(cfg *EngineConfig) { cfg.Window = 10 * time.Millisecond }).start()
 			node := c.leader(0)
 			var all sync.WaitGroup
 			var delayed atomic.Bool
-			for i := range 3 * perSecond {
+			for i := range load.writes {
 				all.Go(func() {
 					began := time.Now()
 					if err := node.put(0, fmt.Sprint(i), "v"); err != nil {
@@ -73,10 +76,10 @@ func TestSingleNodeBatchesFromAHigherRate(t *testing.T) {
 					}
 					delayed.CompareAndSwap(false, time.Since(began) > 0)
 				})
-				time.Sleep(time.Second / time.Duration(perSecond))
+				time.Sleep(time.Second / time.Duration(load.perSecond))
 			}
-			if all.Wait(); delayed.Load() != wantDelay {
-				t.Errorf("at %d writes a second, delayed is %v", perSecond, delayed.Load())
+			if all.Wait(); delayed.Load() != load.wantDelay {
+				t.Errorf("at %d writes a second, delayed is %v", load.perSecond, delayed.Load())
 			}
 		})
 	}
