@@ -168,8 +168,8 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
 	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
-	if cfg.Transport == nil { // a single node has no packets to save
-		e.window.load.MinRate, e.window.load.MinRun = busyWritesAlone, 0
+	if cfg.Transport == nil {
+		e.window.useSingleNodeLimits()
 	} else {
 		e.window.saturated = cfg.Saturated
 	}

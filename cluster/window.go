@@ -10,10 +10,13 @@ const (
 	busyWrites  = 250  // per second, from which the loop works in windows
 	busyRun     = 1000 // writes at that rate before it does; more than one account can cause in a burst
 	maxDeferred = 64   // writes; a larger batch would save little more
+)
 
-	// busyWritesAlone replaces busyWrites and busyRun on a single node. There, windows save only syncs, which cost
-	// little below this rate. One account cannot keep it up.
-	busyWritesAlone = 750
+// On a single node, windows save only syncs, which cost little at low rates. A write does not wait for other nodes, so
+// it can wait longer for its sync.
+const (
+	singleNodeWrites  = 750 // replaces busyWrites and busyRun; more than one account can keep up
+	singleNodeStretch = 2   // of the window, if it then still holds fewer than maxDeferred writes
 )
 
 // When the processors are saturated, writes queue anyway, and larger batches are what shortens the queue. The rate then
@@ -37,7 +40,9 @@ type window struct {
 	bulk   func() uint64 // counts writes that one command causes by the hundred, which must not slow everybody down
 
 	overload  batching.Detector
-	saturated func() bool // nil if windows never stretch
+	saturated func() bool // nil if saturation never stretches windows
+
+	singleNode bool
 
 	writes        int64     // proposals and received entries so far
 	turnAt        time.Time // the inbox is not taken before this; zero without steady load
@@ -67,6 +72,10 @@ func newWindow(length time.Duration, bulk func() uint64) window {
 	}
 }
 
+func (w *window) useSingleNodeLimits() {
+	w.singleNode, w.load = true, batching.Detector{MinRate: singleNodeWrites}
+}
+
 // limits returns the length of windows and the most writes that wait for a phase, or zeros without steady load.
 func (w *window) limits(now time.Time) (length time.Duration, writes int64) {
 	if w.length == 0 {
@@ -76,6 +85,8 @@ func (w *window) limits(now time.Time) (length time.Duration, writes int64) {
 	switch steady := w.load.Steady(now, inputs); {
 	case w.saturated != nil && w.overload.Steady(now, inputs) && w.saturated():
 		return overloadStretch * w.length, overloadMaxDeferred
+	case steady && w.singleNode && w.load.Rate()*singleNodeStretch*w.length.Seconds() < maxDeferred:
+		return singleNodeStretch * w.length, maxDeferred
 	case steady:
 		return w.length, maxDeferred
 	}

@@ -85,6 +85,21 @@ func TestSingleNodeBatchesFromAHigherRate(t *testing.T) {
 	}
 }
 
+func TestSingleNodeStretchesWindowsThatWouldNotFillABatch(t *testing.T) {
+	const length = 10 * time.Millisecond
+	for perSecond, want := range map[time.Duration]time.Duration{1000: 2 * length, 4000: length} {
+		w, now := newWindow(length, nil), time.Now()
+		w.useSingleNodeLimits()
+		for range 2 * perSecond {
+			w.writes, now = w.writes+1, now.Add(time.Second/perSecond)
+			w.beginTurn(now)
+		}
+		if got, _ := w.limits(now); got != want {
+			t.Errorf("%d writes a second: windows of %v, want %v", perSecond, got, want)
+		}
+	}
+}
+
 func TestBulkWritesDoNotStartWindows(t *testing.T) {
 	for _, isBulk := range []bool{false, true} {
 		var bulk uint64

@@ -56,6 +56,9 @@ func (d *Detector) Steady(now time.Time, inputs int64) bool {
 	return d.credit > 0
 }
 
+// Rate returns the inputs per second in the last complete period.
+func (d *Detector) Rate() float64 { return d.rate }
+
 // fullCredit covers the random variation of a low rate, and Gap at a high one.
 func (d *Detector) fullCredit() float64 {
 	return max(minCredit, d.rate*cmp.Or(d.Gap, 50*time.Millisecond).Seconds())
