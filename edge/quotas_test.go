@@ -318,6 +318,25 @@ func TestExpensiveCommandsAreChargedToTheirUser(t *testing.T) {
 	})
 }
 
+// A quota limits what a user creates, but not how often a room is created and then removed for exceeding it.
+func TestUndoneCommandsAreCharged(t *testing.T) {
+	withQuotas(t, conversations.Quotas{CreatedRooms: 1}, func(t *testing.T, w *world) {
+		eve := user(w, "eve")
+		eve.asks(greetAnn)
+		for i := range 100 {
+			time.Sleep(time.Second / 20) // within the limit on commands
+			greeting := commandOf(t, fmt.Sprintf(`"send":{"user":"u%d",$id,"body":1}`, i))
+			if err := eve.reply(eve.send(greeting)).GetError(); err.GetName() != "LIMIT_EXCEEDED" {
+				if i < 50 || !strings.Contains(err.GetMessage(), "too expensive") {
+					t.Fatalf("message %d: %v", i, err)
+				}
+				return
+			}
+		}
+		t.Error("the user was never limited")
+	})
+}
+
 // The command that clears a rule is tiny, but it notifies everybody whom the rule has named.
 func TestClearingLargeRuleIsCharged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -15,5 +15,9 @@ const (
 	WorkPerFilterKiB = 1000 // the values of lobby filters, which several nodes parse and index
 )
 
+// WorkPerUndo is charged for a command that a quota rejects after it was stored. It exceeds the processor time, because
+// storing and undoing take several syncs, and no quota limits how often that happens.
+const WorkPerUndo = 10_000
+
 // Work returns what the request that a message answers has cost its shard.
 func (d *Down) Work() int { return int(d.GetActed().GetWork() + d.GetAnswer().GetWork()) }

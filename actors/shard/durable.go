@@ -264,6 +264,9 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 		s.hasWaiters = true
 	} else {
 		work := s.Storage.work - workBefore + out.Work + link.WorkPerTransfer*(len(out.Messages)+out.LaterMessages)
+		if step.In.Resumed && out.Reply.Code == core.Limit { // another actor has rejected what the first run stored
+			work += link.WorkPerUndo
+		}
 		r.Reply = commandReply(step.Cause.GetAct(), &out.Reply, work)
 	}
 	if k.spec.Finish != nil {
