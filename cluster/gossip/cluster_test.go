@@ -65,6 +65,23 @@ func TestJoinLoopInAnyOrder(t *testing.T) {
 	})
 }
 
+// After all core nodes have restarted, they know no edge node, and wait only 3 s for its announcement.
+func TestJoinLoopFindsARestartedMemberQuickly(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		w := newWire()
+		edge, core := start(t, w.plug("10.0.0.1"), member(1, "edge")), start(t, w.plug("10.0.0.2"), member(2, "core"))
+		loop(t, edge, core.port.addr())
+		for outage := 20 * time.Second; outage < 30*time.Second; outage += time.Second {
+			within(t, 1500*time.Millisecond, "the edge node finds the core node", sees(edge, "core", "edge"))
+			core.Close()
+			time.Sleep(outage)
+			again := core.cfg.Self
+			again.Incarnation += uint64(time.Second)
+			core = start(t, w.replug(core.port), again)
+		}
+	})
+}
+
 func TestJoinFails(t *testing.T) {
 	bubble(t, func(t *testing.T) {
 		p := start(t, newWire().plug("10.0.0.1"), member(1, "a"))

@@ -36,8 +36,8 @@
 // # Healing
 //
 // memberlist forgets the dead after 30 s, and a partition that lasts longer would be for ever. JoinLoop therefore never ends: it
-// tries, at most every 5 s, each address of the join list that no live member has, and the addresses of the
-// members lost in the last 24 h.
+// tries, every 5 s, each address of the join list that no live member has, and the addresses of the
+// members lost in the last 24 h. For ten minutes after a loss, it tries every second.
 //
 // # Sizes
 //

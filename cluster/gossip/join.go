@@ -21,6 +21,13 @@ const (
 	lostPerTurn = 3
 )
 
+// Restarted core nodes know no edge node, and show its users as gone unless it finds them within seconds. A member that
+// was lost less than recentLoss ago is therefore contacted more often.
+const (
+	lostRetry  = time.Second
+	recentLoss = 10 * time.Minute
+)
+
 // Join exchanges all that is known with each of addrs (host:port, or a host at this node's own port) and returns
 // how many addresses answered. It fails if none did.
 func (g *Gossip) Join(addrs []string) (n int, err error) {
@@ -35,7 +42,8 @@ func (g *Gossip) Join(addrs []string) (n int, err error) {
 }
 
 // JoinLoop keeps this node in touch until ctx ends or the node leaves or closes: it contacts each of addrs that no live member has,
-// and members that were lost, at first after 0.5 s, later each 5 s. addrs is asked each time, and may name this node too.
+// and members that were lost, at first after 0.5 s, later each 5 s, and each second after a recent loss.
+// addrs is asked each time, and may name this node too.
 func (g *Gossip) JoinLoop(ctx context.Context, addrs func() []string) {
 	wait := firstRetry
 	for {
@@ -48,18 +56,34 @@ func (g *Gossip) JoinLoop(ctx context.Context, addrs func() []string) {
 				g.log.say(slog.LevelWarn, "alone", "no node in the join list responds", "error", err)
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-g.stop:
-			return
-		case <-time.After(wait*3/4 + rand.N(wait/2)):
-		}
-		if g.hasLeft() {
+		if !g.awaitRetry(ctx, wait*3/4+rand.N(wait/2)) || g.hasLeft() {
 			return
 		}
 		wait = min(wait*2, lastRetry)
 	}
+}
+
+// awaitRetry waits for d, or less after a recent loss. It returns false if ctx ends or the node closes.
+func (g *Gossip) awaitRetry(ctx context.Context, d time.Duration) bool {
+	for ; d > 0; d -= lostRetry {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-g.stop:
+			return false
+		case <-time.After(min(d, lostRetry)):
+		}
+		if g.hasRecentLoss() {
+			break
+		}
+	}
+	return true
+}
+
+func (g *Gossip) hasRecentLoss() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.table.lost(time.Now(), recentLoss)) > 0
 }
 
 func (g *Gossip) hasLeft() bool {
@@ -80,7 +104,7 @@ func (g *Gossip) missing(ctx context.Context, addrs []string) ([]string, error) 
 	defer cancel()
 	targets, err := g.resolve(ctx, addrs)
 	g.mu.Lock()
-	lost := g.table.lost(time.Now())
+	lost := g.table.lost(time.Now(), goneKept)
 	alive := map[string]bool{}
 	for _, m := range g.table.shown {
 		alive[m.Gossip] = true

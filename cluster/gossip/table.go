@@ -181,15 +181,15 @@ func (t *table) status(p process) Status {
 	return Unknown
 }
 
-// lost is where members were that died within goneKept and whose address nobody has taken.
-func (t *table) lost(now time.Time) []string {
+// lost is where members were that died within maxAge and whose address nobody has taken.
+func (t *table) lost(now time.Time, maxAge time.Duration) []string {
 	taken := map[string]bool{}
 	for _, m := range t.shown {
 		taken[m.Gossip] = true
 	}
 	var out []string
 	for _, g := range t.gone {
-		if !g.left && now.Sub(g.at) < goneKept && !taken[g.Gossip] {
+		if !g.left && now.Sub(g.at) < maxAge && !taken[g.Gossip] {
 			taken[g.Gossip] = true
 			out = append(out, g.Gossip)
 		}

@@ -145,10 +145,10 @@ func TestGoneIsBounded(t *testing.T) {
 	if len(tab.gone) != maxGone {
 		t.Errorf("%d kept", len(tab.gone))
 	}
-	if n := len(tab.lost(now)); n != maxGone/2 {
+	if n := len(tab.lost(now, goneKept)); n != maxGone/2 {
 		t.Errorf("%d to be tried again", n)
 	}
-	if n := len(tab.lost(now.Add(goneKept))); n != 0 {
+	if n := len(tab.lost(now.Add(goneKept), goneKept)); n != 0 {
 		t.Errorf("%d to be tried again after a day", n)
 	}
 }
