@@ -41,7 +41,7 @@ func (e *testEdge) replied(call uint64) *wire.Reply {
 	e.t.Helper()
 	synctest.Wait()
 	d := e.answer(call)
-	if d.GetActed().GetCode() != link.Code_OK {
+	if d == nil || d.GetActed().GetCode() != link.Code_OK {
 		e.t.Fatalf("call %d: %v", call, d)
 	}
 	return d.GetActed().GetReply()

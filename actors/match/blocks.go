@@ -18,9 +18,14 @@ import (
 // maxBlocks bounds the list of one user. The users whom they have blocked come first.
 const maxBlocks = 10_000
 
-// HasTicket reports whether the rows of a seats actor include a ticket.
-func HasTicket(rows core.Rows) bool {
-	return slices.ContainsFunc(holdsOf(rows), func(h hold) bool { return h.Ticket != nil })
+// TicketPools returns the pools in which a user has a ticket, given the rows of their seats actor.
+func TicketPools(rows core.Rows) (pools []string) {
+	for _, h := range holdsOf(rows) {
+		if h.Ticket != nil {
+			pools = append(pools, h.holder)
+		}
+	}
+	return pools
 }
 
 // hashBlocks returns Blocks.hashes for the user.

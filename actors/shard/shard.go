@@ -251,6 +251,7 @@ func (s *Shard) everySecond(now time.Time) {
 		s.stayAwake(now)
 	}
 	s.transfers.releaseLateReplies(now)
+	s.transfers.expireAwaiting(now)
 	if s.hasWaiters {
 		s.hasWaiters = false
 		for _, k := range s.durables {

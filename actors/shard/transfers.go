@@ -27,6 +27,8 @@ type transfers struct {
 	held  []*HeldReply
 	due   time.Time // when urgent transfers are checked next; zero if there are none
 
+	awaiting []*awaitingReply
+
 	floors map[uint32]row.Floor // by source, as stored
 	heard  map[uint32]row.Floor // higher floors that are not stored yet
 }
@@ -46,12 +48,13 @@ type Transfer struct {
 	Content  *row.Transfer
 	Held     *HeldReply // the reply that waits for the outcome; may be nil
 
-	seq    uint64
-	target uint32 // shard
-	urgent bool
-	fanOut bool
-	next   time.Time // when it is sent again
-	wait   time.Duration
+	seq       uint64
+	target    uint32 // shard
+	urgent    bool
+	fanOut    bool
+	committed bool      // it is on its line
+	next      time.Time // when it is sent again
+	wait      time.Duration
 }
 
 const (
@@ -108,6 +111,9 @@ func (ts *transfers) abandon(s *Shard) {
 			s.out.sendEvenIfCut(Sender(h.Command), unknownOutcome(h.Reply))
 		}
 	}
+	for _, a := range ts.awaiting {
+		s.out.sendEvenIfCut(a.to, unknownOutcome(a.reply))
+	}
 	s.Stats.Transfers.Add(-int64(len(ts.open)))
 	*ts = transfers{}
 }
@@ -132,7 +138,7 @@ func (ts *transfers) add(t *Transfer) {
 func (ts *transfers) appendToLine(t *Transfer) bool {
 	l := t.line()
 	queued := append(ts.lines[l], t)
-	ts.lines[l] = queued
+	ts.lines[l], t.committed = queued, true
 	return len(queued) == 1
 }
 
@@ -228,6 +234,7 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 			h.send(s, h.Reply)
 		}
 	}
+	ts.awaiting = slices.DeleteFunc(ts.awaiting, ts.sendIfDelivered)
 	if queued = queued[1:]; len(queued) == 0 {
 		delete(ts.lines, l)
 		return

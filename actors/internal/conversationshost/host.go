@@ -39,6 +39,7 @@ func Register(s *shard.Shard, quotas *conversations.Quotas, users *presencehost.
 	})
 	s.On.Query.Add(h.answerQuery)
 	users.On.Record.Add(h.forwardBlock)
+	users.On.BlockHops.Add(blockHops)
 	users.On.Erased.Add(h.eraseFromRooms)
 	users.Erasures().On.GuestExpired.Add(func(p *shard.Proposal, k core.Key, now time.Time) {
 		h.eraseFromIndex(p, k, false, now)
@@ -160,6 +161,15 @@ func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, no
 	}
 }
 
+// blockHops returns the hop that forwardBlock uses.
+func blockHops(k core.Key, others []string) []shard.Hop {
+	rooms := make([]core.Actor, len(others))
+	for i, other := range others {
+		rooms[i] = roomActor(k.App, wire.DirectRoom(k.User, other))
+	}
+	return []shard.Hop{{From: List(k), To: rooms}}
+}
+
 // eraseFromRooms erases a user from all rooms that refer to them.
 func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now time.Time) {
 	erased := &schema.Message{What: &schema.Message_Erased{Erased: true}, Bodies: messages}
@@ -173,5 +183,9 @@ func (h *host) eraseFromRooms(p *shard.Proposal, k core.Key, messages bool, now 
 }
 
 func sendToRoom(p *shard.Proposal, user core.Key, room string, m *schema.Message, now time.Time) {
-	p.AddMessage(List(user), core.Actor{Kind: chat.RoomKind, Key: core.Key{App: user.App, User: room}}, m, now)
+	p.AddMessage(List(user), roomActor(user.App, room), m, now)
+}
+
+func roomActor(app, room string) core.Actor {
+	return core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
 }

@@ -89,6 +89,7 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	s.On.Stop.Add(func() { cfg.Stats.queues[s.ID].Store(nil) })
 	s.On.Query.Add(h.answerPools)
 	users.On.Record.Add(h.forwardBlocks)
+	users.On.BlockHops.Add(h.blockHops)
 	users.On.Attached.Add(h.forwardAttributes)
 	users.On.Erased.Add(h.eraseSeats)
 }
@@ -146,10 +147,23 @@ func (h *host) forwardBlocks(p *shard.Proposal, k core.Key, r presence.Record, n
 	if _, ok := r.(presence.RelationSet); !ok || len(h.cfg.Pools) == 0 || h.lastRelation == (relationChange{p, k}) {
 		return
 	}
-	if h.lastRelation = (relationChange{p, k}); match.HasTicket(h.seats.Rows(k)) {
+	if h.lastRelation = (relationChange{p, k}); len(match.TicketPools(h.seats.Rows(k))) > 0 {
 		changed := &seating.Message{What: &seating.Message_BlocksChanged{BlocksChanged: true}}
 		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), changed, now)
 	}
+}
+
+// blockHops returns the hops from forwardBlocks to the queues in which the user has a ticket.
+func (h *host) blockHops(k core.Key, _ []string) []shard.Hop {
+	if len(h.cfg.Pools) == 0 {
+		return nil
+	}
+	var queues []core.Actor
+	for _, pool := range match.TicketPools(h.seats.Rows(k)) {
+		queues = append(queues, h.queues.Actor(core.Key{App: k.App, User: pool}))
+	}
+	seats := h.seats.Actor(k)
+	return []shard.Hop{{From: conversationshost.List(k), To: []core.Actor{seats}}, {From: seats, To: queues}}
 }
 
 // forwardAttributes passes the attributes in a session's token to the user's seats actor.

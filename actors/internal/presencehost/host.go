@@ -45,6 +45,9 @@ type Hooks struct {
 	Erased shard.Hook[func(p *shard.Proposal, k core.Key, messages bool, now time.Time)]
 	// Record sees each of a user's records as it is added to a proposal.
 	Record shard.Hook[func(p *shard.Proposal, k core.Key, r presence.Record, now time.Time)]
+	// BlockHops returns the hops by which a user's block or unblock of others reaches a feature's actors that enforce
+	// it. The command succeeds only after that.
+	BlockHops shard.Hook[func(k core.Key, others []string) []shard.Hop]
 	// Stepped follows each step. lessActive is true if the step has lowered User.ActiveUntil.
 	Stepped shard.Hook[func(k core.Key, lessActive bool, records []presence.Record, now time.Time)]
 	// Attached follows the step in which a session has connected or refreshed its token.

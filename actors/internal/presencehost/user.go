@@ -2,6 +2,7 @@ package presencehost
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"muster/actors/kernel"
@@ -124,6 +125,13 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 			acted.Work = uint32(p.TransferWork())
 		}
 	}
+	if others := blockTargets(in); len(others) > 0 && out.Reply.Code == presence.OK {
+		var hops []shard.Hop
+		for _, f := range h.On.BlockHops {
+			hops = append(hops, f(u.Key, others)...)
+		}
+		h.shard.AwaitDelivery(&r.Result, hops, now)
+	}
 	if act := cause.GetAct(); out.Reply.AwaitsTransfers {
 		// A push reports it if a contact or a block is undone later. Nothing does for these two.
 		p.HoldReply(&r.Result, cause, act.GetNotifyWhen() != nil || act.GetDevice() != nil, now)
@@ -141,6 +149,21 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 			f(u.Key, session, now)
 		}
 	}
+}
+
+// blockTargets returns the users whom an input blocks or unblocks.
+func blockTargets(in presence.Input) (users []string) {
+	switch in := in.(type) {
+	case presence.SetRelations:
+		return slices.Concat(in.Block, in.Unblock)
+	case presence.Import:
+		for _, r := range in.Rows {
+			if r.Relation&presence.RelationBlocked != 0 && !in.Check {
+				users = append(users, r.User)
+			}
+		}
+	}
+	return users
 }
 
 // isReport reports whether an input states a fact instead of requesting a write. Such an input is applied even while
