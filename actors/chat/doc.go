@@ -35,6 +35,7 @@
 //	react.go, stream.go         reactions; streamed messages
 //	cast.go, files.go           transient data; attachments
 //	members.go                  how membership changes
+//	listeners.go                pushes that a later join has overtaken
 //	join.go, moderate.go        the commands that change it
 //	settings.go, document/      settings and the document
 //	catalog/                    how a room appears in a list of rooms

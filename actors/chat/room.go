@@ -31,7 +31,8 @@ type Room struct {
 	receipts receipts.Tracker
 	idle     kernel.IdleTimer
 
-	positions positionCache // emptied by every step
+	positions    positionCache // emptied by every step
+	listenerJoin uint64        // the offset of the latest join that AddListener has seen
 
 	rejectedAt int64 // in a direct room: when a conversation list last refused to take it back, in Unix ms
 	idsBefore  int64 // all recorded client IDs are older than this, in Unix ms; 0 if unknown

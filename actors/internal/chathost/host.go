@@ -32,6 +32,8 @@ type Config struct {
 // Room is what the host needs from a room's state machine.
 type Room interface {
 	Admits(now time.Time, user string, rows core.Rows) bool
+	AddListener(user string, rows core.Rows)
+	PrecedesListener(p *wire.Push) bool
 	ShowsTyping(now time.Time, user string, rows core.Rows) bool
 	Conversation(user string, rows core.Rows) *wire.Conversation
 	Lists(user string, rows core.Rows) bool
@@ -68,9 +70,7 @@ func New(s *shard.Shard, cfg *Config, occupancy *occupancyhost.Host) *Host {
 	s.On.Announce.Add(h.applyAnnouncement)
 	s.On.Announced.Add(h.dropUnannounced)
 	s.On.Edge.Add(h.applyEdgeChange)
-	occupancy.On.Admits = func(k core.Key, user string, now time.Time) bool {
-		return h.Peek(k).(Room).Admits(now, user, h.rooms.Rows(k))
-	}
+	occupancy.On.Admits = h.admit
 	occupancy.On.ShowsTyping = func(k core.Key, user string, now time.Time) bool {
 		return h.Peek(k).(Room).ShowsTyping(now, user, h.rooms.Rows(k))
 	}
@@ -110,6 +110,18 @@ func (h *Host) peek(k core.Key, sub *subscription) kernel.Actor {
 		sub.cached = room
 	}
 	return room
+}
+
+// admit reports whether a user may be in a room. If so, the room's unpublished steps must expect them as a listener.
+func (h *Host) admit(k core.Key, user string, now time.Time) bool {
+	rows := h.rooms.Rows(k)
+	if !h.Peek(k).(Room).Admits(now, user, rows) {
+		return false
+	}
+	if room, active := h.rooms.Active(k).(Room); active {
+		room.AddListener(user, rows)
+	}
+	return true
 }
 
 // Shown returns those of some sorted users whom a viewer can see in a room, and whether they may see its occupants.

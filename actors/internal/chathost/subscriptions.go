@@ -167,7 +167,11 @@ func (h *Host) Publish(k core.Key, pushes []*link.RoomSaid, effects *chat.Effect
 			}
 		}
 	}
+	room, active := h.rooms.Active(k).(Room)
 	for _, m := range pushes {
+		if active && m.User == "" && room.PrecedesListener(m.Push) {
+			m = &link.RoomSaid{App: k.App, Room: k.User, Withheld: true}
+		}
 		for _, e := range edges {
 			h.shard.Send(e, &link.Down{Body: &link.Down_Said{Said: m}})
 		}
