@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"strings"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
@@ -54,6 +55,9 @@ func (w guardedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File
 		// When Pebble replaces its manifest, it syncs the directory only after it has created the marker that names
 		// the new one. A power loss in between could keep the marker and lose the manifest.
 		err = syncDir(w.FS, w.PathDir(name))
+	}
+	if err == nil && category == compactionWrites {
+		f = &compactionFile{File: f, pacer: &w.s.pacer, resumed: time.Now()}
 	}
 	return w.file(f, err, "creating a file")
 }

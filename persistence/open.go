@@ -463,6 +463,7 @@ func (s *Store) loadReplicas() (err error) {
 // method may run or be called again. After a failure it may leave the directory locked.
 func (s *Store) Close() error {
 	s.closing.Store(true)
+	defer s.pacer.hurry()()
 	s.stopMaintenance()
 	s.ballast.mu.Lock()
 	defer s.ballast.mu.Unlock()

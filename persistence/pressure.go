@@ -51,8 +51,10 @@ func (p *pressure) options(o *pebble.Options) {
 
 // Behind says that the disk does not keep up with what is written, and whether so far that Pebble holds writes up soon.
 // It may have to wait for the disk. One goroutine at a time may ask.
+// It also adjusts the pace of compactions, so a store that serves commands must be asked regularly.
 func (s *Store) Behind() (behind, far bool) {
 	m := s.db.Metrics()
+	s.pacer.adjust(m, time.Now())
 	// not their number: small ones wait for others
 	over, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable)
 	p := &s.pressure
@@ -69,6 +71,7 @@ func (s *Store) Behind() (behind, far bool) {
 // awaitCompactions has a snapshot wait while level 0 is deep. Each one adds to that, however small it is, and cancels
 // the compactions that it overlaps: a row of them would put the store behind, and have commands refused.
 func (s *Store) awaitCompactions() {
+	defer s.pacer.hurry()()
 	end := time.Now().Add(snapshotYields)
 	for s.db.Metrics().Levels[0].Sublevels >= earlyHelp && time.Now().Before(end) {
 		time.Sleep(10 * time.Millisecond)

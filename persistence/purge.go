@@ -113,6 +113,7 @@ func (p *purger) purge(ctx context.Context, paced bool) error {
 	}
 	s.purging.Store(true)
 	defer s.purging.Store(false)
+	defer s.pacer.hurry()()
 	if err := p.dropLogs(ctx); err != nil {
 		return fmt.Errorf("truncating the Raft logs: %w", err)
 	}

@@ -19,7 +19,7 @@ const (
 
 	maxReclaimCost    = 8 // garbage stays below about an eighth of the tables
 	maxReclaimCostLow = 64
-	reclaimRest       = 4 // after a compaction that freed little, pause for so many times its duration
+	reclaimRest       = 4 // after an unpaced compaction that freed little, pause for so many times its duration
 )
 
 // reclaimer returns the space of deleted data to the file system. Pebble compacts only when new writes fill its
@@ -143,15 +143,23 @@ func (r *reclaimer) reclaim(ctx context.Context) error {
 			return nil
 		}
 		begun := time.Now()
-		if err := r.s.db.Compact(ctx, run.from, run.to, false); err != nil {
+		if err := r.compact(ctx, run); err != nil {
 			return err
 		}
 		r.compactions.Add(1)
 		r.staleLogs = true
-		if _, low := r.s.FreeSpace(); !low && run.bytes < rs.size()/3 {
+		if _, low := r.s.FreeSpace(); !low && run.bytes < rs.size()/3 && r.s.pacer.pauseAfter(minWork) == 0 {
 			sleep(ctx, reclaimRest*time.Since(begun))
 		}
 	}
+}
+
+// compact compacts the range of some garbage, at full speed if the disk is low on space.
+func (r *reclaimer) compact(ctx context.Context, run garbage) error {
+	if _, low := r.s.FreeSpace(); low {
+		defer r.s.pacer.hurry()()
+	}
+	return r.s.db.Compact(ctx, run.from, run.to, false)
 }
 
 // plan returns the regions to compact next and their garbage, which it forgets. It merges the other garbage, so that

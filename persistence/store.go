@@ -56,6 +56,7 @@ type Store struct {
 	stuck   atomic.Bool // a failure left Pebble in the middle of something: it cannot be closed
 	closing atomic.Bool
 	purging atomic.Bool
+	pacer   compactionPacer
 
 	mu   sync.Mutex // one Write at a time; guards mark
 	mark syncMark
