@@ -138,6 +138,13 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestStartingNodeIsNotCalledForeign(t *testing.T) {
+	a, b := startNode(t, 1), startNode(t, 2, func(cfg *Config) { cfg.Cluster = "" })
+	b.SetPeers([]Peer{a.self})
+	a.SetPeers([]Peer{b.self})
+	eventually(t, "logged why", func() bool { return b.logged("node n2 has not joined its cluster yet") })
+}
+
 func TestListenRefuses(t *testing.T) {
 	open, err := net.Listen("tcp", "0.0.0.0:0")
 	if err != nil {

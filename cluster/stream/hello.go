@@ -87,6 +87,13 @@ func (n *Net) agree(h hello) (uint8, error) {
 
 // foreign says that two nodes are not of one cluster.
 func (n *Net) foreign(h hello) error {
+	if h.cluster == "" || n.cluster() == "" {
+		starting := n.cfg.Self.Name
+		if h.cluster == "" {
+			starting = h.self.Name
+		}
+		return fmt.Errorf("node %s has not joined its cluster yet, which is normal while it starts", starting)
+	}
 	return fmt.Errorf("node %s belongs to cluster %q, but node %s belongs to cluster %q",
 		h.self.Name, h.cluster, n.cfg.Self.Name, n.cluster())
 }
