@@ -61,6 +61,7 @@ const (
 type scheduledMessage struct {
 	room           *room
 	clientID, body string
+	failed         bool // its time has passed, so any change sends it again
 }
 
 func isOpen(m *message) bool { return m.open }
@@ -88,7 +89,7 @@ func generateSend(t *turn, m *room) object {
 
 func messageSent(r *run, s *step) {
 	if s.args.has("due") {
-		waiting := &scheduledMessage{s.room, s.args.str("client_id"), s.args.str("body")}
+		waiting := &scheduledMessage{room: s.room, clientID: s.args.str("client_id"), body: s.args.str("body")}
 		s.user.scheduled = append(s.user.scheduled, waiting)
 		r.reveal(s.args, erasedWith(s.user, onlyUser(s.user, "access/scheduled")))
 		if got := r.readScheduled(s.user, waiting); got.str("send.body") != waiting.body {
@@ -233,7 +234,7 @@ func scheduleChanged(r *run, s *step) {
 	}
 	var entry object
 	listed := r.readScheduled(s.user, waiting)
-	if s.args.has("due") {
+	if s.args.has("due") || waiting.failed && !s.args.flag("cancel") {
 		// On its way to the room and back, the message is in neither place.
 		r.await("the scheduled message to be posted or to fail", func() bool {
 			latest := r.callAPI(0, "", "history", object{"room": s.room.id, "limit": 10})
@@ -245,7 +246,7 @@ func scheduleChanged(r *run, s *step) {
 		!gone && listed.str("send.body") != waiting.body {
 		r.violate("truth/scheduled", "the list of scheduled messages has %s", encode(listed))
 	}
-	if listed != nil {
+	if waiting.failed = listed.has("failed"); listed != nil {
 		return
 	}
 	s.user.scheduled = slices.DeleteFunc(s.user.scheduled, func(m *scheduledMessage) bool { return m == waiting })
