@@ -40,7 +40,8 @@ func TestOccupantsHearNothingFromBeforeTheirJoin(t *testing.T) {
 					d.hold(false)
 					e.replied(e.orders("", room, send("welcome")))
 					heard := func(text string) bool {
-						return slices.ContainsFunc(e.entries, func(m *wire.RoomMessage) bool { return m.Body == `"`+text+`"` })
+						body := `"` + text + `"`
+						return slices.ContainsFunc(e.entries, func(m *wire.RoomMessage) bool { return m.Body == body })
 					}
 					if heard("secret") != wantSecret || !heard("welcome") {
 						e.t.Errorf("Bob's edge node received %v", e.entries)

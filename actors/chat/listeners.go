@@ -21,5 +21,6 @@ func (r *Room) AddListener(user string, rows core.Rows) {
 // PrecedesListener reports whether a push has an entry or a chunk from before a listener joined.
 func (r *Room) PrecedesListener(p *wire.Push) bool {
 	entries, chunks := p.GetMessages(), p.GetAppend()
-	return len(entries) > 0 && entries[0].Offset < r.listenerJoin || len(chunks) > 0 && chunks[0].Offset < r.listenerJoin
+	return len(entries) > 0 && entries[0].Offset < r.listenerJoin ||
+		len(chunks) > 0 && chunks[0].Offset < r.listenerJoin
 }
