@@ -24,6 +24,7 @@ type changes struct {
 	ranges  []garbage // not measured yet
 	samples []sample
 	keys    int // from which the samples were drawn
+	bytes   int // of all batches
 }
 
 type sample struct {
@@ -33,6 +34,7 @@ type sample struct {
 
 // record adds the changes of a batch.
 func (c *changes) record(b *pebble.Batch) {
+	c.bytes += b.Len()
 	for r := b.Reader(); ; {
 		kind, key, value, ok, _ := r.Next() // an error is for the commit to report
 		switch {
@@ -59,7 +61,10 @@ func (c *changes) offer(key []byte, size int) {
 
 // measure estimates the garbage that the changes have left in the tables. It underestimates point changes that have
 // been flushed since, which happens only under a load at which Pebble compacts often anyway.
-func (c *changes) measure(db *pebble.DB) (found []garbage, err error) {
+//
+// If more than busyBytes were written, it leaves out single entries of Raft logs. These are deleted soon after they are
+// flushed, so Pebble's next compaction drops them, and the estimate would outlive the garbage.
+func (c *changes) measure(db *pebble.DB, busyBytes int) (found []garbage, err error) {
 	for _, g := range c.ranges {
 		all, err := db.EstimateDiskUsage(g.from, g.to)
 		edge, edgeErr := db.EstimateDiskUsage(g.from, g.from) // even an empty range touches a block in each level
@@ -75,7 +80,7 @@ func (c *changes) measure(db *pebble.DB) (found []garbage, err error) {
 		return nil, err
 	}
 	for _, s := range c.samples {
-		if !tables.SeekPrefixGE(s.key) {
+		if c.bytes > busyBytes && s.key[groupPrefix] == partLog || !tables.SeekPrefixGE(s.key) {
 			continue
 		}
 		old := tables.LazyValue()

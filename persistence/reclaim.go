@@ -89,7 +89,7 @@ func (r *reclaimer) measure() error {
 	if len(r.damaged()) > 0 {
 		return nil // reading a damaged table would fail the store
 	}
-	found, err := c.measure(r.s.db)
+	found, err := c.measure(r.s.db, int(r.s.o.Memtable/64))
 	r.add(found)
 	return err
 }

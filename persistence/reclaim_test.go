@@ -190,6 +190,24 @@ func TestReclaimUnderSteadyTrimming(t *testing.T) {
 	})
 }
 
+// A busy Raft log leaves garbage in every flushed table, which Pebble's own compactions drop.
+func TestNoReclaimForABusyRaftLog(t *testing.T) {
+	maintained(t, func(h *history) {
+		const step = 16
+		for last := uint64(step); last <= 2*roomLength; last += step {
+			h.set(1, "room", int(last), int(last+step), h.noise)
+			h.write(Update{
+				Group: 1, Entries: entries(last-step+1, last, 1, string(h.noise())),
+				State: &State{Replica: 1, Applied: last, Truncated: last - step}, Truncate: last - step,
+			})
+			h.pass(measureEvery)
+		}
+		if n := h.Reclaims(); n > 0 {
+			t.Errorf("%d compactions, although no row was deleted", n)
+		}
+	})
+}
+
 func TestReclaimOnALowDisk(t *testing.T) {
 	maintained(t, func(h *history) {
 		h.set(1, "room", 0, 2*roomLength, h.noise)
