@@ -36,7 +36,7 @@
 //	chunk_cache.go               which rows have changed since the last backup
 //	mark.go, copies.go           how far the last sync reached, here and elsewhere
 //	space.go, pressure.go        a disk that is full, or behind
-//	pacing.go                    spreading compactions over time
+//	levels.go, pacing.go         the shape of the LSM tree; spreading compactions over time
 //	maintain.go, scrub.go        background work; the verification of all checksums
 //	garbage.go, reclaim.go       how much space deleted data takes; compactions that free it
 //	reclaim_plan.go              which compactions are worth their cost

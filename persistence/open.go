@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/google/uuid"
 )
@@ -316,10 +315,7 @@ func (s *Store) pebbleOptions() *pebble.Options {
 		},
 	}
 	s.pressure.options(o)
-	for i := range o.Levels {
-		o.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
-		o.Levels[i].IndexBlockSize = 256 << 10 // one level of index: a Get reads one block less
-	}
+	configureLevels(o)
 	return o
 }
 

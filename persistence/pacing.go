@@ -25,7 +25,7 @@ type compactionPacer struct {
 }
 
 const (
-	minShare = 1.0 / 3 // enough for most loads, so that the pace rarely changes
+	minShare = 1.0 / 6 // enough for most loads, so that the pace rarely changes
 
 	// How long the share takes to double or halve.
 	slowGrowth = 20 * time.Second

@@ -92,7 +92,7 @@ func TestPacedCompactionsKeepUp(t *testing.T) {
 		depth, unpaced := 0.0, 0
 		for i := range 6000 {
 			m.WAL.BytesIn++
-			m.Levels[0].Sublevels, m.Compact.NumInProgress = int32(depth), min(int64(depth/2), 1)
+			m.Levels[0].Sublevels, m.Compact.NumInProgress = int32(depth), min(int64(depth/3), 1)
 			p.adjust(&m, time.Unix(0, 0).Add(time.Duration(i)*tick))
 			speed := float64(m.Compact.NumInProgress) * minWork.Seconds() / (minWork + p.pauseAfter(minWork)).Seconds()
 			if depth += (1 - speed/need) * tick.Seconds() / 2; depth >= fewOverlaps+1 {

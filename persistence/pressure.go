@@ -13,12 +13,12 @@ import (
 // behind: their leaders refuse what is new by then, if their own disks are no better.
 const (
 	stopMemtables = 4  // Pebble holds writes up from so many full ones on
-	stopOverlaps  = 20 // and from so many files over each other in level 0: each makes reads slower
+	stopOverlaps  = 22 // and from so many files over each other in level 0: each makes reads slower
 	manyMemtables = 3
-	manyOverlaps  = 8
-	fewOverlaps   = 6 // with which the store is not behind any more
-	farOverlaps   = 12
-	earlyHelp     = 4 // a second compaction runs from so many on
+	manyOverlaps  = 10
+	fewOverlaps   = 8 // with which the store is not behind any more
+	farOverlaps   = 14
+	earlyHelp     = 6 // a second compaction runs from so many on
 
 	snapshotYields = time.Second // at most: under steady load a replica must still catch up
 )
