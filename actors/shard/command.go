@@ -83,7 +83,7 @@ func decodeCommand(act *link.Act, in *kernel.Input) bool {
 		in.Digest = Digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
 	default:
 		if idempotent = len(act.Id) > 0; idempotent {
-			in.Digest = Digest(string((&wire.Command{Method: m}).AppendJSON(nil)))
+			in.Digest = Digest(string((&wire.Command{Method: m}).AppendJSON(make([]byte, 0, 128))))
 		}
 	}
 	// The digest is of the original, so a retry is the same message whatever the moderation hook returns for it.

@@ -2,7 +2,6 @@ package seating
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -33,8 +32,11 @@ func (s *Step) capacity() int {
 // vacancies maps each seat type to its free seats. The empty key has the total, excluding spectators.
 type vacancies map[string]int
 
-func (s *Step) vacancies() vacancies {
-	v := vacancies{"": s.capacity(), wire.Spectator: defaultSpectators}
+// vacancies is small enough to be inlined, which keeps the map on the caller's stack.
+func (s *Step) vacancies() vacancies { return s.countVacancies(vacancies{}) }
+
+func (s *Step) countVacancies(v vacancies) vacancies {
+	v[""], v[wire.Spectator] = s.capacity(), defaultSpectators
 	if s.Settings.Spectators != nil {
 		v[wire.Spectator] = int(*s.Settings.Spectators)
 	}
@@ -64,14 +66,14 @@ func (v vacancies) of(seatType string) int {
 	return min(v[seatType], v[""])
 }
 
-// overbooked returns a type that has more seats given than it has capacity, if there is one.
-func (v vacancies) overbooked() (string, bool) {
-	for _, seatType := range slices.Sorted(maps.Keys(v)) {
-		if v[seatType] < 0 {
-			return seatType, true
+// overbooked returns the first type by name that has more seats given than it has capacity, if there is one.
+func (v vacancies) overbooked() (first string, found bool) {
+	for seatType, free := range v {
+		if free < 0 && (!found || seatType < first) {
+			first, found = seatType, true
 		}
 	}
-	return "", false
+	return first, found
 }
 
 // Overbooked reports whether more seats are given than exist, which must never happen.
@@ -195,6 +197,9 @@ func (s *Step) placeWants(wants []Want) kernel.Reply {
 
 // MoveSeats changes the seat types of distinct users: of all of them, or of none.
 func (s *Step) MoveSeats(wants []Want) kernel.Reply {
+	if len(wants) == 0 {
+		return kernel.Reply{}
+	}
 	for _, w := range wants {
 		if s.seats[w.User] == nil {
 			return kernel.Reject(core.NotMember, "%s has no seat in the lobby", w.User)

@@ -81,7 +81,7 @@ func parse(text string) (*value, error) {
 func decode(d *jx.Decoder) (v *value, err error) {
 	switch v = (&value{kind: d.Next()}); v.kind {
 	case jx.Object:
-		v = newObject()
+		v.fields = map[string]*value{}
 		err = d.Obj(func(d *jx.Decoder, key string) error {
 			field, err := decode(d)
 			v.set(key, field)
