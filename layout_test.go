@@ -203,6 +203,7 @@ var rules = map[string]rule{
 		module:     []string{"actors/chat/search/query", "actors/link", "clients/wire", "edge/hooks", "edge/request"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
+	"edge/tlsconn": {module: []string{"node/nonblock"}},
 	"edge/conn": {
 		module: []string{
 			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "node/batching", "node/nonblock",
@@ -317,6 +318,7 @@ var generic = map[string][]string{
 	"edge/hub": {
 		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "edge/workers", "node/batching",
 		"node/cputime", "node/nonblock",
+		"edge/tlsconn",
 	},
 }
 

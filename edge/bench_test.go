@@ -103,7 +103,7 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// TLS conns have no descriptor to write to: they are read and written by goroutines, to the same effect.
+// A tls.Conn of a foreign HTTP server has no descriptor: it is read and written by goroutines, to the same effect.
 func TestTLS(t *testing.T) {
 	r := newRig(t)
 	srv := httptest.NewTLSServer(r.edge.Handler())

@@ -93,22 +93,36 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	if err := n.openPorts(ctx); err != nil {
 		return err
 	}
-	clients := n.quotas.Clients.Guard(n.listen)
-	if n.certificate == nil && n.cfg.edge() {
-		f := listen.NewFront(clients, wire.Path, proxies.Handler(n.edge.Handler()), n.log)
-		clients = f.Rest()
-		n.serving.Go(f.Serve)
+	clients, err := n.startFront(proxies)
+	if err != nil {
+		return err
 	}
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { front.ServeHTTP(w, api.PlainPath(r)) })
-	n.serve(ctx, proxies.Handler(n.withFiles(plain)), n.quotas.Clients, clients, n.certificate)
+	n.serve(ctx, proxies.Handler(n.withFiles(plain)), n.quotas.Clients, clients)
 	n.serving.Go(func() { n.actions.Run(ctx) })
 	calls := n.withFiles(console.Beside(n.calls))
 	if n.cfg.Pprof {
 		calls = withPprof(calls, apiKeys)
 	}
 	backends := n.quotas.API.Guard(nonblock.Listener{Listener: n.apiListen})
-	n.serve(ctx, proxies.Handler(calls), n.quotas.API, backends, nil)
+	n.serve(ctx, proxies.Handler(calls), n.quotas.API, backends)
 	return nil
+}
+
+// startFront accepts the connections of clients. It returns the listener of those that are for the HTTP server.
+func (n *Node) startFront(proxies listen.Proxies) (net.Listener, error) {
+	sockets := http.NotFoundHandler()
+	if n.cfg.edge() {
+		sockets = proxies.Handler(n.edge.Handler())
+	}
+	f := listen.NewFront(n.quotas.Clients.Guard(n.listen), wire.Path, sockets, n.log)
+	if n.certificate != nil {
+		if err := f.UseTLS(n.certificate); err != nil {
+			return nil, err
+		}
+	}
+	n.serving.Go(f.Serve)
+	return f.Rest(), nil
 }
 
 func (n *Node) loadCertificate(ctx context.Context) (err error) {
@@ -123,11 +137,11 @@ func (n *Node) loadCertificate(ctx context.Context) (err error) {
 }
 
 // serve answers requests until ctx ends; those under way have a second then.
-func (n *Node) serve(ctx context.Context, h http.Handler, q *listen.Quota, ln net.Listener, cert *listen.Certificate) {
+func (n *Node) serve(ctx context.Context, h http.Handler, q *listen.Quota, ln net.Listener) {
 	srv := listen.NewServer(h, n.log)
 	srv.ConnState = q.ConnState
 	n.serving.Go(func() {
-		if err := listen.Serve(ctx, srv, ln, cert, time.Second); err != nil {
+		if err := listen.Serve(ctx, srv, ln, time.Second); err != nil {
 			n.fail(err, false)
 		}
 	})

@@ -84,7 +84,12 @@ func (s *Socket) startReading() {
 	}
 	srv.wheel.schedule(s, s.connectDeadline())
 	if s.Is(polled) {
+		t := s.nc.TLS()
+		early := t != nil && t.Ready(false) // the poller does not report what TLS has already taken from the kernel
 		if ok, err := srv.poller.Add(&s.nc, s); ok && err == nil {
+			if early {
+				s.Readable(false)
+			}
 			return
 		}
 	}
@@ -121,6 +126,9 @@ func (h *hijacker) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 
 // limitSendBuffer bounds the kernel memory used by a client that does not read.
 func (srv *Server) limitSendBuffer(nc net.Conn) {
+	if wrapped, ok := nc.(interface{ NetConn() net.Conn }); ok {
+		nc = wrapped.NetConn()
+	}
 	if t, ok := nc.(*net.TCPConn); ok {
 		t.SetWriteBuffer(srv.cfg.SendBuffer)
 	}

@@ -5,6 +5,7 @@
 // goroutine reads until the kernel's buffer is empty. All writes go through the socket's sequencer. Server frames are
 // not masked, so one encoding serves every recipient, and it is written straight to the descriptor without blocking. A
 // writing goroutine exists only while the kernel's buffer is full. One timer wheel serves the deadlines of all sockets.
+// The same holds with TLS, for connections of package tlsconn.
 //
 // Times called "clock ms" are milliseconds since the server started, as returned by [Server.Now].
 //

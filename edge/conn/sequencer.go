@@ -25,7 +25,7 @@ const (
 type sequencer struct {
 	mu      sync.Mutex
 	owner   *Socket
-	raw     syscall.RawConn // nil if the connection supports only blocking writes
+	raw     syscall.RawConn // nil unless frames go straight to a descriptor
 	queue   [][]byte        // the first frame may be partly written
 	waiting uint64          // a bit for each hub to wake when the queue is empty
 	fullAt  int64           // clock ms at which the queue reached its limit; 0 while it is below
@@ -66,13 +66,10 @@ func (q *sequencer) direct() bool { return !q.paused && !q.writing && len(q.queu
 
 func (q *sequencer) writeLocked(b []byte, shared bool, now int64) outcome {
 	if q.direct() {
-		n := 0
-		if q.raw != nil {
-			var err error
-			if n, err = nonblock.WriteNow(q.raw, b); err != nil {
-				q.broken = true
-				return dropped
-			}
+		n, err := q.writeNow(b)
+		if err != nil {
+			q.broken = true
+			return dropped
 		}
 		q.sent.add(now)
 		if n == len(b) {
@@ -96,6 +93,26 @@ func (q *sequencer) writeLocked(b []byte, shared bool, now int64) outcome {
 		q.fullAt = max(now, 1)
 	}
 	return full
+}
+
+// writeNow writes what the connection takes without blocking. The rest must be the next thing written.
+func (q *sequencer) writeNow(b []byte) (int, error) {
+	if q.raw != nil {
+		return nonblock.WriteNow(q.raw, b)
+	}
+	if t := q.owner.nc.TLS(); t != nil {
+		return t.WriteNow(b)
+	}
+	return 0, nil
+}
+
+// writeAll waits until the connection has taken all frames.
+func (q *sequencer) writeAll(frames net.Buffers) error {
+	if t := q.owner.nc.TLS(); t != nil {
+		return t.WriteBuffers(frames)
+	}
+	_, err := frames.WriteTo(q.owner.nc.Conn)
+	return err
 }
 
 // exceeds reports whether the queue holds at least 1/part of its limit.
@@ -208,11 +225,11 @@ func (q *sequencer) drain() {
 			}
 			return
 		}
-		batch := net.Buffers(slices.Clone(q.queue[:n]))
+		batch := slices.Clone(q.queue[:n])
 		q.inFlight = n
 		q.mu.Unlock()
 
-		_, err := batch.WriteTo(q.owner.nc.Conn)
+		err := q.writeAll(batch)
 
 		q.mu.Lock()
 		q.inFlight = 0

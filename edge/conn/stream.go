@@ -91,9 +91,7 @@ func (srv *Server) OpenStream(w http.ResponseWriter, r *http.Request) *wire.Erro
 		srv.Sockets.count.Add(-1)
 		return wire.CodeNotAvailable.Error("streams need HTTP/1.1", 0)
 	}
-	if wrapped, ok := nc.(interface{ NetConn() net.Conn }); ok {
-		srv.limitSendBuffer(wrapped.NetConn())
-	}
+	srv.limitSendBuffer(nc)
 	t := &stream{Conn: nc, secret: rand.Text()}
 	s.nc.Conn = t
 	s.Pause() // until the response header is written

@@ -223,7 +223,12 @@ func TestServeTLS(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	served := make(chan error, 1)
 	hello := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, r.Proto) })
-	go func() { served <- Serve(ctx, NewServer(hello, quiet()), ln, c, time.Second) }()
+	front := NewFront(ln, "/ws", hello, quiet())
+	if err := front.UseTLS(c); err != nil {
+		t.Fatal(err)
+	}
+	go front.Serve()
+	go func() { served <- Serve(ctx, NewServer(hello, quiet()), front.Rest(), time.Second) }()
 
 	get := func(client *http.Client) string {
 		t.Helper()

@@ -15,19 +15,21 @@ import (
 	"sync"
 	"time"
 
+	"muster/edge/tlsconn"
 	"muster/edge/workers"
 )
 
 // Front accepts the clients' connections. What asks for the WebSocket path it parses
 // with net/http's parser but serves by itself: net/http's server would leave 8 KB of
 // buffers and a grown stack behind for every connection that is taken over. All else
-// goes to an ordinary HTTP server through rest. With TLS there is no front: beside its
-// handshake the difference is nothing.
+// goes to an ordinary HTTP server through rest. After UseTLS, the front also runs the
+// TLS handshakes of both kinds of connections.
 type Front struct {
 	ln     net.Listener
 	start  string       // of a request for the WebSocket path
 	socket http.Handler // of that path
 	rest   *passed
+	tls    *tlsconn.Server // nil without TLS
 	log    *slog.Logger
 	done   chan struct{}
 
@@ -53,6 +55,9 @@ func (f *Front) Rest() net.Listener { return f.rest }
 
 // Serve accepts until the front is closed, and waits for its workers. Other errors pass, such as having no more files to open.
 func (f *Front) Serve() {
+	if f.tls != nil {
+		defer f.tls.Close()
+	}
 	greeters := workers.New(f.greet)
 	defer greeters.Wait()
 	defer greeters.Close()
@@ -119,6 +124,20 @@ var heads = sync.Pool{New: func() any {
 
 // greet reads the head of the first request of a connection and decides who serves it.
 func (f *Front) greet(conn net.Conn) {
+	defer func() {
+		if p := recover(); p != nil {
+			f.log.Error("panic in a handshake", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+			conn.Close()
+		}
+	}()
+	if f.tls != nil {
+		secured := f.shakeHands(conn)
+		if secured == nil {
+			conn.Close()
+			return
+		}
+		conn = secured
+	}
 	h := heads.Get().(*head)
 	defer heads.Put(h)
 	n, end, mine := f.read(conn, h)
@@ -127,7 +146,7 @@ func (f *Front) greet(conn net.Conn) {
 		conn.Close()
 		return
 	case !mine:
-		f.rest.pass(&begun{Conn: conn, read: bytes.Clone(h.buf[:n])})
+		f.rest.pass(unread(conn, h.buf[:n]))
 		return
 	}
 	h.source.Reset(h.buf[:end])
@@ -193,16 +212,13 @@ func (f *Front) other(b []byte) bool {
 // upgrade lets the socket handler answer; early is what came after the request.
 func (f *Front) upgrade(conn net.Conn, r *http.Request, early []byte) {
 	r.RemoteAddr = conn.RemoteAddr().String()
+	if secured, ok := conn.(*tlsconn.Conn); ok {
+		r.TLS = new(secured.ConnectionState())
+	}
 	w := &answer{conn: conn, header: http.Header{}, early: early}
-	defer func() {
-		if p := recover(); p != nil {
-			f.log.Error("panic in a handshake", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-			conn.Close()
-		} else if !w.taken {
-			conn.Close()
-		}
-	}()
-	f.socket.ServeHTTP(w, r)
+	if f.socket.ServeHTTP(w, r); !w.taken {
+		conn.Close()
+	}
 }
 
 // answer is the ResponseWriter of a handshake. Unless the connection is taken over, it
@@ -285,6 +301,15 @@ func (p *passed) Close() error {
 
 // Addr implements net.Listener.
 func (p *passed) Addr() net.Addr { return p.front.ln.Addr() }
+
+// unread returns a connection that reads b again, and then the rest of conn.
+func unread(conn net.Conn, b []byte) net.Conn {
+	if secured, ok := conn.(*tlsconn.Conn); ok {
+		secured.Unread(b) // a wrapper would hide its TLS from net/http and from the poller
+		return secured
+	}
+	return &begun{Conn: conn, read: bytes.Clone(b)}
+}
 
 // begun is a connection of which something was read already.
 type begun struct {

@@ -3,7 +3,6 @@ package listen
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -56,12 +55,9 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 }
 
 // Serve runs srv until ctx is done, then lets requests end within grace and closes
-// what is left. A nil certificate serves plain HTTP. It returns nil after an orderly
+// what is left. It returns nil after an orderly
 // end, and the reason otherwise. Hijacked connections are not waited for.
-func Serve(ctx context.Context, srv *http.Server, ln net.Listener, cert *Certificate, grace time.Duration) error {
-	if cert != nil {
-		ln = tls.NewListener(ln, cert.Config())
-	}
+func Serve(ctx context.Context, srv *http.Server, ln net.Listener, grace time.Duration) error {
 	failed := make(chan error, 1)
 	go func() { failed <- srv.Serve(ln) }()
 	select {

@@ -68,7 +68,7 @@ func TestSlowClients(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		served := make(chan error, 1)
 		read := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
-		go func() { served <- Serve(ctx, NewServer(read, quiet()), l, nil, time.Second) }()
+		go func() { served <- Serve(ctx, NewServer(read, quiet()), l, time.Second) }()
 		drip := func(head, drop string) func(net.Conn) {
 			return func(c net.Conn) {
 				if _, err := io.WriteString(c, head); err != nil {
@@ -111,7 +111,7 @@ func TestIdleLongerThanBalancers(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		served := make(chan error, 1)
 		h := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
-		go func() { served <- Serve(ctx, NewServer(h, quiet()), l, nil, time.Second) }()
+		go func() { served <- Serve(ctx, NewServer(h, quiet()), l, time.Second) }()
 		c := l.dial()
 		answers := bufio.NewReader(c)
 		for range 3 {
@@ -146,7 +146,7 @@ func TestShutdown(t *testing.T) {
 			_, _ = io.WriteString(w, "done")
 		})
 		served := make(chan error, 1)
-		go func() { served <- Serve(ctx, NewServer(h, quiet()), l, nil, 5*time.Second) }()
+		go func() { served <- Serve(ctx, NewServer(h, quiet()), l, 5*time.Second) }()
 		ask := func(path string) <-chan string {
 			got := make(chan string, 1)
 			c := l.dial()
@@ -190,7 +190,7 @@ func TestOpen(t *testing.T) {
 	if _, err := Open(t.Context(), ln.Addr().String(), 0); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("the address is taken twice: %v", err)
 	}
-	err = Serve(t.Context(), NewServer(nil, nil), brokenListener{ln}, nil, time.Second)
+	err = Serve(t.Context(), NewServer(nil, nil), brokenListener{ln}, time.Second)
 	if err == nil {
 		t.Error("a listener that fails is not reported")
 	}

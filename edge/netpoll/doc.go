@@ -7,6 +7,9 @@
 // thread. Events are edge-triggered: after an event the owner reads until the kernel has
 // no more, which Conn.Drained tells, mostly without a further system call.
 //
-// Where there is no epoll, or a conn has no descriptor of its own (TLS, in-memory
-// pipes), Add says so and the owner reads in a goroutine as usual.
+// A connection of package tlsconn is watched through the descriptor below it. It counts as
+// readable only when it has plaintext or an error.
+//
+// Where there is no epoll, or a conn has no descriptor (in-memory pipes), Add says so and
+// the owner reads in a goroutine as usual.
 package netpoll

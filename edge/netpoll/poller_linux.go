@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"muster/edge/tlsconn"
 	"muster/node/nonblock"
 )
 
@@ -131,16 +132,19 @@ func (p *Poller) dispatch(events []syscall.EpollEvent) {
 	}
 }
 
-// rawConn is nil if c does not read straight from a descriptor.
+// rawConn is nil if no descriptor reports c's data.
 func rawConn(c net.Conn) syscall.RawConn {
 	if w, ok := c.(*Conn); ok {
 		c = w.Conn
 	}
+	if t, ok := c.(*tlsconn.Conn); ok {
+		c = t.NetConn()
+	}
 	return nonblock.Of(c)
 }
 
-// pending reports whether a read would return at once: with data, the end or an error.
-func (c *Conn) pending() bool {
+// peek reports whether a read of the descriptor would return at once: with data, the end or an error.
+func (c *Conn) peek() bool {
 	raw := rawConn(c)
 	if raw == nil {
 		return true

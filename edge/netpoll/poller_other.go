@@ -22,4 +22,4 @@ func (*Poller) Add(net.Conn, Handler) (bool, error) { return false, nil }
 // Remove does nothing.
 func (*Poller) Remove(net.Conn) {}
 
-func (*Conn) pending() bool { return true }
+func (*Conn) peek() bool { return true }

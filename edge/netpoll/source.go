@@ -4,6 +4,7 @@ import (
 	"net"
 	"sync/atomic"
 
+	"muster/edge/tlsconn"
 	"muster/node/nonblock"
 )
 
@@ -29,7 +30,27 @@ func (c *Conn) Read(b []byte) (n int, err error) {
 // It has to ask the kernel only after a read that got all it asked for, or when the peer
 // has ended: the end may have come in one event with the data before it, and raises no other. It
 // belongs to the goroutine that reads.
-func (c *Conn) Drained() bool { return !c.full && !c.ended.Load() || !c.pending() }
+func (c *Conn) Drained() bool {
+	if t := c.TLS(); t != nil {
+		return !t.Ready(c.ended.Load())
+	}
+	return !c.full && !c.ended.Load() || !c.peek()
+}
+
+// TLS returns the wrapped conn if its TLS ends here, and otherwise nil.
+func (c *Conn) TLS() *tlsconn.Conn {
+	t, _ := c.Conn.(*tlsconn.Conn)
+	return t
+}
+
+// readable reports whether to read after an event. The first event of a plain conn is trusted, which saves a system
+// call. With TLS the bytes may hold no plaintext, and finding out is the read that was due anyway.
+func (c *Conn) readable(first bool) bool {
+	if t := c.TLS(); t != nil {
+		return t.Ready(true)
+	}
+	return first || c.peek()
+}
 
 // End notes that the peer sends no more after what there is.
 func (c *Conn) End() { c.ended.Store(true) }
@@ -49,7 +70,7 @@ func (s *Source) Note() bool { return s.events.Add(1) == 1 }
 func (s *Source) Run(c *Conn, read func()) {
 	for first := true; ; first = false {
 		seen := s.events.Load()
-		if first || c.pending() {
+		if c.readable(first) {
 			read()
 		}
 		if s.events.CompareAndSwap(seen, 0) {

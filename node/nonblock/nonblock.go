@@ -21,16 +21,10 @@ func Of(c net.Conn) syscall.RawConn {
 }
 
 // Read waits for bytes, as a net.Conn does.
-func Read(raw syscall.RawConn, b []byte) (int, error) {
-	if len(b) == 0 {
-		return 0, nil
-	}
-	n, err := transfer(raw, b, false, true)
-	if n == 0 && err == nil {
-		err = io.EOF
-	}
-	return n, err
-}
+func Read(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, false, true) }
+
+// ReadNow reads what the kernel has, which may be nothing. At the end of the stream it returns io.EOF.
+func ReadNow(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, false, false) }
 
 // Write waits until all is written, as a net.Conn does.
 func Write(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, true, true) }
@@ -54,6 +48,9 @@ var calls = sync.Pool{New: func() any {
 }}
 
 func transfer(raw syscall.RawConn, b []byte, writes, waits bool) (n int, err error) {
+	if len(b) == 0 && !writes {
+		return 0, nil
+	}
 	c, op := calls.Get().(*call), "read"
 	defer calls.Put(c)
 	*c = call{b: b, writes: writes, waits: waits, run: c.run}
@@ -62,7 +59,9 @@ func transfer(raw syscall.RawConn, b []byte, writes, waits bool) (n int, err err
 	} else {
 		err = raw.Read(c.run)
 	}
-	if c.b = nil; c.err != nil {
+	if c.b = nil; c.err == io.EOF {
+		err = io.EOF
+	} else if c.err != nil {
 		err = &net.OpError{Op: op, Net: "tcp", Err: os.NewSyscallError(op, c.err)}
 	}
 	return c.n, err
@@ -76,6 +75,9 @@ func (c *call) try(fd uintptr) (done bool) {
 			return !c.waits
 		case err != nil:
 			c.err = err
+			return true
+		case n == 0 && !c.writes:
+			c.err = io.EOF
 			return true
 		default:
 			if c.n += n; c.n == len(c.b) || !c.writes || !c.waits {

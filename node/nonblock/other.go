@@ -14,6 +14,9 @@ func Of(net.Conn) syscall.RawConn { return nil }
 // Read is not supported.
 func Read(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
 
+// ReadNow is not supported.
+func ReadNow(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
+
 // Write is not supported.
 func Write(syscall.RawConn, []byte) (int, error) { return 0, errors.ErrUnsupported }
 
