@@ -73,6 +73,18 @@ func tcpPair(t testing.TB) (client, server net.Conn) {
 	return client, server
 }
 
+// unixPair returns connections whose writes have arrived when they return.
+func unixPair(t testing.TB) (client, server net.Conn) {
+	var conns []net.Conn
+	for _, fd := range must(syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)) {
+		file := os.NewFile(uintptr(fd), "socket")
+		conns = append(conns, must(net.FileConn(file)))
+		file.Close()
+	}
+	t.Cleanup(func() { conns[0].Close(); conns[1].Close() })
+	return conns[0], conns[1]
+}
+
 func shakeHands(t testing.TB, s *Server, near, far net.Conn, config *tls.Config) (*tls.Conn, *Conn) {
 	t.Helper()
 	config.InsecureSkipVerify = true
@@ -123,9 +135,10 @@ type sealer struct {
 	seq    uint64
 }
 
-func connectSealer(t *testing.T) (*tls.Conn, *Conn, *sealer) {
+func connectSealer(t *testing.T, pair func(testing.TB) (net.Conn, net.Conn)) (*tls.Conn, *Conn, *sealer) {
 	var keys strings.Builder
-	client, server := connect(t, &tls.Config{KeyLogWriter: &keys})
+	near, far := pair(t)
+	client, server := shakeHands(t, newServer(t), near, far, &tls.Config{KeyLogWriter: &keys})
 	if client.ConnectionState().CipherSuite != tls.TLS_AES_128_GCM_SHA256 {
 		t.Skip("this processor has no AES instructions")
 	}
@@ -179,7 +192,7 @@ func readReady(t *testing.T, c *Conn, size int) (text string) {
 }
 
 func TestSeveralRecordsInOneSegment(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, tcpPair)
 	for size := 1; size < 10; size++ {
 		deliver(t, client, server, s.data("a"), s.data("bcde"), s.data(""), s.keyUpdate(), s.data("fghijklm"))
 		if got := readReady(t, server, size); got != "abcdefghijklm" {
@@ -189,7 +202,7 @@ func TestSeveralRecordsInOneSegment(t *testing.T) {
 }
 
 func TestPartialRecord(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, tcpPair)
 	for cut := 1; cut < recordHeader+len("two")+17; cut++ {
 		one, two := s.data("one"), s.data("two")
 		deliver(t, client, server, one, two[:cut])
@@ -202,7 +215,7 @@ func TestPartialRecord(t *testing.T) {
 }
 
 func TestRecordsWithoutData(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, tcpPair)
 	deliver(t, client, server, s.data(""), s.keyUpdate())
 	if server.Ready(true) {
 		t.Fatal("ready without application data")
@@ -218,10 +231,9 @@ func TestRecordsWithoutData(t *testing.T) {
 
 // The poller reports the end of the stream only once, even if it follows a record without data.
 func TestEndAfterKeyUpdate(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, unixPair)
 	deliver(t, client, server, s.keyUpdate())
-	client.NetConn().(*net.TCPConn).CloseWrite()
-	eventually(t, "the end", func() bool { return server.Ready(true) })
+	client.NetConn().(*net.UnixConn).CloseWrite()
 	if got := readReady(t, server, 64); got != "|EOF" {
 		t.Errorf("read %q", got)
 	}
@@ -282,7 +294,7 @@ func blockWriter(t *testing.T, server *Conn) (all []byte, done <-chan error) {
 }
 
 func TestKeyUpdateWhileWriterIsBlocked(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, tcpPair)
 	all, done := blockWriter(t, server)
 	deliver(t, client, server, s.keyUpdate(), s.data("still heard"))
 	if got := readReady(t, server, 64); got != "still heard" {
@@ -295,7 +307,7 @@ func TestKeyUpdateWhileWriterIsBlocked(t *testing.T) {
 }
 
 func TestUnreadKeyUpdatesAreBounded(t *testing.T) {
-	client, server, s := connectSealer(t)
+	client, server, s := connectSealer(t, tcpPair)
 	_, done := blockWriter(t, server)
 	const answerSize = 27
 	for sent := 0; ; sent += 10 * answerSize {
