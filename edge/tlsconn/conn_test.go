@@ -309,16 +309,12 @@ func TestKeyUpdateWhileWriterIsBlocked(t *testing.T) {
 func TestUnreadKeyUpdatesAreBounded(t *testing.T) {
 	client, server, s := connectSealer(t, tcpPair)
 	_, done := blockWriter(t, server)
-	const answerSize = 27
-	for sent := 0; ; sent += 10 * answerSize {
-		if sent > 2*maxUnsent {
-			t.Fatalf("%d bytes of answers wait", sent)
+	must(server.out.write(make([]byte, maxUnsent-100))) // stands for thousands of earlier answers
+	for sent := 0; ; sent++ {
+		if sent > 10 {
+			t.Fatal("the answers are not bounded")
 		}
-		var records [][]byte
-		for range 10 {
-			records = append(records, s.keyUpdate())
-		}
-		deliver(t, client, server, append(records, s.data("x"))...)
+		deliver(t, client, server, s.keyUpdate(), s.data("x"))
 		if readReady(t, server, 64) != "x" {
 			break
 		}

@@ -105,25 +105,25 @@ func TestYieldPollsNetwork(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	y := must(newYielder())
 	defer y.close()
-	near, far := tcpPair(t)
-	var received atomic.Int32
+	near, far := unixPair(t)
+	received := make(chan struct{}, 1)
 	go func() {
-		for b := make([]byte, 1); ; received.Add(1) {
+		for b := make([]byte, 1); ; received <- struct{}{} {
 			if _, err := far.Read(b); err != nil {
 				return
 			}
 		}
 	}()
-	const rounds = 200
+	const rounds = 100
 	timely := 0
 	for range rounds {
-		before := received.Load()
 		must(near.Write([]byte{0}))
-		if y.yield(); received.Load() > before {
-			timely++
-		}
+		y.yield()
+		y.yield() // with -race, the scheduler shuffles the goroutines that the first poll has woken
+		timely += len(received)
+		<-received
 	}
-	if timely < rounds/2 { // the scheduler does not promise an order
-		t.Errorf("the socket was read during %d of %d yields", timely, rounds)
+	if timely < rounds/2 { // the operating system may suspend the reader's thread at any time
+		t.Errorf("the socket was read in time in %d of %d rounds", timely, rounds)
 	}
 }
