@@ -22,9 +22,10 @@ func TestTLSPort(t *testing.T) {
 	defer site.Close()
 	cfg, dir, ctx := pusherConfig(), t.TempDir(), patient(t)
 	cfg.JWTKey, cfg.TLSCert, cfg.TLSKey = sseSecret, filepath.Join(dir, "cert"), filepath.Join(dir, "key")
+	key := must(x509.MarshalPKCS8PrivateKey(site.TLS.Certificates[0].PrivateKey))
 	for file, block := range map[string]*pem.Block{
 		cfg.TLSCert: {Type: "CERTIFICATE", Bytes: site.Certificate().Raw},
-		cfg.TLSKey:  {Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(site.TLS.Certificates[0].PrivateKey))},
+		cfg.TLSKey:  {Type: "PRIVATE KEY", Bytes: key},
 	} {
 		if err := os.WriteFile(file, pem.EncodeToMemory(block), 0o600); err != nil {
 			t.Fatal(err)

@@ -317,7 +317,8 @@ func TestHTTPBesideTLSSockets(t *testing.T) {
 
 	plain := check(http.Get("http://" + r.addr + "/ws"))
 	defer plain.Body.Close()
-	if got := check(io.ReadAll(plain.Body)); plain.StatusCode != 400 || !bytes.Contains(got, []byte("an HTTPS server")) {
+	got := check(io.ReadAll(plain.Body))
+	if plain.StatusCode != 400 || !bytes.Contains(got, []byte("an HTTPS server")) {
 		t.Errorf("plain HTTP got %d %q", plain.StatusCode, got)
 	}
 }

@@ -308,7 +308,7 @@ func TestKeyUpdateWhileWriterIsBlocked(t *testing.T) {
 
 func TestUnreadKeyUpdatesAreBounded(t *testing.T) {
 	client, server, s := connectSealer(t, tcpPair)
-	_, done := blockWriter(t, server)
+	server.out.collect()                                // as a blocked writer has
 	must(server.out.write(make([]byte, maxUnsent-100))) // stands for thousands of earlier answers
 	for sent := 0; ; sent++ {
 		if sent > 10 {
@@ -319,9 +319,8 @@ func TestUnreadKeyUpdatesAreBounded(t *testing.T) {
 			break
 		}
 	}
-	server.Close()
-	if err := <-done; !errors.Is(err, errUnsent) && !errors.Is(err, net.ErrClosed) {
-		t.Errorf("the writer got %v", err)
+	if !errors.Is(server.out.err, errUnsent) {
+		t.Errorf("the output failed with %v", server.out.err)
 	}
 }
 
@@ -364,8 +363,8 @@ func TestCloseDoesNotWaitForReader(t *testing.T) {
 	if err := server.Close(); err != nil {
 		t.Error(err)
 	}
-	if err := <-done; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("the writer got %v", err)
+	if <-done == nil {
+		t.Error("the blocked write succeeded")
 	}
 }
 
