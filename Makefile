@@ -247,8 +247,8 @@ fuzz:
 
 ## bench: the standard scenarios on this machine, server on one core, generator on the other
 bench: build
-	@for s in floor idle connect watch churn slow send offline groups growth across cluster crowd match; do $(BIN) bench $$s || exit 1; done
-	@$(MAKE) peer && $(BIN) bench peer
+	@for s in floor idle connect watch churn slow send offline groups growth across cluster crowd match overload; do $(BIN) bench $$s || exit 1; done
+	@$(MAKE) peer && $(BIN) bench peer && $(BIN) bench latency
 	@$(MAKE) colyseus && $(BIN) bench lobby
 
 ## size: 200,000 users while nodes are killed, and 30 minutes of stored messages

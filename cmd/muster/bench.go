@@ -38,6 +38,8 @@ Scenarios:
   search   latency of message search in a million messages, and the CPU and disk that its index adds
   release  CPU, compared with an earlier release (run "make release-binary" first)
   size     200,000 users while nodes are killed, and 30 minutes of stored messages
+  latency  delivery latency at fixed rates, with and without TLS, compared with Centrifugo (run "make peer" first)
+  overload three times the messages or reconnects that a server can take, and its recovery
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
@@ -80,10 +82,15 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
 		"room: large, paced, small, connect, pages; search: cost, latency; release: model, replicated, reconnect;\n"+
-		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages")
+		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages;\n"+
+		"latency: rooms, tls, tls-memory, replicas;\n"+
+		"overload: messages, messages-cluster, reconnects, reconnects-cluster")
 	f.IntVar(&opt.Rounds, "rounds", 5, "rounds of a comparison, whose result is their median")
 	f.StringVar(&opt.Release, "release", "",
-		"path to an earlier build of muster (default: muster-release in this program's directory)")
+		"path to an earlier build of muster (default: muster-release in this program's directory);\n"+
+			"latency, overload: measure that build instead of this one")
+	f.StringVar(&opt.Plot, "plot", "", "latency: write an SVG plot of latency against load to this file")
+	f.BoolVar(&opt.Verbose, "verbose", false, "latency, overload: print a line of progress for each turn or second")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
 		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")

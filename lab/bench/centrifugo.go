@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"time"
@@ -16,11 +17,11 @@ import (
 // Each user has a channel of Centrifugo, to which those subscribe who watch the user. A status is published to it by
 // its user, over the socket that is there anyway: a call of the HTTP API for each would cost the server more.
 
-// peerConfig takes a port and the key of the tokens. History, recovery and lists of who is there are off, as nobody
+// peerConfig takes the settings of the HTTP server and the key of the tokens. History, recovery and lists of who is there are off, as nobody
 // here asks for them; write buffers are pooled, which saves 4 KB a connection; limits are raised as ours are. Watchers
 // are told who comes and goes, but do not come and go themselves.
 const peerConfig = `{
-	"http_server": {"address": "127.0.0.1", "port": %d},
+	"http_server": {"address": "127.0.0.1", %s},
 	"client": {"token": {"hmac_secret_key": %q}, "channel_limit": 1000000},
 	"channel": {"without_namespace": {
 		"allow_subscribe_for_client": true, "allow_publish_for_client": true, "force_push_join_leave": true
@@ -36,6 +37,10 @@ const peerConfig = `{
 	"log": {"level": "warn"}
 }`
 
+// peerTLS takes the port for clients, the port for metrics, which stays plain, and the certificate's two files.
+const peerTLS = `"port": %d, "internal_port": "%d", "tls_external": true,
+	"tls": {"enabled": true, "cert_pem": %q, "key_pem": %q}`
+
 // centrifugo starts the peer on the first core and waits until it answers.
 func (r *runner) centrifugo() (*target, error) {
 	exe, err := findProgram(r.opt.Peer, "centrifugo")
@@ -46,13 +51,20 @@ func (r *runner) centrifugo() (*target, error) {
 	if err != nil {
 		return nil, err
 	}
+	clientPort, listen := port, fmt.Sprintf(`"port": %d`, port)
+	if c := r.certificate; c != nil {
+		if clientPort, err = freePort(); err != nil {
+			return nil, err
+		}
+		listen = fmt.Sprintf(peerTLS, clientPort, port, c.certFile, c.keyFile)
+	}
 	dir, err := os.MkdirTemp("", "muster-peer-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
 	config := filepath.Join(dir, "config.json")
-	if err := os.WriteFile(config, fmt.Appendf(nil, peerConfig, port, r.opt.Key), 0o600); err != nil {
+	if err := os.WriteFile(config, fmt.Appendf(nil, peerConfig, listen, r.opt.Key), 0o600); err != nil {
 		return nil, err
 	}
 	t, err := launchProgram(r.place, exe, "--config", config)
@@ -60,7 +72,12 @@ func (r *runner) centrifugo() (*target, error) {
 		return nil, err
 	}
 	t.peer, t.path = true, "/connection/websocket"
-	return t, t.answers(port, 15*time.Second)
+	if r.certificate != nil {
+		t.tls = r.certificate.client
+	}
+	err = t.answers(port, 15*time.Second)
+	t.addr = netip.AddrPortFrom(t.addr.Addr(), uint16(clientPort))
+	return t, err
 }
 
 // findProgram returns the given path or, if that is empty, the file with a name in this program's directory.

@@ -41,16 +41,21 @@ const (
 // createConversations creates the rooms with one message each, and waits until none of them is active any more.
 func (r *runner) createConversations(fleets ...*fleet) error {
 	for _, f := range fleets {
-		err := r.newHall(f.t).each("creating rooms", conversationRooms, func(room int) error {
-			member := func(i int) int { return (room + i*97) % conversationUsers }
-			return errors.Join(f.t.makeRoom(room, conversationSize, member), f.t.postMessage(room))
-		})
-		if err != nil {
+		if err := r.createRoomsOf(f.t, conversationUsers); err != nil {
 			return err
 		}
 	}
 	fleets[0].e.idle(12 * time.Second)
 	return nil
+}
+
+// createRoomsOf gives each of so many users conversationsEach rooms, with one message each.
+func (r *runner) createRoomsOf(t *target, users int) error {
+	stride := min(97, users/conversationSize) // keeps the members of a room distinct
+	return r.newHall(t).each("creating rooms", users*conversationsEach/conversationSize, func(room int) error {
+		member := func(i int) int { return (room + i*stride) % users }
+		return errors.Join(t.makeRoom(room, conversationSize, member), t.postMessage(room))
+	})
 }
 
 func (t *target) postMessage(room int) error {

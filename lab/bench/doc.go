@@ -14,6 +14,10 @@
 // Every run counts what was sent and what arrived, compares the last view of every
 // watcher with the truth, and fails if they differ.
 //
+// The scenarios latency and overload are open loops: they keep a fixed schedule whatever
+// the server does, count latency from the scheduled time, and report how late the
+// generator itself was.
+//
 // To read it:
 //
 //	run.go, options.go, report.go                       a call, its scenarios, its results
@@ -36,4 +40,7 @@
 //	search.go, corpus/                                  message search; the generated messages
 //	rounds.go, release.go, reconnect.go, posters.go     comparisons in rounds; those with an earlier release
 //	size.go, watchers.go, sustained.go                  200,000 users; half an hour of messages
+//	schedule.go, journal.go, messengers.go              open loop: fixed rates, what became of each operation, senders
+//	latency.go, plot.go, tls.go                         latency against load; its plot; the generator's TLS
+//	overload.go, reconnectstorm.go                      three times the capacity, in messages or in reconnects
 package bench

@@ -4,6 +4,7 @@ package bench
 
 import (
 	"bytes"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -40,6 +41,9 @@ type client struct {
 	opened  func(*client)
 	line    func(*client, []byte) // one line of a text frame; valid during the call
 	gone    func(*client, error)
+
+	tlsConfig *tls.Config // nil without TLS
+	tls       *tlsSession
 }
 
 type phase uint8
@@ -51,6 +55,8 @@ const (
 	live
 	closed
 )
+
+var errUpgradeRejected = errors.New("WebSocket upgrade rejected")
 
 var pongFrame = appendFrame(nil, opText, []byte("{}"))
 
@@ -204,17 +210,33 @@ func (e *engine) writable(c *client) {
 			return
 		}
 		c.phase = upgrading
-		c.unsent = append(c.unsent, c.upgrade...)
+		if c.tlsConfig != nil {
+			e.startTLS(c)
+		} else {
+			e.send(c, c.upgrade)
+		}
+		if c.phase == closed {
+			return
+		}
 	}
 	c.wantOut = false
 	e.interest(c, unix.EPOLLIN)
 	rest := c.unsent
 	c.unsent = nil
-	e.send(c, rest)
+	e.write(c, rest)
 }
 
-// send writes a frame, or keeps what the socket does not take.
+// send writes a frame, encrypted if the client uses TLS.
 func (e *engine) send(c *client, frame []byte) {
+	if c.tlsConfig != nil && c.phase != closed {
+		e.sendTLS(c, frame)
+		return
+	}
+	e.write(c, frame)
+}
+
+// write writes to the socket, and keeps what the socket does not take.
+func (e *engine) write(c *client, frame []byte) {
 	if c.phase == closed || len(frame) == 0 {
 		return
 	}
@@ -249,7 +271,15 @@ func (e *engine) readable(c *client) {
 		e.drop(c, nil)
 		return
 	}
-	data := e.buf[:n]
+	if c.tls != nil {
+		e.receiveTLS(c, e.buf[:n])
+		return
+	}
+	e.receive(c, e.buf[:n])
+}
+
+// receive handles the next bytes of the server's plain text.
+func (e *engine) receive(c *client, data []byte) {
 	if len(c.partial) > 0 {
 		c.partial = append(c.partial, data...)
 		data = c.partial
@@ -262,7 +292,7 @@ func (e *engine) readable(c *client) {
 			return
 		}
 		if !bytes.HasPrefix(data, []byte("HTTP/1.1 101")) {
-			e.drop(c, fmt.Errorf("WebSocket upgrade rejected: %.200s", data))
+			e.drop(c, fmt.Errorf("%w: %.200s", errUpgradeRejected, data))
 			return
 		}
 		c.phase = live
@@ -327,8 +357,19 @@ func (e *engine) drop(c *client, err error) {
 	e.byFD[c.fd] = nil
 	unix.Close(c.fd)
 	c.partial, c.unsent = nil, nil
+	if c.tls != nil {
+		c.tls.stop()
+	}
 	if c.gone != nil {
 		c.gone(c, err)
+	}
+}
+
+// reset drops a socket with a TCP reset. That frees its port at once, which an orderly close would not.
+func (e *engine) reset(c *client) {
+	if c.phase != closed && c.phase != fresh {
+		_ = unix.SetsockoptLinger(c.fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1})
+		e.drop(c, nil)
 	}
 }
 

@@ -58,10 +58,14 @@ func newFleet(t *target, opt Options) (*fleet, error) {
 	if err != nil {
 		return nil, err
 	}
+	return newFleetOn(e, t, opt), nil
+}
+
+func newFleetOn(e *engine, t *target, opt Options) *fleet {
 	return &fleet{
 		e: e, t: t, opt: opt, token: map[int]string{}, attempt: 1,
 		upgrade: upgradeRequest(t.addr.String(), t.path),
-	}, nil
+	}
 }
 
 func userName(user int) string { return fmt.Sprintf("u%d", user) }
@@ -70,7 +74,7 @@ func userName(user int) string { return fmt.Sprintf("u%d", user) }
 // that the clock does not see it.
 func (f *fleet) add(user int, device string, watch ...int) (*member, error) {
 	m := &member{f: f, user: user, device: device, watch: watch}
-	m.upgrade = f.upgrade
+	m.upgrade, m.tlsConfig = f.upgrade, f.t.tls
 	m.opened, m.line, m.gone = opened, line, gone
 	m.client.owner = m
 	sign := f.sign

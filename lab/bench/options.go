@@ -8,7 +8,7 @@ import (
 // Scenarios in the order in which they are documented.
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
-	"peer", "room", "crowd", "lobby", "match", "abuse", "search", "release", "size",
+	"peer", "room", "crowd", "lobby", "match", "abuse", "search", "release", "size", "latency", "overload",
 }
 
 // Options of one call.
@@ -33,6 +33,8 @@ type Options struct {
 	Serve    []string      // more flags for the child
 	Peer     string        // the program of Centrifugo 6; "": centrifugo beside this one
 	Release  string        // the program of an earlier release; "": muster-release beside this one
+	Plot     string        // latency: the SVG file to write
+	Verbose  bool          // latency, overload: write a line of progress for each turn or second
 	Out      io.Writer     // results
 	Progress io.Writer     // progress and notes
 	Terminal bool          // Progress is a terminal

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -107,12 +108,15 @@ func (p *processes) launch(role string, gossip int, more ...string) error {
 
 func (p *processes) all() []*target { return append(append([]*target{}, p.cores...), p.edges...) }
 
-// target is the whole cluster as clients see it: through its edges.
+// target is the whole cluster as clients see it: through its edges, or through its cores if it has none.
 func (p *processes) target() *target {
-	t := *p.edges[0]
-	t.more = append(append([]*target{}, p.edges[1:]...), p.cores...)
-	t.edges = nil
-	for _, e := range p.edges {
+	all, entries := slices.Concat(p.edges, p.cores), p.edges
+	if len(entries) == 0 {
+		entries = p.cores
+	}
+	t := *all[0]
+	t.more, t.edges = all[1:], nil
+	for _, e := range entries {
 		t.edges = append(t.edges, e.addr)
 	}
 	return &t
@@ -147,6 +151,7 @@ type clusterDoc struct {
 	Shards []struct {
 		Shard  int
 		Leader string
+		Term   int64
 		Voters []string
 		Moving bool
 	}
@@ -170,6 +175,14 @@ func (p *processes) look() (doc clusterDoc, err error) {
 		err = doc.silent("")
 	}
 	return doc, err
+}
+
+// sumTerms grows by at least one with every change of a shard's leader.
+func (doc clusterDoc) sumTerms() (sum int64) {
+	for _, s := range doc.Shards {
+		sum += s.Term
+	}
+	return sum
 }
 
 // silent names a process that told no counters, other than the one named.

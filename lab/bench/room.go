@@ -54,7 +54,7 @@ func (r *runner) newTalkers(server, rooms, size int) (*talkers, error) {
 		}
 		m.follows, m.line = true, c.line
 		if t.peer {
-			m.opened = c.subscribe
+			m.opened = func(*client) { m.subscribeOnPeer(m.user / size) }
 		}
 	}
 	if err := f.connect(f.members, 128, time.Minute, nil); err != nil {
@@ -106,13 +106,12 @@ func drain(answer io.ReadCloser, err error) error {
 	return errors.Join(err, answer.Close())
 }
 
-// subscribe connects to Centrifugo and subscribes to the member's room in one frame.
-func (c *talkers) subscribe(to *client) {
-	m := to.owner
+// subscribeOnPeer connects to Centrifugo and subscribes to a room in one frame.
+func (m *member) subscribeOnPeer(room int) {
 	m.due = 2
-	c.f.e.send(to,
+	m.f.e.send(&m.client,
 		textFrame("{\"id\":1,\"connect\":{\"token\":\"%s\"}}\n{\"id\":2,\"subscribe\":{\"channel\":\"room:%d\"}}",
-			c.f.token[m.user], m.user/c.size))
+			m.f.token[m.user], room))
 }
 
 // say has a member say something of 100 bytes that begins with the time.

@@ -26,6 +26,9 @@ type runner struct {
 	results []*Result
 	load    string // processes that wanted to run in the minute before the call
 	data    string // in which the cores of a cluster keep theirs; "": where it goes with them
+
+	defaultLimits bool         // new servers keep their default rate limits
+	certificate   *certificate // if not nil, new single servers use TLS
 }
 
 // onOneServer is a scenario that is given a server, and a fleet without members.
@@ -69,6 +72,7 @@ func Run(ctx context.Context, opt Options) error {
 		"across": (*runner).across, "cluster": (*runner).cluster, "peer": (*runner).peer, "room": (*runner).room,
 		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
 		"search": (*runner).search, "release": (*runner).release, "size": (*runner).size,
+		"latency": (*runner).latency, "overload": (*runner).overload,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {
@@ -80,7 +84,7 @@ func Run(ctx context.Context, opt Options) error {
 	if opt.APIKey == "" {
 		opt.APIKey = childKey
 	}
-	r := &runner{opt: opt, ctx: ctx, load: loadBefore(), bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON}}
+	r := &runner{opt: opt, ctx: ctx, load: loadBefore(), bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON && !opt.Verbose}}
 	var err error
 	if r.place, err = place(); err != nil {
 		return err
@@ -105,7 +109,10 @@ func (r *runner) done(result *Result, err error) error {
 	}
 	if r.opt.URL == "" && r.opt.Scenario != "match" { // which has no server
 		result.Notes["server"] = r.place.String()
-		result.Notes["raised"] = cmp.Or(result.Notes["raised"], strings.Join(append(raised, r.opt.Serve...), " "))
+		result.Notes["raised"] = cmp.Or(result.Notes["raised"], strings.Join(append(r.limits(), r.opt.Serve...), " "), "none")
+	}
+	if r.place.program != "" && r.opt.Scenario != "release" {
+		result.Notes["program"] = r.place.program
 	}
 	result.Notes["load"] = r.load
 	r.results = append(r.results, result)
@@ -118,6 +125,13 @@ func (r *runner) done(result *Result, err error) error {
 		return errFailed
 	}
 	return nil
+}
+
+// logf writes a line of progress if --verbose is set.
+func (r *runner) logf(format string, args ...any) {
+	if r.opt.Verbose {
+		fmt.Fprintf(r.opt.Progress, format+"\n", args...)
+	}
 }
 
 func (r *runner) conns(def int) int {
@@ -140,12 +154,27 @@ var raised = []string{
 	"--admit-new", "1000000", "--admit-resume", "1000000",
 }
 
+func (r *runner) limits() []string {
+	if r.defaultLimits {
+		return nil
+	}
+	return raised
+}
+
 // server is the one given by --url, or a child with more flags.
 func (r *runner) server(flags ...string) (*target, error) {
 	if r.opt.URL != "" {
 		return running(r.opt)
 	}
-	return startChild(r.place, r.serveArgs("bench", flags...)...)
+	c := r.certificate
+	if c != nil {
+		flags = append(slices.Clip(flags), "--tls-cert", c.certFile, "--tls-key", c.keyFile)
+	}
+	t, err := startChild(r.place, r.serveArgs("bench", flags...)...)
+	if err == nil && c != nil {
+		t.tls = c.client
+	}
+	return t, err
 }
 
 // serveArgs are the arguments of a child server with the name given and more flags.
@@ -153,7 +182,7 @@ func (r *runner) serveArgs(name string, flags ...string) []string {
 	args := append([]string{
 		"serve", "--dev", "--listen", "127.0.0.1:0", "--api-listen", "127.0.0.1:0", "--node-name", name, "--pprof",
 		"--log-level", "warn",
-	}, raised...)
+	}, r.limits()...)
 	return append(append(args, flags...), r.opt.Serve...)
 }
 

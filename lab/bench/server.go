@@ -5,6 +5,7 @@ package bench
 import (
 	"bufio"
 	"cmp"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -35,6 +36,7 @@ type target struct {
 	peer   bool             // it is Centrifugo, to which clients speak in its own words
 	more   []*target        // the other processes of its cluster
 	edges  []netip.AddrPort // where clients go by turns; empty: addr
+	tls    *tls.Config      // for its clients; nil without TLS
 }
 
 // usage is what a server has used at one moment.
@@ -136,7 +138,7 @@ func (t *target) readyLine(line string) error {
 func running(o Options) (*target, error) {
 	u, err := url.Parse(o.URL)
 	if err != nil || u.Scheme != "ws" || u.Host == "" {
-		return nil, fmt.Errorf("--url: %q is not a ws:// URL (TLS is not measured)", o.URL)
+		return nil, fmt.Errorf("--url: %q is not a ws:// URL", o.URL)
 	}
 	addr, err := netip.ParseAddrPort(u.Host)
 	if err != nil {

@@ -1,0 +1,213 @@
+//go:build linux
+
+package bench
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+)
+
+// firstMessageID is the command ID of message 0. Lower IDs belong to the commands that set up a session.
+const firstMessageID = 10
+
+// messengers are clients in persistent rooms who send without waiting for replies. A message completes in the journal
+// when all other members of its room have received it. Its number is both in its command ID and in its body, so every
+// reply and delivery can be matched with it.
+type messengers struct {
+	journal
+	f           *fleet
+	firstUser   int
+	size        int // members per room
+	clients     []*messenger
+	messages    []sentMessage // parallel to the journal's operations
+	unanswered  int
+	disconnects int
+	latency     *hdrhistogram.Histogram // of each delivery to another member
+	resolved    func()                  // if set, called when a message has completed or failed
+	payload     []byte                  // reused by send
+	frame       []byte
+}
+
+type messenger struct {
+	*member
+	room   int
+	offset uint64 // of the last message received
+	next   []int  // for each member of the room, the lowest number that their next message may have
+}
+
+type sentMessage struct {
+	sender       int32 // an index into clients
+	arrivals     int16 // at other members
+	acknowledged bool
+}
+
+func newMessengers(f *fleet, firstUser, size int) *messengers {
+	return &messengers{f: f, firstUser: firstUser, size: size, latency: newDelays()}
+}
+
+// addClients creates rooms and connects their members until there are at least n. If watch is not nil, it returns the
+// users whom the i-th client watches.
+func (g *messengers) addClients(r *runner, n int, watch func(i int) []int) error {
+	f, had := g.f, len(g.clients)
+	var added []*member
+	for i := had; i < n || i%g.size != 0; i++ {
+		m, err := f.add(g.firstUser+i, "d1")
+		if err != nil {
+			return err
+		}
+		c := &messenger{member: m, room: g.firstUser + i/g.size, next: make([]int, g.size)}
+		m.follows = true
+		m.line = func(_ *client, text []byte) { g.handleLine(c, text) }
+		m.gone = g.countDisconnect
+		if f.t.peer {
+			m.opened = func(*client) { m.subscribeOnPeer(c.room) }
+		}
+		if watch != nil {
+			m.watch = watch(i)
+		}
+		g.clients, added = append(g.clients, c), append(added, m)
+	}
+	if !f.t.peer {
+		err := r.newHall(f.t).each("creating rooms", len(added)/g.size, func(i int) error {
+			first := g.clients[had+i*g.size]
+			return f.t.makeRoom(first.room, g.size, func(j int) int { return first.user + j })
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return f.connect(added, 128, time.Minute, nil)
+}
+
+func (g *messengers) countDisconnect(c *client, err error) {
+	if m := c.owner; m.ready {
+		m.leaving = true // it is a figure of the run, not a reason to end it
+		g.disconnects++
+	}
+	gone(c, err)
+}
+
+// send sends a 100-byte message from a random client.
+func (g *messengers) send(due int64) {
+	sender := rand.IntN(len(g.clients))
+	c, n := g.clients[sender], g.begin(due)
+	g.messages = append(g.messages, sentMessage{sender: int32(sender)})
+	if !c.ready {
+		g.fail(n, g.f.e.now(), "disconnected")
+		return
+	}
+	b := strconv.AppendInt(append(g.payload[:0], idPrefix...), int64(firstMessageID+n), 10)
+	if g.f.t.peer {
+		b = fmt.Appendf(b, `,"publish":{"channel":"room:%d","data":"`, c.room)
+	} else {
+		b = fmt.Appendf(b, `,"send":{"room":"bench:%d","client_id":"%s","body":"`, c.room, clientID())
+	}
+	end := len(b) + sendBody - 2
+	b = append(append(strconv.AppendInt(b, int64(n), 10), '.'), filler...)
+	g.payload = append(b[:end], `"}}`...)
+	g.frame = appendFrame(g.frame[:0], opText, g.payload)
+	g.unanswered++
+	g.f.e.send(&c.client, g.frame)
+}
+
+var idPrefix = []byte(`{"id":`)
+
+func (g *messengers) handleLine(c *messenger, text []byte) {
+	switch id, isReply := bytes.CutPrefix(text, idPrefix); {
+	case isReply && number(id) >= firstMessageID:
+		g.handleReply(int(number(id))-firstMessageID, text)
+	case bytes.HasPrefix(text, messagesPrefix):
+		for {
+			_, offset, more := bytes.Cut(text, offsetField)
+			if !more {
+				return
+			}
+			_, text, _ = bytes.Cut(offset, bodyField)
+			g.handleDelivery(c, number(offset), int(number(text)))
+		}
+	case bytes.HasPrefix(text, roomPrefix):
+		_, offset, _ := bytes.Cut(text, offsetField)
+		_, body, _ := bytes.Cut(text, dataField)
+		g.handleDelivery(c, number(offset), int(number(body)))
+	case g.f.t.peer:
+		peerLine(&c.client, text)
+	default:
+		line(&c.client, text)
+	}
+}
+
+func (g *messengers) handleReply(n int, text []byte) {
+	g.unanswered--
+	if !bytes.Contains(text, errorKey) {
+		g.messages[n].acknowledged = true
+		return
+	}
+	g.fail(n, g.f.e.now(), errorName(text))
+	if g.resolved != nil {
+		g.resolved()
+	}
+}
+
+func errorName(reply []byte) string { return cmp.Or(stringField(reply, "name"), "unnamed") }
+
+func (g *messengers) handleDelivery(c *messenger, offset uint64, n int) {
+	if n >= len(g.messages) {
+		g.f.fail(fmt.Errorf("u%d received message %d, which nobody sent", c.user, n))
+		return
+	}
+	message := &g.messages[n]
+	sender, next := g.clients[message.sender], &c.next[int(message.sender)%g.size]
+	switch {
+	case sender.room != c.room:
+		g.f.fail(fmt.Errorf("u%d received message %d of another room", c.user, n))
+	case c.offset != 0 && offset != c.offset+1:
+		g.f.fail(fmt.Errorf("u%d received offset %d after offset %d", c.user, offset, c.offset))
+	case n < *next:
+		g.f.fail(fmt.Errorf("u%d received message %d of u%d after message %d", c.user, n, sender.user, *next-1))
+	}
+	c.offset, *next = offset, n+1
+	if sender == c {
+		return
+	}
+	now := g.f.e.now()
+	_ = g.latency.RecordValue(now - g.operations[n].due)
+	if message.arrivals++; int(message.arrivals) == g.size-1 {
+		g.complete(n, now)
+		if g.resolved != nil {
+			g.resolved()
+		}
+	}
+}
+
+// settled reports whether every message has been answered, and has either arrived or failed.
+func (g *messengers) settled() bool { return g.open == 0 && g.unanswered == 0 }
+
+// verify checks that every acknowledged message arrived and that no rejected one did. Other errors than BUSY and
+// RATE_LIMITED leave open whether a message was stored.
+func (g *messengers) verify() error {
+	deaf := map[int]bool{} // rooms with a member who was disconnected
+	for _, c := range g.clients {
+		deaf[c.room] = deaf[c.room] || !c.ready
+	}
+	var missing, unwanted int
+	for n, message := range g.messages {
+		switch op := g.operations[n]; {
+		case message.acknowledged && op.done == 0 && !deaf[g.clients[message.sender].room]:
+			missing++
+		case op.failed != 0 && message.arrivals > 0:
+			if reason := g.reasons[op.reason]; reason == "BUSY" || reason == "RATE_LIMITED" {
+				unwanted++
+			}
+		}
+	}
+	if missing+unwanted > 0 {
+		return fmt.Errorf("%d acknowledged messages did not arrive, and %d rejected ones did", missing, unwanted)
+	}
+	return nil
+}
