@@ -17,9 +17,10 @@ import (
 // Each user has a channel of Centrifugo, to which those subscribe who watch the user. A status is published to it by
 // its user, over the socket that is there anyway: a call of the HTTP API for each would cost the server more.
 
-// peerConfig takes the settings of the HTTP server and the key of the tokens. History, recovery and lists of who is there are off, as nobody
-// here asks for them; write buffers are pooled, which saves 4 KB a connection; limits are raised as ours are. Watchers
-// are told who comes and goes, but do not come and go themselves.
+// peerConfig takes the settings of the HTTP server and the key of the tokens. History, recovery and lists of who is
+// there are off, as nobody here asks for them; write buffers are pooled, which saves 4 KB a connection; limits are
+// raised as ours are. Watchers are told who comes and goes, but do not come and go themselves. The write timeout is long,
+// because the default of 1 s drops connections when a busy host stalls the server.
 const peerConfig = `{
 	"http_server": {"address": "127.0.0.1", %s},
 	"client": {"token": {"hmac_secret_key": %q}, "channel_limit": 1000000},
@@ -29,7 +30,7 @@ const peerConfig = `{
 		"allow_subscribe_for_client": true, "allow_publish_for_client": true,
 		"history_size": 1000, "history_ttl": "300s", "force_recovery": true
 	}]},
-	"websocket": {"use_write_buffer_pool": true, "message_size_limit": 1048576},
+	"websocket": {"use_write_buffer_pool": true, "message_size_limit": 1048576, "write_timeout": "30s"},
 	"prometheus": {"enabled": true},
 	"debug": {"enabled": true},
 	"usage_stats": {"disabled": true},

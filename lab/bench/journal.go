@@ -125,7 +125,7 @@ const (
 )
 
 // findRecovery returns how long after the start of p latency became normal. It is normal once, in every recoveryWindow
-// for recoveryHold, nine of ten operations complete within limit.
+// for recoveryHold, nine of ten operations complete within limit. If p ends too early for that, after is a lower bound.
 func (j *journal) findRecovery(p period, limit time.Duration) (after time.Duration, found bool) {
 	since := p.from
 	for end := p.from + int64(recoveryWindow); end <= p.to; end += int64(recoveryWindow) {
@@ -136,5 +136,5 @@ func (j *journal) findRecovery(p period, limit time.Duration) (after time.Durati
 			return time.Duration(since - p.from), true
 		}
 	}
-	return time.Duration(p.to - p.from), false
+	return time.Duration(since - p.from), false
 }

@@ -133,12 +133,12 @@ func (r *runner) runLatencyTurn(g *messengers, perSecond float64, side *latencyS
 		sample{c, float64(len(o.latencies))}, quantileMillis(g.latency, 50), quantileMillis(g.latency, 99),
 		o.failures["BUSY"],
 	})
-	if delete(o.failures, "BUSY"); len(o.failures) > 0 || g.disconnects > 0 {
-		err = fmt.Errorf("%d clients were disconnected; failed messages: %v", g.disconnects, o.failures)
+	if delete(o.failures, "BUSY"); len(o.failures) > 0 {
+		err = fmt.Errorf("messages failed: %v", o.failures)
 	} else if len(o.latencies) == 0 {
 		err = fmt.Errorf("no message arrived in %v; increase --duration", d)
 	}
-	return errors.Join(err, g.f.err(), g.verify())
+	return errors.Join(err, g.lastLoss, g.f.err(), g.verify())
 }
 
 // awaitIdleServer gives a server up to a second for the work that a turn has left behind, such as compactions. That

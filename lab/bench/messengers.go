@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"strconv"
 	"time"
@@ -28,8 +29,10 @@ type messengers struct {
 	messages    []sentMessage // parallel to the journal's operations
 	unanswered  int
 	disconnects int
+	lastLoss    error                   // the reason for the latest disconnect
 	latency     *hdrhistogram.Histogram // of each delivery to another member
 	resolved    func()                  // if set, called when a message has completed or failed
+	retryAt     map[*member]int64       // when to repeat a rejected connect
 	payload     []byte                  // reused by send
 	frame       []byte
 }
@@ -48,7 +51,7 @@ type sentMessage struct {
 }
 
 func newMessengers(f *fleet, firstUser, size int) *messengers {
-	return &messengers{f: f, firstUser: firstUser, size: size, latency: newDelays()}
+	return &messengers{f: f, firstUser: firstUser, size: size, latency: newDelays(), retryAt: map[*member]int64{}}
 }
 
 // addClients creates rooms and connects their members until there are at least n. If watch is not nil, it returns the
@@ -82,13 +85,36 @@ func (g *messengers) addClients(r *runner, n int, watch func(i int) []int) error
 			return err
 		}
 	}
-	return f.connect(added, 128, time.Minute, nil)
+	if len(added) == 0 {
+		return nil
+	}
+	g.lastLoss = nil
+	return f.connect(added, 128, 2*time.Minute, func(int) { g.superviseConnects() })
+}
+
+// superviseConnects repeats the connects that the server has rejected for now. It fails the fleet if a client is
+// disconnected meanwhile, because connect would wait for them in vain.
+func (g *messengers) superviseConnects() {
+	if g.lastLoss != nil {
+		g.f.fail(g.lastLoss)
+	}
+	for m, at := range g.retryAt {
+		if at > g.f.e.now() {
+			continue
+		}
+		delete(g.retryAt, m)
+		m.leaving = false
+		if err := g.f.e.dial(&m.client, g.f.t.entry(m.user)); err != nil {
+			g.f.fail(err)
+		}
+	}
 }
 
 func (g *messengers) countDisconnect(c *client, err error) {
 	if m := c.owner; m.ready {
 		m.leaving = true // it is a figure of the run, not a reason to end it
 		g.disconnects++
+		g.lastLoss = fmt.Errorf("u%d was disconnected, close code %d: %w", m.user, c.code, cmp.Or(err, io.EOF))
 	}
 	gone(c, err)
 }
@@ -135,6 +161,9 @@ func (g *messengers) handleLine(c *messenger, text []byte) {
 		_, offset, _ := bytes.Cut(text, offsetField)
 		_, body, _ := bytes.Cut(text, dataField)
 		g.handleDelivery(c, number(offset), int(number(body)))
+	case !c.ready && bytes.Contains(text, retryKey):
+		g.f.cut([]*member{c.member})
+		g.retryAt[c.member] = g.f.e.now() + int64(200*time.Millisecond)
 	case g.f.t.peer:
 		peerLine(&c.client, text)
 	default:

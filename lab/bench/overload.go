@@ -257,8 +257,8 @@ func (o *overloadRun) measure() error {
 	if err != nil {
 		return err
 	}
-	normal := 2*before.percentile(90) + 10*time.Millisecond
-	if err := o.awaitRecovery(capacity, normal, max(d, 6*time.Second)); err != nil {
+	normal := 2*before.percentile(50) + 20*time.Millisecond
+	if err := o.awaitRecovery(capacity, normal, max(d, 7*time.Second)); err != nil {
 		return err
 	}
 	o.settle(15 * time.Second)
@@ -299,12 +299,12 @@ func (o *overloadRun) awaitRecovery(capacity float64, normal, patience time.Dura
 			return err
 		}
 		after, found := o.heavy.findRecovery(period{begin, p.to}, normal)
-		if !found && after < patience {
+		if !found && time.Duration(p.to-begin) < patience {
 			continue
 		}
 		o.res.set("normal_latency_limit_ms", ms(normal))
 		if !found {
-			o.res.Notes["recovery"] = "latency was not normal yet when the run ended"
+			o.res.Notes["recovery"] = "recovery_s is a lower bound: latency was not normal yet when the run ended"
 		}
 		o.res.set("recovery_s", after.Seconds())
 		o.res.atMost(o.res.Run, "recovery_s", 1, 4)
@@ -335,6 +335,9 @@ func (o *overloadRun) putOutcomes(p period, capacity float64) {
 func (o *overloadRun) checkClients() error {
 	disconnects, err := o.light.disconnects, errors.Join(o.f.err(), o.light.verify())
 	if g := o.heavy.messages; g != nil {
+		if g.lastLoss != nil {
+			o.res.Notes["disconnect"] = g.lastLoss.Error()
+		}
 		o.res.set("clients", float64(len(g.clients)))
 		disconnects, err = disconnects+g.disconnects, errors.Join(err, g.verify())
 	}

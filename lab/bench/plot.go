@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"strconv"
 )
 
 // plotPanel is one chart of latency against load.
@@ -104,7 +103,11 @@ func (panel plotPanel) drawAxes(b *bytes.Buffer, scale logScale) {
 		millis := math.Pow10(power)
 		fmt.Fprintf(b, `<path d="M%d %.1fH%d" stroke="%s" stroke-opacity=".3"/>`+"\n",
 			axisLeft, scale.y(millis), axisRight, plotTextColor)
-		drawText(b, axisLeft-6, scale.y(millis)+4, "end", strconv.FormatFloat(millis, 'f', -1, 64)+" ms")
+		label := fmt.Sprintf("%g ms", millis)
+		if millis >= 1000 {
+			label = fmt.Sprintf("%g s", millis/1000)
+		}
+		drawText(b, axisLeft-6, scale.y(millis)+4, "end", label)
 	}
 	for _, p := range panel.points {
 		drawText(b, p.x(), axisBottom+18, "middle", fmt.Sprintf("%d %%", p.load))

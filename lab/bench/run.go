@@ -84,7 +84,8 @@ func Run(ctx context.Context, opt Options) error {
 	if opt.APIKey == "" {
 		opt.APIKey = childKey
 	}
-	r := &runner{opt: opt, ctx: ctx, load: loadBefore(), bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON && !opt.Verbose}}
+	bar := progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON && !opt.Verbose}
+	r := &runner{opt: opt, ctx: ctx, load: loadBefore(), bar: bar}
 	var err error
 	if r.place, err = place(); err != nil {
 		return err
@@ -109,7 +110,8 @@ func (r *runner) done(result *Result, err error) error {
 	}
 	if r.opt.URL == "" && r.opt.Scenario != "match" { // which has no server
 		result.Notes["server"] = r.place.String()
-		result.Notes["raised"] = cmp.Or(result.Notes["raised"], strings.Join(append(r.limits(), r.opt.Serve...), " "), "none")
+		flags := strings.Join(append(r.limits(), r.opt.Serve...), " ")
+		result.Notes["raised"] = cmp.Or(result.Notes["raised"], flags, "none")
 	}
 	if r.place.program != "" && r.opt.Scenario != "release" {
 		result.Notes["program"] = r.place.program
