@@ -19,8 +19,8 @@ import (
 
 // peerConfig takes the settings of the HTTP server and the key of the tokens. History, recovery and lists of who is
 // there are off, as nobody here asks for them; write buffers are pooled, which saves 4 KB a connection; limits are
-// raised as ours are. Watchers are told who comes and goes, but do not come and go themselves. The write timeout is long,
-// because the default of 1 s drops connections when a busy host stalls the server.
+// raised as ours are. Watchers are told who comes and goes, but do not come and go themselves. The write timeout is
+// long, because the default of 1 s drops connections when a busy host stalls the server.
 const peerConfig = `{
 	"http_server": {"address": "127.0.0.1", %s},
 	"client": {"token": {"hmac_secret_key": %q}, "channel_limit": 1000000},

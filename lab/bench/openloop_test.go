@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"context"
 	"crypto/x509"
 	"fmt"
 	"net/netip"
@@ -142,7 +143,9 @@ func TestScheduleIgnoresStalls(t *testing.T) {
 	var offsets []time.Duration
 	var first int64
 	late := newDelays()
-	err = e.offer(t.Context(), 24*time.Hour, late, feed{1.0 / 3600, func(due int64) {
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	err = e.offer(ctx, 24*time.Hour, late, feed{1.0 / 3600, func(due int64) {
 		if len(offsets) == 0 {
 			first = due
 		}

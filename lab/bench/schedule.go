@@ -38,7 +38,7 @@ func (e *engine) offer(ctx context.Context, d time.Duration, late *hdrhistogram.
 		switch {
 		case due[next] > now:
 			burst = 0
-			e.pollFor(time.Duration(min(due[next], end) - now))
+			e.pollFor(min(time.Duration(min(due[next], end)-now), time.Second)) // to notice the end of ctx
 		case burst == maxBurst:
 			burst = 0
 			e.poll(0)
