@@ -18,7 +18,7 @@ SLOW   ?= 10s
 HISTORY_MB ?= 5000
 MODEL  ?= 1h
 CONFORMANCE ?= 30m
-RELEASE ?= adc6776
+RELEASE ?= 066f4549
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.

@@ -36,7 +36,7 @@ Scenarios:
   match    waits, team balance and CPU of matchmaking, simulated in virtual time without a server
   abuse    one account sends every command at its highest rate and size, beside ordinary users
   search   latency of message search in a million messages, and the CPU and disk that its index adds
-  release  CPU, compared with an earlier release (run "make release-binary" first)
+  release  CPU and memory, compared with an earlier release (run "make release-binary" first)
   size     200,000 users while nodes are killed, and 30 minutes of stored messages
   latency  delivery latency at fixed rates, with and without TLS, compared with Centrifugo (run "make peer" first)
   overload three times the messages or reconnects that a server can take, and its recovery
@@ -81,7 +81,8 @@ func benchCommand() *cobra.Command {
 	f.BoolVar(&opt.Half, "half", false, "watch, churn: run at half of the server's maximum rate")
 	f.StringVar(&opt.Only, "law", "", "growth: run only one of watchers, list, online, watches, gone, flaps, storm, joins")
 	f.StringVar(&opt.Part, "part", "", "run only one part. peer: watch, connect, churn;\n"+
-		"room: large, paced, small, connect, pages; search: cost, latency; release: model, replicated, reconnect;\n"+
+		"room: large, paced, small, connect, pages; search: cost, latency;\n"+
+		"release: watch, churn, memory, large, small, join, change, model, replicated, reconnect;\n"+
 		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages;\n"+
 		"latency: rooms, tls, tls-memory, replicas;\n"+
 		"overload: messages, messages-cluster, reconnects, reconnects-cluster")

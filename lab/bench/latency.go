@@ -256,7 +256,7 @@ func (r *runner) compareTLSMemory() error {
 	var more [2]usage
 	for i, name := range servers {
 		var err error
-		if _, more[i], err = r.connectTurn(i, n, 0, true); err != nil {
+		if _, more[i], err = r.connectTurn(r.peers(), i, n, 0, true); err != nil {
 			return r.done(res, fmt.Errorf("%s: %w", name, err))
 		}
 		res.set(name+"_rss_per_connection_KB", float64(more[i].rss)/1024/float64(n))

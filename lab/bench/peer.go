@@ -14,7 +14,8 @@ var servers = [2]string{"muster", "centrifugo"}
 
 // peer lets Muster and Centrifugo do the same visible work, by turns.
 func (r *runner) peer() error {
-	return r.runParts(part{"watch", r.peerWatch}, part{"connect", r.peerConnect}, part{"churn", r.peerChurn})
+	return r.runParts(part{"watch", r.peerWatch}, part{"connect", r.peerConnect},
+		part{"churn", func() error { return r.done(r.compareChurn(r.peers())) }})
 }
 
 // startServer starts the i-th of servers.
@@ -25,69 +26,90 @@ func (r *runner) startServer(i int) (*target, error) {
 	return r.centrifugo()
 }
 
-// byTurns compares Muster with Centrifugo. turn returns a cost, and the number of operations that it was for.
-func (r *runner) byTurns(run, unit string, turn func(server int) (cost, float64, error)) (*Result, error) {
-	res := newResult("peer", run)
-	c, err := r.compare(servers, turn)
-	if err != nil {
-		return res, err
-	}
-	for i, name := range servers {
-		total := c.total(i)
-		res.set(name+"_"+unit+"_per_core_s", total.work/total.cpu.Seconds())
-		res.set(name+"_"+unit+"_per_s", total.work/total.wall.Seconds())
-		res.set(name+"_generator_busy_%", 100*total.busy())
-	}
-	c.putRatio(res, "muster_times_centrifugo", 1)
-	return res, nil
-}
+// peers is Muster and Centrifugo.
+func (r *runner) peers() pair { return pair{"peer", servers, r.startServer} }
 
-// peerWatch: status changes to 50 watchers each, paced, one at a time, and as fast as it goes.
-func (r *runner) peerWatch() error {
+// withRings calls run with a ring of users on each server of a pair, each of whom has 50 watchers.
+func (r *runner) withRings(p pair, run func([2]*ring) error) error {
 	n := max(r.conns(1000), 2*ringWidth)
-	var sides [2]*side
-	for i, name := range []string{"Muster, paced", "Centrifugo, paced"} {
-		t, ring, err := r.ringOn(func() (*target, error) { return r.startServer(i) }, n, false)
+	var rings [2]*ring
+	for i := range rings {
+		t, ring, err := r.ringOn(func() (*target, error) { return p.start(i) }, n, false)
 		if err != nil {
 			return err
 		}
 		defer t.stop()
 		defer ring.f.e.close()
-		sides[i] = &side{ring: ring, name: name}
+		ring.f.repeatWhenBusy(func(m *member) { ring.f.change(m, ring.seq[m.user], ring.stored) })
+		rings[i] = ring
 	}
-	if err := r.sideBySide("peer", sides); err != nil {
-		return err
-	}
+	return run(rings)
+}
+
+// ringWorkload changes statuses for a time.
+type ringWorkload func(r *ring, d time.Duration, progress func(float64)) (c cost, deliveries float64, err error)
+
+// compareRings runs a workload on both rings in turns.
+func (r *runner) compareRings(p pair, rings [2]*ring, run string, workload ringWorkload) (*Result, error) {
 	d := r.turnLength(10 * time.Second)
-	progress := func(i int, run string) func(float64) {
-		return func(s float64) {
-			sides[1-i].ring.f.e.poll(0) // its pings
-			r.bar.Show(run+": "+servers[i], s, d.Seconds())
-		}
-	}
-	const single, full = "one status change at a time", "status changes at full speed"
-	err := r.done(r.byTurns(single, "deliveries", func(i int) (cost, float64, error) {
-		ring := sides[i].ring
-		ring.reset()
-		c, err := r.measured(ring.f, func() error { return ring.rounds(d, progress(i, single)) })
-		return c, float64(ring.delivered), err
-	}))
-	if err != nil {
-		return err
-	}
-	var arrived, changes [2]float64
-	res, err := r.byTurns(full, "deliveries", func(i int) (cost, float64, error) {
-		c, got, sent, err := r.saturate(sides[i].ring, d, progress(i, full))
-		arrived[i] += got
-		changes[i] += sent
-		return c, got, err
+	return r.byTurns(p, run, "deliveries", func(i int) (cost, float64, error) {
+		return workload(rings[i], d, func(s float64) {
+			rings[1-i].f.e.poll(0) // its pings
+			r.bar.Show(run+": "+p.names[i], s, d.Seconds())
+		})
 	})
+}
+
+// compareLossless measures status changes at full speed, and fails unless both servers deliver every one.
+func (r *runner) compareLossless(p pair, rings [2]*ring) (*Result, error) {
+	return r.compareRings(p, rings, "status changes at full speed, every update delivered",
+		func(ring *ring, d time.Duration, progress func(float64)) (cost, float64, error) {
+			c, err := r.measured(ring.f, func() error { return ring.saturateLossless(d, progress) })
+			return c, float64(ring.delivered), err
+		})
+}
+
+// peerWatch measures status changes for 50 watchers each: paced, one at a time, and at full speed. Only in the last run
+// may a server skip outdated updates.
+func (r *runner) peerWatch() error {
+	p := r.peers()
+	return r.withRings(p, func(rings [2]*ring) error {
+		paced := [2]*side{{ring: rings[0], name: "Muster, paced"}, {ring: rings[1], name: "Centrifugo, paced"}}
+		if err := r.sideBySide("peer", paced); err != nil {
+			return err
+		}
+		err := r.done(r.compareRings(p, rings, "one status change at a time",
+			func(ring *ring, d time.Duration, progress func(float64)) (cost, float64, error) {
+				ring.reset()
+				c, err := r.measured(ring.f, func() error { return ring.rounds(d, progress) })
+				return c, float64(ring.delivered), err
+			}))
+		if err == nil {
+			err = r.done(r.compareLossless(p, rings))
+		}
+		if err != nil {
+			return err
+		}
+		return r.done(r.compareConflated(p, rings))
+	})
+}
+
+// compareConflated measures status changes at full speed, and reports the share of updates that each server skipped.
+func (r *runner) compareConflated(p pair, rings [2]*ring) (*Result, error) {
+	arrived, changes := map[*ring]float64{}, map[*ring]float64{}
+	res, err := r.compareRings(p, rings, "status changes at full speed",
+		func(ring *ring, d time.Duration, progress func(float64)) (cost, float64, error) {
+			c, got, sent, err := r.saturate(ring, d, progress)
+			arrived[ring] += got
+			changes[ring] += sent
+			return c, got, err
+		})
 	if err == nil {
-		for i, name := range servers {
-			res.set(name+"_conflated_%", 100*(1-arrived[i]/(changes[i]*ringWidth)))
+		for i, ring := range rings {
+			res.set(p.names[i]+"_conflated_%", 100*(1-arrived[ring]/(changes[ring]*ringWidth)))
 		}
 	}
-	return r.done(res, err)
+	return res, err
 }
 
 // peerConnect: connects of users who watch nobody, and the memory that a connection takes when nothing happens.
@@ -96,8 +118,8 @@ func (r *runner) peerConnect() error {
 	for _, watches := range []int{0, min(idleWatches, n-1)} {
 		var more [2]*usage // of the first round
 		run := fmt.Sprintf("%d users connect, each watching %d", n, watches)
-		res, err := r.byTurns(run, "connects", func(i int) (cost, float64, error) {
-			c, u, err := r.connectTurn(i, n, watches, more[i] == nil)
+		res, err := r.byTurns(r.peers(), run, "connects", func(i int) (cost, float64, error) {
+			c, u, err := r.connectTurn(r.peers(), i, n, watches, more[i] == nil)
 			more[i] = cmp.Or(more[i], &u)
 			return c, float64(n), err
 		})
@@ -105,10 +127,8 @@ func (r *runner) peerConnect() error {
 			res = newResult("peer", run)
 		}
 		if err == nil {
-			each := func(bytes int64) float64 { return float64(bytes) / 1024 / float64(n) }
 			for i, name := range servers {
-				res.set(name+"_rss_per_connection_KB", each(more[i].rss))
-				res.set(name+"_live_heap_per_connection_KB", each(more[i].heap))
+				putMemory(res, name, *more[i], n)
 			}
 		}
 		if err := r.done(res, err); err != nil {
@@ -118,9 +138,15 @@ func (r *runner) peerConnect() error {
 	return nil
 }
 
+// putMemory reports the memory that a server needs for each of n connections.
+func putMemory(res *Result, server string, more usage, n int) {
+	res.set(server+"_rss_per_connection_KB", float64(more.rss)/1024/float64(n))
+	res.set(server+"_live_heap_per_connection_KB", float64(more.heap)/1024/float64(n))
+}
+
 // connectTurn returns what the connects cost and, with memory set, how much more of it the server uses once it is idle.
-func (r *runner) connectTurn(server, n, watches int, memory bool) (c cost, more usage, err error) {
-	t, err := r.startServer(server)
+func (r *runner) connectTurn(p pair, server, n, watches int, memory bool) (c cost, more usage, err error) {
+	t, err := p.start(server)
 	if err != nil {
 		return c, more, err
 	}
@@ -140,7 +166,7 @@ func (r *runner) connectTurn(server, n, watches int, memory bool) (c cost, more 
 	}
 	c, err = r.measured(f, func() error {
 		return f.connect(f.members, 128, time.Minute, func(done int) {
-			r.bar.Show("connecting: "+servers[server], float64(done), float64(n))
+			r.bar.Show("connecting: "+p.names[server], float64(done), float64(n))
 		})
 	})
 	if err != nil || !memory {
@@ -154,32 +180,32 @@ func (r *runner) connectTurn(server, n, watches int, memory bool) (c cost, more 
 	return c, more, errors.Join(err, f.err())
 }
 
-// peerChurn: people come and go before 20 watchers.
-func (r *runner) peerChurn() error {
+// compareChurn measures users who connect, go online and leave, with 20 watchers.
+func (r *runner) compareChurn(p pair) (*Result, error) {
+	run := fmt.Sprintf("connect, go online and leave, with %d watchers", churnWatchers)
 	var pools [2]*churner
 	for i := range pools {
-		t, err := r.startServer(i)
+		t, err := p.start(i)
 		if err != nil {
-			return err
+			return newResult(p.scenario, run), err
 		}
 		defer t.stop()
 		f, err := newFleet(t, r.opt)
 		if err != nil {
-			return err
+			return newResult(p.scenario, run), err
 		}
 		defer f.e.close()
 		f.seen = true
 		if pools[i], err = newChurner(f); err != nil {
-			return err
+			return newResult(p.scenario, run), err
 		}
 	}
 	d := r.turnLength(10 * time.Second)
-	run := fmt.Sprintf("connect, go online and leave, with %d watchers", churnWatchers)
-	return r.done(r.byTurns(run, "cycles", func(i int) (cost, float64, error) {
+	return r.byTurns(p, run, "cycles", func(i int) (cost, float64, error) {
 		other := pools[1-i].f.e
 		return r.cycles(pools[i], d, func(e time.Duration) {
 			other.poll(0)
-			r.bar.Show("churn: "+servers[i], e.Seconds(), d.Seconds())
+			r.bar.Show("churn: "+p.names[i], e.Seconds(), d.Seconds())
 		})
-	}))
+	})
 }

@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"slices"
@@ -12,17 +13,74 @@ import (
 // builds are what `bench release` compares.
 var builds = [2]string{"this", "release"}
 
-// release compares the CPU time of this build with that of an earlier release.
+// release compares the CPU time and memory of this build with those of an earlier release.
 func (r *runner) release() error {
 	program, err := findProgram(r.opt.Release, "muster-release")
 	if err != nil {
 		return fmt.Errorf("%w: run `make release-binary`, or give the path of an earlier build with --release", err)
 	}
+	p := pair{"release", builds, func(side int) (*target, error) {
+		defer func() { r.place.program = "" }()
+		r.place.program = [2]string{"", program}[side]
+		return r.server()
+	}}
+	large, small := talks[0], talks[2]
+	small.every = 2 // with fewer writers, a server that waits for its disk is not saturated
 	return r.runParts(
+		part{"watch", func() error {
+			return r.withRings(p, func(rings [2]*ring) error { return r.reportFullSpeed(r.compareLossless(p, rings)) })
+		}},
+		part{"churn", func() error { return r.reportFullSpeed(r.compareChurn(p)) }},
+		part{"memory", func() error { return r.done(r.compareMemory(p)) }},
+		part{"large", func() error { return r.reportFullSpeed(r.compareTalk(p, large)) }},
+		part{"small", func() error { return r.reportFullSpeed(r.compareTalk(p, small)) }},
+		part{"join", func() error { return r.reportFullSpeed(r.compareJoins(p)) }},
+		part{"change", func() error { return r.reportFullSpeed(r.compareChanges(p)) }},
 		part{"model", func() error { return r.compareModels(program) }},
 		part{"replicated", func() error { return r.compareReplicated(program) }},
 		part{"reconnect", func() error { return r.compareReconnects(program) }},
 	)
+}
+
+// releaseRatio is the key of a ratio that is above 1 if this build is better.
+const releaseRatio = "this_times_release"
+
+func setReleaseGoal(res *Result) { res.atLeast("release", releaseRatio, 1.2, 0.9) }
+
+// reportFullSpeed adds the goals of a comparison at full speed. Its ratio stands for capacity only if the servers were
+// saturated and the generator was not.
+func (r *runner) reportFullSpeed(res *Result, err error) error {
+	if err == nil {
+		setReleaseGoal(res)
+		for _, name := range builds {
+			res.atLeast("saturated", name+"_server_cpu_%", 90, 75)
+			res.atMost("saturated", name+"_generator_busy_%", 80, 95)
+		}
+	}
+	return r.done(res, err)
+}
+
+// compareMemory measures idle users. It runs one round, because each turn waits until the server has returned its free
+// memory to the system.
+func (r *runner) compareMemory(p pair) (*Result, error) {
+	n := r.conns(5000)
+	watches := min(idleWatches, n-1)
+	res := newResult("release", fmt.Sprintf("%d idle users, each watching %d", n, watches))
+	var rss [2]float64
+	for side, name := range builds {
+		_, more, err := r.connectTurn(p, side, n, watches, true)
+		if err == nil && more.rss <= 0 {
+			err = errors.New("its memory did not grow; increase --conns")
+		}
+		if err != nil {
+			return res, fmt.Errorf("%s: %w", name, err)
+		}
+		putMemory(res, name, more, n)
+		rss[side] = float64(more.rss)
+	}
+	res.set(releaseRatio, rss[1]/rss[0])
+	setReleaseGoal(res)
+	return res, nil
 }
 
 // compareModels starts a new cluster for each turn, because one process cannot hold the players of two.

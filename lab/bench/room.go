@@ -29,8 +29,8 @@ type talkers struct {
 }
 
 // newTalkers has rooms with as many members each, and connects them all.
-func (r *runner) newTalkers(server, rooms, size int) (*talkers, error) {
-	t, err := r.startServer(server)
+func (r *runner) newTalkers(p pair, server, rooms, size int) (*talkers, error) {
+	t, err := p.start(server)
 	if err != nil {
 		return nil, err
 	}
@@ -257,22 +257,31 @@ var talks = []talk{
 }
 
 func (r *runner) talk(part talk) error {
+	res, err := r.compareTalk(r.peers(), part)
+	if err == nil {
+		part.goal(res)
+	}
+	return r.done(res, err)
+}
+
+func (r *runner) compareTalk(p pair, part talk) (*Result, error) {
 	d := r.turnLength(10 * time.Second)
 	var sides [2]*talkers
 	for i := range sides {
-		c, err := r.newTalkers(i, part.rooms, part.size)
+		c, err := r.newTalkers(p, i, part.rooms, part.size)
 		if err != nil {
-			return fmt.Errorf("%s: %w", servers[i], err)
+			return newResult(p.scenario, part.name), fmt.Errorf("%s: %w", p.names[i], err)
 		}
 		defer func() { _ = c.close() }()
+		c.f.repeatWhenBusy(c.say)
 		sides[i] = c
 	}
 	var latency [2]*hdrhistogram.Histogram
-	res, err := r.byTurns(part.name, part.unit, func(i int) (cost, float64, error) {
+	res, err := r.byTurns(p, part.name, part.unit, func(i int) (cost, float64, error) {
 		c := sides[i]
 		progress := func(s float64) {
 			sides[1-i].f.e.poll(0) // its pings
-			r.bar.Show(part.name+": "+servers[i], s, d.Seconds())
+			r.bar.Show(part.name+": "+p.names[i], s, d.Seconds())
 		}
 		cost, err := r.measured(c.f, func() error {
 			if part.every == 0 {
@@ -287,11 +296,10 @@ func (r *runner) talk(part talk) error {
 		return cost, float64(c.delivered), err
 	})
 	if err == nil {
-		for i, name := range servers {
+		for i, name := range p.names {
 			res.set(name+"_p50_ms", float64(latency[i].ValueAtQuantile(50))/1e6)
 			res.set(name+"_p99_ms", float64(latency[i].ValueAtQuantile(99))/1e6)
 		}
-		part.goal(res)
 	}
-	return r.done(res, err)
+	return res, err
 }
