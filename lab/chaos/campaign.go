@@ -42,6 +42,7 @@ type campaign struct {
 	writers  *writers
 	people   []*person
 	games    *games                          // nil: the scenario has no lobbies
+	flood    *flood                          // nil: the scenario has no overload
 	bound    bounds                          // of those who stay away after an edge was killed
 	tell     func(string)                    // one line about what happens
 	show     func(part float64, what string) // progress
@@ -143,6 +144,11 @@ func (c *campaign) run(ctx context.Context) error {
 	defer stop()
 	c.people = c.load.people(c.opt)
 	c.bound = c.absentBounds()
+	if c.scenario.flood {
+		if err := c.startFlood(soft); err != nil {
+			return err
+		}
+	}
 	var err error
 	c.writers, err = c.write(soft, fronts)
 	if err != nil {
@@ -202,8 +208,12 @@ func (c *campaign) work(work, soft context.Context) (end func()) {
 	c.load.talk(work, soft, c.roomsThatLast())
 	n := 0
 	for some := range slices.Chunk(c.people, maxObserved) {
+		var names []string
+		for _, p := range some {
+			names = append(names, p.name)
+		}
 		for range observersEach {
-			c.load.observe(soft, fmt.Sprint("o", n), some)
+			c.load.observe(soft, fmt.Sprint("o", n), names)
 			n++
 		}
 	}

@@ -17,6 +17,7 @@
 //	network.go, topology.go, process.go, slow.go        namespaces, ports, servers, bad lines
 //	birth.go, announce.go, absent.go, copies.go         births, many messages, who stays away, copied disks
 //	disks.go, strangers.go, unread.go                   slow disks, silent connections, a log that nobody reads
+//	overload.go, flood.go                               an overload, and the clients that cause it
 //	replace.go, failures.go                             all disks replaced in turn; servers that crash or do not start
 //	load.go, people.go, rooms.go, outbox.go, status.go  what uses the cluster
 //	talk.go, push.go                                    people in rooms that last; those who are sent pushes

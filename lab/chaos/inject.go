@@ -73,6 +73,8 @@ func (c *campaign) apply(ctx context.Context, i injection, nodes []*node) (err e
 		err = c.fill(ctx, nodes[0], i)
 	case announcement:
 		err = c.announce(ctx, i)
+	case overload, overloadKill:
+		err = c.overload(ctx, nodes, i.hold)
 	case slowDisks, slowDisk:
 		err = c.slowDisks(ctx, i)
 	case doubleStart:

@@ -39,6 +39,9 @@ func (c *campaign) judgement(acks []acknowledged) []verdict {
 	if c.scenario.retries {
 		all = append(all, retriedWrites(c.sends, c.devices))
 	}
+	if c.scenario.flood {
+		all = append(all, checkOverloadHarmless(c.overloads, c.lost), checkOverloadRecovery(c.overloads, c.probes))
+	}
 	return append(all,
 		ackedSet(c.sends, c.devices, c.steps), streamOrder(c.sends, c.steps), linearizable(c.ops, stale, c.picture("status")),
 		outboxReads(c.sends, c.steps, c.lookups, stale), fence(acks, c.sends),

@@ -48,8 +48,10 @@ type record struct {
 	faults  []faultSpan
 	crashes []string
 
-	absences []absence
-	failures []Failure
+	absences  []absence
+	failures  []Failure
+	overloads []overloadSpan
+	lost      []lostConnection
 }
 
 func (r *record) now() time.Duration { return time.Since(r.start) }
@@ -58,6 +60,10 @@ func (r *record) note(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f()
+}
+
+func (r *record) noteLostConnection(user string, cause error) {
+	r.note(func() { r.lost = append(r.lost, lostConnection{user, r.now(), fmt.Sprint(cause)}) })
 }
 
 // load is what uses the cluster: the fronts are the servers that take clients.

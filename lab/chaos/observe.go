@@ -40,12 +40,8 @@ type shown struct {
 	Reason string `json:"reason"` // of offline
 }
 
-// observe watches people from one socket after the other until ctx ends.
-func (l *load) observe(ctx context.Context, name string, people []*person) {
-	var watch []string
-	for _, p := range people {
-		watch = append(watch, p.name)
-	}
+// observe watches users from one socket after the other until ctx ends.
+func (l *load) observe(ctx context.Context, name string, watch []string) {
 	l.running.Go(func() {
 		for socket := 0; ctx.Err() == nil; socket++ {
 			o := observer{l: l, name: name, socket: socket, watch: watch}
@@ -84,6 +80,9 @@ func (o *observer) run(ctx context.Context) {
 		_, data, err := conn.Read(wait)
 		cancel()
 		if err != nil {
+			if ctx.Err() == nil && o.node != "" {
+				o.l.noteLostConnection(o.name, err)
+			}
 			return
 		}
 		for _, line := range splitLines(data) {

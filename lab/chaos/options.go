@@ -43,6 +43,7 @@ type Scenario struct {
 	rooms      int     // that last, in which people talk; 0: a few
 	push       bool    // is switched on, and checked
 	lobbies    bool    // have players, and are checked
+	flood      bool    // has clients that overload the cluster
 	retries    bool    // every write must succeed when it is retried
 
 	holds map[fault]time.Duration // of faults whose length the seed does not choose
@@ -74,6 +75,10 @@ var Scenarios = []Scenario{
 	{Name: "slow-disks", Help: "make each disk sync take 0.4 s, on one or all core nodes",
 		faults: []fault{slowDisks, slowDisk}},
 	{Name: "announcement", Help: "send a 4 KB message to 70,000 users at once", faults: []fault{announcement}},
+	{Name: "overload", Help: "offer several times as many messages as the cluster can store",
+		faults: []fault{overload}, flood: true},
+	{Name: "overload-kill", Help: "kill a core node during such an overload",
+		faults: []fault{overloadKill}, flood: true},
 	{Name: "double-start", Help: "start a second process on the same data directory", faults: []fault{doubleStart}},
 	{Name: "unread-log", Help: "stop reading a server's log output, or close the pipe",
 		faults: []fault{logUnread, logClosed}},
@@ -95,12 +100,12 @@ var Scenarios = []Scenario{
 	{Name: "random", Help: "inject a random sequence of these faults"},
 }
 
-// everyFault lists each fault that can be injected into a running cluster. It omits the announcement, which is a load
-// that would delay the other faults.
+// everyFault lists each fault that can be injected into a running cluster. It omits the announcement and
+// overloads, which are loads that would delay the other faults.
 func everyFault() (list []fault) {
 	for _, s := range Scenarios {
 		for _, f := range s.faults {
-			if !s.birth && f != announcement && !slices.Contains(list, f) {
+			if !s.birth && !s.flood && f != announcement && !slices.Contains(list, f) {
 				list = append(list, f)
 			}
 		}

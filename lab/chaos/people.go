@@ -151,7 +151,8 @@ func (p *person) connection(c sdk.Connection) {
 		p.mu.Lock()
 		p.span = &presentSpan{user: p.name, node: c.Session.Node, from: p.l.now()}
 		p.mu.Unlock()
-	} else {
+	} else if p.on() != "none" {
+		p.l.noteLostConnection(p.name, c.Err)
 		p.ends()
 	}
 }

@@ -33,6 +33,8 @@ const (
 	slowDisks    fault = "slow disks"
 	slowDisk     fault = "slow disk"
 	announcement fault = "announcement"
+	overload     fault = "overload"
+	overloadKill fault = "overload and kill core"
 	doubleStart  fault = "double start"
 	wrongClock   fault = "wrong clock"
 	skewedClock  fault = "skewed clock"
@@ -147,6 +149,12 @@ var rules = map[fault]rule{
 	diskLow:      {needs: disks, cores: 1, pick: func(p *planner) injection { return p.disk(int64(64+p.rnd.IntN(512)) << 20) }},
 	diskFull:     {needs: disks, cores: 1, pick: func(p *planner) injection { return p.disk(int64(p.rnd.IntN(2 << 20))) }},
 	announcement: {cores: 1, pick: func(*planner) injection { return injection{amount: 70_000} }},
+	overload: {cores: 1, pick: func(p *planner) injection {
+		return injection{hold: p.between(10*time.Second, 30*time.Second)}
+	}},
+	overloadKill: {cores: 3, pick: func(p *planner) injection {
+		return injection{nodes: p.some(p.cores, 1), hold: p.between(10*time.Second, 30*time.Second)}
+	}},
 	slowDisks: {cores: 1, pick: func(p *planner) injection {
 		return injection{nodes: p.cores, hold: p.between(5*time.Second, 20*time.Second)}
 	}},
