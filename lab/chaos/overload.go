@@ -21,7 +21,9 @@ func (c *campaign) startFlood(ctx context.Context) error {
 // overload has the flooders send for a time, and then leaves the cluster alone while its recovery is checked. The given
 // nodes are down for the middle third of that time.
 func (c *campaign) overload(ctx context.Context, victims []*node, hold time.Duration) (err error) {
-	c.atRest(ctx)
+	if c.top.places[0].role != single {
+		c.atRest(ctx)
+	}
 	before := c.failovers(ctx, nil)
 	s := overloadSpan{from: c.now(), killed: len(victims) > 0}
 	c.flood.begin()
