@@ -100,7 +100,7 @@ func (c *Client) persist(ctx context.Context, worth func(*Error) bool, try func(
 		if asked > 0 && asked > time.Until(end) {
 			return err
 		}
-		if !sleep(bounded, max(asked, pause/2+rand.N(pause/2))) {
+		if !sleep(bounded, asked+pause/2+rand.N(pause/2)) {
 			e.cause = errors.Join(e.cause, ctx.Err())
 			return err
 		}

@@ -148,7 +148,7 @@ export class Caller extends Operations {
         return await attempt(end - Date.now());
       } catch (e) {
         if (!(e instanceof ApiError) || this.#options.noRetry || !worth(e)) throw e;
-        const wait = Math.max(e.retryAfterMs, (pause * (1 + Math.random())) / 2);
+        const wait = e.retryAfterMs + (pause * (1 + Math.random())) / 2;
         if (Date.now() + wait >= end) throw e;
         await sleep(wait, options?.signal);
       }
