@@ -24,10 +24,10 @@ const INTERNAL = `
   entered envelope expectPings failed failures finish flush followed follows forgetUser go handOver hidden hide idleMs
   ids input inputAt is isAway keep lateReply left list listen lose lost mark mend merge method named news note offer
   onPart onScreen open openStore openStream openedAt parting pause paused persistent pong prepare pump recall
-  recentRooms redial reenter refreshable refreshed refuse refused release renew renewIn renewed replaced report
-  requestWatch restore restricted retry retryRefused roomChanged run say seen selfAt sent serverTime session settled
-  slip slower snapshot start store stray subject subscriptions sync tab timer track tried tries typists unasked
-  unreadable unseen up view visibility visibilityChanged wanted welcome worked writes
+  recentRooms record redial reenter refreshable refreshed refuse refused release renew renewIn renewed replaced report
+  requestWatch restore restricted retry retryRefused roomChanged run say scope seen selfAt sent serverTime session
+  settled slip slower snapshot start store stray subject subscriptions sync tab timer track tried tries typists unasked
+  unreadable unseen up urgent view visibility visibilityChanged wanted welcome worked writes
 `;
 const minify = { mangleProps: { include: new RegExp(`^(${INTERNAL.trim().split(/\s+/).join("|")})$`) } };
 

@@ -152,7 +152,7 @@ const MIN_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 2e4;
 function backoff(n, retryAfterMs = 0, random = Math.random) {
 	const cap = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(n, 16));
-	return Math.max(retryAfterMs, random() * cap);
+	return retryAfterMs + random() * cap;
 }
 function verdict(code, canRefresh) {
 	if (code === 4510) return "renew";
@@ -2448,6 +2448,7 @@ const WHOLE = ["room.enter", "lobby.list"];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
 const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
+const EXEMPT = /^(ping|ack|activity|client_state|refresh|bye|typing|cast)$/;
 function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
 	return SETTERS.test(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
@@ -2543,12 +2544,14 @@ var Conn = class {
 		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
 			const background = (subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject) || options)?.background;
+			const scope = params?.room ?? method;
 			const call = {
 				...options,
 				background,
 				method,
 				text,
 				subject,
+				scope,
 				resolve,
 				reject,
 				onPart
@@ -2558,8 +2561,16 @@ var Conn = class {
 			else this.#queue(id, call);
 		});
 	}
-	#queue(id, { background = false }) {
-		this.#pace.run(() => this.#ask(id), background);
+	#queue(id, { background, method, urgent }) {
+		const exempt = EXEMPT.test(method);
+		const send = (round) => this.#ask(id, exempt ? void 0 : round);
+		this.#pace.run({
+			send,
+			urgent: exempt ? () => true : urgent
+		}, background);
+	}
+	flush() {
+		this.#pace.go();
 	}
 	#repeat(first, subject, ms) {
 		this.#pace.pause(ms);
@@ -2576,7 +2587,7 @@ var Conn = class {
 			this.#queue(id, call);
 		}
 	}
-	#ask(id) {
+	#ask(id, round) {
 		const call = this.#calls.get(id);
 		if (!call || call.wanted?.() === false) {
 			this.#calls.delete(id);
@@ -2589,6 +2600,7 @@ var Conn = class {
 		});
 		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
 		call.sent = true;
+		call.round = round;
 		this.#write(call.text);
 		return true;
 	}
@@ -2651,6 +2663,7 @@ var Conn = class {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
+		if (call.round && error?.code !== RATE_LIMITED) this.#pace.record(call.round, call.scope, error);
 		if (error?.code === RATE_LIMITED && this.openedAt) {
 			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
@@ -2675,6 +2688,45 @@ var Conn = class {
 		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
+// src/overload.ts
+const BUSY = 128;
+const MAX_LEVEL = 4;
+const PROBE_MS$1 = 1e3;
+var Overload = class {
+	#probing = false;
+	#level = 0;
+	#jitter = 0;
+	#until = 0;
+	#suspect = "";
+	round = 1;
+	delay() {
+		return this.#probing ? this.#until - performance.now() : 0;
+	}
+	sent() {
+		this.#until = performance.now() + PROBE_MS$1;
+	}
+	record(round, scope, error) {
+		const probing = this.#probing;
+		const current = round === this.round;
+		if (error?.code !== BUSY) {
+			if (!current) return false;
+			this.#probing = false;
+			if (this.#level) this.#level--;
+			if (scope === this.#suspect) this.#suspect = "";
+			return probing;
+		}
+		if (current && (probing || scope !== this.#suspect)) {
+			this.round++;
+			this.#probing = true;
+			this.#suspect = scope;
+			this.#jitter = backoff(this.#level);
+			this.#until = 0;
+			if (this.#level < MAX_LEVEL) this.#level++;
+		}
+		this.#until = Math.max(this.#until, performance.now() + (error.retry_after_ms ?? 0) + this.#jitter);
+		return false;
+	}
+};
 // src/pace.ts
 var Pace = class {
 	#each = 55;
@@ -2685,26 +2737,35 @@ var Pace = class {
 		ms: 0
 	};
 	#slipped = 0;
+	#overload = new Overload();
 	#queue = [];
 	#many = [];
 	#turn = false;
 	#timer;
-	run(send, many) {
-		(many ? this.#many : this.#queue).push(send);
+	run(command, many) {
+		(many ? this.#many : this.#queue).push(command);
 		this.go();
 	}
 	go() {
 		clearTimeout(this.#timer);
 		while (this.#queue.length || this.#many.length) {
-			const wait = this.#wait();
+			const held = this.#overload.delay();
+			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
+			const wait = Math.max(this.#wait(), urgent < 0 ? held : 0);
 			if (wait > 0) {
 				this.#timer = setTimeout(() => this.go(), wait);
 				return;
 			}
 			this.#turn = !this.#turn;
 			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
-			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
+			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
+			if (!next?.send(this.#overload.round)) continue;
+			this.#full += this.#each;
+			if (!next.urgent?.()) this.#overload.sent();
 		}
+	}
+	record(round, scope, error) {
+		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
 	slip() {
 		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
@@ -2973,7 +3034,7 @@ var Session = class {
 		if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === 4008) this.#pace.slower();
+		if (code === 4008 && !opening) this.#pace.slower();
 		this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -3683,6 +3744,7 @@ const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 var WriteQueue = class {
 	#host;
+	#flushing = [];
 	list = [];
 	user = "";
 	constructor(host) {
@@ -3713,7 +3775,11 @@ var WriteQueue = class {
 		if (next && !next.attempt) this.send(next);
 	}
 	flush(writes = this.list) {
-		for (const write of writes) if (write.attempt !== this.#host.session.conn) this.send(write);
+		const { conn } = this.#host.session;
+		this.#flushing = writes;
+		for (const write of writes) if (write.attempt !== conn) this.send(write);
+		conn?.flush();
+		this.#flushing = [];
 	}
 	prepare({ data }) {
 		data.params.client_id ||= messageId(this.#host.session.serverTime());
@@ -3725,9 +3791,11 @@ var WriteQueue = class {
 		if (!write.data.tried) this.prepare(write);
 		const { method, params, epoch, cancelled } = write.data;
 		const current = () => write.attempt === conn && write.data.cancelled === cancelled && this.list.includes(write);
+		const urgent = () => this.#flushing.includes(write);
 		write.attempt = conn;
 		conn.call(method, params, void 0, {
 			wanted: current,
+			urgent,
 			envelope: {
 				epoch,
 				cancel: cancelled
@@ -4681,11 +4749,14 @@ var Lobbies = class {
 		const { session } = this.#client;
 		if (session.conn) this.#ask(session.conn, watch);
 		return () => {
-			if (this.#lists.delete(watch)) session.conn?.call("lobby.list", {
-				watch,
-				end: true
-			}).catch(() => {});
+			if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
 		};
+	}
+	#endList(conn, watch) {
+		conn.call("lobby.list", {
+			watch,
+			end: true
+		}).catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
 	}
 	#ask(conn, watch) {
 		const list = this.#lists.get(watch);

@@ -587,8 +587,8 @@ declare class PresenceClient<Events = PresenceEvents> extends Target<Events> {
     call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
 }
 /**
- * Returns the delay before attempt `n`, counted from 0: a random time of up to 200 ms · 2^n, capped at 20 s, and at
- * least `retryAfterMs`.
+ * Returns the delay before attempt `n`, counted from 0: `retryAfterMs` plus a random time of up to 200 ms · 2^n, which
+ * is capped at 20 s.
  */
 declare function backoff(n: number, retryAfterMs?: number, random?: () => number): number;
 /**

@@ -166,12 +166,12 @@ const DEDUPLICATED = [
 const MIN_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 2e4;
 /**
-* Returns the delay before attempt `n`, counted from 0: a random time of up to 200 ms · 2^n, capped at 20 s, and at
-* least `retryAfterMs`.
+* Returns the delay before attempt `n`, counted from 0: `retryAfterMs` plus a random time of up to 200 ms · 2^n, which
+* is capped at 20 s.
 */
 function backoff(n, retryAfterMs = 0, random = Math.random) {
 	const cap = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(n, 16));
-	return Math.max(retryAfterMs, random() * cap);
+	return retryAfterMs + random() * cap;
 }
 /**
 * Returns how to react to a close code: `retry` on a new socket, `renew` the session because a newer socket took it
@@ -2690,6 +2690,7 @@ const WHOLE = ["room.enter", "lobby.list"];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
 const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
+const EXEMPT = /^(ping|ack|activity|client_state|refresh|bye|typing|cast)$/;
 /** What a command sets, so that the last one about it counts; "": nothing. */
 function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
@@ -2802,12 +2803,14 @@ var Conn = class {
 		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
 			const background = (subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject) || options)?.background;
+			const scope = params?.room ?? method;
 			const call = {
 				...options,
 				background,
 				method,
 				text,
 				subject,
+				scope,
 				resolve,
 				reject,
 				onPart
@@ -2817,8 +2820,17 @@ var Conn = class {
 			else this.#queue(id, call);
 		});
 	}
-	#queue(id, { background = false }) {
-		this.#pace.run(() => this.#ask(id), background);
+	#queue(id, { background, method, urgent }) {
+		const exempt = EXEMPT.test(method);
+		const send = (round) => this.#ask(id, exempt ? void 0 : round);
+		this.#pace.run({
+			send,
+			urgent: exempt ? () => true : urgent
+		}, background);
+	}
+	/** Sends the waiting commands that have become urgent. */
+	flush() {
+		this.#pace.go();
 	}
 	/** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
 	#repeat(first, subject, ms) {
@@ -2836,7 +2848,7 @@ var Conn = class {
 			this.#queue(id, call);
 		}
 	}
-	#ask(id) {
+	#ask(id, round) {
 		const call = this.#calls.get(id);
 		if (!call || call.wanted?.() === false) {
 			this.#calls.delete(id);
@@ -2849,6 +2861,7 @@ var Conn = class {
 		});
 		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
 		call.sent = true;
+		call.round = round;
 		this.#write(call.text);
 		return true;
 	}
@@ -2917,6 +2930,7 @@ var Conn = class {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
+		if (call.round && error?.code !== RATE_LIMITED) this.#pace.record(call.round, call.scope, error);
 		if (error?.code === RATE_LIMITED && this.openedAt) {
 			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
@@ -2941,9 +2955,58 @@ var Conn = class {
 		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
+// src/overload.ts
+const BUSY = 128;
+const MAX_LEVEL = 4;
+const PROBE_MS$1 = 1e3;
+/**
+* @internal
+* Makes the client back off as a whole: after a `BUSY`, commands wait for one deadline, and then go one at a time until
+* the server accepts one. See "Back off together" in docs/internals/writing-an-sdk.md.
+*/
+var Overload = class {
+	#probing = false;
+	#level = 0;
+	#jitter = 0;
+	#until = 0;
+	#suspect = "";
+	/** Counts the waits. Commands that were sent before the last one began say nothing new about the server. */
+	round = 1;
+	/** Returns how long commands must still wait. */
+	delay() {
+		return this.#probing ? this.#until - performance.now() : 0;
+	}
+	/** Notes that a command was sent, which is a probe if the client is backing off. */
+	sent() {
+		this.#until = performance.now() + PROBE_MS$1;
+	}
+	/** Takes the answer to a command that was sent in `round`, and returns whether it ends the backoff. */
+	record(round, scope, error) {
+		const probing = this.#probing;
+		const current = round === this.round;
+		if (error?.code !== BUSY) {
+			if (!current) return false;
+			this.#probing = false;
+			if (this.#level) this.#level--;
+			if (scope === this.#suspect) this.#suspect = "";
+			return probing;
+		}
+		if (current && (probing || scope !== this.#suspect)) {
+			this.round++;
+			this.#probing = true;
+			this.#suspect = scope;
+			this.#jitter = backoff(this.#level);
+			this.#until = 0;
+			if (this.#level < MAX_LEVEL) this.#level++;
+		}
+		this.#until = Math.max(this.#until, performance.now() + (error.retry_after_ms ?? 0) + this.#jitter);
+		return false;
+	}
+};
 // src/pace.ts
 /**
-* @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise.
+* @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise,
+* and holds commands back while the server is overloaded.
 */
 var Pace = class {
 	#each = 55;
@@ -2954,30 +3017,38 @@ var Pace = class {
 		ms: 0
 	};
 	#slipped = 0;
+	#overload = new Overload();
 	#queue = [];
 	#many = [];
 	#turn = false;
 	#timer;
-	/**
-	* Runs `send` now or later, in order; it tells whether it has sent anything. One of many does not hold up the others.
-	*/
-	run(send, many) {
-		(many ? this.#many : this.#queue).push(send);
+	/** Sends a command now or later, in order. One of many does not hold up the others. */
+	run(command, many) {
+		(many ? this.#many : this.#queue).push(command);
 		this.go();
 	}
 	/** Runs those whose time has come. */
 	go() {
 		clearTimeout(this.#timer);
 		while (this.#queue.length || this.#many.length) {
-			const wait = this.#wait();
+			const held = this.#overload.delay();
+			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
+			const wait = Math.max(this.#wait(), urgent < 0 ? held : 0);
 			if (wait > 0) {
 				this.#timer = setTimeout(() => this.go(), wait);
 				return;
 			}
 			this.#turn = !this.#turn;
 			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
-			if ((first.shift() ?? second.shift())?.()) this.#full += this.#each;
+			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
+			if (!next?.send(this.#overload.round)) continue;
+			this.#full += this.#each;
+			if (!next.urgent?.()) this.#overload.sent();
 		}
+	}
+	/** Takes the answer to a command that was sent in `round`. A backoff does not end with a burst. */
+	record(round, scope, error) {
+		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
 	/** Whether one that cannot wait may go now. One a second may, ahead of the others. */
 	slip() {
@@ -3267,7 +3338,7 @@ var Session = class {
 		if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === 4008) this.#pace.slower();
+		if (code === 4008 && !opening) this.#pace.slower();
 		this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -4042,6 +4113,7 @@ const OUTBOX_FULL = 127;
 */
 var WriteQueue = class {
 	#host;
+	#flushing = [];
 	/** The writes without a final result, oldest first. */
 	list = [];
 	/** Whose writes these are. It is empty before the first connection and after `bye`. */
@@ -4077,7 +4149,11 @@ var WriteQueue = class {
 	}
 	/** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
 	flush(writes = this.list) {
-		for (const write of writes) if (write.attempt !== this.#host.session.conn) this.send(write);
+		const { conn } = this.#host.session;
+		this.#flushing = writes;
+		for (const write of writes) if (write.attempt !== conn) this.send(write);
+		conn?.flush();
+		this.#flushing = [];
 	}
 	/** Fixes the ID of a write before its first attempt. */
 	prepare({ data }) {
@@ -4090,9 +4166,11 @@ var WriteQueue = class {
 		if (!write.data.tried) this.prepare(write);
 		const { method, params, epoch, cancelled } = write.data;
 		const current = () => write.attempt === conn && write.data.cancelled === cancelled && this.list.includes(write);
+		const urgent = () => this.#flushing.includes(write);
 		write.attempt = conn;
 		conn.call(method, params, void 0, {
 			wanted: current,
+			urgent,
 			envelope: {
 				epoch,
 				cancel: cancelled
@@ -5108,11 +5186,14 @@ var Lobbies = class {
 		const { session } = this.#client;
 		if (session.conn) this.#ask(session.conn, watch);
 		return () => {
-			if (this.#lists.delete(watch)) session.conn?.call("lobby.list", {
-				watch,
-				end: true
-			}).catch(() => {});
+			if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
 		};
+	}
+	#endList(conn, watch) {
+		conn.call("lobby.list", {
+			watch,
+			end: true
+		}).catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
 	}
 	#ask(conn, watch) {
 		const list = this.#lists.get(watch);

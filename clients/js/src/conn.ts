@@ -39,6 +39,8 @@ export interface CallOptions {
   background?: boolean;
   /** Asked whenever the rate limiter releases the command. If it returns false, the command is dropped. */
   wanted?: () => boolean;
+  /** Asked while the client backs off. If it returns true, the command is sent all the same. */
+  urgent?: () => boolean;
   /** Fields to send beside `id`. */
   envelope?: { epoch?: string | undefined; cancel?: boolean | undefined };
 }
@@ -47,6 +49,8 @@ interface Call extends CallOptions {
   method: Method;
   text: string;
   subject: string;
+  scope: string; // the room, or else the method: what a BUSY may be limited to
+  round?: number | undefined; // of the Overload, when the command was sent, unless it is exempt
   sent?: boolean; // and not refused for the rate
   resolve(reply: object): void;
   reject(error: MusterError): void;
@@ -68,6 +72,8 @@ const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // for any answer, once the server is doubted
 
 const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
+// These never wait for an overload to end, and their answers say nothing about it.
+const EXEMPT = /^(ping|ack|activity|client_state|refresh|bye|typing|cast)$/;
 
 /** What a command sets, so that the last one about it counts; "": nothing. */
 function subjectOf(method: Method, params: object | undefined): string {
@@ -193,14 +199,21 @@ export class Conn {
       // Commands about one subject wait in one lane, so that they stay in order.
       const earlier = subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject);
       const background = (earlier || options)?.background;
-      const call = { ...options, background, method, text, subject, resolve, reject, onPart } as Call;
+      const scope = (params as { room?: string } | undefined)?.room ?? method;
+      const call = { ...options, background, method, text, subject, scope, resolve, reject, onPart } as Call;
       this.#calls.set(id, call);
       if (method === "connect") this.#ask(id); // for which the server waits 5 s
       else this.#queue(id, call);
     });
   }
-  #queue(id: number, { background = false }: Call): void {
-    this.#pace.run(() => this.#ask(id), background);
+  #queue(id: number, { background, method, urgent }: Call): void {
+    const exempt = EXEMPT.test(method);
+    const send = (round: number) => this.#ask(id, exempt ? undefined : round);
+    this.#pace.run({ send, urgent: exempt ? () => true : urgent }, background);
+  }
+  /** Sends the waiting commands that have become urgent. */
+  flush(): void {
+    this.#pace.go();
   }
   /** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
   #repeat(first: number, subject: string, ms: number): void {
@@ -212,7 +225,7 @@ export class Conn {
       this.#queue(id, call);
     }
   }
-  #ask(id: number): boolean {
+  #ask(id: number, round?: number): boolean {
     const call = this.#calls.get(id);
     if (!call || call.wanted?.() === false) {
       this.#calls.delete(id);
@@ -221,6 +234,7 @@ export class Conn {
     const late = new MusterError({ name: "TIMEOUT", message: `${call.method} timed out`, retryable: true });
     call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
     call.sent = true;
+    call.round = round;
     this.#write(call.text);
     return true;
   }
@@ -296,6 +310,7 @@ export class Conn {
     const call = this.#calls.get(id);
     if (!call) return;
     const { error } = m;
+    if (call.round && error?.code !== RATE_LIMITED) this.#pace.record(call.round, call.scope, error);
     if (error?.code === RATE_LIMITED && this.openedAt) { // it was not looked at
       call.sent = false;
       const ms = error.retry_after_ms ?? 1_000;

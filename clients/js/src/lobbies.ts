@@ -83,8 +83,13 @@ export class Lobbies<Body = unknown> {
     const { session } = this.#client;
     if (session.conn) this.#ask(session.conn, watch);
     return () => {
-      if (this.#lists.delete(watch)) session.conn?.call("lobby.list", { watch, end: true }).catch(() => {});
+      if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
     };
+  }
+  #endList(conn: Conn, watch: string): void {
+    conn
+      .call("lobby.list", { watch, end: true })
+      .catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
   }
   #ask(conn: Conn, watch: string): void {
     const list = this.#lists.get(watch);

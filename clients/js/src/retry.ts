@@ -2,12 +2,12 @@ const MIN_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 20_000;
 
 /**
- * Returns the delay before attempt `n`, counted from 0: a random time of up to 200 ms · 2^n, capped at 20 s, and at
- * least `retryAfterMs`.
+ * Returns the delay before attempt `n`, counted from 0: `retryAfterMs` plus a random time of up to 200 ms · 2^n, which
+ * is capped at 20 s.
  */
 export function backoff(n: number, retryAfterMs = 0, random: () => number = Math.random): number {
   const cap = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS * 2 ** Math.min(n, 16));
-  return Math.max(retryAfterMs, random() * cap);
+  return retryAfterMs + random() * cap;
 }
 
 /**

@@ -230,7 +230,7 @@ export class Session {
     if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
-    if (code === TOO_FAST) this.#pace.slower();
+    if (code === TOO_FAST && !opening) this.#pace.slower(); // a connect gets that code for BUSY, too
     this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
     if (this.#plain) return void this.dial(); // then each subscription is refused by itself
     const refused = REFUSED.includes(code);

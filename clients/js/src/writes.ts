@@ -75,6 +75,7 @@ export interface WriteHost {
  */
 export class WriteQueue {
   #host: WriteHost;
+  #flushing: Write[] = [];
   /** The writes without a final result, oldest first. */
   list: Write[] = [];
   /** Whose writes these are. It is empty before the first connection and after `bye`. */
@@ -101,7 +102,11 @@ export class WriteQueue {
   }
   /** Sends the writes that would be lost with a closing socket, without waiting for earlier results. */
   flush(writes = this.list): void {
-    for (const write of writes) if (write.attempt !== this.#host.session.conn) this.send(write);
+    const { conn } = this.#host.session;
+    this.#flushing = writes;
+    for (const write of writes) if (write.attempt !== conn) this.send(write);
+    conn?.flush();
+    this.#flushing = [];
   }
 
   /** Fixes the ID of a write before its first attempt. */
@@ -115,8 +120,9 @@ export class WriteQueue {
     if (!write.data.tried) this.prepare(write);
     const { method, params, epoch, cancelled } = write.data;
     const current = () => write.attempt === conn && write.data.cancelled === cancelled && this.list.includes(write);
+    const urgent = () => this.#flushing.includes(write);
     write.attempt = conn;
-    conn.call(method, params, undefined, { wanted: current, envelope: { epoch, cancel: cancelled } }).then(
+    conn.call(method, params, undefined, { wanted: current, urgent, envelope: { epoch, cancel: cancelled } }).then(
       (reply) => (current() ? this.finish(write, reply) : this.lateReply?.(write, reply)),
       (error) => current() && this.#fail(write, conn, error),
     );

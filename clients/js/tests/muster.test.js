@@ -25,7 +25,7 @@ test("back-off: full jitter between 0 and a doubling cap, never before the serve
   assert.equal(backoff(0, 0, () => 0.999), 0.999 * 200);
   assert.equal(backoff(3, 0, () => 0.5), 800);
   assert.equal(backoff(50, 0, () => 1), 20_000);
-  assert.equal(backoff(0, 7_300, () => 0.5), 7_300);
+  assert.equal(backoff(0, 7_300, () => 0.5), 7_400);
 });
 
 test("close codes: the range says what to do", () => {
@@ -346,7 +346,7 @@ test("a refused connect rejects for good, or waits as long as it is told", async
   s.say({ id: 1, error: { code: 128, name: "BUSY", retryable: true, retry_after_ms: 3_000 } });
   await turn();
   assert.equal(n.connection.state, "waiting");
-  await pass(2_999);
+  await pass(3_099);
   assert.equal(Socket.all.length, 2);
   await pass(1);
   assert.equal(Socket.all.length, 3);
@@ -624,9 +624,9 @@ test("rooms: live occupants, refusal, leave", async () => {
   m.leave("secret");
   m.enter("busy");
   await turn();
-  s.say({ id: s.of("room.enter")[2].id, error: { code: 128, name: "BUSY", retryable: true, retry_after_ms: 2_000 } });
+  s.say({ id: s.of("room.enter")[2].id, error: { code: 123, name: "MOVING", retryable: true, retry_after_ms: 2_000 } });
   await turn();
-  await pass(2_000);
+  await pass(2_800);
   assert.equal(s.of("room.enter").length, 4, "tried again");
   m.leave("lobby");
   await turn();
@@ -715,7 +715,7 @@ test("rooms: more than a connect or a session can have", async () => {
   await turn();
   assert.deepEqual(m.events("room").map((r) => [r.room, r.error.code]), [["r97", 106]], "the rooms on screen come first");
   assert.equal(m.room("r97"), undefined);
-  await pass(2_009);
+  await pass(2_809);
   assert.equal(s.of("room.enter").length, 61, "each is tried again at its own time");
   await pass(2_000);
   assert.equal(s.of("room.enter").length, 101);
@@ -790,7 +790,7 @@ test("a disconnect push before the connect reply says how long to wait", async (
   await turn();
   Socket.all[0].say({ push: { disconnect: { code: 4008, reason: "rate_limited", reconnect: true, retry_after_ms: 5_000 } } });
   Socket.all[0].break(4008);
-  await pass(4_999);
+  await pass(5_099);
   assert.equal(Socket.all.length, 1);
   await pass(1);
   assert.equal(Socket.all.length, 2);
@@ -1058,7 +1058,7 @@ test("publish: one id with the server's time, until it is answered", async () =>
   assert.ok(Math.abs(at - Date.now() - hour) < 5_000, `${at}`);
   s.say({ id, error: { code: 123, name: "MOVING", retryable: true, retry_after_ms: 500 } });
   await turn();
-  await pass(500);
+  await pass(600);
   assert.equal(s.of("publish").length, 2);
   s.break();
   await turn();
@@ -1207,7 +1207,7 @@ test("a claim that was lost with its session is set until the server has taken i
   assert.equal(await again(1, { session_id: "s2" }), 1);
   await answer({ error: { code: 123, name: "MOVING", retryable: true, retry_after_ms: 1_000 } });
   s.say({ push: { self: { claims: [] } } });
-  await pass(1_000);
+  await pass(1_100);
   assert.equal(s.of("claim").length, 2, "tried again");
   assert.equal(await again(2, { resumed: true }), 1, "the socket died before the answer");
   await answer({ claim: {} });
@@ -1219,7 +1219,7 @@ test("a claim that was lost with its session is set until the server has taken i
   assert.equal(await again(4, { session_id: "s3" }), 1);
   await answer({ error: { code: 123, name: "MOVING", retryable: true, retry_after_ms: 1_000 } });
   const ended = m.endClaim("game");
-  await pass(1_000);
+  await pass(1_100);
   await answer({ claim: {} });
   s.say({ id: s.of("claim.end")[0].id, error: { code: 102, name: "UNKNOWN_TARGET" } });
   await assert.rejects(ended, { code: 102 });

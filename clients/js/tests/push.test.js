@@ -171,7 +171,7 @@ test("a confirmation that fails for now is tried again, and one that is refused 
     await turn();
   };
   await refuse({ code: 112, name: "NOT_READY", retryable: true, retry_after_ms: 1_000 });
-  await pass(1_000);
+  await pass(1_100);
   assert.deepEqual([(await serve(socket)).length, m.events("error")], [1, []]);
   socket.break();
   await pass(1_000);

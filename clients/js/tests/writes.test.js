@@ -201,7 +201,7 @@ test("a tab sends the earlier change of an offline tab before its own, and that 
   const both = Promise.all([a.setStatus({ text: "first" }), b.setStatus({ text: "second" })]);
   await answer(t);
   await answer(t);
-  await pass(9_000);
+  await pass(9_100);
   const s = await welcome(Socket.all.at(-1), NEW);
   await both;
   assert.deepEqual([t.of("status").map((c) => c.status.text), methods(s)], [["first", "second"], []]);
