@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -16,8 +17,12 @@ func (c *Client) Watch(ctx context.Context, users ...string) error {
 	added := c.view.watch(users)
 	for len(added) > 0 {
 		part := chunk(added)
-		cmd, on := c.watchCommand(part)
-		if err := c.call(ctx, cmd, on); err != nil {
+		_, on := c.watchCommand(part)
+		next := func() *wire.Command {
+			cmd, _ := c.watchCommand(c.view.still(part))
+			return cmd
+		}
+		if err := c.callWhileBusy(ctx, next, on); err != nil {
 			if _, refused := err.(*Error); refused {
 				c.view.unwatch(added)
 			}
@@ -48,16 +53,15 @@ func sift(ids []string) (good []string, _ error) {
 
 // Unwatch removes users from the view immediately, without a Leave in View.Changes. With Options.Contacts, contacts
 // stay in the view.
-func (c *Client) Unwatch(ctx context.Context, users ...string) error {
+func (c *Client) Unwatch(ctx context.Context, users ...string) (err error) {
 	removed := c.view.unwatch(users)
 	for len(removed) > 0 {
 		part := chunk(removed)
-		if err := c.call(ctx, watchRemove(part), c.view.snapshot(nil).applyReply); err != nil {
-			return err
-		}
+		next := func() *wire.Command { return c.unwatchCommand(part) }
+		err = cmp.Or(err, c.unsubscribe(ctx, next, c.view.snapshot(nil).applyReply))
 		removed = removed[len(part):]
 	}
-	return nil
+	return err
 }
 
 // Query fetches the presence of users once, without watching them, and returns it in the same order. A user whose state

@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -89,7 +90,7 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	for _, r := range o.Rooms {
 		c.rooms[r.Room] = newRoom(c, r)
 	}
-	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPace(), newQueue(c), newTypists(c)
+	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPace(o.Backoff), newQueue(c), newTypists(c)
 	c.stale.feeds = feedSet[struct{}]{}
 	c.profiles.c, c.profiles.feeds = c, feedSet[Profile]{}
 	s, err := c.first(ctx)
@@ -159,6 +160,7 @@ func (c *Client) Err() error {
 func (c *Client) Bye(ctx context.Context) error {
 	if c.Connected() {
 		limited, cancel := context.WithTimeout(ctx, lastWords)
+		c.pace.overload.lift()
 		c.queue.flush(limited)
 		cancel()
 	}
@@ -226,18 +228,57 @@ const slowMode = time.Second
 
 // call sends a command and waits for its reply, at the next socket if this one is lost, and later if the server takes no more now.
 func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Reply) bool) error {
-	return c.callWith(ctx, func() *wire.Command { return cmd }, on)
+	enter := c.pace.enter
+	if isExempt(cmd) {
+		enter = c.pace.enterExempt
+	}
+	return c.callPaced(ctx, enter, func() *wire.Command { return cmd }, on)
 }
 
 // callWith is call for a command that next returns just before each transmission. If that is nil, the call ends without
 // a reply or an error.
 func (c *Client) callWith(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
+	return c.callPaced(ctx, c.pace.enter, next, on)
+}
+
+// callWhileBusy is callWith that also retries after BUSY. Later commands can be accepted meanwhile, so next must return
+// what is wanted by then.
+func (c *Client) callWhileBusy(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
+	for n := 0; ; n++ {
+		err := c.callWith(ctx, next, on)
+		if !isBusy(err) {
+			return err
+		}
+		if !sleep(ctx, c.o.Backoff.random(n, retryAfter(err)), c.closed) {
+			return cmp.Or(ctx.Err(), c.Err())
+		}
+	}
+}
+
+// unsubscribe is callWhileBusy for a command that ends something which the client has already forgotten. Nothing would
+// send it again, so it goes on in the background if ctx ends first.
+func (c *Client) unsubscribe(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
+	result := make(chan error, 1)
+	go func() { result <- c.callWhileBusy(context.Background(), next, on) }()
+	select {
+	case err := <-result:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// callPaced is callWith, where enter waits for the turn of each transmission.
+func (c *Client) callPaced(
+	ctx context.Context, enter func(context.Context, <-chan struct{}) bool,
+	next func() *wire.Command, on func(*wire.Reply) bool,
+) error {
 	for closed := 0; ; {
 		s, err := c.live(ctx)
 		if err != nil {
 			return err
 		}
-		if !c.pace.enter(ctx, c.gone(s)) {
+		if !enter(ctx, c.gone(s)) {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -245,7 +286,7 @@ func (c *Client) callWith(ctx context.Context, next func() *wire.Command, on fun
 		}
 		cmd := next()
 		if cmd == nil {
-			c.pace.leave(nil)
+			c.pace.skip()
 			return nil
 		}
 		limited, cancel := context.WithTimeout(ctx, replyTimeout)
@@ -294,6 +335,17 @@ func (c *Client) gone(s *socket) <-chan struct{} {
 
 // send sends a command without reply, if the socket is up.
 func (c *Client) send(cmd *wire.Command) { c.offer(cmd.AppendJSON(nil)) }
+
+// sendInBackground sends a command until the server has answered it, if the socket is up and for as long as it is. next
+// returns nil when the command is no longer wanted.
+func (c *Client) sendInBackground(next func() *wire.Command) {
+	c.mu.Lock()
+	s := c.socket
+	c.mu.Unlock()
+	if s != nil {
+		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return next(), complete })
+	}
+}
 
 // offer sends a frame if the socket is up and the server reads: what is of the moment is not worth waiting.
 func (c *Client) offer(frame []byte) bool {

@@ -27,15 +27,23 @@ func (c Commands) send(ctx context.Context, cmd *wire.Command) (*wire.Reply, err
 	if isWrite(cmd) {
 		return c.client.Start(ctx, cmd).Wait()
 	}
-	return c.client.requestOnce(ctx, func() *wire.Command { return cmd })
+	var reply *wire.Reply
+	if err := c.client.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
+		return nil, err // a late reply may still be written
+	}
+	return reply, nil
 }
 
 // sendIdempotent sends a command that is safe to repeat, until its outcome is known.
-func (c Commands) sendIdempotent(ctx context.Context, cmd *wire.Command) (*wire.Reply, error) {
+func (c Commands) sendIdempotent(ctx context.Context, cmd *wire.Command) (reply *wire.Reply, err error) {
 	if isWrite(cmd) {
 		return c.client.Start(ctx, cmd).Wait()
 	}
-	return c.client.request(ctx, func() *wire.Command { return cmd })
+	err = c.client.retry(ctx, func(ctx context.Context) error {
+		reply, err = c.send(ctx, cmd)
+		return err
+	})
+	return reply, err
 }
 
 // sendWithID is sendIdempotent for a command that the server deduplicates. id points to the command's ClientId, which

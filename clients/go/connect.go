@@ -31,7 +31,7 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := dial(ctx, c.url, c.o, c.pushed, c.pong)
+	s, err := dial(ctx, c.url, c.o, c.pace.overload, c.pushed, c.pong)
 	if err != nil {
 		return nil, err
 	}
@@ -179,8 +179,8 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 		add = add[len(part):]
 		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.watchCommand(c.view.still(part)) })
 	}
-	if len(declared) > 0 {
-		s.post(s.ctx, watchRemove(slices.Sorted(maps.Keys(declared))).AppendJSON(nil))
+	if removed := slices.Sorted(maps.Keys(declared)); len(removed) > 0 {
+		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.unwatchCommand(removed), complete })
 	}
 	c.mu.Lock()
 	inactive, input := c.inactive, c.active.After(d.active)
@@ -200,7 +200,7 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 	}
 	for _, o := range d.rooms {
 		if c.Room(o.Room) == nil {
-			s.post(s.ctx, leaveCommand(o.Room).AppendJSON(nil))
+			c.helpers.Go(func() { _ = c.leave(c.ctx, o.Room) })
 		}
 	}
 	if input {
@@ -233,6 +233,14 @@ func (c *Client) watchCommand(ids []string) (*wire.Command, func(*wire.Reply) bo
 		return nil, nil
 	}
 	return &wire.Command{Method: &wire.Command_Watch{Watch: &wire.Watch{Add: ids}}}, c.view.snapshot(ids).applyReply
+}
+
+// unwatchCommand removes those of the users that are not watched again by now. It returns nil if none is left.
+func (c *Client) unwatchCommand(ids []string) *wire.Command {
+	if ids = c.view.unwanted(ids); len(ids) == 0 {
+		return nil
+	}
+	return watchRemove(ids)
 }
 
 func watchRemove(ids []string) *wire.Command {
@@ -344,7 +352,7 @@ func (c *Client) insistOr(s *socket, command func() (*wire.Command, func(*wire.R
 	give := func() *call {
 		cmd, on := command()
 		if cmd == nil {
-			c.pace.leave(nil)
+			c.pace.skip()
 			return nil
 		}
 		return s.start(s.ctx, cmd, on)

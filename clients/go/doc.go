@@ -59,6 +59,6 @@
 //	chat.go, receipts.go               reactions, streamed and scheduled messages; receipts
 //	profiles.go, files.go              the cache of profiles; attachments
 //	lobby.go, lobby_*.go               lobbies: subscription, state, commands, joining
-//	pace.go, wake.go                   rate limiting; sleep and network changes
+//	pace.go, overload.go, wake.go      rate limiting; backing off after BUSY; sleep and network changes
 //	claims.go, feed.go, callbacks.go   restoring claims; buffered changes; callbacks
 package muster

@@ -34,7 +34,7 @@ func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*Lob
 		q := overlay(new(LobbyQuery), q)
 		q.Watch = rand.Text()
 		pages := make(latest[*LobbyPage], 1)
-		defer c.send(listCommand(&LobbyQuery{Watch: q.Watch, End: true}))
+		defer c.sendInBackground(func() *wire.Command { return listCommand(&LobbyQuery{Watch: q.Watch, End: true}) })
 		defer c.listen(func(p *wire.Push) {
 			if p.Lobbies.GetWatch() == q.Watch {
 				pages.put(p.Lobbies)

@@ -59,7 +59,7 @@ type Options struct {
 	Name string
 	// Wait makes Dial retry with backoff until it connects or its context ends. Otherwise Dial tries once.
 	Wait bool
-	// Backoff sets the delay between connection attempts.
+	// Backoff sets the delay between connection attempts, and between retries.
 	Backoff Backoff
 	// Timeout limits one connection attempt, from dialing to the connect reply. Default: 10 s.
 	Timeout time.Duration
@@ -91,8 +91,8 @@ type Connection struct {
 	RetryIn time.Duration // the minimum time until the next attempt; 0 if the client gave up
 }
 
-// Backoff configures exponential backoff with full jitter. The delay before attempt n is random, up to min(Max,
-// Min·2ⁿ), and never shorter than the server requested.
+// Backoff configures exponential backoff with full jitter. The delay before attempt n is what the server requested,
+// plus a random time of up to min(Max, Min·2ⁿ).
 type Backoff struct {
 	Min time.Duration // default 200 ms
 	Max time.Duration // default 20 s
@@ -101,11 +101,8 @@ type Backoff struct {
 // wait is the time before try n (from 0), with r in [0, 1).
 func (b Backoff) wait(n int, atLeast time.Duration, r float64) time.Duration {
 	most := min(float64(b.Max), float64(b.Min)*math.Pow(2, float64(n)))
-	if jitter := time.Duration(r * most); atLeast == 0 {
-		return jitter
-	}
 	// Many were told the same time: spread them behind it, never before.
-	return atLeast + time.Duration(r*min(most, max(float64(b.Min)*4, float64(atLeast))))
+	return atLeast + time.Duration(r*most)
 }
 
 func (b Backoff) random(n int, atLeast time.Duration) time.Duration {

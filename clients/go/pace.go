@@ -13,7 +13,8 @@ import (
 // in spite of refusals. So few commands are under way at once, and after a refusal one follows the other: more slowly
 // with each further refusal, sooner with each answer.
 type pace struct {
-	places chan struct{} // one for each command that waits for its answer
+	places   chan struct{} // one for each command that waits for its answer
+	overload *overload
 
 	mu     sync.Mutex
 	each   time.Duration // from one command to the next; 0: as they come
@@ -28,10 +29,26 @@ const (
 	rested      = 10 * time.Second      // after which it takes as many at once again
 )
 
-func newPace() *pace { return &pace{places: make(chan struct{}, maxUnderWay)} }
+func newPace(backoff Backoff) *pace {
+	return &pace{places: make(chan struct{}, maxUnderWay), overload: newOverload(backoff)}
+}
 
-// enter waits for the turn of a command; false when ctx or stop ended first. After true, leave must follow.
+// enter waits for the turn of a command; false when ctx or stop ended first. After true, leave or skip must follow.
 func (p *pace) enter(ctx context.Context, stop <-chan struct{}) bool {
+	for {
+		round, ok := p.overload.await(ctx, stop)
+		if !ok || !p.enterExempt(ctx, stop) {
+			return false
+		}
+		if now, _ := p.overload.state(); now == round {
+			return true
+		}
+		<-p.places // another backoff has begun meanwhile
+	}
+}
+
+// enterExempt is enter for a command that does not wait for an overload to end.
+func (p *pace) enterExempt(ctx context.Context, stop <-chan struct{}) bool {
 	select {
 	case p.places <- struct{}{}:
 	case <-ctx.Done():
@@ -50,7 +67,7 @@ func (p *pace) enter(ctx context.Context, stop <-chan struct{}) bool {
 func (p *pace) enterNow() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.each > 0 {
+	if _, calm := p.overload.state(); p.each > 0 || !calm {
 		return false
 	}
 	select {
@@ -90,6 +107,12 @@ func (p *pace) turn() time.Duration {
 	wait := p.next.Sub(now)
 	p.next = p.next.Add(p.each)
 	return wait
+}
+
+// skip is leave for a command that was not sent after all.
+func (p *pace) skip() {
+	p.leave(nil)
+	p.overload.skip()
 }
 
 // leave takes the answer to a command. It tells whether the server refused it only for coming too soon.

@@ -159,7 +159,7 @@ func (p *Profiles) fetch(w *profileWatches) {
 	for failures := 0; c.pace.enter(s.ctx, s.left); {
 		m, round := p.nextCommand(w)
 		if m == nil {
-			c.pace.leave(nil)
+			c.pace.skip()
 			return
 		}
 		err := s.start(s.ctx, &wire.Command{Method: &wire.Command_Profiles{Profiles: m}}, func(r *wire.Reply) bool {

@@ -137,7 +137,7 @@ func TestBackoffGrowsAndEnds(t *testing.T) {
 		want       string
 	}{
 		{0, 0, 0, "0s"}, {0, 0, 0.5, "100ms"}, {3, 0, 0.5, "800ms"}, {7, 0, 0.5, "10s"}, {5000, 0, 0.99, "19.8s"},
-		{0, 7, 0, "7s"}, {9, 7, 0.5, "10.5s"}, {1, 7, 0.5, "7.2s"},
+		{0, 7, 0, "7s"}, {9, 7, 0.5, "17s"}, {1, 7, 0.5, "7.2s"},
 	} {
 		if got := b.wait(row.n, time.Duration(row.atLeast)*time.Second, row.r); got.String() != row.want {
 			t.Errorf("%+v: %v", row, got)

@@ -131,7 +131,7 @@ func (r *Room) eachTimeline(f func(*Timeline)) {
 
 // leave takes the session out of a room that the client has forgotten, unless it is wanted again by then.
 func (c *Client) leave(ctx context.Context, name string) error {
-	return c.callWith(ctx, func() *wire.Command {
+	return c.unsubscribe(ctx, func() *wire.Command {
 		if c.Room(name) != nil {
 			return nil
 		}

@@ -293,11 +293,16 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	}
 	r.want(&o)
 	c.mu.Unlock()
-	cmd, on := r.entering(&o)
-	if err := c.call(ctx, cmd, on); err != nil {
-		back := c.notEntered(r, &o)
-		if _, refused := errors.AsType[*Error](err); back != nil && !refused {
-			c.send(back) // as when ctx ended before the answer: the server may have taken it
+	_, on := r.entering(&o)
+	next := func() *wire.Command {
+		cmd, _ := r.command()
+		return cmd
+	}
+	if err := c.callWhileBusy(ctx, next, on); err != nil {
+		reverted := c.notEntered(r, &o)
+		if _, refused := errors.AsType[*Error](err); reverted && !refused {
+			// As when ctx ended before the answer: the server may have taken it.
+			c.sendInBackground(func() *wire.Command { return c.wantedState(o.Room) })
 		}
 		return nil, err
 	}
@@ -313,29 +318,37 @@ func (r *Room) want(o *RoomOptions) {
 	r.o = o
 }
 
-// notEntered goes back to what held before an enter that has failed, unless there was another one since. It returns what
-// would take the server back, too.
-func (c *Client) notEntered(r *Room, o *RoomOptions) *wire.Command {
+// notEntered goes back to what held before an enter that has failed, unless there was another one since. It reports
+// whether the server may have to go back, too.
+func (c *Client) notEntered(r *Room, o *RoomOptions) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.o != o || r.left {
-		return nil
+		return false
 	}
 	if r.before != nil {
 		r.o = r.before
-		cmd, _ := r.entering(r.o)
-		return cmd
+		return true
 	}
 	if len(r.timelines) > 0 { // they were opened meanwhile
 		r.implicit = true
 		r.keepEntering()
-		return nil
+		return false
 	}
 	r.left = true
 	delete(c.rooms, r.name)
-	return leaveCommand(r.name)
+	return true
+}
+
+// wantedState returns the command that enters or leaves a room, whichever the application wants now.
+func (c *Client) wantedState(name string) *wire.Command {
+	if r := c.Room(name); r != nil {
+		cmd, _ := r.command()
+		return cmd
+	}
+	return leaveCommand(name)
 }
 
 // Room returns a room that was entered through Options.Rooms or EnterRoom, or nil.

@@ -44,6 +44,8 @@ type socket struct {
 	push func(*socket, *wire.Push) // called by the reading goroutine, in order
 	pong func(*socket) []byte      // the answer to a ping
 
+	overload *overload // receives the answers
+
 	moving chan *wire.ReconnectPush // the server asks to move
 	left   chan struct{}            // closed when the client no longer uses it
 
@@ -64,9 +66,15 @@ type call struct {
 	on   func(*wire.Reply) bool
 	done chan struct{}
 	err  error
+
+	round int    // of the overload, when the command was sent
+	scope string // "" if the command is exempt
 }
 
-func dial(ctx context.Context, url string, o Options, push func(*socket, *wire.Push), pong func(*socket) []byte) (*socket, error) {
+func dial(
+	ctx context.Context, url string, o Options, overload *overload,
+	push func(*socket, *wire.Push), pong func(*socket) []byte,
+) (*socket, error) {
 	header := o.Header.Clone()
 	if header.Get("User-Agent") == "" { // Go's own would stand for the first release, which reads less deep JSON
 		if header == nil {
@@ -92,6 +100,7 @@ func dial(ctx context.Context, url string, o Options, push func(*socket, *wire.P
 	s := &socket{
 		conn: conn, out: make(chan []byte, 64), done: make(chan struct{}), born: time.Now(), local: local, push: push, pong: pong,
 		calls: map[uint64]*call{}, moving: make(chan *wire.ReconnectPush, 1), left: make(chan struct{}), patience: o.Timeout,
+		overload: overload,
 	}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.silence = time.AfterFunc(s.patience, s.silent)
@@ -205,6 +214,9 @@ func (s *socket) line(line []byte) bool {
 	if c == nil {
 		return true
 	}
+	if c.scope != "" {
+		s.overload.record(c.round, c.scope, reply.GetError())
+	}
 	if e := reply.GetError(); e != nil {
 		c.err = refusal(e)
 	} else if !c.on(&reply) {
@@ -294,6 +306,10 @@ func (s *socket) post(ctx context.Context, frame []byte) bool {
 // start sends a command with an id of its own; on gets the replies. ctx bounds the sending.
 func (s *socket) start(ctx context.Context, cmd *wire.Command, on func(*wire.Reply) bool) *call {
 	c := &call{on: on, done: make(chan struct{})}
+	if !isExempt(cmd) {
+		c.round, _ = s.overload.state()
+		c.scope = scopeOf(cmd)
+	}
 	s.mu.Lock()
 	if s.calls == nil {
 		s.mu.Unlock()

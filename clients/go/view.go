@@ -169,6 +169,13 @@ func (v *View) still(ids []string) []string {
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return v.users[id] == nil })
 }
 
+// unwanted returns those of the users that the application does not watch by name.
+func (v *View) unwanted(ids []string) []string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return v.users[id] != nil && !v.users[id].granted })
+}
+
 // entry is that of a user about whom the server tells something. It tells nothing of users
 // that are not watched, so a new one is watched by the token, or a contact; nil for one unwatched just now.
 func (v *View) entry(id string) *entry {
