@@ -153,7 +153,7 @@ void _network() {
     client.networkChanged();
     await sim.elapse(29000);
     expect(client.connection.value.status, ConnectionStatus.waiting);
-    await sim.elapse(1000);
+    await sim.elapse(1000 + 20000); // the jitter has grown during the outage
     expect(client.connection.value.isConnected, true);
   });
 

@@ -18,17 +18,24 @@ final class Call {
   // Commands that bypass the write queue but must stay in order for each subject.
   static const _ordered = {'claim', 'claim.end', 'watch', 'profiles', 'room.enter', 'room.leave', 'lobby.list'};
 
+  // Commands that never wait for an overload to end, and whose answers say nothing about it.
+  static const _exempt = {'ping', 'ack', 'activity', 'client_state', 'refresh', 'bye', 'typing', 'cast'};
+
   final RequestSpec<Message> _spec;
   final Json _options;
   final void Function(Message reply) _onReply;
   final OnError _onError;
   Json _body;
   int _id = 0;
+  int? _round; // of the overload when the command was sent, unless it was exempt or urgent
   bool _bulk = false;
   Alarm? _alarm;
 
   /// Whether the server may have processed the command.
   bool sent = false;
+
+  /// What a `BUSY` may be limited to.
+  String get _scope => '${_body['room'] ?? _spec.method}';
 
   late final String? _subject = () {
     final method = _spec.method;
@@ -130,14 +137,20 @@ final class Link implements SocketListener {
     final id = call._id = ++_lastId;
     call.sent = false;
     _calls[id] = call;
-    urgent ? _transmit(id) : _pacer.add(() => _transmit(id), bulk: call._bulk);
+    if (urgent) {
+      _transmit(id, null);
+    } else {
+      final exempt = Call._exempt.contains(call._spec.method);
+      _pacer.add((round) => _transmit(id, exempt ? null : round), bulk: call._bulk, exempt: exempt);
+    }
   }
 
-  bool _transmit(int id) {
+  bool _transmit(int id, int? round) {
     final call = _calls[id];
     if (call == null) return false;
     final method = call._spec.method;
     call.sent = true;
+    call._round = round;
     call._alarm = _scheduler.after(
       replyMs,
       () => _fail(call, clientError('TIMEOUT', '$method timed out', retryable: true)),
@@ -190,7 +203,10 @@ final class Link implements SocketListener {
     final id = readInt(json['id']);
     final error = json['error'] == null ? null : MusterException(ErrorReply.fromJson(readObject(json['error'])));
     if (id != 0) {
-      if (_calls[id] case final call?) error == null ? _complete(call, json) : _reject(call, error);
+      final call = _calls[id];
+      if (call == null) return;
+      if (call._round case final round? when error?.code != Codes.rateLimited) _pacer.record(round, call._scope, error);
+      error == null ? _complete(call, json) : _reject(call, error);
     } else if (json['push'] != null) {
       _session.pushed(this, Push.fromJson(readObject(json['push'])));
     } else if (error != null) {

@@ -49,11 +49,18 @@ final class LobbySet {
       _lists[name] = (frozen.copyWith(watch: name), listener);
       listener.onCancel = () {
         _lists.remove(name);
-        _engine.session.link?.call(LobbyList(watch: name, end: true));
+        if (_engine.session.link case final link?) _unsubscribe(link, name);
       };
       if (_engine.session.link case final link?) _subscribe(link, name);
     });
   }
+
+  void _unsubscribe(Link link, String name) => link.call(
+    LobbyList(watch: name, end: true),
+    onError: (error) {
+      if (error.retryable) _engine.session.retryOrReport(link, error, () => _unsubscribe(link, name));
+    },
+  );
 
   void _subscribe(Link link, String name) {
     if (_lists[name] case (final request, final listener)) {

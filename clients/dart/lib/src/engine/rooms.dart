@@ -152,14 +152,20 @@ final class Rooms {
 
   void _requestLeave(String id) {
     final link = _engine.session.link;
-    if (link == null || !_leaving.contains(id)) return;
+    if (link == null) return;
     link.call(
       RoomLeave(room: id),
       bulk: true,
       onReply: (_) => _leaving.remove(id),
       onError: (error) =>
-          error.retryable ? _engine.session.retryOrReport(link, error, () => _requestLeave(id)) : _leaving.remove(id),
+          error.retryable ? _engine.session.retryOrReport(link, error, () => _retryLeave(id)) : _leaving.remove(id),
     );
+  }
+
+  void _retryLeave(String id) {
+    if (_rooms.containsKey(id) && !isRefused(id)) return;
+    _requestLeave(id);
+    retryIfRefused(id); // the leave may undo an enter that is in flight
   }
 
   void _entered(Link link, RoomEnter request, RoomEnterReply reply) {
@@ -191,7 +197,7 @@ final class Rooms {
     if (error.code == Codes.badRequest || error.code == Codes.limitExceeded) leave(room);
     if (_rooms[room.id] != room) return;
     // The server may still have the session in the room, with its earlier options.
-    if (refusals == 1) link.call(RoomLeave(room: room.id));
+    if (refusals == 1) _requestLeave(room.id);
     // Not every way of gaining access causes a push.
     _engine.scheduler.after(min(_firstRetryMs << min(refusals - 1, 5), _maxRetryMs), () {
       if (room.refusals == refusals && _rooms[room.id] == room) reenter(room.id);

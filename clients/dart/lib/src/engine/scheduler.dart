@@ -31,9 +31,8 @@ final class Scheduler {
     return alarm;
   }
 
-  /// Returns a random delay before a retry. It doubles with [failures], and is at least [retryAfter].
-  int backoff(int failures, [int retryAfter = 0]) =>
-      max(retryAfter, jitter(min(_maxBackoff, 200 << min(failures, 16))));
+  /// Returns the delay before a retry: [retryAfter] plus a random time whose limit doubles with [failures].
+  int backoff(int failures, [int retryAfter = 0]) => retryAfter + jitter(min(_maxBackoff, 200 << min(failures, 16)));
 
   int jitter(int limit) => 1 + _random.nextInt(max(limit, 1));
 

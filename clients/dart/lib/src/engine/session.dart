@@ -261,7 +261,7 @@ final class Session {
     if (farewell != null && farewell.code != 0) code = farewell.code;
     if (farewell != null && farewell.reason.isNotEmpty) reason = farewell.reason;
     if (!lost.isOpen) reason = _reportOutage(reason);
-    if (code == Codes.tooFast) _pacer.slowDown();
+    if (code == Codes.tooFast && !wasOpening) _pacer.slowDown(); // a connect gets that code for BUSY, too
     if (Codes.needsNewToken(code) && _next == null) _tokens.use(null);
 
     // Without the rooms, the connect can succeed, and each room is then refused by itself.
