@@ -4,7 +4,7 @@
 // Runtime has what a game sees, beginning with MusterClient.cs; Wire.g.cs is generated from the schema. In
 // Runtime/Internal, read Loop.cs first: all that waits is polled there, which keeps it on the thread of Update.
 //
-//	Session, Link, Token, Pace              the connection
+//	Session, Link, Token, Pace, Overload    the connection
 //	NetSocket, WebGLSocket                  the sockets of .NET and of the browser
 //	Sending, WriteQueue, Write              commands; writes take effect once and in order
 //	View, Watching, Claims, UserActivity    presence

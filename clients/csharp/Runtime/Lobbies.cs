@@ -102,11 +102,14 @@ namespace Muster {
 			public Action<LobbyPage> Show;
 
 			public void Dispose() {
-				if (!Owner.lists.Remove(Query.Watch)) return;
-				var end = new LobbyList { Watch = Query.Watch, End = true };
-				Owner.client.Session.Link?.Call(end, done => { }, gone => { });
+				if (Owner.lists.Remove(Query.Watch)) Owner.EndList(Owner.client.Session.Link, Query.Watch);
 			}
 		}
+
+		void EndList(Link link, string watch) =>
+			link?.Call(new LobbyList { Watch = watch, End = true }, done => { }, error => {
+				if (error.Retryable) client.Session.Amiss(link, error, () => EndList(link, watch));
+			});
 
 		void Ask(Link link, WatchedList list) {
 			if (!lists.ContainsKey(list.Query.Watch)) return;

@@ -146,7 +146,7 @@ namespace Muster {
 			where T : Message {
 			Message command = request.Copy();
 			Activity.Note(command);
-			if (command is ClaimEnd) Claims.Note(command); // a reconnect must not set the claim again meanwhile
+			Claims.Release(command);
 			if (command is Send send && typists.IsTyping(send.Room, send.User)) {
 				Typing(new Typing { Room = send.Room, User = send.User, Stop = true });
 			}

@@ -103,6 +103,21 @@ static class Commands {
 		Want.Equal(away.Status, TaskStatus.RanToCompletion);
 	}
 
+	public static void BusyHoldsAllWritesButNotThoseBeforeAClose() {
+		var sim = new Sim().Connected();
+		for (var i = 0; i < 5; i++) sim.Client.CallAsync(new Send { Room = "a:" + i, Body = i });
+		for (var i = 0; i < 5; i++) sim.Refuse("send", 128, ",'retryable':true,'retry_after_ms':3000");
+		Want.Between(sim.Until(() => sim.All("send").Count > 5), 3000, 3200);
+		sim.Pass(500);
+		Want.Equal(sim.All("send").Count, 6);
+		sim.Refuse("send", 128, ",'retryable':true,'retry_after_ms':3000");
+		sim.Client.CallAsync(new Status { State = "away" });
+		sim.Pass(500);
+		Want.Equal(sim.All("status").Count, 0);
+		sim.Client.Close();
+		Want.Equal(sim.All("status").Count, 1);
+	}
+
 	public static void CastsOfEachFrameDoNotPileUp() {
 		var sim = new Sim().Connected();
 		for (var i = 1; i <= 500; i++) {

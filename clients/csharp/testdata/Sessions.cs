@@ -38,7 +38,7 @@ static class Sessions {
 		sim.Push("'disconnect':{'code':4011,'reconnect':true,'retry_after_ms':30000}");
 		sim.Lose();
 		sim.Sleep(5000);
-		Want.Between(sim.Until(() => !sim.Last.Closed), 30000, 30000 + Sim.Frame);
+		Want.Between(sim.Until(() => !sim.Last.Closed), 30000, 30200 + Sim.Frame);
 	}
 
 	public static void StaysAwayWhenItIsToldTo() {

@@ -18,13 +18,18 @@ namespace Muster.Internal {
 
 		public Claims(Session session) { this.session = session; }
 
+		/// <summary>Forgets the claim that a command replaces, so that restoring it cannot undo the command.</summary>
+		public void Release(Message command) {
+			if (command is Claim claim) kept.Remove(claim.Id);
+			if (command is ClaimEnd end) kept.Remove(end.Id);
+			if (command is Status status && status.State != "invisible") kept.Remove("manual");
+		}
+
 		/// <summary>Notes a command that the server has taken.</summary>
 		public void Note(Message command) {
+			Release(command);
 			if (command is Claim claim) Hold(claim);
-			if (command is ClaimEnd end) kept.Remove(end.Id);
-			if (!(command is Status status) || status.State == "invisible") return; // which leaves the status as it is
-			kept.Remove("manual");
-			if (status.TtlMs == 0) return;
+			if (!(command is Status status) || status.State == "invisible" || status.TtlMs == 0) return;
 			var manual = Claim.FromJson(status.ToJson()); // a claim has every field of a status
 			manual.Id = manual.Source = "manual";
 			if (manual.State == "") manual.State = "online";
@@ -32,7 +37,6 @@ namespace Muster.Internal {
 		}
 
 		void Hold(Claim claim) {
-			kept.Remove(claim.Id);
 			if (claim.TtlMs > SessionTtlMs) return;
 			var until = claim.TtlMs > 0 ? session.ServerTime + (long)claim.TtlMs : 0;
 			kept[claim.Id] = new Kept { Claim = claim, Until = until };

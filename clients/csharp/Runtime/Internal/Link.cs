@@ -15,6 +15,9 @@ namespace Muster.Internal {
 		static readonly string[] bulkMethods = { "watch", "room.leave", "cast" };
 		// These bypass the write queue, and must stay in order for each subject.
 		static readonly string[] setters = { "claim", "claim.end", "watch", "room.enter", "room.leave" };
+		// These never wait for an overload to end, and their answers say nothing about it.
+		static readonly string[] exempt =
+			{ "connect", "ping", "ack", "activity", "client_state", "refresh", "bye", "typing", "cast" };
 
 		/// <summary>A command that is waiting for the rate limit or for its reply.</summary>
 		public sealed class Pending {
@@ -23,11 +26,21 @@ namespace Muster.Internal {
 			public string Method, Subject;
 			public string Options = ""; // fields beside the ID, each followed by a comma
 			public JsonValue Body;
-			public bool Bulk;
+			public bool Bulk, Urgent;
+			public int Round; // of the overload, when the command was sent
 			public bool Sent; // and not refused for the rate
 			public Func<Reply, bool> Take; // true: that was the last part
 			public Action<MusterException> Failed;
 			public Wait Timer;
+
+			/// <summary>What a BUSY may be limited to.</summary>
+			public string Scope => Body["room"].IsNull ? Method : Body["room"].AsString;
+
+			/// <summary>Lets the command go even while the client backs off.</summary>
+			public void Hurry() {
+				Urgent = true;
+				Link.pace.Go();
+			}
 
 			/// <summary>Removes the command if it has not been sent, and returns whether it did.</summary>
 			public bool Withdraw() {
@@ -135,6 +148,7 @@ namespace Muster.Internal {
 
 		public void Start(Pending call) {
 			call.Link = this;
+			call.Urgent = exempt.Contains(call.Method);
 			call.Subject = SubjectOf(call.Method, call.Body);
 			// A command must not overtake an earlier one about its subject, so it waits in the same lane.
 			var earlier = call.Subject == null ? null : calls.Values.LastOrDefault(c => c.Subject == call.Subject);
@@ -169,13 +183,14 @@ namespace Muster.Internal {
 			var id = call.Id = ++lastId;
 			call.Sent = false;
 			calls[id] = call;
-			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id); // these cannot wait
-			else pace.Run(() => Ask(id), call.Bulk);
+			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id, 0); // these cannot wait
+			else pace.Run(round => Ask(id, round), call.Bulk, () => call.Urgent);
 		}
 
-		bool Ask(ulong id) {
+		bool Ask(ulong id, int round) {
 			if (!calls.TryGetValue(id, out var call)) return false;
 			call.Sent = true;
+			call.Round = round;
 			call.Timer = loop.After(AnswerMs,
 				() => Fail(call, new MusterException("TIMEOUT", call.Method + " timed out", true)));
 			Write($"{{\"id\":{id},{call.Options}\"{call.Method}\":{call.Body}}}");
@@ -209,6 +224,7 @@ namespace Muster.Internal {
 		void Answer(Reply reply) {
 			if (!calls.TryGetValue(reply.Id, out var call)) return;
 			var error = reply.Error;
+			if (!call.Urgent && error?.Code != Codes.RateLimited) pace.Record(call.Round, call.Scope, error);
 			if (error == null) {
 				if (call.Take(reply)) Forget(call);
 			} else if (error.Code == Codes.RateLimited && PingMs > 0) {

@@ -63,9 +63,9 @@ namespace Muster.Internal {
 			return () => Now >= at;
 		}
 
-		/// <summary>Before try n: a random time up to 200 ms · 2^n and 20 s, never less than the server says.</summary>
+		/// <summary>Before try n: the server's delay, plus a random time up to 200 ms · 2^n and 20 s.</summary>
 		public long Backoff(int n, ulong retryAfterMs = 0) =>
-			Math.Max((long)retryAfterMs, Jitter(Math.Min(20000, 200 << Math.Min(n, 16))));
+			(long)retryAfterMs + Jitter(Math.Min(20000, 200 << Math.Min(n, 16)));
 		public int Jitter(int most) => 1 + random.Next(most);
 
 		sealed class SystemClock : IClock {

@@ -162,11 +162,17 @@ namespace Muster.Internal {
 		}
 
 		void TellLeft(Link link, string id) {
-			if (!left.Contains(id)) return;
 			link?.Call(new RoomLeave { Room = id }, done => left.Remove(id), error => {
-				if (error.Retryable) Session.Amiss(link, error, () => TellLeft(link, id));
+				if (error.Retryable) Session.Amiss(link, error, () => RetryLeave(link, id));
 				else left.Remove(id); // it cannot have us
 			});
+		}
+
+		void RetryLeave(Link link, string id) {
+			var room = rooms.Find(id);
+			if (room != null && room.Error == null) return;
+			TellLeft(link, id);
+			if (room != null) Reenter(id); // the leave may undo an enter that is in flight
 		}
 
 		/// <summary>Takes the answer to an enter, unless the wish is another one by now.</summary>
@@ -200,7 +206,7 @@ namespace Muster.Internal {
 			if (error.Code == Codes.BadRequest || error.Code == Codes.LimitExceeded) Leave(room.Id);
 			if (rooms.Find(room.Id) != room) return;
 			// The server may still have the session in the room, with its earlier options.
-			if (!wasRefused) link.Call(new RoomLeave { Room = room.Id }, done => { }, ignored => { });
+			if (!wasRefused) TellLeft(link, room.Id);
 			// Not every way of gaining access causes a push.
 			client.Loop.After(Math.Min(FirstRetryMs << Math.Min(room.Refusals - 1, 5), MaxRetryMs), () => {
 				if (room.Error == error && rooms.Find(room.Id) == room) Reenter(room.Id);

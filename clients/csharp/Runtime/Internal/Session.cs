@@ -215,7 +215,7 @@ namespace Muster.Internal {
 			if (parting?.Code > 0) code = (int)parting.Code;
 			if (!string.IsNullOrEmpty(parting?.Reason)) reason = parting.Reason;
 			if (opening && !link.Opened) reason = ReportConnectFailure(reason);
-			if (code == Codes.TooFast) pace.Slower();
+			if (code == Codes.TooFast && !opening) pace.Slower(); // a connect gets that code for BUSY, too
 			if (Codes.EndsToken(code) && next == null) token.Current = null;
 			plain = opening && !plain && Codes.RefusesWish(code);
 

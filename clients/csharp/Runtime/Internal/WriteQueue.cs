@@ -198,8 +198,9 @@ namespace Muster.Internal {
 		public void Flush() {
 			NoticeCancellations();
 			var link = Session.Link;
-			foreach (var write in Pending.Where(w => link != null && w.Attempt == null).ToList()) {
-				if (write.Mergeable || write.ChangesSelf) Send(link, write);
+			foreach (var write in Pending.Where(w => link != null && (w.Mergeable || w.ChangesSelf)).ToList()) {
+				if (write.Attempt == null) Send(link, write);
+				write.Attempt.Hurry();
 			}
 		}
 
