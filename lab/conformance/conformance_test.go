@@ -42,7 +42,8 @@ func storiesOf(kind topology, bodies ...func(*run)) (stories []story) {
 
 func TestConformance(t *testing.T) {
 	runStories(t, slices.Concat(
-		serverStories, randomStories(), viewStories, callStories, changeStories(), chatStories, fileStories, bugStories,
+		serverStories, randomStories(), overloadStories, viewStories, callStories, changeStories(), chatStories,
+		fileStories, bugStories,
 	))
 }
 

@@ -48,6 +48,7 @@ type link struct {
 	commands []string
 
 	uploadFaults []uploadFault
+	overload     *overload // nil unless the link answers commands with BUSY
 }
 
 // socket is a client's WebSocket and the one that continues it to a node. The link's mutex guards its fields.
@@ -160,7 +161,9 @@ func (l *link) readClient(s *socket) {
 			s.heldCommands = append(s.heldCommands, line)
 			return
 		}
-		l.write(s.server, l.run.rewriteCommand(line))
+		if !l.rejectAsBusy(s, line) {
+			l.write(s.server, l.run.rewriteCommand(line))
+		}
 	})
 	l.mu.Lock()
 	forward := !s.clientGone && len(s.heldCommands) == 0
@@ -254,7 +257,9 @@ func (l *link) set(f fault, cut bool) {
 		} else if !s.clientGone && !s.serverGone {
 			l.flushOutput(s)
 			for _, line := range s.heldCommands {
-				l.write(s.server, line)
+				if !l.rejectAsBusy(s, line) {
+					l.write(s.server, line)
+				}
 			}
 			s.heldCommands = nil
 		}

@@ -151,6 +151,7 @@ func (r *run) settle() {
 			t.fault = healthy
 			t.reopen()
 		}
+		t.link.setOverload(nil)
 		t.setFault(healthy)
 	}
 	for _, t := range r.tabs {

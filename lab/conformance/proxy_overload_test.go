@@ -1,0 +1,42 @@
+package conformance
+
+import (
+	"slices"
+	"time"
+)
+
+// neverBusy are the commands that a link passes on under overload. The empty method is the answer to a ping.
+var neverBusy = []string{"", "connect", "ping", "ack", "activity", "client_state", "refresh", "bye"}
+
+// overload makes a link answer commands with BUSY, without passing them on.
+type overload struct {
+	retryAfter time.Duration
+	rejects    func(method string, params object) bool // called with the link's mutex held
+}
+
+func (l *link) setOverload(o *overload) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.overload = o
+}
+
+// rejectAsBusy answers a command with BUSY if the link's overload rejects it, and reports whether it did.
+func (l *link) rejectAsBusy(s *socket, line string) bool {
+	command := decode(line)
+	method, id := methodOf(command), command.num("id")
+	if l.overload == nil || slices.Contains(neverBusy, method) || !l.overload.rejects(method, asObject(command[method])) {
+		return false
+	}
+	delete(s.unanswered, id)
+	l.write(s.client, encode(object{"id": id, "error": object{
+		"code": 128, "name": "BUSY", "message": "the server is overloaded", "retryable": true,
+		"retry_after_ms": l.overload.retryAfter.Milliseconds(),
+	}}))
+	return true
+}
+
+// overload answers the commands that rejects selects with BUSY, until the story settles.
+func (t *tab) overload(retryAfter time.Duration, rejects func(method string, params object) bool) {
+	t.logf("its server is overloaded")
+	t.link.setOverload(&overload{retryAfter, rejects})
+}
