@@ -24,7 +24,8 @@ func (l *link) setOverload(o *overload) {
 func (l *link) rejectAsBusy(s *socket, line string) bool {
 	command := decode(line)
 	method, id := methodOf(command), command.num("id")
-	if l.overload == nil || slices.Contains(neverBusy, method) || !l.overload.rejects(method, asObject(command[method])) {
+	params := asObject(command[method])
+	if l.overload == nil || slices.Contains(neverBusy, method) || !l.overload.rejects(method, params) {
 		return false
 	}
 	delete(s.unanswered, id)

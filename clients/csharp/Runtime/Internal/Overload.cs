@@ -25,7 +25,7 @@ namespace Muster.Internal {
 		/// <summary>Notes that a command was sent, which is a probe if the client is backing off.</summary>
 		public void Sent() => until = loop.Now + ProbeMs;
 
-		/// <summary>Takes the answer to a command of the given round, and returns whether it ends the backoff.</summary>
+		/// <summary>Takes the answer to a command of that round, and returns whether it ends the backoff.</summary>
 		public bool Record(int round, string scope, ErrorReply error) {
 			var wasProbing = probing;
 			if (error?.Code != Codes.Busy) {
