@@ -19,7 +19,7 @@
 //	reads.go, meanwhile.go        reads that a quorum confirms; what needs no disk
 //	repeats.go                    bounds on what raft repeats while a follower defers its writes
 //	engine.go, loop.go, write.go  the goroutine, its clock and inbox, its disk
-//	window.go                     batching under steady load, so that writes share syncs and packets
+//	window.go                     the optional minimum time between two syncs
 //	space.go                      disks that are low or full, here and on followers
 //	transport.go, mesh.go         between nodes; the same for tests, with faults
 //	clock.go                      the time that a node goes by

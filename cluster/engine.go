@@ -38,9 +38,7 @@ type EngineConfig struct {
 	Meta      Leading                        // told of MetaShard; nil: nobody is
 	Tick      time.Duration                  // 100 ms
 	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
-	Window    time.Duration                  // under steady load, the time between two syncs; 0: no batching
-	Bulk      func() uint64                  // counts the writes that do not indicate steady load; may be nil
-	Saturated func() bool                    // reports CPU saturation, which doubles Window; may be nil
+	Window    time.Duration                  // the least time between two syncs; 0: none
 	Logger    *slog.Logger                   // slog.Default()
 	Clock     *Clock                         // default: one that hears of no others
 	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
@@ -99,7 +97,7 @@ type Engine struct {
 	sure     bool      // that the clock is right, or that nobody can tell: the node may campaign
 	writing  *write    // that the disk is busy with
 	patience *time.Timer
-	window   window
+	nextSync time.Duration // since start; see applyWindow
 
 	writes  chan *write // one at a time
 	written chan error
@@ -167,12 +165,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		writes: make(chan *write, 1), written: make(chan error, 1), patience: time.NewTimer(diskPatience),
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
-	e.sure, e.window = alone, newWindow(cfg.Window, cfg.Bulk)
-	if cfg.Transport == nil {
-		e.window.useSingleNodeLimits()
-	} else {
-		e.window.saturated = cfg.Saturated
-	}
+	e.sure = alone
 	host.HoldBack(!e.sure)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})
@@ -226,7 +219,6 @@ func (e *Engine) Propose(shard uint32, term, seq uint64, at int64, ops []persist
 		return err
 	}
 	e.post(func() {
-		e.window.writes++
 		_ = e.host.ProposeAdmitted(shard, term, seq, at, ops) // refused: Closed was told
 	})
 	return nil
@@ -415,7 +407,6 @@ func (e *Engine) Receive(from uint64, ms []Message) {
 	e.mu.Unlock()
 	e.post(func() {
 		for _, m := range ms {
-			e.window.writes += int64(len(m.Raft.GetEntries()))
 			e.host.Receive(from, m.Group, m.Raft)
 		}
 	})

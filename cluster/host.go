@@ -48,7 +48,7 @@ type Host struct {
 	sparesDisk  bool                 // see SpareDisk
 	nextEvents  []Event              // for the next turn
 
-	batching Batching
+	defersAppends bool // see DeferAppends
 }
 
 // NewHost loads all replicas. Sole voters have campaigned when it returns.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"log/slog"
+	"runtime"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -19,18 +20,14 @@ func (e *Engine) run() {
 	go e.disk()
 	last := time.Now()
 	for late := time.Duration(-1); !e.dead; late = -1 {
-		wake, ticks := e.wake, ticker.C
-		if at := e.window.turnAt; !at.IsZero() {
-			wake, ticks = nil, nil // heartbeats share the packets of the next turn
-			timer.Reset(time.Until(at))
-		} else if at, ok := e.host.Deadline(); ok {
+		if at, ok := e.nextDeadline(); ok {
 			timer.Reset(max(0, at-time.Since(e.start)))
 		}
 		select {
-		case <-wake:
+		case <-e.wake:
 		case <-timer.C:
 			late = e.due(ticker, &last)
-		case <-ticks:
+		case <-ticker.C:
 			late = e.lateness(&last)
 		case err := <-e.written:
 			e.wrote(err)
@@ -45,7 +42,7 @@ func (e *Engine) run() {
 		if e.dead {
 			return
 		}
-		if e.writing != nil || e.host.batching.DeferAppends {
+		if e.writing != nil || e.host.defersAppends {
 			continue
 		}
 		for group, s := range e.staged { // raft did not want it
@@ -55,15 +52,12 @@ func (e *Engine) run() {
 	}
 }
 
-// findWork takes the inbox and reports whether there is something to do. Between the turns of a window, the loop only
-// finishes what it has begun.
+// findWork takes the inbox and reports whether there is something to do.
 func (e *Engine) findWork() bool {
-	now := time.Now()
-	if now.Before(e.window.turnAt) {
-		return e.host.Busy()
-	}
+	// Go runs the loop as soon as one shard has woken it. The other shards that are ready should share its sync.
+	runtime.Gosched()
 	took := e.take()
-	e.host.SetBatching(e.window.beginTurn(now))
+	e.applyWindow()
 	return took || e.host.Busy()
 }
 

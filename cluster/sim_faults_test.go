@@ -256,8 +256,7 @@ func (s *sim) spare() {
 		} else {
 			s.log("node %d batches its appends", n.id)
 			for i := range int64(40) {
-				b := Batching{DeferAppends: i%2 == 0, DeferProposals: i%3 == 1, OneInFlight: i < 39}
-				n.later(i*25*ms, func() { n.input(func() { n.host.SetBatching(b) }) })
+				n.later(i*25*ms, func() { n.input(func() { n.host.DeferAppends(i%2 == 0) }) })
 			}
 		}
 	}

@@ -94,9 +94,8 @@ func (h *Host) collect() *Turn {
 			h.drop(g, first, second)
 			continue
 		}
-		if g.reads.ask(g); !g.defersProposals() {
-			g.flush()
-		}
+		g.reads.ask(g)
+		g.flush()
 		g.accept(first)
 		g.store(first, second)
 	}
@@ -180,7 +179,7 @@ func (g *group) store(first, second *Turn) {
 		applied = g.apply(first, g.unwritten.applies)
 		g.unwritten.applies, g.trims = nil, false
 	}
-	if g.host.batching.DeferAppends {
+	if g.host.defersAppends {
 		return
 	}
 	for i, m := range g.unwritten.appends {

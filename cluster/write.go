@@ -82,6 +82,9 @@ func (e *Engine) turn() {
 		e.wrote(err)
 		return
 	}
+	if t.Sync {
+		e.nextSync = time.Since(e.start) + e.cfg.Window
+	}
 	e.begun.Store(time.Now().UnixNano())
 	e.writes <- e.writing
 	e.patience.Reset(diskPatience)

@@ -29,7 +29,7 @@ type Config struct {
 	Cache     string `name:"cache" topic:"storage" default:"64MiB" help:"Size of the storage engine's block cache, at least 8MiB. In a container, the default drops to one eighth of the memory limit if that is smaller."`
 	NodeName  string `name:"node-name" topic:"server" default:"" help:"Name of this node, unique in the cluster. Defaults to the host name."`
 
-	BatchWindow time.Duration `name:"batch-window" topic:"server" default:"10ms" min:"0s" max:"50ms" help:"How long a node under steady load collects commands and disk writes to handle them together. This saves CPU time and adds latency. A node with little load never waits, and 0s turns batching off."`
+	BatchWindow time.Duration `name:"batch-window" topic:"server" default:"0s" min:"0s" max:"50ms" help:"Minimum time between two disk syncs. A longer window saves disk operations and some CPU time, and adds up to that much latency to each write. With 0s, a write never waits for others."`
 
 	Role              string   `name:"role" topic:"cluster" default:"both" help:"Role of this node: core (stores users and rooms), edge (holds client connections and needs no disk) or both."`
 	Join              []string `name:"join" topic:"cluster" default:"" help:"Gossip addresses (host:port) of nodes in the cluster to join. One reachable address is enough."`

@@ -11,7 +11,6 @@ import (
 	"muster/actors/link"
 	"muster/edge/auth"
 	"muster/edge/listen"
-	"muster/node/cputime"
 	"muster/node/durable"
 	"muster/node/members"
 	"muster/persistence"
@@ -34,8 +33,7 @@ func (n *Node) storage(create *persistence.Identity) (durable.Config, error) {
 	}
 	return durable.Config{
 		Dir: n.cfg.Data, Clock: n.clock, Logger: n.log, Fatal: n.breaks, SyncDelay: n.cfg.syncDelay(),
-		BatchWindow: n.cfg.BatchWindow, BulkWrites: func() uint64 { return n.core.Stats().Bulk.Load() },
-		Saturated: (&cputime.Gauge{Processors: n.cfg.Processors}).Saturated,
+		BatchWindow: n.cfg.BatchWindow,
 		Store: persistence.Options{
 			Create: create, Cluster: n.cfg.ClusterID, Cache: cache, Files: listen.StoreFiles(), Ballast: ballast,
 			Logger: n.log, Fatal: n.breaks,

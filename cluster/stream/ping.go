@@ -3,8 +3,6 @@ package stream
 import (
 	"encoding/binary"
 	"time"
-
-	"muster/node/batching"
 )
 
 // What runs on the stream of pings.
@@ -74,7 +72,8 @@ func (p *peer) endEpoch() {
 // those of all its peers.
 func (n *Net) pingAll() {
 	for last := time.Now(); ; {
-		due := batching.Next(last, n.cfg.PingEvery)
+		// Unlike Truncate, this keeps the monotonic reading, so setting the clock cannot prolong the wait.
+		due := last.Add(n.cfg.PingEvery - time.Duration(last.UnixNano())%max(n.cfg.PingEvery, 1))
 		select {
 		case <-time.After(time.Until(due)):
 		case <-n.ctx.Done():

@@ -31,9 +31,7 @@ type Config struct {
 	Logger    *slog.Logger         // default: discards
 	Fatal     func(error)          // what is stored cannot be trusted any more: end the process
 
-	BatchWindow time.Duration // the least time between two syncs under steady load
-	BulkWrites  func() uint64 // see cluster.EngineConfig.Bulk; called only after Start
-	Saturated   func() bool   // see cluster.EngineConfig
+	BatchWindow time.Duration // the least time between two syncs
 
 	Failpoint func(cluster.Failpoint) bool // tests: see cluster.EngineConfig
 	SyncDelay func() time.Duration         // tests: by which each sync takes longer
@@ -103,7 +101,7 @@ func (n *Node) Start(leading cluster.Leading) error {
 	engine, err := cluster.Start(cluster.EngineConfig{
 		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.watch(leading), Meta: n.meta,
 		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
-		Window: n.cfg.BatchWindow, Bulk: n.cfg.BulkWrites, Saturated: n.cfg.Saturated,
+		Window: n.cfg.BatchWindow,
 	})
 	if err != nil {
 		return fmt.Errorf("raft: %w", err)
