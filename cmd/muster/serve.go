@@ -7,9 +7,9 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
@@ -19,7 +19,6 @@ import (
 	"muster/actors/row"
 	"muster/edge/console"
 	"muster/node"
-	"muster/node/cputime"
 )
 
 func serveCommand() *cobra.Command {
@@ -84,8 +83,8 @@ the server instead, so that closing the terminal ends it.`,
 func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <-chan os.Signal) error {
 	log := newLogger(cfg, stderr)
 	stderr.adopt(log)
-	var threads threads
-	cfg.Log, cfg.Version, cfg.Processors = log, versionString(), threads.processors
+	processors := runtime.GOMAXPROCS(0)
+	cfg.Log, cfg.Version, cfg.Processors = log, versionString(), func() int { return processors }
 	cfg.Metrics = []prometheus.Collector{stderr.dropped}
 	n, err := startUnless(ctx, signals, cfg)
 	if n == nil {
@@ -99,12 +98,11 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <
 		func(ctx context.Context) { announceReady(ctx, n, stderr) },
 		func(ctx context.Context) { rereadOn(ctx, n, hangups) },
 	)()
-	synced := new(atomic.Uint64)
 	if disk := n.Disk(); disk != nil {
-		cfg.collector.buffers, synced = disk.Store.HeapBytes, &disk.Meter.SyncNanos
+		cfg.collector.buffers = disk.Store.HeapBytes
+		defer addDiskThread(processors)()
 	}
-	threads.mayUseOne = cfg.BatchWindow > 0
-	defer alongside(ctx, cfg.collector.run, func(ctx context.Context) { threads.follow(ctx, synced, cputime.Used) })()
+	defer alongside(ctx, cfg.collector.run)()
 	select {
 	case sig := <-signals:
 		log.Info("draining; a second signal stops the server immediately", "signal", sig, "window", cfg.DrainWindow)
