@@ -239,29 +239,39 @@ func TestLargeStepIsOneProposal(t *testing.T) {
 	})
 }
 
-// The transfers of a command that names many users are spread over time, but the reply still has their outcomes.
-func TestLargeFanOutIsPaced(t *testing.T) {
-	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
-		members := make([]string, 1000)
-		for i := range members {
-			members[i] = fmt.Sprint("u", i)
-		}
-		call := c.edges[0].tell("team:a", &wire.Command{
-			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}},
+// The transfers of a command that names many users leave a group at a time, without a pause if the disk is fast. If it
+// is slow, the last ones still leave in time for the reply.
+func TestLargeFanOutHasFlowControl(t *testing.T) {
+	for _, slowDisk := range []bool{false, true} {
+		onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+			members := make([]string, 1000)
+			for i := range members {
+				members[i] = fmt.Sprint("u", i)
+			}
+			d.hold(slowDisk)
+			call := c.edges[0].tell("team:a", &wire.Command{
+				Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}},
+			})
+			if synctest.Wait(); slowDisk {
+				d.mu.Lock()
+				d.commitLocked(link.ShardOf(app, link.KindRoom, "team:a"), 1<<62)
+				d.mu.Unlock()
+				pass(100 * time.Millisecond)
+				if waiting := c.node.stats.Gated.Load(); waiting == 0 || waiting > 16 {
+					t.Errorf("%d transfers wait for a commit, want one group", waiting)
+				}
+				pass(shard.MaxHold - 101*time.Millisecond)
+				if waiting := c.node.stats.Gated.Load(); waiting < 500 {
+					t.Errorf("only %d transfers have left when the reply is due", waiting)
+				}
+				d.hold(false)
+			}
+			c.edges[0].replied(call)
+			if open := c.node.stats.Transfers.Load(); open != 0 {
+				t.Errorf("%d transfers are open after the reply", open)
+			}
 		})
-		pass(100 * time.Millisecond)
-		if open := c.node.stats.Transfers.Load(); open < 500 || open > 900 {
-			t.Errorf("%d transfers are open after 100 ms", open)
-		}
-		pass(shard.MaxHold - 100*time.Millisecond)
-		if open := c.node.stats.Transfers.Load(); open != 0 {
-			t.Errorf("%d transfers are open when the reply is due", open)
-		}
-		if bulk := c.node.stats.Bulk.Load(); bulk < 900 {
-			t.Errorf("only %d transfers were recognized as bulk", bulk)
-		}
-		c.edges[0].replied(call)
-	})
+	}
 }
 
 // A message that finds the disk full is taken back, and those before it that are still on their way stay what they are.

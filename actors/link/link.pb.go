@@ -223,6 +223,10 @@ type Up struct {
 	Seq         uint64                 `protobuf:"varint,4,opt,name=seq,proto3" json:"seq,omitempty"`
 	Shard       uint32                 `protobuf:"varint,5,opt,name=shard,proto3" json:"shard,omitempty"`
 	Trace       *Trace                 `protobuf:"bytes,6,opt,name=trace,proto3" json:"trace,omitempty"`
+	// If set, the shard may answer the request BUSY for having waited too long, and does so after this many ms, when the
+	// edge node has given up on it.
+	TimeoutMs uint32 `protobuf:"varint,7,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
+	Heavy     bool   `protobuf:"varint,8,opt,name=heavy,proto3" json:"heavy,omitempty"` // the request is from a user who sends many, so an overloaded shard rejects it first
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Up_Attach
@@ -318,6 +322,20 @@ func (x *Up) GetTrace() *Trace {
 		return x.Trace
 	}
 	return nil
+}
+
+func (x *Up) GetTimeoutMs() uint32 {
+	if x != nil {
+		return x.TimeoutMs
+	}
+	return 0
+}
+
+func (x *Up) GetHeavy() bool {
+	if x != nil {
+		return x.Heavy
+	}
+	return false
 }
 
 func (x *Up) GetBody() isUp_Body {
@@ -10839,14 +10857,17 @@ var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xb0\b\n" +
+	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xe5\b\n" +
 	"\x02Up\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x14\n" +
 	"\x05epoch\x18\x03 \x01(\x04R\x05epoch\x12\x10\n" +
 	"\x03seq\x18\x04 \x01(\x04R\x03seq\x12\x14\n" +
 	"\x05shard\x18\x05 \x01(\rR\x05shard\x12(\n" +
-	"\x05trace\x18\x06 \x01(\v2\x12.muster.link.TraceR\x05trace\x12-\n" +
+	"\x05trace\x18\x06 \x01(\v2\x12.muster.link.TraceR\x05trace\x12\x1d\n" +
+	"\n" +
+	"timeout_ms\x18\a \x01(\rR\ttimeoutMs\x12\x14\n" +
+	"\x05heavy\x18\b \x01(\bR\x05heavy\x12-\n" +
 	"\x06attach\x18\n" +
 	" \x01(\v2\x13.muster.link.AttachH\x00R\x06attach\x12-\n" +
 	"\x06detach\x18\v \x01(\v2\x13.muster.link.DetachH\x00R\x06detach\x12-\n" +

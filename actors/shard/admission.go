@@ -6,7 +6,37 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/node/codel"
 )
+
+// arrival is a request that may be rejected for having waited too long; see link.Up.TimeoutMs. Everything else in the
+// mailbox continues work that has been admitted, or keeps sessions alive.
+type arrival struct {
+	request *link.Up
+	at      time.Duration // see Node.uptime
+}
+
+// lightPatience is how long a request may wait in the mailbox of an overloaded shard, unless it is from a heavy user.
+const lightPatience = 250 * time.Millisecond
+
+// uptime is a monotonic clock. Unlike the shards' time, it is never corrected.
+func (n *Node) uptime() time.Duration { return time.Since(n.created) + 1 }
+
+// admitArrival rejects a request, and returns false, if it has waited too long. It rejects those of heavy users sooner,
+// and also while commits are slow, so that there is room for the writes of others.
+func (s *Shard) admitArrival(a *arrival) bool {
+	now, heavy, patience := s.node.uptime(), a.request.Heavy, lightPatience
+	if heavy {
+		patience = codel.Target
+	}
+	waited, timeout := now-a.at, time.Duration(a.request.TimeoutMs)*time.Millisecond
+	if !s.waits.Rejects(waited, patience, now) && waited < timeout && !(heavy && s.node.bytesInFlight.crowded()) {
+		return true
+	}
+	s.Stats.Busy.Add(1)
+	s.Reject(a.request, link.Code_BUSY, "the shard is overloaded")
+	return false
+}
 
 // DiskNeed is what an input needs from the disk. Each feature classifies its own inputs.
 type DiskNeed int
@@ -90,9 +120,17 @@ type bytesInFlight struct {
 	took atomic.Int64 // the latency of the last commit, in ms
 }
 
-func (b *bytesInFlight) full() bool {
-	most := MaxBytesInFlight * quickCommit.Milliseconds() / max(quickCommit.Milliseconds(), b.took.Load())
-	return b.all.Load() >= max(most, MaxBytesInFlight/8)
+// slowdown returns by which factor the limit shrinks.
+func (b *bytesInFlight) slowdown() float64 {
+	return min(max(float64(b.took.Load())/float64(quickCommit.Milliseconds()), 1), 8)
+}
+
+func (b *bytesInFlight) full() bool { return float64(b.all.Load()) >= MaxBytesInFlight/b.slowdown() }
+
+// crowded reports whether the limit for heavy users is reached, which shrinks twice by the same factor.
+func (b *bytesInFlight) crowded() bool {
+	factor := b.slowdown()
+	return factor > 1 && float64(b.all.Load()) >= MaxBytesInFlight/factor/factor
 }
 
 func (st *Storage) addBytes(n int64) {

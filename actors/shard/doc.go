@@ -21,9 +21,8 @@
 //	shard.go, dispatch.go, query.go     a shard's turn, and how messages and queries reach a feature
 //	command.go, durable.go              the path of a command through a durable actor
 //	storage.go, proposal.go, commit.go  reads, proposals and commit queues
-//	admission.go                        which inputs are accepted when the disk is low or behind
-//	transfers.go, inbound.go            exactly-once delivery to other shards
-//	pacing.go                           spreading a large fan-out over time
+//	admission.go                        which inputs are accepted in overload, and when the disk is low or behind
+//	transfers.go, inbound.go, fanout.go exactly-once delivery to other shards
 //	term.go, handover.go                opening, closing and moving a shard
 //	supervisor.go                       panics and parking
 //	timers.go, sweep.go, clock.go       deadlines, expiry, idle shards and time
@@ -39,8 +38,9 @@
 // committed, and so does the output of the actor's later steps. Other actors are not held up. Deferred and lazy writes
 // hold up nothing: they go with the next flush, every two seconds, or with an earlier proposal.
 //
-// Admission rejects commands before they change anything: as BUSY while too much is in flight, and as UNAVAILABLE while
-// the disk is full. A disk that is only low still takes writes that free space or remove access.
+// Admission rejects commands before they change anything: as BUSY if they have waited too long in the mailbox or too
+// much is in flight, and as UNAVAILABLE while the disk is full. A disk that is only low still takes writes that free
+// space or remove access.
 //
 // Reads are answered from memory. A linearizable read first waits for Store.Confirm. If the shard closes or restarts
 // meanwhile, it is answered MOVING.

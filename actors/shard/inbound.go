@@ -39,9 +39,6 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 		s.Route(Outcome(t, link.Code(row.DecodeTaken(taken))))
 		return
 	}
-	if t.Seq > t.Floor+maxUnpaced { // the source has many open
-		s.Stats.Bulk.Add(1)
-	}
 	deliver(now)
 }
 

@@ -90,7 +90,11 @@ func (n *Node) postUp(m *link.Up) {
 		n.stats.Malformed.Add(1)
 		return
 	}
-	n.post(m.Shard, m)
+	if m.TimeoutMs > 0 {
+		n.post(m.Shard, &arrival{m, n.uptime()})
+	} else {
+		n.post(m.Shard, m)
+	}
 }
 
 // Beat renews an edge node's lease.

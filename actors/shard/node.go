@@ -102,7 +102,6 @@ type Stats struct {
 	LateTicks   atomic.Uint64 // deadlines delayed by a full mailbox
 	Unreachable atomic.Uint64 // expired leases
 	Proposals   atomic.Uint64 // accepted by the store
-	Bulk        atomic.Uint64 // received transfers that are part of a large fan-out
 	Refused     atomic.Uint64 // rejected by the store
 	Busy        atomic.Uint64 // inputs that were not admitted
 	Flushes     atomic.Uint64 // proposals with only deferred writes
@@ -133,6 +132,7 @@ type Node struct {
 	terms       [link.Shards]atomic.Uint64 // 0 while the shard is closed
 	stormCounts [link.Shards]stormCounts
 
+	created time.Time
 	drained atomic.Int64 // when an edge node was last seen draining, in Unix ms
 
 	mu        sync.Mutex
@@ -157,7 +157,7 @@ func NewNode(cfg Config, install func(*Shard)) (*Node, error) {
 	if cfg.setDefaults(); cfg.EventsKept < time.Hour || cfg.EventsKept > 30*24*time.Hour {
 		return nil, fmt.Errorf("actors: event retention is %v, must be from 1h to 720h", cfg.EventsKept)
 	}
-	n := &Node{cfg: cfg, links: map[core.Edge]*edgeLink{}, gone: map[core.Edge]time.Time{}}
+	n := &Node{cfg: cfg, created: time.Now(), links: map[core.Edge]*edgeLink{}, gone: map[core.Edge]time.Time{}}
 	n.recovering = make(chan struct{}, runtime.GOMAXPROCS(0))
 	n.publishLinks()
 	for i := range n.shards {

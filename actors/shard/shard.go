@@ -10,6 +10,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/node/codel"
 )
 
 // Shard is the actor of one shard, and the interface through which features use it.
@@ -27,6 +28,7 @@ type Shard struct {
 
 	node     *Node
 	mailbox  mailbox
+	waits    codel.Queue   // of the requests in the mailbox
 	wake     chan struct{} // signals that the mailbox has work
 	quit     chan struct{}
 	ctx      actor.Context
@@ -181,6 +183,11 @@ func (s *Shard) handle(msg any, now time.Time) {
 		s.stayAwake(now)
 	}
 	switch m := msg.(type) {
+	case *arrival:
+		if s.out != nil && !s.admitArrival(m) {
+			return
+		}
+		msg = m.request
 	case *termStart:
 		s.beginTerm(m)
 		return

@@ -42,9 +42,7 @@ func (t *timers) fire(now time.Time) {
 	if at := s.transfers.due; !at.IsZero() && !now.Before(at) {
 		s.transfers.retry(now, false)
 	}
-	if at := s.transfers.pacer.due; !at.IsZero() && !now.Before(at) {
-		s.transfers.sendPaced(now)
-	}
+	s.transfers.continueFanOut(now)
 	if at := s.backlog.due; !at.IsZero() && !now.Before(at) {
 		s.backlog.step(now)
 	}
@@ -66,7 +64,7 @@ func (t *timers) arm() {
 			at, ok = due, true
 		}
 	}
-	for _, due := range [...]time.Time{s.transfers.due, s.transfers.pacer.due, s.backlog.due} {
+	for _, due := range [...]time.Time{s.transfers.due, s.transfers.fanOut.due(), s.backlog.due} {
 		if !due.IsZero() && (!ok || due.Before(at)) {
 			at, ok = due, true
 		}

@@ -19,13 +19,13 @@ import (
 // forgets them only below a floor under which the source has all outcomes. Duplicates and delays are therefore
 // harmless.
 type transfers struct {
-	shard *Shard
-	open  map[uint64]*Transfer // those without an outcome
-	order []uint64             // the keys of open, ascending; finished ones are removed when they reach the front
-	lines map[line][]*Transfer // committed transfers; the first of each line has been sent, or is paced
-	pacer pacer
-	held  []*HeldReply
-	due   time.Time // when urgent transfers are checked next; zero if there are none
+	shard  *Shard
+	open   map[uint64]*Transfer // those without an outcome
+	order  []uint64             // the keys of open, ascending; finished ones are removed when they reach the front
+	lines  map[line][]*Transfer // committed transfers; the first of each line has been sent, or waits in fanOut
+	fanOut fanOut
+	held   []*HeldReply
+	due    time.Time // when urgent transfers are checked next; zero if there are none
 
 	awaiting []*awaitingReply
 
@@ -62,6 +62,9 @@ const (
 	lastRetry   = time.Minute
 	urgentRetry = 150 * time.Millisecond // the first retry of an urgent transfer, by the timer
 )
+
+// TransferWork returns what the proposal's transfers cost; see link.WorkPerTransfer.
+func (p *Proposal) TransferWork() int { return link.WorkPerTransfer * len(p.transfers) }
 
 // Digest returns the hash that is stored to compare requests, and that spreads transfers over lanes.
 func Digest(s string) uint64 { return xxhash.Sum64String(s) }
@@ -194,6 +197,7 @@ func (ts *transfers) scheduleRetry(t *Transfer, now time.Time) {
 
 // retry sends the unanswered transfers that are due again: all of them, or only the urgent ones.
 func (ts *transfers) retry(now time.Time, all bool) {
+	ts.continueFanOut(now) // first, so that no transfer is both overdue there and due here
 	ts.due = time.Time{}
 	for _, queued := range ts.lines {
 		if t := queued[0]; (all || t.urgent) && !now.Before(t.next) {
@@ -210,6 +214,7 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 	if m.GetSource() != s.ID || m.GetGeneration() != s.generation || t == nil {
 		return
 	}
+	defer ts.continueFanOut(now)
 	l, sender := t.line(), s.kindNamed(t.From.Kind)
 	queued := ts.lines[l]
 	if len(queued) == 0 || queued[0] != t {

@@ -1,0 +1,71 @@
+package shard
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// fanOut is the flow control for the transfers of large proposals. Sent at once, the transfers of a command that names
+// 1,000 users would fill the mailboxes of all shards, and everybody else's commands would wait behind them.
+//
+// They leave in groups for one target each, which share a log entry and a sync. The next group leaves as soon as the
+// previous one is answered. A waiting transfer is already the first of its line, so this never changes the order.
+type fanOut struct {
+	unsent []*Transfer // in order of Transfer.next, which is when each leaves at the latest
+	group  []*Transfer
+}
+
+const (
+	maxGroup = 16
+	// maxFanOut bounds the wait for slow or unreachable targets, so that a held reply still gets its outcomes.
+	maxFanOut = MaxHold * 4 / 5
+)
+
+// release puts the transfers of a committed proposal on their lines, and sends or queues those that are first.
+func (ts *transfers) release(committed []*Transfer, now time.Time) {
+	f := &ts.fanOut
+	earlier := len(f.unsent)
+	for _, t := range committed {
+		switch {
+		case !ts.appendToLine(t):
+		case len(committed) <= maxGroup || t.urgent:
+			ts.send(t, now)
+		default:
+			t.next, f.unsent = now.Add(maxFanOut), append(f.unsent, t)
+		}
+	}
+	slices.SortStableFunc(f.unsent[earlier:], func(a, b *Transfer) int { return cmp.Compare(a.target, b.target) })
+	ts.continueFanOut(now)
+}
+
+// continueFanOut sends the next group if the previous one is answered, and every transfer that is overdue.
+func (ts *transfers) continueFanOut(now time.Time) {
+	f := &ts.fanOut
+	for len(f.unsent) > 0 && (!slices.ContainsFunc(f.group, ts.inFlight) || !now.Before(f.due())) {
+		n := 1
+		for n < min(len(f.unsent), maxGroup) && f.unsent[n].target == f.unsent[0].target {
+			n++
+		}
+		f.group, f.unsent = f.unsent[:n], f.unsent[n:]
+		for _, t := range f.group {
+			if ts.open[t.seq] == t { // a copy from an earlier term may have been answered
+				ts.send(t, now)
+			}
+		}
+	}
+	if len(f.unsent) == 0 {
+		*f = fanOut{}
+	}
+}
+
+// inFlight reports whether a transfer has been sent to a leader that has not answered yet.
+func (ts *transfers) inFlight(t *Transfer) bool { return t.wait > 0 && ts.open[t.seq] == t }
+
+// due returns when the next group leaves at the latest, or zero if there is none.
+func (f *fanOut) due() time.Time {
+	if len(f.unsent) == 0 {
+		return time.Time{}
+	}
+	return f.unsent[0].next
+}
