@@ -137,17 +137,16 @@ var rules = map[string]rule{
 		},
 	},
 	"cluster": {
-		module:     []string{"node/batching", "persistence"},
+		module:     []string{"persistence"},
 		thirdParty: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys"},
 	},
 	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
 	"cluster/bootstrap": {},
 	"cluster/injected":  {},
 	"node/nonblock":     {},
-	"node/cputime":      {thirdParty: []string{"github.com/prometheus/procfs", "golang.org/x/sys"}},
-	"node/batching":     {},
+	"node/codel":        {},
 	"cluster/stream": {
-		module: []string{"cluster", "node/batching", "node/nonblock"},
+		module: []string{"cluster", "node/nonblock"},
 		thirdParty: []string{
 			"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb",
 			"golang.org/x/time/rate",
@@ -206,12 +205,13 @@ var rules = map[string]rule{
 	"edge/tlsconn": {module: []string{"node/nonblock"}},
 	"edge/conn": {
 		module: []string{
-			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "node/batching", "node/nonblock",
+			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "node/nonblock",
 		},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
+	"edge/admission": {module: []string{"actors/link", "node/codel"}},
 	"edge/hub": {
-		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/hub", "node/cputime"},
+		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/admission", "edge/conn", "edge/hub"},
 		thirdParty: []string{
 			"github.com/asynkron/protoactor-go/actor", "github.com/asynkron/protoactor-go/eventstream",
 			"google.golang.org/protobuf",
@@ -226,7 +226,7 @@ var rules = map[string]rule{
 	"edge/profiles":  edgeFeature("edge/rooms"),
 	"edge/session": edgeFeature(
 		"edge/watch", "edge/rooms", "edge/chat", "edge/lobby", "edge/auth", "edge/pass", "actors/tracing",
-		"edge/listing", "edge/profiles",
+		"edge/listing", "edge/profiles", "edge/admission",
 	),
 	"edge": {
 		module: []string{
@@ -313,12 +313,11 @@ var generic = map[string][]string{
 	"actors/kernel": {"actors/core", "clients/wire"},
 	"actors/shard": {
 		"actors/core", "actors/kernel", "actors/link", "actors/row", "actors/row/internal/codec", "actors/tracing",
-		"clients/wire", "persistence/packed",
+		"clients/wire", "node/codel", "persistence/packed",
 	},
 	"edge/hub": {
-		"actors/link", "actors/tracing", "clients/wire", "edge/conn", "edge/netpoll", "edge/workers", "node/batching",
-		"node/cputime", "node/nonblock",
-		"edge/tlsconn",
+		"actors/link", "actors/tracing", "clients/wire", "edge/admission", "edge/conn", "edge/netpoll", "edge/workers",
+		"edge/tlsconn", "node/codel", "node/nonblock",
 	},
 }
 

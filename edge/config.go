@@ -44,9 +44,7 @@ type Config struct {
 	GameSecrets  []string                 // from which the keys of join tokens are derived; see package pass
 	Files        request.FileStore        // nil disables attachments
 
-	BatchWindow time.Duration // how long reading may be delayed under steady load; 0 for not at all
-
-	Hubs       int  // a power of two up to 16 [GOMAXPROCS rounded down]
+	Hubs       int  // a power of two up to 16 [Processors rounded down]
 	SendBuffer int  // SO_SNDBUF in bytes [32 KiB]
 	NoPoller   bool // read each socket in a goroutine of its own
 
@@ -83,14 +81,14 @@ func (c *Config) setDefaults() error {
 	if c.Auth == nil {
 		return errors.New("edge: no Authenticator")
 	}
+	if c.Processors == nil {
+		c.Processors = func() int { return runtime.GOMAXPROCS(0) }
+	}
 	if c.Hubs == 0 {
-		c.Hubs = min(1<<(bits.Len(uint(runtime.GOMAXPROCS(0)))-1), hub.MaxHubs)
+		c.Hubs = min(1<<(bits.Len(uint(max(c.Processors(), 1)))-1), hub.MaxHubs)
 	}
 	if c.Hubs < 1 || c.Hubs > hub.MaxHubs || bits.OnesCount(uint(c.Hubs)) != 1 {
 		return fmt.Errorf("edge: Hubs is %d, must be a power of two up to %d", c.Hubs, hub.MaxHubs)
-	}
-	if c.Processors == nil {
-		c.Processors = func() int { return runtime.GOMAXPROCS(0) }
 	}
 	if c.Clock == nil {
 		c.Clock = time.Now

@@ -44,7 +44,7 @@ func New(cfg Config) (*Edge, error) {
 		PingInterval: cfg.PingInterval, PongTimeout: cfg.PongTimeout, ConnectTimeout: cfg.ConnectTimeout,
 		DrainWindow: cfg.DrainWindow, MaxConns: cfg.MaxConns, ConnRate: cfg.ConnRate, ConnBurst: float64(cfg.ConnBurst),
 		UserRate: cfg.UserRate, AdmitNew: cfg.AdmitNew, AdmitResume: cfg.AdmitResume, Burst: cfg.Burst,
-		NewSocket: session.NewSocket, NewUser: session.NewUser, BatchWindow: cfg.BatchWindow,
+		NewSocket: session.NewSocket, NewUser: session.NewUser,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)
@@ -52,7 +52,7 @@ func New(cfg Config) (*Edge, error) {
 	e := &Edge{cfg: cfg, conns: conns}
 	e.passes = pass.New(cfg.GameSecrets, e.Call, cfg.Clock)
 	e.hubs = hub.NewGroup(hub.Config{
-		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait, Processors: cfg.Processors,
+		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
 		Sessions: func() int64 { return e.sessions.Count.Sessions.Load() }, ObserveCall: e.answers.add,
 		Log: cfg.Log, Tracer: cfg.Tracer,
 	}, conns)

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,18 +41,9 @@ type kept struct {
 	ws   *websocket.Conn
 	conn uint64 // as the core knows it
 
-	saturated atomic.Bool // the hubs find that the process has no time left
-
 	mu  sync.Mutex
 	in  []*wire.Reply
 	big int // the longest frame
-}
-
-func (k *kept) processors() int {
-	if k.saturated.Load() {
-		return -1 // any use of the processor is too much
-	}
-	return 1 << 20
 }
 
 // inKept runs a story. attach, if any, is what the core says of the outbox when the client attaches.
@@ -72,7 +62,7 @@ func inKept(t *testing.T, token string, con *wire.Connect, attach *link.OutboxBa
 			}}}, true
 		}
 		var err error
-		cfg := Config{Node: "n", Auth: capToken{}, Hubs: 4, NoPoller: true, Processors: k.processors}
+		cfg := Config{Node: "n", Auth: capToken{}, Hubs: 4, NoPoller: true}
 		if k.edge, err = New(cfg); err != nil {
 			t.Fatal(err)
 		}

@@ -236,8 +236,8 @@ func TestStrangerAtTheDoor(t *testing.T) {
 	})
 }
 
-// What a room says while its hub is busy with writing comes together: the next frames wait, and are one.
-func TestSaidTogether(t *testing.T) {
+// Entries that have queued up in a hub's mailbox share a frame. Nothing waits for more.
+func TestQueuedEntriesShareAFrame(t *testing.T) {
 	inKept(t, "u", &wire.Connect{}, nil, func(k *kept) {
 		k.roomCore(func(*link.RoomCommand) *link.RoomReply { return &link.RoomReply{Version: 1} })
 		k.got()
@@ -250,23 +250,18 @@ func TestSaidTogether(t *testing.T) {
 		line := func(offset int) string {
 			return fmt.Sprintf(`{"room":"team:a","offset":%d,"from":"ann","at":5,"body":1}`, offset)
 		}
-		saturate := func(on bool) { // a hub measures its load when it writes, at most every 100 ms
-			k.saturated.Store(on)
-			time.Sleep(100 * time.Millisecond)
-			say(3)
-			time.Sleep(100 * time.Millisecond)
-			k.got()
+		resume := make(chan struct{})
+		for _, h := range k.edge.Hubs() {
+			h.Send(func() { <-resume })
 		}
-		saturate(true)
 		say(4)
 		say(5)
 		say(6)
-		equal(t, "at once", k.got(), "")
-		time.Sleep(10 * time.Millisecond)
+		close(resume)
 		equal(t, "pushes of a busy hub", k.got(), `{"push":{"messages":[`+line(4)+","+line(5)+","+line(6)+`]}}`)
-		saturate(false)
-		say(7)
-		say(8)
-		equal(t, "pushes of an idle one", k.got(), `{"push":{"messages":[`+line(7)+`]}}`+"\n"+`{"push":{"messages":[`+line(8)+`]}}`)
+		for offset := 7; offset < 1000; offset++ {
+			say(uint64(offset))
+			equal(t, "push of an idle hub", k.got(), `{"push":{"messages":[`+line(offset)+`]}}`)
+		}
 	})
 }

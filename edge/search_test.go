@@ -121,7 +121,7 @@ func TestLongSearchPauses(t *testing.T) {
 			w.backend(`"send":{"room":"team:1",$id,"body":%q}`, strings.Repeat("filler ", 2000))
 		}
 		ann := user(w, "ann")
-		for limit, want := range map[int]time.Duration{1: 0, 16: 2 * time.Millisecond} {
+		for limit, want := range map[int]time.Duration{1: 0, 16: 3 * time.Millisecond} {
 			start := time.Now()
 			command := commandOf(t, fmt.Sprintf(`"search":{"room":"team:1","query":"filler","limit":%d}`, limit))
 			found := ann.reply(ann.send(command)).GetSearch().GetMessages()

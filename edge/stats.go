@@ -21,6 +21,7 @@ type Stats struct {
 	BadTokens          int64
 	Commands, Refused  int64 // commands; error replies
 	RateLimited        int64
+	Shed               int64 // commands and connects that the admission gates have rejected
 	Pings              int64
 	Changes            int64 // of watched users, as cores told them
 	Deliveries         int64 // presences sent
@@ -53,6 +54,7 @@ func (e *Edge) Stats() Stats {
 
 		Routed: routing.Routed, Terms: routing.Terms, Answers: e.answers.counts(),
 		Announced: h.Announced.Load(), Stale: h.Stale.Load(), Unknown: h.Unknown.Load(), Panics: h.Panics.Load(),
+		Shed: h.Shed.Load(),
 
 		Sessions: se.Sessions.Load(), Waiting: se.Waiting.Load(), Opened: se.Opened.Load(), Resumed: se.Resumed.Load(),
 		BadTokens: se.BadTokens.Load(), Entries: se.Entries.Load(), Redelivered: se.Redelivered.Load(),
@@ -106,6 +108,8 @@ var metrics = []metric{
 	counter("commands", "Commands received from clients.", func(s *Stats) int64 { return s.Commands }),
 	counter("refusals", "Error replies sent to clients.", func(s *Stats) int64 { return s.Refused }),
 	counter("rate_limited", "Commands rejected by a rate limit.", func(s *Stats) int64 { return s.RateLimited }),
+	counter("shed", "Commands and connects rejected with BUSY because they waited too long on this node.",
+		func(s *Stats) int64 { return s.Shed }),
 	counter("pings", "Pings sent.", func(s *Stats) int64 { return s.Pings }),
 	counter("changes", "Presence changes received from core nodes.", func(s *Stats) int64 { return s.Changes }),
 	counter("deliveries", "Presence updates sent to clients.", func(s *Stats) int64 { return s.Deliveries }),

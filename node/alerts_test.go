@@ -69,6 +69,7 @@ var sicknesses = map[string][]series{
 		{"muster_edge_slow_total": "0x18 3x17 10x4", "muster_edge_conns": "10x41"},
 	},
 	"MusterConnectsWaiting":    {{"muster_edge_connects_waiting": turnsOn}},
+	"MusterOverloaded":         {{"muster_edge_shed_total": rises}},
 	"MusterConnectionsRefused": {{"muster_refused_connections_total": rises}},
 	"MusterWebhookBehind":      {{"muster_hooks_lag_seconds": "300x20 301x20"}},
 	"MusterWebPushBehind":      {{"muster_webpush_lag_seconds": "300x20 301x20"}},

@@ -83,6 +83,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "Clients are connecting to {{ $labels.instance }} faster than it can admit them"}
+      - alert: MusterOverloaded
+        expr: rate(muster_edge_shed_total[1m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is overloaded and rejects commands"}
       - alert: MusterConnectionsRefused
         expr: increase(muster_refused_connections_total[5m]) > 0
         labels: {severity: critical}

@@ -100,9 +100,7 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
 	if m.Redacted != nil {
 		sv.flushBatch(key)
 	}
-	if len(sv.batches) == 0 {
-		sv.scheduleFlush()
-	}
+	sv.hub.Out.FlushSoon()
 	b, entries := sv.batches[key], m.Push.GetMessages()
 	if m.Redacted != nil {
 		b.restricted = m
@@ -128,29 +126,11 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
 	}
 }
 
-// scheduleFlush has the batches written in the hub's next flush or, if the hub is busy, after its batch window.
-func (sv *Service) scheduleFlush() {
-	if window := sv.hub.Out.BatchWindow(); window == 0 {
-		sv.hub.Out.FlushSoon()
-	} else {
-		sv.flushAt = sv.hub.Now() + window
-		sv.hub.TickBy(sv.flushAt)
-	}
-}
-
-// flushDueBatches writes all batches if they are due, and reports whether there were any.
-func (sv *Service) flushDueBatches(now int64) bool {
-	if len(sv.batches) == 0 {
-		return false
-	}
-	if sv.flushAt > now {
-		sv.hub.TickBy(sv.flushAt)
-		return true
-	}
+// flushBatches writes the batches of all rooms.
+func (sv *Service) flushBatches() {
 	for key := range sv.batches {
 		sv.flushBatch(key)
 	}
-	return true
 }
 
 // flushBatch writes a room's batch, if it has one.
@@ -159,9 +139,7 @@ func (sv *Service) flushBatch(key rooms.Key) {
 	if !ok {
 		return
 	}
-	if delete(sv.batches, key); len(sv.batches) == 0 {
-		sv.flushAt = 0
-	}
+	delete(sv.batches, key)
 	push := &conn.Broadcast{Push: &wire.Push{Messages: b.entries, Trimmed: b.trimmed}}
 	var redacted *conn.Broadcast
 	if b.restricted != nil {
@@ -190,7 +168,7 @@ func (sv *Service) broadcast(key rooms.Key, large bool, render func(*conn.Socket
 	default:
 		for _, who := range f.followers {
 			if who.admitted {
-				who.socket.Write(render(who.socket))
+				sv.hub.Out.Broadcast(who.socket, render(who.socket))
 			}
 		}
 	}
@@ -204,7 +182,7 @@ func (sv *Service) broadcast(key rooms.Key, large bool, render func(*conn.Socket
 	}
 }
 
-// hasEntered reports whether a socket has entered a room and hears it. If so, it has received all earlier broadcasts.
+// hasEntered reports whether a socket has entered a room and hears it.
 func (sv *Service) hasEntered(shard uint32, key rooms.Key, s *conn.Socket) bool {
 	return sv.rooms.Subscription(sv.rooms.Room(shard, key), s).Hears()
 }

@@ -33,7 +33,6 @@ type Service struct {
 	following map[*conn.Socket][]*followedRoom
 
 	batches map[rooms.Key]batch
-	flushAt int64                        // when the batches are due in clock ms; 0 means in the next flush
 	missed  map[*conn.Socket][]rooms.Key // the rooms in which a socket has missed entries
 
 	lateCasts  map[*conn.Socket][]*wire.CastPush // waiting for a congested socket
@@ -58,7 +57,7 @@ func New(cfg Config, g *hub.Group, r hub.PerHub[*rooms.Service], w hub.PerHub[*w
 func (sv *Service) Feature() hub.Feature {
 	return hub.Feature{
 		Receive: sv.receive, Announce: sv.announceFollowers, Resync: sv.reloadConversations,
-		Flush: sv.flushDueBatches, Release: sv.unfollowAll,
+		Flush: sv.flushBatches, Release: sv.unfollowAll,
 		Wake: func(s *conn.Socket) {
 			sv.reportMissed(s)
 			sv.sendLateCasts(s)

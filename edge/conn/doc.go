@@ -14,9 +14,9 @@
 //	server.go, socket.go, close.go      the server, a socket and its phases, how a socket ends
 //	table.go, users.go                  finding sockets by index, by ID and by user
 //	accept.go, read.go, ratelimit.go    the WebSocket handshake, reading commands, rate limits
-//	readbatch.go                        reading in batches under steady load
 //	work.go                             the budget for expensive commands
 //	write.go, frame.go, sequencer.go    encoding frames and writing them in order
+//	cork.go                             letting frames share a write
 //	wheel.go, drain.go                  pings and deadlines; graceful shutdown
 //	stream.go                           the transport for server-sent events
 //	dialect.go, shallow.go              sockets that speak another protocol; clients of the first release

@@ -18,16 +18,25 @@ func (s *Socket) Readable(ended bool) {
 	if ended {
 		s.nc.End()
 	}
-	switch srv := s.server; {
-	case !s.in.Note():
-	case s.Phase() == Live:
-		srv.batch.add(s, srv.Count.Commands.Load())
-	default:
-		srv.readers.Add(s)
+	if s.in.Note() {
+		s.server.readers.Add(readJob{s, s.server.Now()})
 	}
 }
 
-func (s *Socket) handleEvents() { s.in.Run(&s.nc, s.readAvailable) }
+// readJob is a socket that has had data since a time in clock ms.
+type readJob struct {
+	socket *Socket
+	since  int64
+}
+
+func (j readJob) run() {
+	s := j.socket
+	s.readDelay = int32(s.server.Now() - j.since)
+	s.in.Run(&s.nc, s.readAvailable)
+}
+
+// Arrived returns when the current command arrived, in clock ms. Only the reading goroutine may call it.
+func (s *Socket) Arrived() int64 { return s.server.Now() - int64(s.readDelay) }
 
 // readAvailable reads frames until the kernel's buffer is empty.
 func (s *Socket) readAvailable() {

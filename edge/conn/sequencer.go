@@ -27,9 +27,9 @@ type sequencer struct {
 	owner   *Socket
 	raw     syscall.RawConn // nil unless frames go straight to a descriptor
 	queue   [][]byte        // the first frame may be partly written
+	corked  *corkedFrames   // nil if there are none
 	waiting uint64          // a bit for each hub to wake when the queue is empty
 	fullAt  int64           // clock ms at which the queue reached its limit; 0 while it is below
-	sent    frameCounter
 
 	bytes       int32 // in the queue
 	inFlight    int32 // frames at the head of the queue that the goroutine is writing now
@@ -65,13 +65,18 @@ func (q *sequencer) write(b []byte, shared bool, now int64) outcome {
 func (q *sequencer) direct() bool { return !q.paused && !q.writing && len(q.queue) == 0 }
 
 func (q *sequencer) writeLocked(b []byte, shared bool, now int64) outcome {
+	switch {
+	case q.corked != nil:
+		return q.writeAfterCorked(b, shared, now)
+	case len(b) == 0:
+		return written
+	}
 	if q.direct() {
 		n, err := q.writeNow(b)
 		if err != nil {
 			q.broken = true
 			return dropped
 		}
-		q.sent.add(now)
 		if n == len(b) {
 			return written
 		}
@@ -121,10 +126,11 @@ func (q *sequencer) exceeds(part int) bool {
 }
 
 // pause queues all further frames until resume.
-func (q *sequencer) pause() {
+func (q *sequencer) pause(now int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !q.paused && !q.finished {
+		q.writeLocked(nil, true, now) // the corked frames precede the pause
 		q.paused, q.beforePause = true, int32(len(q.queue))
 	}
 }
@@ -199,7 +205,7 @@ func (q *sequencer) overflowed() bool {
 func (q *sequencer) abandon() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.broken, q.queue, q.bytes, q.waiting = true, nil, 0, 0
+	q.broken, q.corked, q.queue, q.bytes, q.waiting = true, nil, nil, 0, 0
 }
 
 // drain writes until the queue is empty or paused.
@@ -246,27 +252,5 @@ func (q *sequencer) drain() {
 			}
 		}
 		q.mu.Unlock()
-	}
-}
-
-// frameCounter counts the frames of the current and the previous second, to recognize busy sockets.
-type frameCounter struct {
-	second            uint32
-	current, previous uint16
-}
-
-func (c *frameCounter) add(now int64) {
-	if c.roll(now); c.current < 1<<16-1 {
-		c.current++
-	}
-}
-
-func (c *frameCounter) roll(now int64) {
-	switch second := uint32(now / 1000); second {
-	case c.second:
-	case c.second + 1:
-		*c = frameCounter{second: second, previous: c.current}
-	default:
-		*c = frameCounter{second: second}
 	}
 }

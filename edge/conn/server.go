@@ -18,7 +18,7 @@ type Config struct {
 	NoPoller   bool
 	Clock      func() time.Time
 
-	PingInterval, PongTimeout, ConnectTimeout, DrainWindow, BatchWindow time.Duration
+	PingInterval, PongTimeout, ConnectTimeout, DrainWindow time.Duration
 
 	MaxConns                                                    int
 	ConnRate, ConnBurst, UserRate, AdmitNew, AdmitResume, Burst float64
@@ -65,8 +65,7 @@ type Server struct {
 	wall    atomic.Int64 // Unix ms at start, according to the current system clock
 
 	poller     *netpoll.Poller
-	readers    *workers.Pool[*Socket]
-	batch      *readBatch
+	readers    *workers.Pool[readJob]
 	wheel      wheel
 	admission  admission
 	unverified atomic.Int64 // bytes in the read buffers of unauthenticated sockets
@@ -103,8 +102,8 @@ func (c *Counters) Closes() map[wire.CloseCode]int64 {
 // NewServer returns a server. Call Start before it accepts connections.
 func NewServer(cfg Config) (srv *Server, err error) {
 	srv = &Server{cfg: cfg, start: time.Now(), done: make(chan struct{})}
-	srv.readers, srv.Users.allocate = workers.New((*Socket).handleEvents), cfg.NewUser
-	srv.Users.start, srv.batch = srv.start, newReadBatch(cfg.BatchWindow, srv.readers.Add)
+	srv.readers, srv.Users.allocate = workers.New(readJob.run), cfg.NewUser
+	srv.Users.start = srv.start
 	srv.wall.Store(cfg.Clock().UnixMilli())
 	if !cfg.NoPoller {
 		srv.poller, err = netpoll.New()
@@ -128,7 +127,6 @@ func (srv *Server) Close() {
 	if srv.poller != nil {
 		srv.poller.Close()
 	}
-	srv.batch.stop()
 	srv.readers.Close()
 }
 

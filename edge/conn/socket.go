@@ -79,8 +79,11 @@ type Socket struct {
 	deadline atomic.Int64 // when closing, of the transport; otherwise of a drained socket; 0 means none
 	created  int64
 
-	slot, pinged, nextPing int64      // owned by the timer wheel
-	limit                  rateLimits // owned by the reading goroutine
+	pinged, nextPing int64  // owned by the timer wheel
+	slot             uint32 // likewise; a tick, which wraps after 34 years
+
+	readDelay int32      // the ms that the socket has waited for the reading goroutine, which owns it
+	limit     rateLimits // likewise
 }
 
 // Session describes the session that a socket carries, as the client stated it in connect.

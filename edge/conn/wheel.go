@@ -25,10 +25,10 @@ func (w *wheel) schedule(s *Socket, at int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	t := min(max((at+tick-1)/tick, w.now+1), w.now+wheelSlots-1)
-	if s.slot != 0 && s.slot <= t {
+	if s.slot != 0 && s.slot <= uint32(t) {
 		return
 	}
-	s.slot = t
+	s.slot = uint32(t)
 	w.slots[t%wheelSlots] = append(w.slots[t%wheelSlots], s.Index)
 }
 
@@ -43,7 +43,7 @@ func (w *wheel) advance(now int64, sockets *Table, buf []*Socket) (due []*Socket
 	slot := &w.slots[w.now%wheelSlots]
 	for _, i := range *slot {
 		// The slot still lists sockets that have closed or were rescheduled for an earlier tick.
-		if s := sockets.At(i); s != nil && s.slot == w.now {
+		if s := sockets.At(i); s != nil && s.slot == uint32(w.now) {
 			s.slot = 0
 			due = append(due, s)
 		}

@@ -65,7 +65,7 @@ func (s *Socket) adapt(frames []byte) []byte {
 }
 
 // Pause queues all further frames until Resume.
-func (s *Socket) Pause() { s.out.pause() }
+func (s *Socket) Pause() { s.out.pause(s.server.Now()) }
 
 // Resume writes the given frames, and then those that were queued since Pause.
 func (s *Socket) Resume(first ...[]byte) {
@@ -122,12 +122,4 @@ func (s *Socket) Backlog() int {
 		return 0
 	}
 	return int(s.out.bytes)
-}
-
-// FrameRate returns the number of frames written in the current or the previous second, whichever is greater.
-func (s *Socket) FrameRate(now int64) int {
-	s.out.mu.Lock()
-	defer s.out.mu.Unlock()
-	s.out.sent.roll(now)
-	return int(max(s.out.sent.current, s.out.sent.previous))
 }

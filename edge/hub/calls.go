@@ -11,6 +11,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/tracing"
+	"muster/edge/admission"
 )
 
 // Answer receives the reply to a call, exactly once and in a turn of the calling hub. The reply is nil if the call
@@ -22,6 +23,7 @@ type call struct {
 	answer  Answer
 	shard   uint32
 	started int64    // clock ms
+	expires int64    // clock ms
 	retry   *link.Up // the request, if it may be sent again
 	unsafe  bool     // retry only if the leader confirms that it has not started on the request
 	waiting bool     // for the shard to open
@@ -51,7 +53,7 @@ func (h *Hub) Call(shard uint32, up *link.Up, parent *tracing.Span, answer Answe
 
 // CallNow is like Call, but fails at once if the shard has no leader, and never repeats the request.
 func (h *Hub) CallNow(shard uint32, up *link.Up, parent *tracing.Span, answer Answer) {
-	if id, ok := h.startCall(shard, long, up, parent, answer); ok && !h.Notify(shard, up) {
+	if id, ok := h.startCall(shard, long, up, parent, answer); ok && !h.sendCall(h.calls[id], up) {
 		h.finishCall(id, nil)
 	}
 }
@@ -80,9 +82,9 @@ func (h *Hub) registerCall(shard uint32, class timeoutClass, answer Answer) (uin
 		timeout = h.Group.cfg.ShortTimeout
 	}
 	id, c := h.Group.NextID(), &call{answer: answer, shard: shard, started: h.Now()}
-	at := c.started + timeout.Milliseconds()
-	h.calls[id], h.deadlines[class] = c, append(h.deadlines[class], deadline{at, id})
-	h.rearmBefore(at)
+	c.expires = c.started + timeout.Milliseconds()
+	h.calls[id], h.deadlines[class] = c, append(h.deadlines[class], deadline{c.expires, id})
+	h.rearmBefore(c.expires)
 	return id, c
 }
 
@@ -115,9 +117,19 @@ func (h *Hub) sendOrWait(shard uint32, id uint64, up *link.Up) {
 		c.retry = &link.Up{Body: up.Body, Trace: up.Trace} // the link keeps up
 		c.unsafe = act != nil && !act.List && len(act.Id) == 0
 	}
-	if c.waiting = false; !h.Notify(shard, up) {
+	if c.waiting = false; !h.sendCall(c, up) {
 		h.waitForLeader(id, c, up)
 	}
+}
+
+// sendCall sends the request of a call, and returns false if the shard is unreachable. An overloaded shard may reject
+// commands and queries. It must handle the other requests, because they tell it what the edge node holds, or come from
+// a client that is signing out.
+func (h *Hub) sendCall(c *call, up *link.Up) bool {
+	if act := up.GetAct(); up.GetAsk() != nil || act != nil && act.GetEndClaim() == "" && act.GetDevice() == nil {
+		up.TimeoutMs = uint32(max(c.expires-h.Now(), 1))
+	}
+	return h.Notify(c.shard, up)
 }
 
 // waitForLeader keeps a call's request until its shard opens, or fails the call if too many bytes are waiting.
@@ -214,9 +226,18 @@ func (g *Group) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	timeout := time.NewTimer(g.cfg.CallTimeout)
 	defer timeout.Stop()
 	h, reply, span := g.Hubs.Of(up.Shard), make(chan *link.Down, 1), tracing.From(ctx)
+	arrived := h.Now()
 	h.Send(func() {
-		if h.Term(up.Shard) == 0 { // the process has just started: fail fast, so that the caller tries another node
+		switch {
+		case h.Term(up.Shard) == 0: // the process has just started: fail fast, so that the caller tries another node
 			reply <- nil
+			return
+		case ctx.Err() != nil || h.Now()-arrived >= g.cfg.CallTimeout.Milliseconds(): // the caller has given up
+			return
+		case up.GetAct() != nil && !h.Gate.Admit(nil, 0, arrived):
+			g.Count.Shed.Add(1)
+			busy := &link.Acted{Code: link.Code_BUSY, Message: admission.Overloaded}
+			reply <- &link.Down{Body: &link.Down_Acted{Acted: busy}}
 			return
 		}
 		h.Call(up.Shard, up, span, func(d *link.Down) {

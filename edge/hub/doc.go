@@ -18,9 +18,9 @@
 //	feature.go                 the hooks through which features attach
 //	group.go, hub.go           the hubs of a process; one hub's mailbox and timer
 //	calls.go, gather.go        requests to shards; waiting for several of them
-//	pace.go                    spreading a large request over time
 //	waiting.go                 requests that wait for a shard to open
 //	links.go, announce.go      who leads each shard; what a new leader is told
 //	output.go, ring.go         batched and delayed writes to sockets
-//	load.go, trace.go          how busy a hub is; the spans of writes
+//	broadcast.go, yield_*.go   writing broadcasts in slices
+//	trace.go                   the spans of writes
 package hub

@@ -29,11 +29,8 @@ type Feature struct {
 	// Release drops what the feature holds in this hub for a socket whose session has ended.
 	Release func(*conn.Socket)
 
-	// Tick runs whenever the hub's timer fires; see [Hub.TickBy].
-	Tick func(now int64)
-	// Flush runs before the hub writes pending output, and after every tick. It reports whether the feature had
-	// output of its own, which counts towards the hub's load.
-	Flush func(now int64) bool
+	// Flush runs before the hub writes pending output, and after every tick.
+	Flush func()
 }
 
 // Attach adds features to the hub. Call it before the edge node has a link.

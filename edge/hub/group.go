@@ -23,7 +23,6 @@ type Config struct {
 	CallTimeout  time.Duration // of Hub.Call, Hub.CallNow and Group.Call
 	ShortTimeout time.Duration // of Hub.CallShort
 
-	Processors  func() int     // returns how many processors the process may use
 	Sessions    func() int64   // returns the number of attached sessions, which beats report to core nodes
 	ObserveCall func(ms int64) // receives the duration of every call
 
@@ -45,7 +44,7 @@ type Group struct {
 }
 
 // Counters count events since the group started. edge.Stats describes them.
-type Counters struct{ Announced, Stale, Unknown, Panics atomic.Int64 }
+type Counters struct{ Announced, Stale, Unknown, Panics, Shed atomic.Int64 }
 
 // NewGroup starts the hubs for the sockets of a server.
 func NewGroup(cfg Config, conns *conn.Server) *Group {

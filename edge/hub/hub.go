@@ -8,6 +8,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"muster/actors/link"
+	"muster/edge/admission"
 	"muster/edge/conn"
 )
 
@@ -21,6 +22,7 @@ type Hub struct {
 	Conns *conn.Server
 	Index int
 	Out   Output
+	Gate  *admission.Gate
 
 	pid        *actor.PID
 	dispatcher dispatcher
@@ -30,9 +32,8 @@ type Hub struct {
 	calls     map[uint64]*call
 	deadlines [2][]deadline // by timeoutClass, each in order of time
 
-	timer  *time.Timer
-	armed  int64 // clock ms at which the timer fires; 0 if it must be set again
-	wanted int64 // the earliest TickBy since the last tick, or 0
+	timer *time.Timer
+	armed int64 // clock ms at which the timer fires; 0 if it must be set again
 }
 
 // shard is a hub's connection to the leader of one shard.
@@ -48,6 +49,7 @@ func newHub(g *Group, index int) *Hub {
 		dispatcher: dispatcher{next: make(chan func(), 1), quit: make(chan struct{})},
 	}
 	h.Out.init(h)
+	h.Gate = admission.NewGate(h)
 	for n := index; n < link.Shards; n += g.cfg.Hubs {
 		h.shards[n] = new(shard)
 	}
@@ -111,6 +113,9 @@ func (h *Hub) Owns(shard uint32) bool { return h.shards[shard] != nil }
 
 // Term returns the highest known term of a shard, or 0 if no leader has been heard of yet.
 func (h *Hub) Term(shard uint32) uint64 { return h.shards[shard].term }
+
+// HasLeader reports whether messages to a shard can be sent now.
+func (h *Hub) HasLeader(shard uint32) bool { return h.shards[shard].link != nil }
 
 // Now returns the time in clock ms.
 func (h *Hub) Now() int64 { return h.Conns.Now() }
@@ -202,13 +207,6 @@ func (h *Hub) release(s *conn.Socket) {
 	s.Release()
 }
 
-// TickBy makes the hub's timer fire no later than at, in clock ms. Any tick cancels the request, so a feature whose
-// time has not come yet must repeat it.
-func (h *Hub) TickBy(at int64) {
-	h.wanted = earlier(h.wanted, at)
-	h.rearmBefore(at)
-}
-
 // rearmBefore makes the turn end with setting the timer again if it would fire later than at.
 func (h *Hub) rearmBefore(at int64) {
 	if h.armed > at {
@@ -217,14 +215,9 @@ func (h *Hub) rearmBefore(at int64) {
 }
 
 func (h *Hub) tick() {
-	h.armed, h.wanted = 0, 0
+	h.armed = 0
 	now := h.Now()
 	h.expireCalls(now)
-	for i := range h.features {
-		if tick := h.features[i].Tick; tick != nil {
-			tick(now)
-		}
-	}
 	h.Out.markDue(now)
 	h.Out.Flush()
 }
@@ -235,7 +228,7 @@ func (h *Hub) tick() {
 // The deadlines are not kept in one heap, where every call and every delayed write would cost log n. Calls are already
 // in order of time, and the ring sorts writes by slot.
 func (h *Hub) armTimer() {
-	if next := earlier(earlier(h.Out.delayed.next(), h.nextExpiry()), h.wanted); next != 0 {
+	if next := earlier(h.Out.delayed.next(), h.nextExpiry()); next != 0 {
 		h.armed = next
 		h.timer.Reset(time.Duration(max(next-h.Now(), 0)) * time.Millisecond)
 	}

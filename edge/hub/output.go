@@ -1,8 +1,8 @@
 package hub
 
 import (
+	"runtime"
 	"slices"
-	"time"
 
 	"muster/actors/tracing"
 	"muster/clients/wire"
@@ -27,10 +27,10 @@ type Output struct {
 	spare     []*Pending
 	dirty     []uint32 // the sockets to write to in the next flush
 	delayed   ring
-	flushSent bool   // a flush is in the mailbox
-	flushTask func() // allocated once
-	joined    []byte // scratch space
-	load      load
+	corked    []corkedSocket // oldest first
+	flushSent bool           // a flush is in the mailbox
+	flushTask func()         // allocated once
+	joined    []byte         // scratch space
 
 	fanout *Fanout                          // of the message of this turn, if it is traced
 	writes map[*conn.Socket][]*tracing.Span // of writes that the kernel has not taken yet
@@ -47,9 +47,8 @@ type Source interface {
 
 // Pending is the output that one hub has yet to write to one socket.
 type Pending struct {
-	Refs    []uint32 // the updates, in the terms of the Source
-	Since   int64    // clock ms at which the oldest item was queued
-	Delayed bool     // it has waited in the ring
+	Refs  []uint32 // the updates, in the terms of the Source
+	Since int64    // clock ms at which the oldest item was queued
 
 	dirty  bool     // it is in the dirty list
 	due    int64    // when it is due in the ring, or 0
@@ -58,11 +57,7 @@ type Pending struct {
 
 func (o *Output) init(h *Hub) {
 	*o = Output{hub: h, bit: 1 << h.Index, pending: map[uint32]*Pending{}, writes: map[*conn.Socket][]*tracing.Span{}}
-	o.load.start = time.Now()
-	o.flushTask = func() {
-		o.flushSent = false
-		o.Flush()
-	}
+	o.flushTask = o.runFlushTask
 }
 
 // SetSource sets the hub's only source of updates. Call it before the edge node has a link.
@@ -115,7 +110,7 @@ func (o *Output) Schedule(socket uint32, p *Pending, due, now int64) {
 	if due <= now {
 		o.markDirty(socket, p)
 	} else if p.due == 0 || due < p.due {
-		p.due, p.Delayed = due, true
+		p.due = due
 		o.delayed.add(socket, due, now)
 		o.hub.rearmBefore(due)
 	}
@@ -165,21 +160,29 @@ func (o *Output) markDue(now int64) {
 func (o *Output) FlushSoon() {
 	if !o.flushSent {
 		o.flushSent = true
+		// Go runs the hub as soon as one shard has woken it. The other shards that are ready add their output first.
+		runtime.Gosched()
 		o.hub.Send(o.flushTask)
 	}
 }
 
-// Flush writes all output that is due.
+func (o *Output) runFlushTask() {
+	defer func() { // also after a panic
+		if o.flushSent = false; len(o.corked) > 0 {
+			o.FlushSoon()
+		}
+	}()
+	o.Flush()
+}
+
+// Flush writes all output that is due, and a slice of the broadcasts.
 func (o *Output) Flush() {
 	h := o.hub
-	began, now, busy := time.Now(), h.Now(), len(o.dirty) > 0
+	now := h.Now()
 	for i := range h.features {
-		if flush := h.features[i].Flush; flush != nil && flush(now) {
-			busy = true
+		if flush := h.features[i].Flush; flush != nil {
+			flush()
 		}
-	}
-	if !busy {
-		return
 	}
 	for _, socket := range o.dirty {
 		if p := o.pending[socket]; p != nil && p.dirty {
@@ -188,7 +191,7 @@ func (o *Output) Flush() {
 		}
 	}
 	o.dirty = o.dirty[:0]
-	o.load.record(began, time.Since(began), h.Group.cfg.Processors)
+	o.uncorkSlice(now)
 }
 
 // flushSocket writes a socket's pending output for as long as the kernel takes it.

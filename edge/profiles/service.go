@@ -172,7 +172,7 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 		then(nil)
 	}
 	var failure *wire.Error
-	sv.hub.Pace(len(requests), func(i int) int {
+	sv.hub.Gate.Pace(len(requests), func(i int) int {
 		up := requests[i]
 		owner := sv.hub.Group.Hubs.Of(up.Shard)
 		receive := func(d *link.Down) {

@@ -10,7 +10,7 @@
 //	service.go      one hub's share of the feature, its rooms and their subscriptions
 //	enter.go        entering and leaving; admission to persistent rooms
 //	offer.go        entering a lobby in the same round trip as the join
-//	broadcast.go    writing to all subscribers of a room without blocking the hub
+//	broadcast.go    writing to all subscribers of a room
 //	changes.go      pushes about occupants, as each subscriber sees them
 //	visibility.go   asking who sees whom, without reordering a room's pushes
 //	self.go         keeping a user's own state up to date in their rooms

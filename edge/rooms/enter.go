@@ -88,12 +88,10 @@ func (sv *Service) subscribe(s *conn.Socket, shard uint32, key Key, sub *Subscri
 			sv.undoEnter(s, shard, key, sub)
 		} else {
 			sv.observer.Admitting(key)
-			sv.Subscription(r, s) // skips the earlier broadcasts
 			sub.unadmitted = false
 		}
 		sub.recordTimes(d.GetRoom())
 		sv.afterVisibility(s, r, d.GetRoom(), func(found sights) {
-			sv.Subscription(r, s) // the earlier broadcasts precede the reply
 			then(sv.hub, sub.enterReply(r, key.ID, d, found))
 		})
 	})
@@ -209,7 +207,6 @@ func (sv *Service) ApplyAdmission(shard uint32, m *link.Admission, readmitted fu
 	}
 	for _, sub := range r.subs {
 		if sub.unadmitted && admitted[sub.user] {
-			sv.catchUp(r, sub)
 			sub.unadmitted, back[sub] = false, true
 		}
 	}

@@ -69,7 +69,6 @@ func (o *Offer) Settle(response *link.Down) bool {
 		r.put(o.sub)
 		o.sub.recordTimes(reply)
 		sv.afterVisibility(s, r, reply, func(found sights) {
-			sv.Subscription(r, s) // the earlier broadcasts precede the list
 			o.sub.recordOccupants(r, reply, found)
 		})
 	}

@@ -23,7 +23,6 @@ type Service struct {
 	offers       map[offerKey]*Offer
 	disconnected disconnected
 	observer     Observer
-	joined       []byte // scratch space
 }
 
 // Observer is a feature that sends its own pushes to subscribers. It is called in the hub of the room.
@@ -73,7 +72,6 @@ func (sv *Service) announce(a *hub.Announcement) {
 	maps.DeleteFunc(sv.offers, func(_ offerKey, o *Offer) bool { return o.sent && o.shard == a.Shard })
 	for key, r := range sv.rooms[a.Shard] {
 		for _, sub := range r.subs {
-			sv.catchUp(r, sub)
 			sub.unadmitted = r.persistent
 			m := a.Reserve(128 + len(key.App) + len(key.ID) + len(sub.user) + len(sub.session) + len(sub.info))
 			m.Rooms = append(m.Rooms, sub.enterCommand(key, true))
@@ -94,8 +92,7 @@ func (k Key) Shard() uint32 { return link.ShardOf(k.App, link.KindRoom, k.ID) }
 type Room struct {
 	subs       []*Subscription
 	bySocket   map[uint64]int // positions in subs
-	backlog    backlog
-	steps      []step // that wait for the visibility of occupants, in order
+	steps      []step         // that wait for the visibility of occupants, in order
 	persistent bool
 	mode       string // as last reported by the leader
 }
@@ -138,7 +135,6 @@ type Subscription struct {
 
 	invisible uint32               // how many occupants the user cannot see at all
 	sights    map[string]lastSight // what the user sees of the occupants who have a sight; usually nil
-	delivered uint64               // the number of the first broadcast that it has not received
 	previous  *Subscription        // until the leader answers: what the socket falls back to if the enter fails
 }
 

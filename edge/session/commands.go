@@ -40,14 +40,14 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
 	if local != nil && !local(d, s, c) {
 		return
 	}
-	sv := d.home(s)
+	sv, arrived := d.home(s), s.Arrived()
 	if span := d.startSpan(s, c); span == nil {
-		sv.hub.Send(func() { sv.receiveCommand(s, c) })
+		sv.hub.Send(func() { sv.receiveCommand(s, c, arrived) })
 	} else {
 		sv.hub.Send(func() {
 			sv.span = span
 			defer func() { sv.span = nil }()
-			sv.receiveCommand(s, c)
+			sv.receiveCommand(s, c, arrived)
 		})
 	}
 }
@@ -96,8 +96,8 @@ func (sv *Service) commandTable() map[string]commandHandler {
 
 // receiveCommand runs a command that comes from the reading goroutine. A bye closes the socket in that goroutine, ahead
 // of the hub. The commands before it still run, because the session's end is queued behind them.
-func (sv *Service) receiveCommand(s *conn.Socket, c *wire.Command) {
-	if !s.Closing() || s.Is(saidBye) {
+func (sv *Service) receiveCommand(s *conn.Socket, c *wire.Command, arrived int64) {
+	if (!s.Closing() || s.Is(saidBye)) && !sv.shedCommand(s, c, arrived) {
 		sv.runCommand(s, c)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
+	"muster/edge/admission"
 	"muster/edge/auth"
 	"muster/edge/chat"
 	"muster/edge/conn"
@@ -32,8 +33,8 @@ type opener struct {
 	profile *wire.Profile   // in the token, or nil
 	waiting []*wire.Command // those that the client has sent meanwhile
 
-	started int64 // clock ms; 0 while it waits in the connectQueue
-	hasSlot bool  // in the connectQueue
+	admission admission.Connect
+	queued    bool // it waits at the gate
 
 	// The parts of the reply.
 	attached      *link.Down
@@ -239,7 +240,7 @@ func (sv *Service) enterRooms(o *opener, rooms []*wire.RoomEnter) {
 	for range rooms {
 		o.snapshot.Add()
 	}
-	sv.hub.Pace(len(rooms), func(i int) int {
+	sv.hub.Gate.Pace(len(rooms), func(i int) int {
 		switch s, r := o.socket, rooms[i]; {
 		case s.Closing(): // nothing would end the subscription
 			o.snapshot.Done(sv.hub)

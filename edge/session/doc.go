@@ -11,10 +11,10 @@
 //	token.go                  verifying and refreshing tokens
 //	caps.go                   applying a token's caps to commands, and to what the session already has
 //	server.go                 ending a game server's credential with its launch
-//	connect.go, queue.go      the command connect; pacing many connects at once
+//	connect.go                the command connect
 //	commands.go               checking a command and finding its handler
 //	work.go                   charging expensive commands to their user
-//	spacing.go                starting a user's large commands one after another
+//	admit.go                  passing connects and commands through the hub's admission gate
 //	transport.go              commands that a core node owns, through package runner
 //	end.go                    what happens when the socket closes
 //	self.go, claims.go        the user's view of themselves; claims that end with the session

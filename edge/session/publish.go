@@ -21,6 +21,7 @@ type publication struct {
 	to       conn.UserKey
 	entry    *link.Publish
 	cancel   bool // see wire.Command.Cancel
+	heavy    bool // see link.Up.Heavy
 	tries    int
 	deadline int64 // clock ms
 	span     *tracing.Span
@@ -31,6 +32,7 @@ func (sv *Service) publishCommand(s *conn.Socket, c *wire.Command) *request.Faul
 	p := &publication{
 		socket: s, id: c.Id, cancel: c.Cancel, to: conn.UserKey{App: s.User.Key.App, ID: m.User},
 		entry: request.Entry(sv.all.caller(s), m), deadline: sv.hub.Now() + publishTimeout, span: sv.takeSpan(s, c),
+		heavy: userOf(s.User).account.Heavy(),
 	}
 	shard := p.to.Shard()
 	sv.hub.Pass(shard, func() { sv.all.Services.Of(shard).sendPublication(p) })
@@ -44,7 +46,7 @@ func (sv *Service) sendPublication(p *publication) {
 	}
 	p.tries++
 	act := &link.Act{App: p.to.App, User: p.to.ID, What: &link.Act_Publish{Publish: p.entry}, Cancel: p.cancel}
-	up := &link.Up{Body: &link.Up_Act{Act: act}}
+	up := &link.Up{Body: &link.Up_Act{Act: act}, Heavy: p.heavy}
 	sv.hub.Call(p.to.Shard(), up, p.span, func(d *link.Down) { sv.finishPublication(p, d) })
 }
 

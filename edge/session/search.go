@@ -1,8 +1,6 @@
 package session
 
 import (
-	"time"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/conn"
@@ -14,10 +12,7 @@ const maxSearches = 2
 
 // A search pauses after a round with a long step. Another user's write needs several turns of a processor, and would
 // otherwise wait for one step before each of them.
-const (
-	longSearchStep = 1000 // see link.WorkPerCommand
-	searchPause    = 2 * time.Millisecond
-)
+const longSearchStep = 1000 // see link.WorkPerCommand
 
 // searchCommand starts a search. Searches can use only the spare half of the user's budget of work, so that searching
 // while typing does not get the user's messages rejected.
@@ -46,7 +41,7 @@ type socketSearch struct {
 func (x *socketSearch) Gather(queries []*link.Up, then func([]*link.Down)) {
 	if x.mustPause {
 		x.mustPause = false
-		x.home.hub.After(searchPause, func() { x.Gather(queries, then) })
+		x.home.hub.Gate.Pause(longSearchStep, func() { x.Gather(queries, then) })
 		return
 	}
 	x.socketCommand.Gather(queries, func(responses []*link.Down) {

@@ -24,6 +24,10 @@ import (
 	"muster/edge/watch"
 )
 
+// maxJoinWait is how many ms a join may wait for earlier ones. Clients wait 10 s for the reply, and a shard may take
+// 2 s of that.
+const maxJoinWait = 6000
+
 // Config configures a [Dispatcher]. Most fields are those of edge.Config, which documents them and supplies defaults.
 type Config struct {
 	Node         string
@@ -89,8 +93,7 @@ type Service struct {
 
 	commands map[string]commandHandler
 	openers  map[uint64]*opener // by socket ID
-	connects connectQueue
-	span     *tracing.Span // of the command of this turn, until a handler takes it
+	span     *tracing.Span      // of the command of this turn, until a handler takes it
 }
 
 // New returns the dispatcher of an edge node, with a service for each hub.
@@ -99,8 +102,7 @@ func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 	d.Services = hub.NewPerHub(g, func(h *hub.Hub, _ hub.PerHub[*Service]) *Service {
 		sv := &Service{
 			all: d, cfg: &d.cfg, hub: h, watch: f.Watch[h.Index], rooms: f.Rooms[h.Index], chat: f.Chat[h.Index],
-			// A join may wait as long as a connect, because clients have the same timeout for both.
-			joins:    lobby.Gate{Clock: h.Now, MaxWait: maxConnectWait, Later: h.Send},
+			joins:    lobby.Gate{Clock: h.Now, MaxWait: maxJoinWait, Later: h.Send},
 			openers:  map[uint64]*opener{},
 			profiles: f.Profiles[h.Index],
 		}
@@ -114,7 +116,7 @@ func New(cfg Config, g *hub.Group, f Features) *Dispatcher {
 // Feature returns the hooks that attach the service to its hub.
 func (sv *Service) Feature() hub.Feature {
 	return hub.Feature{
-		Receive: sv.receive, AnnounceSessions: sv.announce, Tick: sv.startConnects,
+		Receive: sv.receive, AnnounceSessions: sv.announce,
 		Observe: func(up *link.Up, d *link.Down) { sv.joins.Observe(up.GetAct(), d) },
 	}
 }

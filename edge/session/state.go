@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/clients/wire"
+	"muster/edge/admission"
 	"muster/edge/chat"
 	"muster/edge/conn"
 	"muster/edge/request"
@@ -86,9 +87,9 @@ type userState struct {
 	rooms.Appearance
 
 	invisible    bool
-	largeReplies uint8  // running commands; see hasLargeReply
-	searches     uint8  // running searches
-	nextLarge    int64  // clock ms; see startLarge
+	largeReplies uint8 // running commands; see hasLargeReply
+	searches     uint8 // running searches
+	account      admission.Account
 	selfSum      uint64 // the checksum of the self view that all devices have, or 0 if some lack it
 }
 

@@ -28,6 +28,7 @@ type socketCommand struct {
 	home    *Service
 	at      *Service // of the hub that it belongs to now
 	span    *tracing.Span
+	heavy   bool // see link.Up.Heavy
 	holding bool // later commands of the session wait for this one
 	large   bool // they wait until it is answered; see hasLargeReply
 	// switching has the same effect, or a join of the old lobby could overtake the switch.
@@ -38,7 +39,7 @@ type socketCommand struct {
 }
 
 func (sv *Service) newSocketCommand(s *conn.Socket, c *wire.Command) *socketCommand {
-	x := &socketCommand{s: s, home: sv, at: sv}
+	x := &socketCommand{s: s, home: sv, at: sv, heavy: userOf(s.User).account.Heavy()}
 	x.Transport, x.Command = x, c
 	return x
 }
@@ -96,8 +97,9 @@ func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
 	for range queries {
 		all.Add()
 	}
-	from.Pace(len(queries), func(i int) int {
+	from.Gate.Pace(len(queries), func(i int) int {
 		up := queries[i]
+		up.Heavy = x.heavy
 		h := from.Group.Hubs.Of(up.Shard)
 		from.Pass(up.Shard, func() {
 			h.Call(up.Shard, up, nil, func(d *link.Down) {
@@ -143,6 +145,7 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 	x.at = sv
 	for _, up := range x.Messages {
 		act := up.GetAct()
+		up.Heavy = x.heavy
 		if act.GetInvisible() {
 			for _, device := range s.User.Sockets() { // as after a goodbye
 				sv.chat.StopTyping(device, "")

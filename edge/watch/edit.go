@@ -5,7 +5,6 @@ import (
 
 	"muster/actors/link"
 	"muster/edge/conn"
-	"muster/edge/hub"
 )
 
 // edit is a change of a socket's watch list.
@@ -44,7 +43,7 @@ func (sv *Service) distribute(snap *Snapshot, all edit) {
 	snap.Done(sv.hub)
 }
 
-// usersPerTurn is about how many users of one edit a hub handles before it pauses. See [hub.PauseAfter].
+// usersPerTurn is about how many users of one edit a hub handles before its admission gate pauses the edit.
 const usersPerTurn = 100
 
 // plannedEdit is a hub's part of an edit, by shard.
@@ -108,7 +107,7 @@ func (sv *Service) advanceEdit(p *plannedEdit) bool {
 
 // pauseEdit continues an edit after a pause, and then starts the edits that have waited for it.
 func (sv *Service) pauseEdit(p *plannedEdit) {
-	sv.hub.After(hub.PauseAfter(usersPerTurn*link.WorkPerLookup), func() {
+	sv.hub.Gate.Pause(usersPerTurn*link.WorkPerLookup, func() {
 		if !sv.advanceEdit(p) {
 			sv.pauseEdit(p)
 			return

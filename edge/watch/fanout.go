@@ -12,7 +12,6 @@ const (
 	quietBatch  = 1000   // ms for which changes of users who are not on the client's screen are batched
 	inactiveMax = 200    // changes that are held for an inactive client
 	inactiveAge = 60_000 // ms for which they are held
-	busyRate    = 20     // frames per second above which a socket is delayed when the hub is busy
 )
 
 // queueIfOwed queues the target's view for a row, unless the client already has the same view from an earlier leader.
@@ -56,7 +55,6 @@ func (t *Target) unqueue(r *row) {
 //   - An inactive client gets changes in batches.
 //   - Users who are not on the client's screen are sent once a second.
 //   - The same user is not sent twice within 100 ms.
-//   - While the hub is busy, busy sockets wait for 10 to 100 ms, unless their last wait batched nothing.
 func (sv *Service) dueAt(s *conn.Socket, p *hub.Pending, r *row, now int64) int64 {
 	switch {
 	case s.Is(conn.Inactive):
@@ -70,14 +68,8 @@ func (sv *Service) dueAt(s *conn.Socket, p *hub.Pending, r *row, now int64) int6
 	if ago := uint32(now) - r.sent; r.sent != 0 && ago < sameUserGap {
 		return now + int64(sameUserGap-ago)
 	}
-	if window := sv.hub.Out.BatchWindow(); window > 0 && !s.Is(sparse) && s.FrameRate(now) > busyRate {
-		return now + window
-	}
 	return now
 }
-
-// sparse marks a socket whose last delayed write carried a single view, so that delaying it does not pay.
-var sparse = conn.NewFlag()
 
 // NextFrame implements [hub.Source]. It encodes one frame of presences.
 func (sv *Service) NextFrame(s *conn.Socket, p *hub.Pending, now int64) (frame []byte, shared bool) {
@@ -100,9 +92,6 @@ func (sv *Service) NextFrame(s *conn.Socket, p *hub.Pending, now int64) (frame [
 	}
 	p.Refs = append(p.Refs[:0], p.Refs[n:]...)
 	views := len(sv.parts)
-	if was := s.Is(sparse); was && views > 1 || !was && p.Delayed && views == 1 {
-		s.Set(sparse, !was)
-	}
 	if views == 0 {
 		return nil, false
 	}
