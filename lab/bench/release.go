@@ -25,7 +25,6 @@ func (r *runner) release() error {
 		return r.server()
 	}}
 	large, small := talks[0], talks[2]
-	small.every = 2 // with fewer writers, a server that waits for its disk is not saturated
 	return r.runParts(
 		part{"watch", func() error {
 			return r.withRings(p, func(rings [2]*ring) error { return r.reportFullSpeed(r.compareLossless(p, rings)) })

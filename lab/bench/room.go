@@ -235,6 +235,7 @@ func (c *talkers) settle() error {
 func (r *runner) room() error {
 	talk := func(i int) func() error { return func() error { return r.talk(talks[i]) } }
 	return r.runParts(part{"large", talk(0)}, part{"paced", talk(1)}, part{"small", talk(2)},
+		part{"tls", func() error { return r.withTLS(talk(3)) }},
 		part{"connect", r.roomConnects}, part{"pages", r.roomPages})
 }
 
@@ -254,6 +255,8 @@ var talks = []talk{
 		func(res *Result) { res.atMost("paced", "muster_p99_ms", 15, 50) }},
 	{"100 rooms of 10, at full speed", 100, 10, 10, "messages",
 		func(res *Result) { res.atLeast("rooms of 10", "muster_messages_per_core_s", 5000, 2000) }},
+	{"100 rooms of 10 with TLS, at full speed", 100, 10, 10, "messages",
+		func(res *Result) { res.atLeast("full speed with TLS", "muster_times_centrifugo", 1.5, 1) }},
 }
 
 func (r *runner) talk(part talk) error {
