@@ -169,7 +169,7 @@ func (a *API) counts(ctx context.Context, _ *struct{}) (countsReply, error) {
 		for name, n := range all.GetAnswer().GetCounts() {
 			reply.Cluster[name] += n
 		}
-		if err != nil || answer == nil || answer.Code != link.Code_OK {
+		if err != nil || answer == nil || answer.Code != link.Code_OK || all.GetAnswer().GetCode() != link.Code_OK {
 			reply.Complete = false
 		}
 		if answer == nil {

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -143,6 +144,22 @@ func TestCountsOfTheCluster(t *testing.T) {
 		if err := json.Unmarshal(do(a, r).Body.Bytes(), &c); err != nil || c.Cluster["storm"] != want || !c.Complete {
 			t.Errorf("want %d shards in a storm: %+v, %v", want, c, err)
 		}
+	}
+}
+
+func TestCountsAreIncompleteIfAShardIsBusy(t *testing.T) {
+	core := newFake(t)
+	a := newAPI(t, callerFunc(func(ctx context.Context, up *link.Up) (*link.Down, error) {
+		if up.Shard == 3 && up.GetAsk().GetApp() == "" { // the query about all apps
+			return &link.Down{Body: &link.Down_Answer{Answer: &link.Answer{Code: link.Code_BUSY}}}, nil
+		}
+		return core.Call(ctx, up)
+	}))
+	r := newRequest("GET", "/v1/counts", "")
+	r.Header.Set("Authorization", "Bearer "+freeKey)
+	var c countsReply
+	if err := json.Unmarshal(do(a, r).Body.Bytes(), &c); err != nil || c.Complete {
+		t.Errorf("got %+v, %v; want incomplete counts", c, err)
 	}
 }
 
