@@ -53,6 +53,7 @@ func TestBadInput(t *testing.T) {
 		{"connect twice", []string{hello, hello}, 0, wire.CloseAlready},
 		{"unknown method", []string{hello, `{"id":2,"fly":{}}`}, wire.CodeMethodNotFound, 0},
 		{"unknown method without id", []string{hello, `{"fly":{}}`}, 0, wire.CloseUnknownCommand},
+		{"pong among commands", []string{hello, "{}\n" + `{"id":2,"fly":{}}` + "\n{}"}, wire.CodeMethodNotFound, 0},
 		{"wrong type", []string{hello, `{"id":2,"watch":{"add":"x"}}`}, wire.CodeBadRequest, 0},
 		{"bad id", []string{hello, `{"id":2,"watch":{"add":["` + strings.Repeat("x", 129) + `"]}}`}, wire.CodeBadRequest, 0},
 		{"too many watches", []string{hello, `{"id":2,"watch":{"add":[` + strings.Repeat(`"a",`, 1000) + `"a"]}}`}, wire.CodeLimitExceeded, 0},

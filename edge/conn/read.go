@@ -232,6 +232,8 @@ func (s *Socket) decodeCommands(frame []byte) error {
 			return err
 		case s.Phase() == Fresh:
 			s.server.handler.Open(s, c, bad)
+		case wire.IsPing(line): // a client that collects its lines, as over SSE, sends a pong among commands
+			s.chargeFrame()
 		default:
 			s.HandleCommand(c, bad)
 		}
