@@ -62,7 +62,7 @@ var closes = []CloseInfo{
 	{CloseAlready, "already_connected", GraceSilence, "the client sent a second `connect` on the same socket",
 		"Reconnect, and send only one `connect` per socket."},
 	{CloseRateLimited, "rate_limited", GraceSilence,
-		"the client ignored `RATE_LIMITED` errors and sent three times the allowed rate",
+		"the client ignored `RATE_LIMITED` errors and sent three times the allowed rate, or its `connect` got `BUSY`",
 		"Reconnect after `retry_after_ms`, and send fewer commands."},
 	{CloseSlow, "slow", GraceSilence, "the client's send queue was full and the client read nothing for 5 seconds",
 		"Reconnect and resume the session."},
