@@ -134,7 +134,9 @@ prepare:
 	@$(call parallel,programs binaries)
 	@$(MAKE) --no-print-directory build
 
+# Go's modules are downloaded here, because a download at the background's priority can time out.
 programs: packages $(MODULES) $(CONSOLE) $(PUSHER)
+	@cd lab/release && $(GO) list -deps -test ./... >/dev/null
 
 binaries:
 	@$(LESS_GC) $(MAKE) --no-print-directory build $(RUNNER)
