@@ -282,6 +282,10 @@ func (r *runner) measureReplicas() error {
 		}
 		defer e.close()
 		res := newResult("latency", fmt.Sprintf("%d clients on %d nodes, 25 %% load", clients, nodes))
+		before, err := p.awaitEvenLeaders(time.Minute)
+		if err != nil {
+			return err
+		}
 		g, err := r.connectLatencyRooms(e, p.target(), clients)
 		var full, quarter latencySide
 		for round := 0; round < r.rounds() && err == nil; round++ {
@@ -291,6 +295,9 @@ func (r *runner) measureReplicas() error {
 		for round := 0; round < r.rounds() && err == nil; round++ {
 			r.bar.Show("25 % load", float64(round), float64(r.rounds()))
 			err = r.runLatencyTurn(g, full.median(latencyTurn.perSecond)/4, &quarter)
+		}
+		if after, unread := p.doc(); unread == nil {
+			res.set("leader_changes", float64(after.sumTerms()-before.sumTerms()))
 		}
 		if err == nil {
 			full.put(res, "full_speed_")

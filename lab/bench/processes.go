@@ -3,6 +3,7 @@
 package bench
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
@@ -218,6 +219,29 @@ func (p *processes) balanced(limit time.Duration) error {
 			return fmt.Errorf("the cluster of %d cores is not balanced after %v: %w", len(p.cores), limit, err)
 		}
 		<-time.After(20 * time.Millisecond)
+	}
+}
+
+// awaitEvenLeaders waits until no further shard will be handed over. Clients have to fetch the messages that they miss
+// during a handover, which the generator does not do.
+func (p *processes) awaitEvenLeaders(limit time.Duration) (clusterDoc, error) {
+	for deadline := time.Now().Add(limit); ; <-time.After(20 * time.Millisecond) {
+		doc, err := p.doc()
+		if err != nil || p.r.ctx.Err() != nil {
+			return doc, cmp.Or(err, p.r.ctx.Err())
+		}
+		least, most, all := len(doc.Shards), 0, 0
+		for _, d := range doc.Nodes {
+			if d.Role != "edge" {
+				least, most, all = min(least, d.Leads), max(most, d.Leads), all+d.Leads
+			}
+		}
+		if most-least <= 1 && all >= len(doc.Shards) {
+			return doc, nil
+		}
+		if time.Now().After(deadline) {
+			return doc, fmt.Errorf("after %v, nodes still lead between %d and %d shards", limit, least, most)
+		}
 	}
 }
 
