@@ -14,11 +14,12 @@ import (
 )
 
 const (
-	latencyRoomSize = 10
-	latencyClients  = 2000
-	tlsClients      = 4000
-	fullSpeedWindow = 200             // messages in flight at full speed
-	latencyDuration = 7 * time.Second // for each server and load, divided among the rounds
+	latencyRoomSize  = 10
+	latencyClients   = 2000
+	tlsClients       = 4000
+	fullSpeedWindow  = 200             // messages in flight at full speed
+	saturatingWindow = 1000            // at which both servers reach a higher rate, but take hundreds of ms
+	latencyDuration  = 7 * time.Second // for each server and load, divided among the rounds
 )
 
 // latencyLoads are the offered rates, in percent of Centrifugo's peak.
@@ -113,7 +114,7 @@ func (r *runner) runLatencyTurn(g *messengers, perSecond float64, side *latencyS
 			return e.offer(r.ctx, d, side.late, feed{perSecond, g.send})
 		}
 		g.resolved = func() { g.send(e.now()) }
-		for range min(fullSpeedWindow, len(g.clients)/g.size) {
+		for range cmp.Or(g.window, min(fullSpeedWindow, len(g.clients)/g.size)) {
 			g.resolved()
 		}
 		e.idle(d)
@@ -182,16 +183,8 @@ func (r *runner) compareLatency(title string, clients int) ([]plotPoint, error) 
 		}
 	}
 	run := fmt.Sprintf("%d clients %s", clients, title)
-	res, sides, err := r.alternateTurns(run+", full speed", groups, 0)
-	if err == nil {
-		res.set("muster_times_centrifugo", medianOver(r.rounds(), func(round int) float64 {
-			return sides[1].turns[round].microsEach() / sides[0].turns[round].microsEach()
-		}))
-		if r.certificate != nil {
-			res.atLeast("full speed with TLS", "muster_times_centrifugo", 1.5, 1)
-		}
-	}
-	if err := r.done(res, err); err != nil {
+	sides, err := r.compareFullSpeed(run+", full speed", groups, 0)
+	if err != nil {
 		return nil, err
 	}
 	peak := sides[1].median(latencyTurn.perSecond)
@@ -206,7 +199,24 @@ func (r *runner) compareLatency(title string, clients int) ([]plotPoint, error) 
 			return nil, err
 		}
 	}
-	return points, nil
+	window := min(saturatingWindow, clients/2)
+	_, err = r.compareFullSpeed(fmt.Sprintf("%s, %d messages in flight", run, window), groups, window)
+	return points, err
+}
+
+// compareFullSpeed keeps a number of messages in flight, or fullSpeedWindow if that is 0.
+func (r *runner) compareFullSpeed(run string, groups [2]*messengers, window int) ([2]latencySide, error) {
+	groups[0].window, groups[1].window = window, window
+	res, sides, err := r.alternateTurns(run, groups, 0)
+	if err == nil {
+		res.set("muster_times_centrifugo", medianOver(r.rounds(), func(round int) float64 {
+			return sides[1].turns[round].microsEach() / sides[0].turns[round].microsEach()
+		}))
+		if r.certificate != nil {
+			res.atLeast(run, "muster_times_centrifugo", 1.5, 1)
+		}
+	}
+	return sides, r.done(res, err)
 }
 
 // alternateTurns runs all rounds at one rate, and reports each server's figures.

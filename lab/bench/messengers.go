@@ -31,6 +31,7 @@ type messengers struct {
 	disconnects int
 	lastLoss    error                   // the reason for the latest disconnect
 	latency     *hdrhistogram.Histogram // of each delivery to another member
+	window      int                     // messages in flight at full speed; 0 for the default
 	resolved    func()                  // if set, called when a message has completed or failed
 	retryAt     map[*member]int64       // when to repeat a rejected connect
 	payload     []byte                  // reused by send
