@@ -11,7 +11,8 @@
 // 5 s, the edge node stops being ready after 8 s, and the shard's clients are sent to another edge node after 10 s.
 //
 // Output needs no tick. The hub marks the sockets that have something pending and sends itself a flush message, so
-// whatever is ahead of that message in the mailbox goes out in the same writes.
+// whatever is ahead of that message in the mailbox goes out in the same writes. Each hub has a gate of package
+// admission, which decides when the work of clients starts.
 //
 // Reading order:
 //
