@@ -22,7 +22,11 @@ type rule struct {
 	thirdParty []string
 }
 
+// releasePackage imports nothing of this module, and every package may import it.
+const releasePackage = "internal/release"
+
 var rules = map[string]rule{
+	"internal/release": {},
 	"actors/match": {
 		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "actors/match", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
@@ -143,10 +147,10 @@ var rules = map[string]rule{
 	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
 	"cluster/bootstrap": {},
 	"cluster/injected":  {},
-	"node/nonblock":     {},
-	"node/codel":        {},
+	"internal/nonblock": {},
+	"internal/codel":    {},
 	"cluster/stream": {
-		module: []string{"cluster", "node/nonblock"},
+		module: []string{"cluster", "internal/nonblock"},
 		thirdParty: []string{
 			"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb",
 			"golang.org/x/time/rate",
@@ -166,20 +170,20 @@ var rules = map[string]rule{
 		module:     []string{"actors/link"},
 		thirdParty: []string{"github.com/standard-webhooks/standard-webhooks", "github.com/prometheus/client_golang"},
 	},
-	"edge/pushqueue": {
+	"node/push/queue": {
 		module:     []string{"actors/link", "clients/wire", "edge/hooks"},
 		thirdParty: []string{"github.com/prometheus/client_golang", "golang.org/x/time/rate"},
 	},
-	"edge/nativepush": {
-		module:     []string{"clients/wire", "edge/auth", "edge/pushqueue", "edge/secret"},
+	"node/push/native": {
+		module:     []string{"clients/wire", "edge/auth", "node/push/queue", "edge/secret"},
 		thirdParty: []string{"github.com/golang-jwt/jwt", "golang.org/x/oauth2", "golang.org/x/sync"},
 	},
-	"edge/nativepush/providertest": {thirdParty: []string{"github.com/golang-jwt/jwt"}},
-	"edge/webpush": {
-		module:     []string{"clients/wire", "edge/pushqueue"},
+	"node/push/native/providertest": {thirdParty: []string{"github.com/golang-jwt/jwt"}},
+	"node/push/web": {
+		module:     []string{"clients/wire", "node/push/queue"},
 		thirdParty: []string{"github.com/ergochat/webpush-go", "github.com/golang-jwt/jwt", "golang.org/x/sync"},
 	},
-	"edge/webpush/pushtest": {},
+	"node/push/web/pushtest": {},
 	"edge/filestore": {
 		module: []string{"actors/link", "clients/wire"},
 		thirdParty: []string{ // only the signer, which knows no default endpoint or credentials
@@ -202,14 +206,14 @@ var rules = map[string]rule{
 		module:     []string{"actors/chat/search/query", "actors/link", "clients/wire", "edge/hooks", "edge/request"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
-	"edge/tlsconn": {module: []string{"node/nonblock"}},
+	"edge/tlsconn": {module: []string{"internal/nonblock"}},
 	"edge/conn": {
 		module: []string{
-			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "node/nonblock",
+			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "internal/nonblock",
 		},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
-	"edge/admission": {module: []string{"actors/link", "node/codel"}},
+	"edge/admission": {module: []string{"actors/link", "internal/codel"}},
 	"edge/hub": {
 		module: []string{"actors/link", "actors/tracing", "clients/wire", "edge/admission", "edge/conn", "edge/hub"},
 		thirdParty: []string{
@@ -217,20 +221,20 @@ var rules = map[string]rule{
 			"google.golang.org/protobuf",
 		},
 	},
-	"edge/watch":     edgeFeature(),
-	"edge/rooms":     edgeFeature("edge/watch"),
-	"edge/chat":      edgeFeature("edge/watch", "edge/rooms"),
-	"edge/lobby":     edgeFeature(),
-	"edge/listing":   edgeFeature(),
-	"edge/archiving": edgeFeature("actors/chat/archive"),
-	"edge/profiles":  edgeFeature("edge/rooms"),
+	"edge/watch":    edgeFeature(),
+	"edge/rooms":    edgeFeature("edge/watch"),
+	"edge/chat":     edgeFeature("edge/watch", "edge/rooms"),
+	"edge/lobby":    edgeFeature(),
+	"edge/catalog":  edgeFeature(),
+	"edge/archive":  edgeFeature("actors/chat/archive"),
+	"edge/profiles": edgeFeature("edge/rooms"),
 	"edge/session": edgeFeature(
 		"edge/watch", "edge/rooms", "edge/chat", "edge/lobby", "edge/auth", "edge/pass", "actors/tracing",
-		"edge/listing", "edge/profiles", "edge/admission",
+		"edge/catalog", "edge/profiles", "edge/admission",
 	),
 	"edge": {
 		module: []string{
-			"node/config", "node/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
+			"node/config", "internal/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
 			"clients/js",
 		},
 		thirdParty: []string{
@@ -259,7 +263,7 @@ var rules = map[string]rule{
 	"docs/examples": {module: []string{"clients/go/backend"}},
 	// Only node wires edge and core.
 	"node": {
-		module: []string{"node", "edge", "actors", "cluster", "persistence", "clients/wire"},
+		module: []string{"node", "edge", "actors", "cluster", "persistence", "clients/wire", "internal/nonblock"},
 		thirdParty: []string{
 			"github.com/danielgtaylor/huma", "github.com/prometheus/client_golang", "github.com/prometheus/procfs",
 			"go.opentelemetry.io/otel",
@@ -282,12 +286,12 @@ var rules = map[string]rule{
 	},
 	"lab": {
 		module: []string{
-			"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth", "edge/webpush/pushtest",
+			"lab", "node", "actors", "cluster", "persistence", "clients", "edge/auth", "node/push/web/pushtest",
 		},
 		thirdParty: []string{""},
 	},
 	"lab/testkit": {
-		module:     []string{"lab/loopback", "node", "persistence", "edge/auth", "edge/webpush/pushtest"},
+		module:     []string{"lab/loopback", "node", "persistence", "edge/auth", "node/push/web/pushtest"},
 		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},
 	},
 	"cmd/muster": {
@@ -313,11 +317,11 @@ var generic = map[string][]string{
 	"actors/kernel": {"actors/core", "clients/wire"},
 	"actors/shard": {
 		"actors/core", "actors/kernel", "actors/link", "actors/row", "actors/row/internal/codec", "actors/tracing",
-		"clients/wire", "node/codel", "persistence/packed",
+		"clients/wire", "internal/codel", "persistence/packed",
 	},
 	"edge/hub": {
 		"actors/link", "actors/tracing", "clients/wire", "edge/admission", "edge/conn", "edge/netpoll", "edge/workers",
-		"edge/tlsconn", "node/codel", "node/nonblock",
+		"edge/tlsconn", "internal/codel", "internal/nonblock",
 	},
 }
 
@@ -337,7 +341,7 @@ func TestGenericPackages(t *testing.T) {
 		}
 		for _, via := range append(permitted, pkg) {
 			for _, dep := range uses[via] {
-				if !slices.Contains(permitted, dep) {
+				if dep != releasePackage && !slices.Contains(permitted, dep) {
 					t.Errorf("%s must know no feature, but depends on %s, which %s imports", pkg, dep, via)
 				}
 			}
@@ -419,7 +423,7 @@ func TestImports(t *testing.T) {
 
 func refuse(dir, imp string, r rule) string {
 	if in, ok := strings.CutPrefix(imp, "muster/"); ok {
-		if in == dir || allowed(in, r.module) {
+		if in == dir || in == releasePackage || allowed(in, r.module) {
 			return ""
 		}
 		return "not in the import table of " + dir

@@ -72,7 +72,7 @@ func TestLowDiskAcceptsRemovals(t *testing.T) {
 			low.Store(true)
 			for _, call := range []uint64{e.orders("bob", room, `"send":{"body":1}`),
 				e.publish("bob", clientID(1), "1")} {
-				if e.code(call) != link.Code_UNAVAILABLE || e.answer(call).GetActed().GetMessage() != shard.DiskLow {
+				if e.code(call) != link.Code_UNAVAILABLE || e.answer(call).GetResult().GetMessage() != shard.DiskLow {
 					t.Errorf("a write that needs space: %v", e.answer(call))
 				}
 			}

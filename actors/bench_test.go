@@ -29,7 +29,7 @@ func (s *sink) LinkDown(uint64)                 {}
 func (s *sink) Beat(*link.Beat)                 {}
 func (s *sink) Down(d *link.Down) {
 	switch d.Body.(type) {
-	case *link.Down_Attached, *link.Down_Acted, *link.Down_Views:
+	case *link.Down_Attached, *link.Down_Result, *link.Down_Views:
 		if s.answers.Add(1)%batch == 0 {
 			s.batches <- struct{}{}
 		}

@@ -210,8 +210,8 @@ func (s *system) call(ctx context.Context, shard uint32, up func(call uint64) *l
 
 func code(d *link.Down) link.Code {
 	switch b := d.Body.(type) {
-	case *link.Down_Acted:
-		return b.Acted.Code
+	case *link.Down_Result:
+		return b.Result.Code
 	case *link.Down_Answer:
 		return b.Answer.Code
 	case *link.Down_Attached:
@@ -237,7 +237,7 @@ func (s *system) publish(ctx context.Context, user string, n uint64) (*link.Publ
 	if d == nil {
 		return nil, link.Code_UNKNOWN_OUTCOME
 	}
-	return d.GetActed().GetPublished(), d.GetActed().GetCode()
+	return d.GetResult().GetPublished(), d.GetResult().GetCode()
 }
 
 // inbox reads a user's whole outbox as a new device. It begins again where it was when the shard's leader changes.

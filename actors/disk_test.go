@@ -204,6 +204,6 @@ func onDisk(t *testing.T, edges int, cfg Config, f func(*cluster, *disk)) {
 // crash makes the next step of a user panic, if it is resident.
 func (c *cluster) crash(user string) {
 	c.node.Do(shardOf(user), func(s *shard.Shard, now time.Time) {
-		*c.node.users[s.ID].Peek(presence.Key{App: app, User: user}, now) = presence.User{}
+		*c.node.users[s.ID].Peek(presence.Key{App: app, ID: user}, now) = presence.User{}
 	}, func(error) {})
 }

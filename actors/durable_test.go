@@ -25,8 +25,8 @@ func (e *testEdge) code(call uint64) link.Code {
 	switch b := d.Body.(type) {
 	case *link.Down_Attached:
 		return b.Attached.Code
-	case *link.Down_Acted:
-		return b.Acted.Code
+	case *link.Down_Result:
+		return b.Result.Code
 	case *link.Down_Answer:
 		return b.Answer.Code
 	}
@@ -200,7 +200,7 @@ func TestNoRoom(t *testing.T) {
 		e.reads("carl", "c1", 10, 0, 0)
 		call := e.publish("carl", clientID(1), `"one"`)
 		e.offset(call)
-		epoch := e.answer(call).GetActed().Published.Epoch
+		epoch := e.answer(call).GetResult().Published.Epoch
 		e.got(`10: 1 "one"`)
 		before := d.count(row.AllOnline())
 		d.refuse(fmt.Errorf("disk: %w", shard.ErrNoRoom))
@@ -209,7 +209,7 @@ func TestNoRoom(t *testing.T) {
 				e.code(e.setClaim(user, "c", "kept", 0))
 			}
 			call := e.setClaim("ann", "c", "kept", 0)
-			if code := e.code(call); code != link.Code_UNAVAILABLE || !strings.Contains(e.answer(call).GetActed().Message, "disk space") {
+			if code := e.code(call); code != link.Code_UNAVAILABLE || !strings.Contains(e.answer(call).GetResult().Message, "disk space") {
 				t.Fatalf("%d: %v", i, e.answer(call))
 			}
 			pass(3 * time.Second)
@@ -489,7 +489,7 @@ func TestUnreadableRow(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			onDisk(t, 2, Config{}, func(c *cluster, d *disk) {
 				e, w := c.edges[0], c.edges[1]
-				key := row.ProfileKey(presence.Key{App: app, User: "ann"})
+				key := row.ProfileKey(presence.Key{App: app, ID: "ann"})
 				d.put(shardOf("ann"), row.Write{Key: key, Value: value})
 				w.watch("wendy", "ann", "bob")
 				if code := e.code(e.attach("ann", "a1", 1)); code != link.Code_BUSY {

@@ -60,7 +60,7 @@ func (d *disk) kindsWith(t *testing.T, text string) (kinds []string) {
 				t.Errorf("the row %q is not declared", key)
 			} else if strings.Contains(string(key)+string(value), text) {
 				kinds = append(kinds, r.Kind.Name)
-				if text == erasedID && !slices.Contains(r.Users(), presence.Key{App: app, User: text}) {
+				if text == erasedID && !slices.Contains(r.Users(), presence.Key{App: app, ID: text}) {
 					t.Errorf("the declaration of %q misses the user in %q: %q", r.Kind.Name, key, value)
 				}
 			}

@@ -22,7 +22,7 @@ func (e edgeEnd) LinkUp(up link.Uplink, _ uint64) { e.up <- up }
 func (e edgeEnd) LinkDown(uint64)                 {}
 func (e edgeEnd) Beat(b *link.Beat)               { e.beats <- b }
 func (e edgeEnd) Down(m *link.Down) {
-	if m.GetActed() != nil {
+	if m.GetResult() != nil {
 		e.answers <- m
 	}
 }
@@ -53,6 +53,6 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println((<-edge.answers).GetActed().GetCode())
+	fmt.Println((<-edge.answers).GetResult().GetCode())
 	// Output: OK
 }

@@ -62,7 +62,7 @@ func TestParking(t *testing.T) {
 		}
 		acted, attached := hide(), e.attach("ann", "a1", 1)
 		synctest.Wait()
-		if a, b := e.answer(acted).GetActed().GetCode(), e.answer(attached).GetAttached().GetCode(); a != link.Code_BUSY || b != link.Code_BUSY {
+		if a, b := e.answer(acted).GetResult().GetCode(), e.answer(attached).GetAttached().GetCode(); a != link.Code_BUSY || b != link.Code_BUSY {
 			t.Fatalf("parked: %v, %v", a, b)
 		}
 		explain := e.ask(shardOf("ann"), &link.Ask{What: &link.Ask_Explain{Explain: &link.Explain{User: "ann"}}})
@@ -79,7 +79,7 @@ func TestParking(t *testing.T) {
 		w.saw("wendy>ann: offline")
 		pass(time.Minute)
 		c.node.inTurn(shardOf("ann"), func(s *shard.Shard) {
-			if _, failed := s.Failed(core.Actor{Key: core.Key{App: app, User: "ann"}}); failed {
+			if _, failed := s.Failed(core.Actor{Key: core.Key{App: app, ID: "ann"}}); failed {
 				t.Error("the failures are remembered")
 			}
 		})
@@ -292,7 +292,7 @@ func TestRoomRepair(t *testing.T) {
 		e.heard("desk: +ann ~ - of 2")
 		f.heard("desk: +ann ~ - of 2")
 
-		k := presence.Key{App: app, User: "desk"}
+		k := presence.Key{App: app, ID: "desk"}
 		c.node.inTurn(link.ShardOf(app, link.KindRoom, "desk"), func(s *shard.Shard) {
 			*c.node.rooms[s.ID].Room(k) = occupancy.Room{}
 		})

@@ -233,8 +233,8 @@ func (e *testEdge) take(p *port, d *link.Down) {
 			maps.DeleteFunc(e.sessions, func(_ string, s *link.Attach) bool { return s.Conn == b.Attached.Conn })
 		}
 		e.answers[b.Attached.Call] = d
-	case *link.Down_Acted:
-		e.answers[b.Acted.Call] = d
+	case *link.Down_Result:
+		e.answers[b.Result.Call] = d
 	case *link.Down_Answer:
 		e.answers[b.Answer.Call] = d
 	case *link.Down_Room:
@@ -258,8 +258,8 @@ func (e *testEdge) take(p *port, d *link.Down) {
 			return
 		}
 		e.told = append(e.told, fmt.Sprintf("close %s/%d %d", b.Close.User, b.Close.Conn, b.Close.Code))
-	case *link.Down_Said:
-		e.entries = append(e.entries, b.Said.Push.GetMessages()...)
+	case *link.Down_Entries:
+		e.entries = append(e.entries, b.Entries.Push.GetMessages()...)
 	case *link.Down_Admission:
 		e.told = append(e.told, fmt.Sprintf("%s expels %v", b.Admission.Room, b.Admission.Expelled))
 	case *link.Down_Again:

@@ -64,21 +64,21 @@ func (e *testEdge) stores(shard uint32) {
 func TestEraseMany(t *testing.T) {
 	onStrict(t, 1, Config{}, func(c *cluster, d *strict) {
 		e := c.edges[0]
-		ann := presence.Key{App: app, User: "0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55"}
+		ann := presence.Key{App: app, ID: "0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55"}
 		var records []presence.Record
 		for i := range 10_000 {
 			records = append(records, presence.RelationSet{Other: fmt.Sprintf("0198f3c2-5a10-7d3e-9c41-%012d", i), Relation: presence.RelationBlockedBy})
 		}
 		var p userrow.Profile
 		for _, w := range p.Append(nil, ann, records) {
-			d.put(shardOf(ann.User), w)
+			d.put(shardOf(ann.ID), w)
 		}
-		call := e.act(ann.User, &link.Act{What: &link.Act_Erase{Erase: true}})
+		call := e.act(ann.ID, &link.Act{What: &link.Act_Erase{Erase: true}})
 		pass(10 * time.Second)
 		if e.open(call) {
 			t.Error("the erasure is not answered")
 		}
-		e.stores(shardOf(ann.User))
+		e.stores(shardOf(ann.ID))
 	})
 }
 
@@ -126,7 +126,7 @@ func TestExpiryWaitsForRoom(t *testing.T) {
 		pass(20 * time.Minute)
 		d.refuse(nil)
 		pass(2 * time.Hour)
-		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 1<<60)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, ID: "ann"}, 0, 1<<60)); n != 0 {
 			t.Errorf("%d entries are left hours after their end", n)
 		}
 	})

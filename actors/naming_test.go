@@ -42,7 +42,7 @@ func asOld(d *disk) {
 func (d *disk) has(shard uint32, user string, r presence.Record) {
 	var p userrow.Profile
 	entry := presence.EntryPut{Entry: presence.Entry{Offset: 1, At: time.Now(), Until: time.Now().Add(time.Hour)}}
-	for _, w := range p.Append(nil, presence.Key{App: app, User: user}, []presence.Record{r, entry}) {
+	for _, w := range p.Append(nil, presence.Key{App: app, ID: user}, []presence.Record{r, entry}) {
 		d.put(shard, w)
 	}
 }

@@ -80,7 +80,7 @@ func TestInvisible(t *testing.T) {
 		w.saw("wendy>ann: online")
 		call := e.act("ann", &link.Act{Session: "s1", Conn: 1, What: &link.Act_Invisible{Invisible: true}})
 		w.saw("wendy>ann: offline")
-		if a := e.answer(call).GetActed(); a.GetCode() != link.Code_OK {
+		if a := e.answer(call).GetResult(); a.GetCode() != link.Code_OK {
 			t.Fatalf("acted: %v", a)
 		}
 		e.detach("ann", "s1", 1, link.Cause_BYE)
@@ -372,7 +372,7 @@ func TestMessagesOfANewerBuild(t *testing.T) {
 		if a := e.answer(1).GetAttached(); a == nil || a.Code != link.Code_OK {
 			t.Errorf("an attach with a field more: %v", a)
 		}
-		if a := e.answer(2).GetActed(); a.GetCode() != link.Code_BAD_REQUEST || a.GetMessage() == "" {
+		if a := e.answer(2).GetResult(); a.GetCode() != link.Code_BAD_REQUEST || a.GetMessage() == "" {
 			t.Errorf("a command that is not known: %v", a)
 		}
 		if a := e.answer(3).GetAnswer(); a.GetCode() != link.Code_BAD_REQUEST || a.GetMessage() == "" {

@@ -40,9 +40,9 @@ func (e *testEdge) publish(user string, id []byte, body string, more ...func(*li
 func (e *testEdge) offset(call uint64) uint64 {
 	e.t.Helper()
 	if code := e.code(call); code != link.Code_OK {
-		e.t.Fatalf("publish: %v %s", code, e.answer(call).GetActed().GetMessage())
+		e.t.Fatalf("publish: %v %s", code, e.answer(call).GetResult().GetMessage())
 	}
-	return e.answer(call).GetActed().GetPublished().GetOffset()
+	return e.answer(call).GetResult().GetPublished().GetOffset()
 }
 
 // reads attaches a device that reads the outbox from a position on.
@@ -104,11 +104,11 @@ func TestPublish(t *testing.T) {
 		}
 		e.got()
 		d.hold(false)
-		if o := e.offset(first); o != 1 || e.offset(again) != 1 || !e.answer(again).GetActed().Published.Duplicate || e.code(other) != link.Code_ID_REUSED {
+		if o := e.offset(first); o != 1 || e.offset(again) != 1 || !e.answer(again).GetResult().Published.Duplicate || e.code(other) != link.Code_ID_REUSED {
 			t.Fatalf("offset %d; %v; %v", o, e.answer(again), e.answer(other))
 		}
 		e.got(`1: 1 "one"`)
-		epoch := e.answer(first).GetActed().Published.Epoch
+		epoch := e.answer(first).GetResult().Published.Epoch
 		if len(audits) != 1 || audits[0] != "1 2 1" { // the device was registered at index 1
 			t.Errorf("audit %q", audits)
 		}
@@ -134,7 +134,7 @@ func TestPublish(t *testing.T) {
 		}
 		e.ack("ann", "a1", 2, epoch, 2)
 		pass(3 * time.Second)
-		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 9)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, ID: "ann"}, 0, 9)); n != 0 {
 			t.Errorf("%d entries are stored that all have acked", n)
 		}
 		e.reads("ann", "a1", 3, epoch, 2)
@@ -295,7 +295,7 @@ func TestExpiry(t *testing.T) {
 		if c.node.Stats().Users.Load() != 0 {
 			t.Fatal("resident")
 		}
-		rows := func() int { return d.count(row.User(presence.Key{App: app, User: "ann"})) }
+		rows := func() int { return d.count(row.User(presence.Key{App: app, ID: "ann"})) }
 		before := rows()
 		pass(2 * time.Minute)
 		if n := rows(); n != before-1 {
@@ -408,7 +408,7 @@ func TestEvents(t *testing.T) {
 		if n, err := c.node.HookCursor(shard); n != 2 || err != nil {
 			t.Fatal(n, err)
 		}
-		letters := e.ask(shard, &link.Ask{What: &link.Ask_Letters{Letters: &link.LettersPage{Limit: 10}}})
+		letters := e.ask(shard, &link.Ask{What: &link.Ask_DeadLetters{DeadLetters: &link.DeadLettersPage{Limit: 10}}})
 		synctest.Wait()
 		if l := e.answer(letters).GetAnswer().GetEvents(); len(l) != 1 || l[0].Seq != 2 {
 			t.Fatalf("%v", l)
@@ -566,7 +566,7 @@ func TestContactsAndNotify(t *testing.T) {
 			if code := e.code(call); code != link.Code_OK {
 				t.Fatal(code)
 			}
-			return relation(e.answer(call).GetActed().GetContact())
+			return relation(e.answer(call).GetResult().GetContact())
 		}
 		e.reads("ann", "a1", 1, 0, 0)
 		w.attach("bob", "b1", 2)
@@ -617,7 +617,7 @@ func TestOldestID(t *testing.T) {
 			if o := e.offset(call); o != uint64(i+1) {
 				t.Fatalf("%d: offset %d", i, o)
 			}
-			epoch = e.answer(call).GetActed().Published.Epoch
+			epoch = e.answer(call).GetResult().Published.Epoch
 			e.ack("ann", "a1", 1, epoch, uint64(i+1))
 		}
 		for i, want := range map[int]link.Code{0: link.Code_ID_EXPIRED, 5: link.Code_ID_EXPIRED, 6: link.Code_OK, 599: link.Code_OK, 1029: link.Code_OK} {
@@ -650,11 +650,11 @@ func TestPurge(t *testing.T) {
 		if s := e.outbox("ann"); s.Entries != 0 || s.Epoch != "0000000000000007" {
 			t.Fatalf("%+v", s)
 		}
-		if n := d.count(userrow.Entries(presence.Key{App: app, User: "ann"}, 0, 99)); n != 0 {
+		if n := d.count(userrow.Entries(presence.Key{App: app, ID: "ann"}, 0, 99)); n != 0 {
 			t.Errorf("%d entries are stored", n)
 		}
 		call := e.publish("ann", clientID(9), "9")
-		if o := e.offset(call); e.answer(call).GetActed().Published.Epoch != 7 {
+		if o := e.offset(call); e.answer(call).GetResult().Published.Epoch != 7 {
 			t.Errorf("offset %d, %v", o, e.answer(call))
 		}
 	})
@@ -669,7 +669,7 @@ func TestLostHistory(t *testing.T) {
 		id := clientID(1)
 		call := e.publish("ann", id, `"one"`)
 		e.offset(call)
-		epoch := e.answer(call).GetActed().Published.Epoch
+		epoch := e.answer(call).GetResult().Published.Epoch
 		e.got(`1: 1 "one"`)
 		e.detach("ann", "a1", 1, link.Cause_BYE)
 		pass(3 * time.Second)
@@ -678,10 +678,10 @@ func TestLostHistory(t *testing.T) {
 			d.lose(shardOf("ann"), true)
 			pass(5 * time.Second)
 			call = e.publish("ann", id, `"one"`)
-			if o := e.offset(call); o != 1 || !e.answer(call).GetActed().Published.Duplicate {
+			if o := e.offset(call); o != 1 || !e.answer(call).GetResult().Published.Duplicate {
 				t.Fatalf("lost %d times: %v", lost, e.answer(call))
 			}
-			now := e.answer(call).GetActed().Published.Epoch
+			now := e.answer(call).GetResult().Published.Epoch
 			if (now != epoch) != (lost > 0) || e.outbox("ann").Epoch != fmt.Sprintf("%016x", now) {
 				t.Errorf("lost %d times: epoch %x, was %x, and %s", lost, now, epoch, e.outbox("ann").Epoch)
 			}

@@ -41,10 +41,10 @@ func (e *testEdge) replied(call uint64) *wire.Reply {
 	e.t.Helper()
 	synctest.Wait()
 	d := e.answer(call)
-	if d == nil || d.GetActed().GetCode() != link.Code_OK {
+	if d == nil || d.GetResult().GetCode() != link.Code_OK {
 		e.t.Fatalf("call %d: %v", call, d)
 	}
-	return d.GetActed().GetReply()
+	return d.GetResult().GetReply()
 }
 
 // A page has what was asked for before it, though none of that was stored yet when it was read.
@@ -81,7 +81,7 @@ func TestSilentRoomIsTrimmed(t *testing.T) {
 				Method: &wire.Command_Send{Send: &wire.Send{ClientId: "1", Body: "1"}},
 			}))
 		}
-		own := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
+		own := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, ID: room}}
 		entries := row.DurableRange(own, core.Row{Kind: schema.OfEntry},
 			core.Row{Kind: schema.OfEntry, Offset: 1 << 40})
 		if pass(30 * time.Minute); d.count(entries) != 501 {
@@ -123,7 +123,7 @@ func TestEndedRoomLeavesNothing(t *testing.T) {
 		late := e.tell(room, &wire.Command{
 			Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Kind: "team"}},
 		})
-		if synctest.Wait(); e.answer(late).GetActed().GetCode() != link.Code_ENDED {
+		if synctest.Wait(); e.answer(late).GetResult().GetCode() != link.Code_ENDED {
 			t.Errorf("made again at once: %v", e.answer(late))
 		}
 		pass(3 * time.Hour)

@@ -46,13 +46,13 @@ func (s *sim) checkSayings() {
 	s.t.Helper()
 	acked := map[string]int{}
 	for _, say := range s.sayings {
-		if a := s.edges[0].answer(say.call).GetActed(); a.GetCode() == link.Code_OK && a != nil {
+		if a := s.edges[0].answer(say.call).GetResult(); a.GetCode() == link.Code_OK && a != nil {
 			acked[say.user] = say.n
 		}
 	}
 	for user, n := range acked {
 		got := -1
-		k := presence.Key{App: app, User: user}
+		k := presence.Key{App: app, ID: user}
 		span := row.AllButProfile(k)
 		_ = s.disk.Scan(shardOf(user), span.From, span.To, func(key, v []byte) bool {
 			if r, err := userrow.Decode(key, v); err != nil {
@@ -217,7 +217,7 @@ func (s *sim) heal() {
 	for i := range 6 {
 		s.hide(simUser(i), s.hidden[simUser(i)])
 		synctest.Wait()
-		if a := s.edges[0].answer(s.acted).GetActed(); a == nil || a.Code != link.Code_OK {
+		if a := s.edges[0].answer(s.acted).GetResult(); a == nil || a.Code != link.Code_OK {
 			s.t.Fatalf("%s was not hidden: %v\n%s\n%s", simUser(i), a, strings.Join(s.trace, "\n"), s.state(simUser(i)))
 		}
 	}

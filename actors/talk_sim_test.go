@@ -144,7 +144,7 @@ func (s *talkSim) checkLog(room string) {
 	}
 	for _, m := range s.messages {
 		for _, call := range m.calls {
-			r := s.edges[0].answer(call).GetActed().GetReply() // none: no offset
+			r := s.edges[0].answer(call).GetResult().GetReply() // none: no offset
 			if offset := r.GetSend().GetOffset(); m.act.Room == room && offset != 0 && offset != at[m.body] {
 				s.fail("%s was acknowledged as entry %d of %s, and is at %d", m.body, offset, room, at[m.body])
 			}

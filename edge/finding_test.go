@@ -263,7 +263,7 @@ func TestQuickGoesOn(t *testing.T) {
 			late := proto.CloneOf(join)
 			late.GetRoomJoin().Room = first
 			d, _ := c.edge.Call(t.Context(), request.Of(late).Messages(request.Caller{App: app, User: "bob"}, late)[0])
-			return d.GetActed().GetCode()
+			return d.GetResult().GetCode()
 		}
 		if code := arrives(join); code != link.Code_FULL {
 			t.Errorf("a late copy: %v", code)
@@ -350,7 +350,7 @@ func TestRowWithoutLobbyIsCounted(t *testing.T) {
 			t.Error("a sound row is counted")
 		}
 		shard := link.ShardOf(app, link.KindRoom, "game:a")
-		head := row.DurableKey(core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: "game:a"}}, core.Row{})
+		head := row.DurableKey(core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, ID: "game:a"}}, core.Row{})
 		c.cores[0].rows.shards[shard].Write(row.Write{Key: head})
 		c.move(shard, c.other(shard))
 		time.Sleep(2 * time.Second)

@@ -61,7 +61,7 @@ func befriend(w *world, to bool, others ...string) {
 	}
 	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf("ann"), Body: &link.Up_Act{Act: &link.Act{
 		App: app, User: "ann", What: &link.Act_Import{Import: in},
-	}}}); err != nil || d.GetActed().GetCode() != link.Code_OK {
+	}}}); err != nil || d.GetResult().GetCode() != link.Code_OK {
 		w.t.Fatal(d, err)
 	}
 }

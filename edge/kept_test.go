@@ -204,7 +204,7 @@ func compact(m proto.Message) string {
 }
 
 // act answers every act and ask with what f says.
-func (k *kept) act(f func(a *link.Act) *link.Acted) {
+func (k *kept) act(f func(a *link.Act) *link.Result) {
 	before := k.core.answer
 	k.core.mu.Lock()
 	defer k.core.mu.Unlock()
@@ -219,7 +219,7 @@ func (k *kept) act(f func(a *link.Act) *link.Acted) {
 			return nil, true
 		}
 		v.Call = a.Call
-		return &link.Down{Body: &link.Down_Acted{Acted: v}}, true
+		return &link.Down{Body: &link.Down_Result{Result: v}}, true
 	}
 }
 
@@ -252,8 +252,8 @@ func equal(t *testing.T, what, got, want string) {
 func TestPublishNeedsCapability(t *testing.T) {
 	for token, allowed := range map[string]bool{"u": false, "u|watch": false, "u|publish": true} {
 		inKept(t, token, &wire.Connect{}, nil, func(k *kept) {
-			k.act(func(*link.Act) *link.Acted {
-				return &link.Acted{Published: &link.Published{Epoch: 1, Offset: 2, At: 3}}
+			k.act(func(*link.Act) *link.Result {
+				return &link.Result{Published: &link.Published{Epoch: 1, Offset: 2, At: 3}}
 			})
 			k.got()
 			k.send(publishTo(5, "bob"))
@@ -273,20 +273,20 @@ func TestPublishNeedsCapability(t *testing.T) {
 func TestPublishIsTriedAgain(t *testing.T) {
 	for _, c := range []struct {
 		name  string
-		first func(try int) *link.Acted // nil: silence
+		first func(try int) *link.Result // nil: silence
 	}{
-		{"moving", func(int) *link.Acted { return &link.Acted{Code: link.Code_MOVING} }},
-		{"unknown outcome", func(int) *link.Acted { return &link.Acted{Code: link.Code_UNKNOWN_OUTCOME} }},
-		{"busy", func(int) *link.Acted { return &link.Acted{Code: link.Code_BUSY} }},
-		{"silence", func(int) *link.Acted { return nil }},
+		{"moving", func(int) *link.Result { return &link.Result{Code: link.Code_MOVING} }},
+		{"unknown outcome", func(int) *link.Result { return &link.Result{Code: link.Code_UNKNOWN_OUTCOME} }},
+		{"busy", func(int) *link.Result { return &link.Result{Code: link.Code_BUSY} }},
+		{"silence", func(int) *link.Result { return nil }},
 	} {
 		inKept(t, "u|publish", &wire.Connect{}, nil, func(k *kept) {
 			tries, heal := 0, 3
-			k.act(func(a *link.Act) *link.Acted {
+			k.act(func(a *link.Act) *link.Result {
 				if tries++; tries < heal {
 					return c.first(tries)
 				}
-				return &link.Acted{Published: &link.Published{Epoch: 1, Offset: 2, At: 3}}
+				return &link.Result{Published: &link.Published{Epoch: 1, Offset: 2, At: 3}}
 			})
 			k.got()
 			k.send(publishTo(5, "bob"))
@@ -320,7 +320,7 @@ func TestPublishRefusals(t *testing.T) {
 	inKept(t, "u|publish", &wire.Connect{}, nil, func(k *kept) {
 		var code link.Code
 		tries := 0
-		k.act(func(*link.Act) *link.Acted { tries++; return &link.Acted{Code: code, Message: "said the core"} })
+		k.act(func(*link.Act) *link.Result { tries++; return &link.Result{Code: code, Message: "said the core"} })
 		k.got()
 		for core, client := range map[link.Code]wire.Code{
 			link.Code_OUTBOX_FULL: 127, link.Code_ID_EXPIRED: 126, link.Code_ID_REUSED: 121, link.Code_BLOCKED: 129,
@@ -369,8 +369,8 @@ func TestKeptCommands(t *testing.T) {
 		{`{"id":2,"contacts":{"limit":501}}`, "", "contacts.limit: must be at most 500"},
 	} {
 		inKept(t, "u|contact,contacts,block,notify_when,device,publish", &wire.Connect{}, nil, func(k *kept) {
-			k.act(func(a *link.Act) *link.Acted {
-				v := &link.Acted{}
+			k.act(func(a *link.Act) *link.Result {
+				v := &link.Result{}
 				if a.GetContact() != nil {
 					v.Contact = &link.ContactRow{User: a.GetContact().User, PendingOut: true}
 				}

@@ -378,7 +378,7 @@ func TestKickAndRevoke(t *testing.T) {
 			t.Helper()
 			a.App = app
 			up := &link.Up{Shard: link.ShardOf(app, link.KindUser, a.User), Body: &link.Up_Act{Act: a}}
-			if d, err := w.edge.Call(context.Background(), up); err != nil || d.GetActed().GetCode() != link.Code_OK {
+			if d, err := w.edge.Call(context.Background(), up); err != nil || d.GetResult().GetCode() != link.Code_OK {
 				t.Fatalf("%v, %v", d, err)
 			}
 		}

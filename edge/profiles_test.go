@@ -37,7 +37,7 @@ func (w *world) eraseOwnRows(user string) {
 	w.t.Helper()
 	act := &link.Act{App: app, User: user, What: &link.Act_Erase{Erase: true}}
 	up := &link.Up{Shard: link.ShardOf(app, link.KindUser, user), Body: &link.Up_Act{Act: act}}
-	if d, err := w.edge.Call(w.t.Context(), up); err != nil || d.GetActed().GetCode() != link.Code_OK {
+	if d, err := w.edge.Call(w.t.Context(), up); err != nil || d.GetResult().GetCode() != link.Code_OK {
 		w.t.Fatal(d, err)
 	}
 }

@@ -130,7 +130,7 @@ func TestAnnouncedPosition(t *testing.T) {
 // A device that is forgotten is not registered again by an announcement.
 func TestForgottenDevice(t *testing.T) {
 	inKept(t, "u", from(word1, 5), &link.OutboxBatch{Epoch: epoch1, Head: 5}, func(k *kept) {
-		k.act(func(*link.Act) *link.Acted { return &link.Acted{} })
+		k.act(func(*link.Act) *link.Result { return &link.Result{} })
 		k.send(&wire.Command{Id: 2, Method: &wire.Command_Device{Device: &wire.Device{Forget: true}}})
 		k.got()
 		k.relink()
@@ -144,12 +144,12 @@ func TestCommandsBeforeByeTakeEffect(t *testing.T) {
 	for _, held := range []bool{false, true} {
 		inKept(t, "u", &wire.Connect{}, nil, func(k *kept) {
 			var forgotten atomic.Bool
-			k.act(func(a *link.Act) *link.Acted {
+			k.act(func(a *link.Act) *link.Result {
 				if !a.GetDevice().GetForget() {
 					return nil
 				}
 				forgotten.Store(true)
-				return &link.Acted{}
+				return &link.Result{}
 			})
 			frame := `{"device":{"forget":true}}` + "\n" + `{"bye":{}}`
 			if held { // a switch that is never answered holds back the later commands

@@ -63,7 +63,7 @@ func TestLeavingStopsTyping(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inKept(t, "u", &wire.Connect{}, nil, func(k *kept) {
 				var told []string
-				k.act(func(*link.Act) *link.Acted { return &link.Acted{Code: link.Code_NOT_FOUND} })
+				k.act(func(*link.Act) *link.Result { return &link.Result{Code: link.Code_NOT_FOUND} })
 				k.roomCore(func(c *link.RoomCommand) *link.RoomReply {
 					if _, leaves := c.What.(*link.RoomCommand_Leave); leaves {
 						told = append(told, "leave")
@@ -182,8 +182,8 @@ func TestLeaveRoomEnteredBefore(t *testing.T) {
 // said has the room's core say something to all who are there, or to one user.
 func (k *kept) said(room, user string, m *wire.RoomMessage) {
 	push := &wire.Push{Messages: []*wire.RoomMessage{m}}
-	said := &link.RoomSaid{App: "default", Room: room, User: user, Push: push}
-	k.core.say(roomShard(room), &link.Down{Body: &link.Down_Said{Said: said}})
+	said := &link.RoomEntries{App: "default", Room: room, User: user, Push: push}
+	k.core.say(roomShard(room), &link.Down{Body: &link.Down_Entries{Entries: said}})
 }
 
 // Who is in a room is told what only its user may see there, as whoever was blocked sees what it writes; others are not.

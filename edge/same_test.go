@@ -22,7 +22,7 @@ type recorder struct{ acts []*link.Act }
 
 func (r *recorder) Call(_ context.Context, up *link.Up) (*link.Down, error) {
 	r.acts = append(r.acts, up.GetAct())
-	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{}}}, nil
+	return &link.Down{Body: &link.Down_Result{Result: &link.Result{}}}, nil
 }
 
 // asks is what a core is told to do, however the two put it: a socket does not say that an invisible user is to be seen

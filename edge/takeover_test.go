@@ -63,7 +63,7 @@ func TestTakeoverKeepsClaims(t *testing.T) {
 		claim(ended, "dnd")
 		if d, err := w.edge.Call(t.Context(), &link.Up{Shard: shardOf("ended"), Body: &link.Up_Act{Act: &link.Act{
 			App: app, User: "ended", What: &link.Act_EndClaim{EndClaim: "call"},
-		}}}); err != nil || d.GetActed().GetCode() != link.Code_OK {
+		}}}); err != nil || d.GetResult().GetCode() != link.Code_OK {
 			t.Fatal(d, err)
 		}
 

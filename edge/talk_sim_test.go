@@ -102,7 +102,7 @@ func (k *talk) take(p *talker, f *wire.Reply) {
 
 // stored is the head of a room as it is committed.
 func (k *talk) stored(room string) *schema.Head {
-	head, of := &schema.Head{}, core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
+	head, of := &schema.Head{}, core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, ID: room}}
 	v, _, _ := k.cores[0].Get(link.ShardOf(app, link.KindRoom, room), row.DurableKey(of, core.Row{}))
 	if err := row.DecodeDurable(v, head); err != nil {
 		k.t.Fatal(err)

@@ -76,7 +76,7 @@ func (w *world) backend(command string, args ...any) *wire.Reply {
 	c := commandOf(w.t, fmt.Sprintf(command, args...))
 	line := request.Of(c)
 	d, err := w.edge.Call(w.t.Context(), line.Messages(request.Caller{App: app, Backend: true}, c)[0])
-	if err != nil || d.GetActed().GetCode() != 0 {
+	if err != nil || d.GetResult().GetCode() != 0 {
 		return nil
 	}
 	return line.Reply(c, d)

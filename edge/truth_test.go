@@ -21,7 +21,7 @@ func (w *world) act(user string, a *link.Act) {
 	w.t.Helper()
 	a.App, a.User = app, user
 	if d, err := w.edge.Call(w.t.Context(), &link.Up{Shard: shardOf(user), Body: &link.Up_Act{Act: a}}); err != nil ||
-		d.GetActed().GetCode() != link.Code_OK {
+		d.GetResult().GetCode() != link.Code_OK {
 		w.t.Fatal(d, err)
 	}
 }

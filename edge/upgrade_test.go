@@ -23,7 +23,7 @@ func TestNewKindsWaitForAllNodes(t *testing.T) {
 	r.core.answer = func(m *link.Up) (*link.Down, bool) {
 		switch {
 		case m.GetAct() != nil:
-			return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Call: m.GetAct().Call}}}, true
+			return &link.Down{Body: &link.Down_Result{Result: &link.Result{Call: m.GetAct().Call}}}, true
 		case m.GetRoom() != nil:
 			return &link.Down{Body: &link.Down_Room{Room: &link.RoomReply{Call: m.GetRoom().Call}}}, true
 		}

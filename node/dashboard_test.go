@@ -21,8 +21,8 @@ import (
 
 	muster "muster/clients/go"
 	"muster/edge"
-	"muster/edge/nativepush/providertest"
 	"muster/node"
+	"muster/node/push/native/providertest"
 )
 
 // unlimited lets a client ask as fast as it likes.

@@ -10,7 +10,7 @@ import (
 	"muster/edge/console"
 	"muster/edge/demo"
 	"muster/edge/listen"
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 	"net"
 	"net/http"
 	"syscall"

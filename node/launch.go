@@ -92,8 +92,8 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 		result, m.End, m.Address, m.Data = "refused", true, "", ""
 	}
 	d, lost := l.n.edge.Call(l.ctx, request.Of(c).Messages(from, c)[0])
-	if code := d.GetActed().GetCode(); code != link.Code_OK {
-		lost = errors.New(d.GetActed().GetMessage())
+	if code := d.GetResult().GetCode(); code != link.Code_OK {
+		lost = errors.New(d.GetResult().GetMessage())
 	}
 	return result, errors.Join(err, lost)
 }

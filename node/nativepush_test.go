@@ -18,8 +18,8 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
-	"muster/edge/nativepush/providertest"
 	"muster/node"
+	"muster/node/push/native/providertest"
 )
 
 // phones is a backend whose users have phones, and the providers that reach those.

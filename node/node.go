@@ -30,10 +30,10 @@ import (
 	"muster/edge/hooks"
 	"muster/edge/listen"
 	"muster/edge/pusher"
-	"muster/edge/pushqueue"
 	"muster/edge/request"
 	"muster/node/durable"
 	"muster/node/members"
+	"muster/node/push/queue"
 	"muster/node/usage"
 	"muster/persistence"
 )
@@ -66,7 +66,7 @@ type Node struct {
 
 	registry *prometheus.Registry
 	webhook  *hooks.Dispatcher // nil: none
-	push     *pushqueue.Sender // nil: push is off
+	push     *queue.Sender     // nil: push is off
 	feeds    []*hooks.Feed     // of these two, and of pusherWebhook
 	checker  *hooks.Checker
 	launcher *launcher        // nil: none

@@ -13,10 +13,10 @@ import (
 	"muster/actors"
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/nativepush"
-	"muster/edge/pushqueue"
 	"muster/edge/secret"
-	"muster/edge/webpush"
+	"muster/node/push/native"
+	"muster/node/push/queue"
+	"muster/node/push/web"
 )
 
 // devSubject is the contact that push services are given with Config.Dev. Apple takes none at localhost.
@@ -29,18 +29,18 @@ func (c *Config) checkWebPush() error {
 		}
 		return nil
 	}
-	if err := webpush.CheckSubject(c.WebPushSubject); err != nil {
+	if err := web.CheckSubject(c.WebPushSubject); err != nil {
 		return fmt.Errorf("webpush-subject: %w", err)
 	}
-	if _, err := webpush.NewServices(c.WebPushHosts); err != nil {
+	if _, err := web.NewServices(c.WebPushHosts); err != nil {
 		return fmt.Errorf("webpush-hosts: %w", err)
 	}
 	c.Push = true
 	return nil
 }
 
-func (c *Config) pushServices() webpush.Services {
-	services, _ := webpush.NewServices(c.WebPushHosts) // they were checked
+func (c *Config) pushServices() web.Services {
+	services, _ := web.NewServices(c.WebPushHosts) // they were checked
 	return services
 }
 
@@ -77,8 +77,8 @@ func (c *Config) checkNativePush() error {
 	return err
 }
 
-func (c *Config) nativePush() nativepush.Settings {
-	return nativepush.Settings{APNs: c.APNs, FCM: c.FCM}
+func (c *Config) nativePush() native.Settings {
+	return native.Settings{APNs: c.APNs, FCM: c.FCM}
 }
 
 // startPush creates the sender of push notifications, if they are enabled. It begins with the shards that open.
@@ -95,16 +95,16 @@ func (n *Node) startPush(core *actors.Node) error {
 		if err != nil {
 			return err
 		}
-		services = append(services, webpush.New(webpush.Config{
+		services = append(services, web.New(web.Config{
 			Subject: n.cfg.WebPushSubject, Services: n.cfg.pushServices(), Roots: roots, TTL: n.cfg.WebPushTTL,
 			Key: n.vapidKey, Now: n.clock.Now, Log: n.log,
 		})...)
 	}
-	n.push = pushqueue.New(pushqueue.Config{
+	n.push = queue.New(queue.Config{
 		Services: services, Users: core, HidePreviews: n.cfg.PushHidePreviews, Now: n.clock.Now, Log: n.log,
-		Store: func(s pushqueue.Service) pushqueue.Store {
+		Store: func(s queue.Service) queue.Store {
 			events := core.PushEvents(s.Name)
-			events.SkipBacklog = s.Family == nativepush.Family // the backend has sent what came before the key
+			events.SkipBacklog = s.Family == native.Family // the backend has sent what came before the key
 			return events
 		},
 	})

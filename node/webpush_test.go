@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
-	"muster/edge/webpush/pushtest"
 	"muster/node"
+	"muster/node/push/web/pushtest"
 )
 
 // awaitAPI puts a question to the HTTP API until it is answered with 200 and a text.

@@ -52,7 +52,7 @@ type checkedEdge struct {
 }
 
 func (e checkedEdge) Down(m *link.Down) {
-	e.sent.record(m.GetActed().GetReply(), m.GetSaid().GetPush(), m.GetFollowing().GetPush(),
+	e.sent.record(m.GetResult().GetReply(), m.GetEntries().GetPush(), m.GetFollowing().GetPush(),
 		m.GetAnswer().GetFound().GetPage())
 	e.Edge.Down(m)
 }

@@ -184,7 +184,7 @@ func TestExpiredMessageIsNotPushed(t *testing.T) {
 	step := func(in *kernel.Input) {
 		in.Env = &Env{Push: true}
 		for _, m := range w.step(in).Messages {
-			if report, ok := m.Body.(*notify.Message); ok && m.To.User == "bob" {
+			if report, ok := m.Body.(*notify.Message); ok && m.To.ID == "bob" {
 				reports = append(reports, report.GetUnread())
 			}
 		}

@@ -57,7 +57,7 @@ func TestEnd(t *testing.T) {
 		}
 		for _, to := range out.Messages {
 			m := to.Body.(*schema.Message)
-			told[to.To.User] = !m.GetMember() && m.Ended
+			told[to.To.ID] = !m.GetMember() && m.Ended
 		}
 	}
 	if len(told) != 2*listsPerStep+4 || !told["bob"] || !told["zoe"] {

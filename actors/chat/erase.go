@@ -146,7 +146,7 @@ func (s *Step) removeAnonymously(user string, m *schema.Member, bodies bool) {
 	m.LastNamed = lastNamed
 	// The user's own actors have been erased, and must not get new rows.
 	s.Effects.Index = slices.DeleteFunc(s.Effects.Index, func(e IndexEntry) bool { return e.User == user })
-	s.Out.Messages = slices.DeleteFunc(s.Out.Messages, func(m kernel.Message) bool { return m.To.User == user })
+	s.Out.Messages = slices.DeleteFunc(s.Out.Messages, func(m kernel.Message) bool { return m.To.ID == user })
 	if len(changes) == 0 && status == nil {
 		return
 	}

@@ -66,7 +66,7 @@ func (s *Step) sendScheduled(m *schema.Scheduled) {
 // handleRejected undoes a membership that the user's conversation list has rejected because of a quota.
 func (s *Step) handleRejected(rejected *kernel.Message) {
 	m, _ := rejected.Body.(*schema.Message)
-	user := rejected.To.User
+	user := rejected.To.ID
 	switch member := s.Member(user); {
 	case !s.room.Exists() || !m.GetMember() || !member.IsMember():
 	case s.room.isDirect() && s.head.Offset == 1: // its first message is rejected, so it must leave nothing behind

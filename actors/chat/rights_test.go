@@ -174,7 +174,7 @@ func TestClosedRoomLeavesTheLists(t *testing.T) {
 		for _, out := range append(w.pass(time.Second), first) {
 			for _, tell := range out.Messages[:min(len(out.Messages), listsPerStep)] {
 				if tell.Body.(*schema.Message).GetMember() != closed {
-					listed[tell.To.User] = true
+					listed[tell.To.ID] = true
 				}
 			}
 		}
@@ -260,7 +260,7 @@ func TestRoomOfTwoAfterErasure(t *testing.T) {
 	say := func(text string) {
 		in := w.input("ann", `"send":{"user":"bob","body":"`+text+`"}`)
 		for _, tell := range w.step(in).Messages {
-			w.step(&kernel.Input{From: tell.To.User, Message: &schema.Message{What: &schema.Message_Blocks{}}})
+			w.step(&kernel.Input{From: tell.To.ID, Message: &schema.Message{What: &schema.Message_Blocks{}}})
 		}
 		in.Resumed = true
 		w.expect(in, "offset")

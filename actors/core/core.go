@@ -9,11 +9,11 @@ import (
 )
 
 // Key names a user: its application (tenant) and its id there.
-type Key struct{ App, User string }
+type Key struct{ App, ID string }
 
 // Compare orders keys by application, and then by ID.
 func (k Key) Compare(other Key) int {
-	return cmp.Or(cmp.Compare(k.App, other.App), cmp.Compare(k.User, other.User))
+	return cmp.Or(cmp.Compare(k.App, other.App), cmp.Compare(k.ID, other.ID))
 }
 
 // Actor names an actor of any kind. Without a kind it is a user, as in all that was stored before others had rows.

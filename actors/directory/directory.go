@@ -130,7 +130,7 @@ func (d *Directory) Take(m *link.Listed) (lost bool) {
 	}
 	if m.Ends {
 		for key := range s.unsaid {
-			d.change(s, &link.Listing{App: key.App, Room: key.User})
+			d.change(s, &link.Listing{App: key.App, Room: key.ID})
 		}
 		if !s.heard {
 			s.heard = true
@@ -141,7 +141,7 @@ func (d *Directory) Take(m *link.Listed) (lost bool) {
 }
 
 func (d *Directory) listOf(app, kind string) *list {
-	key := core.Key{App: app, User: kind}
+	key := core.Key{App: app, ID: kind}
 	if d.lists[key] == nil {
 		d.lists[key] = &list{byRoom: map[string]*entry{}, holds: map[string]hold{}, indexes: map[string]*index{}}
 	}
@@ -149,7 +149,7 @@ func (d *Directory) listOf(app, kind string) *list {
 }
 
 func (d *Directory) change(s *source, m *link.Listing) {
-	key, l, row := core.Key{App: m.App, User: m.Room}, d.listOf(m.App, wire.KindOf(m.Room)), m.Row
+	key, l, row := core.Key{App: m.App, ID: m.Room}, d.listOf(m.App, wire.KindOf(m.Room)), m.Row
 	delete(s.unsaid, key)
 	if row == nil {
 		delete(s.lobbies, key)

@@ -23,7 +23,7 @@ type Hash [16]byte
 // HashOf returns a user's Hash.
 func HashOf(user core.Key) Hash {
 	b := append(append(make([]byte, 0, 128), byte(len(user.App))), user.App...)
-	sum := sha256.Sum256(append(b, user.User...))
+	sum := sha256.Sum256(append(b, user.ID...))
 	return Hash(sum[:])
 }
 
@@ -47,7 +47,7 @@ type Set struct {
 
 // Find returns a user's tombstone, or nil. It hashes nothing while the set is empty.
 func (s *Set) Find(user core.Key) *Tombstone {
-	if len(s.tombstones) == 0 || user.User == "" {
+	if len(s.tombstones) == 0 || user.ID == "" {
 		return nil
 	}
 	return s.tombstones[HashOf(user)]

@@ -49,7 +49,7 @@ func refund(out *kernel.Output, account string, files, bytes uint64) {
 		return
 	}
 	for _, sent := range out.Messages {
-		if m, _ := sent.Body.(*Message); m.GetRefund() != nil && sent.To.User == account {
+		if m, _ := sent.Body.(*Message); m.GetRefund() != nil && sent.To.ID == account {
 			m.GetRefund().Files += files
 			m.GetRefund().Bytes += bytes
 			return

@@ -77,7 +77,7 @@ func (u Unsent) DropAll(out *kernel.Output, now int64) {
 	}
 	from, through := allRows(OfUpload)
 	u.Actors.Rows(u.Room).Each(from, through, func(core.Row, func(proto.Message)) bool {
-		sendInBackground(out, UploadsKind, u.Room.User, &Message_EndedAt{EndedAt: now})
+		sendInBackground(out, UploadsKind, u.Room.ID, &Message_EndedAt{EndedAt: now})
 		return false
 	})
 }

@@ -38,7 +38,7 @@ func uploadRow(id string) core.Row { return core.Row{Kind: OfUpload, ID: id} }
 const OfTimer = 't'
 
 // TimerRow returns the row for the timer of a room's uploads actor.
-func TimerRow(at int64, room core.Key) core.Row { return timedRow(OfTimer, at, room.App+" "+room.User) }
+func TimerRow(at int64, room core.Key) core.Row { return timedRow(OfTimer, at, room.App+" "+room.ID) }
 
 // DueTimers returns up to limit rooms whose timers are due, and whether any timer is stored.
 func DueTimers(rows core.Rows, now int64, limit int) (due []core.Key, stored bool) {
@@ -47,7 +47,7 @@ func DueTimers(rows core.Rows, now int64, limit int) (due []core.Key, stored boo
 		at, key := parseTimedRow(row)
 		if stored = true; at <= now {
 			app, room, _ := strings.Cut(key, " ")
-			due = append(due, core.Key{App: app, User: room})
+			due = append(due, core.Key{App: app, ID: room})
 		}
 		return at <= now && len(due) < limit
 	})

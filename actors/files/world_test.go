@@ -20,7 +20,7 @@ import (
 const roomID = "team:a"
 
 var (
-	roomKey = core.Key{User: roomID}
+	roomKey = core.Key{ID: roomID}
 	room    = core.Actor{Kind: chat.RoomKind, Key: roomKey}
 	uploads = core.Actor{Kind: files.UploadsKind, Key: roomKey}
 
@@ -28,11 +28,11 @@ var (
 )
 
 func listOf(user string) core.Actor {
-	return core.Actor{Kind: chat.ListKind, Key: core.Key{User: user}}
+	return core.Actor{Kind: chat.ListKind, Key: core.Key{ID: user}}
 }
 
 func accountOf(user string) core.Actor {
-	return core.Actor{Kind: files.AccountKind, Key: core.Key{User: files.AccountOf(user)}}
+	return core.Actor{Kind: files.AccountKind, Key: core.Key{ID: files.AccountOf(user)}}
 }
 
 // world runs a room, its uploads, and its users' accounts and lists as shards do, next to a store. Rows, messages
@@ -134,7 +134,7 @@ func (w *world) activate(a core.Actor, in *kernel.Input) kernel.Actor {
 		}}
 	}
 	if w.actors[a] == nil {
-		w.actors[a] = restore(a.User, w.table(a), 0)
+		w.actors[a] = restore(a.ID, w.table(a), 0)
 	}
 	return w.actors[a]
 }
@@ -242,7 +242,7 @@ func (w *world) deliver(like *transfer) {
 	t := w.transfers[slices.IndexFunc(w.transfers, func(t *transfer) bool {
 		return t.from == like.from && t.To == like.To
 	})]
-	w.step(t.To, &kernel.Input{From: t.from.User, Message: t.Body}, func(out *kernel.Output) {
+	w.step(t.To, &kernel.Input{From: t.from.ID, Message: t.Body}, func(out *kernel.Output) {
 		if !out.Redeliver {
 			w.transfers = slices.DeleteFunc(w.transfers, func(other *transfer) bool { return other == t })
 		}

@@ -33,7 +33,7 @@ func Identify(key, value []byte) Row {
 	}
 	switch {
 	case !ok:
-	case place == room(schema.OfEntry) && wire.KindOf(at.Owner.User) == wire.ActionsKind:
+	case place == room(schema.OfEntry) && wire.KindOf(at.Owner.ID) == wire.ActionsKind:
 		r.Kind = actionLog
 	default:
 		r.Kind = kindAt[place]
@@ -54,7 +54,7 @@ func (r Row) lookUp(names string) []core.Key {
 		switch name {
 		case "$owner":
 			if userActors[r.Owner.Kind] {
-				f.add(r.Owner.User)
+				f.add(r.Owner.ID)
 			}
 		case "$key":
 			f.add(r.ID)
@@ -71,7 +71,7 @@ func (r Row) lookUp(names string) []core.Key {
 	}
 	users := make([]core.Key, len(f.found))
 	for i, id := range f.found {
-		users[i] = core.Key{App: app, User: id}
+		users[i] = core.Key{App: app, ID: id}
 	}
 	return users
 }

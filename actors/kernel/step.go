@@ -82,7 +82,7 @@ type Message struct {
 
 // Send adds a message for the actor of a kind with an ID. An empty kind addresses a user.
 func (o *Output) Send(kind, id string, body proto.Message) {
-	o.Messages = append(o.Messages, Message{To: core.Actor{Kind: kind, Key: core.Key{User: id}}, Body: body})
+	o.Messages = append(o.Messages, Message{To: core.Actor{Kind: kind, Key: core.Key{ID: id}}, Body: body})
 }
 
 // Awaits reports whether the reply must wait until other actors have accepted their messages.

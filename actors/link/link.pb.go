@@ -631,7 +631,7 @@ type Down struct {
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Down_Attached
-	//	*Down_Acted
+	//	*Down_Result
 	//	*Down_Views
 	//	*Down_Change
 	//	*Down_Remask
@@ -645,7 +645,7 @@ type Down struct {
 	//	*Down_Outbox
 	//	*Down_Contacts
 	//	*Down_Resight
-	//	*Down_Said
+	//	*Down_Entries
 	//	*Down_Following
 	//	*Down_Admission
 	//	*Down_Profile
@@ -745,10 +745,10 @@ func (x *Down) GetAttached() *Attached {
 	return nil
 }
 
-func (x *Down) GetActed() *Acted {
+func (x *Down) GetResult() *Result {
 	if x != nil {
-		if x, ok := x.Body.(*Down_Acted); ok {
-			return x.Acted
+		if x, ok := x.Body.(*Down_Result); ok {
+			return x.Result
 		}
 	}
 	return nil
@@ -871,10 +871,10 @@ func (x *Down) GetResight() *Resight {
 	return nil
 }
 
-func (x *Down) GetSaid() *RoomSaid {
+func (x *Down) GetEntries() *RoomEntries {
 	if x != nil {
-		if x, ok := x.Body.(*Down_Said); ok {
-			return x.Said
+		if x, ok := x.Body.(*Down_Entries); ok {
+			return x.Entries
 		}
 	}
 	return nil
@@ -942,8 +942,8 @@ type Down_Attached struct {
 	Attached *Attached `protobuf:"bytes,10,opt,name=attached,proto3,oneof"`
 }
 
-type Down_Acted struct {
-	Acted *Acted `protobuf:"bytes,11,opt,name=acted,proto3,oneof"`
+type Down_Result struct {
+	Result *Result `protobuf:"bytes,11,opt,name=result,proto3,oneof"`
 }
 
 type Down_Views struct {
@@ -998,8 +998,8 @@ type Down_Resight struct {
 	Resight *Resight `protobuf:"bytes,24,opt,name=resight,proto3,oneof"`
 }
 
-type Down_Said struct {
-	Said *RoomSaid `protobuf:"bytes,25,opt,name=said,proto3,oneof"`
+type Down_Entries struct {
+	Entries *RoomEntries `protobuf:"bytes,25,opt,name=entries,proto3,oneof"`
 }
 
 type Down_Following struct {
@@ -1028,7 +1028,7 @@ type Down_Relay struct {
 
 func (*Down_Attached) isDown_Body() {}
 
-func (*Down_Acted) isDown_Body() {}
+func (*Down_Result) isDown_Body() {}
 
 func (*Down_Views) isDown_Body() {}
 
@@ -1056,7 +1056,7 @@ func (*Down_Contacts) isDown_Body() {}
 
 func (*Down_Resight) isDown_Body() {}
 
-func (*Down_Said) isDown_Body() {}
+func (*Down_Entries) isDown_Body() {}
 
 func (*Down_Following) isDown_Body() {}
 
@@ -1918,7 +1918,7 @@ type Act struct {
 	Room             string            `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // command is for this room that lasts; user is who asks, "": the application
 	Naming           []string          `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: who else must forget the user, …
 	Messages         bool              `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // … and what it has said in rooms goes, too
-	Unwilling        []string          `protobuf:"bytes,31,rep,name=unwilling,proto3" json:"unwilling,omitempty"`                                        // with room: whom command must not make members, as their shards have said, …
+	NoConsent        []string          `protobuf:"bytes,31,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"`                       // with room: whom command must not make members, as their shards have said, …
 	Friends          []string          `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // … and who has approved user as a contact
 	Pages            uint32            `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the answer is one of so many pages in a frame
 	Viewers          *Viewers          `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the receipts of user; absent: not known
@@ -2217,9 +2217,9 @@ func (x *Act) GetMessages() bool {
 	return false
 }
 
-func (x *Act) GetUnwilling() []string {
+func (x *Act) GetNoConsent() []string {
 	if x != nil {
-		return x.Unwilling
+		return x.NoConsent
 	}
 	return nil
 }
@@ -2409,7 +2409,7 @@ type Act_Ack struct {
 }
 
 type Act_ImportBatch struct {
-	ImportBatch []byte `protobuf:"bytes,205,opt,name=import_batch,json=importBatch,proto3,oneof"` // with room: an archive.Batch as JSON; Acted.data is its archive.Result
+	ImportBatch []byte `protobuf:"bytes,205,opt,name=import_batch,json=importBatch,proto3,oneof"` // with room: an archive.Batch as JSON; Result.data is its archive.Result
 }
 
 type Act_Veto struct {
@@ -2568,7 +2568,7 @@ func (x *Resender) GetAttempt() uint64 {
 	return 0
 }
 
-type Acted struct {
+type Result struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
 	Code          Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
@@ -2587,20 +2587,20 @@ type Acted struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *Acted) Reset() {
-	*x = Acted{}
+func (x *Result) Reset() {
+	*x = Result{}
 	mi := &file_actors_link_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *Acted) String() string {
+func (x *Result) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*Acted) ProtoMessage() {}
+func (*Result) ProtoMessage() {}
 
-func (x *Acted) ProtoReflect() protoreflect.Message {
+func (x *Result) ProtoReflect() protoreflect.Message {
 	mi := &file_actors_link_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -2612,96 +2612,96 @@ func (x *Acted) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use Acted.ProtoReflect.Descriptor instead.
-func (*Acted) Descriptor() ([]byte, []int) {
+// Deprecated: Use Result.ProtoReflect.Descriptor instead.
+func (*Result) Descriptor() ([]byte, []int) {
 	return file_actors_link_link_proto_rawDescGZIP(), []int{13}
 }
 
-func (x *Acted) GetCall() uint64 {
+func (x *Result) GetCall() uint64 {
 	if x != nil {
 		return x.Call
 	}
 	return 0
 }
 
-func (x *Acted) GetCode() Code {
+func (x *Result) GetCode() Code {
 	if x != nil {
 		return x.Code
 	}
 	return Code_OK
 }
 
-func (x *Acted) GetMessage() string {
+func (x *Result) GetMessage() string {
 	if x != nil {
 		return x.Message
 	}
 	return ""
 }
 
-func (x *Acted) GetConn() uint64 {
+func (x *Result) GetConn() uint64 {
 	if x != nil {
 		return x.Conn
 	}
 	return 0
 }
 
-func (x *Acted) GetPublished() *Published {
+func (x *Result) GetPublished() *Published {
 	if x != nil {
 		return x.Published
 	}
 	return nil
 }
 
-func (x *Acted) GetContact() *ContactRow {
+func (x *Result) GetContact() *ContactRow {
 	if x != nil {
 		return x.Contact
 	}
 	return nil
 }
 
-func (x *Acted) GetRefused() []string {
+func (x *Result) GetRefused() []string {
 	if x != nil {
 		return x.Refused
 	}
 	return nil
 }
 
-func (x *Acted) GetReply() *wire.Reply {
+func (x *Result) GetReply() *wire.Reply {
 	if x != nil {
 		return x.Reply
 	}
 	return nil
 }
 
-func (x *Acted) GetWaitMs() uint64 {
+func (x *Result) GetWaitMs() uint64 {
 	if x != nil {
 		return x.WaitMs
 	}
 	return 0
 }
 
-func (x *Acted) GetData() string {
+func (x *Result) GetData() string {
 	if x != nil {
 		return x.Data
 	}
 	return ""
 }
 
-func (x *Acted) GetInside() []uint32 {
+func (x *Result) GetInside() []uint32 {
 	if x != nil {
 		return x.Inside
 	}
 	return nil
 }
 
-func (x *Acted) GetWork() uint32 {
+func (x *Result) GetWork() uint32 {
 	if x != nil {
 		return x.Work
 	}
 	return 0
 }
 
-func (x *Acted) GetEntered() *RoomReply {
+func (x *Result) GetEntered() *RoomReply {
 	if x != nil {
 		return x.Entered
 	}
@@ -2766,7 +2766,7 @@ type Import struct {
 	Replace       bool                   `protobuf:"varint,1,opt,name=replace,proto3" json:"replace,omitempty"` // relations that are not named end
 	Rows          []*ContactRow          `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
 	Add           bool                   `protobuf:"varint,3,opt,name=add,proto3" json:"add,omitempty"`     // rows add to what there is; one that says nothing ends it
-	Each          bool                   `protobuf:"varint,4,opt,name=each,proto3" json:"each,omitempty"`   // rows that fit are taken, and Acted names the others
+	Each          bool                   `protobuf:"varint,4,opt,name=each,proto3" json:"each,omitempty"`   // rows that fit are taken, and Result names the others
 	Check         bool                   `protobuf:"varint,5,opt,name=check,proto3" json:"check,omitempty"` // with each: only says which do not fit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3750,7 +3750,7 @@ type Transfer struct {
 	//	*Transfer_NotifyWhen
 	//	*Transfer_Publish
 	//	*Transfer_Erased
-	//	*Transfer_Told
+	//	*Transfer_ActorMessage
 	What     isTransfer_What `protobuf_oneof:"what"`
 	Serial   uint64          `protobuf:"varint,15,opt,name=serial,proto3" json:"serial,omitempty"` // of the contact request that the stanza is about
 	Floor    uint64          `protobuf:"varint,16,opt,name=floor,proto3" json:"floor,omitempty"`   // all of the source below it have an outcome
@@ -3894,10 +3894,10 @@ func (x *Transfer) GetErased() bool {
 	return false
 }
 
-func (x *Transfer) GetTold() []byte {
+func (x *Transfer) GetActorMessage() []byte {
 	if x != nil {
-		if x, ok := x.What.(*Transfer_Told); ok {
-			return x.Told
+		if x, ok := x.What.(*Transfer_ActorMessage); ok {
+			return x.ActorMessage
 		}
 	}
 	return nil
@@ -3969,8 +3969,8 @@ type Transfer_Erased struct {
 	Erased bool `protobuf:"varint,14,opt,name=erased,proto3,oneof"` // from is gone: forget it
 }
 
-type Transfer_Told struct {
-	Told []byte `protobuf:"bytes,19,opt,name=told,proto3,oneof"` // an encoded kernel.Message body
+type Transfer_ActorMessage struct {
+	ActorMessage []byte `protobuf:"bytes,19,opt,name=actor_message,json=actorMessage,proto3,oneof"` // an encoded kernel.Message body
 }
 
 func (*Transfer_BlockedBy) isTransfer_What() {}
@@ -3983,7 +3983,7 @@ func (*Transfer_Publish) isTransfer_What() {}
 
 func (*Transfer_Erased) isTransfer_What() {}
 
-func (*Transfer_Told) isTransfer_What() {}
+func (*Transfer_ActorMessage) isTransfer_What() {}
 
 type TransferDone struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4640,7 +4640,7 @@ type Relations struct {
 	Unblock        []string               `protobuf:"bytes,4,rep,name=unblock,proto3" json:"unblock,omitempty"`
 	BlockedBy      []string               `protobuf:"bytes,5,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`
 	UnblockedBy    []string               `protobuf:"bytes,6,rep,name=unblocked_by,json=unblockedBy,proto3" json:"unblocked_by,omitempty"`
-	Each           bool                   `protobuf:"varint,7,opt,name=each,proto3" json:"each,omitempty"` // blocks that fit are taken, and Acted names the others
+	Each           bool                   `protobuf:"varint,7,opt,name=each,proto3" json:"each,omitempty"` // blocks that fit are taken, and Result names the others
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -6965,37 +6965,37 @@ func (x *RoomChange) GetMode() string {
 	return ""
 }
 
-// RoomSaid are new entries of the log of a room that lasts. It goes to edges with subscribers of the room.
-type RoomSaid struct {
+// RoomEntries are new entries of the log of a room that lasts. It goes to edges with subscribers of the room.
+type RoomEntries struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
-	Push          *wire.Push             `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`          // absent with joined or withheld
-	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`          // only for this member; without a room from its list of conversations
-	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`      // a room that the user belongs to now
-	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`       // those who only follow the room are told how it stands now and then instead
-	Withheld      bool                   `protobuf:"varint,7,opt,name=withheld,proto3" json:"withheld,omitempty"` // there is an entry that not all may see: everybody has to read the log
-	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`        // with user: and for these
-	Redacted      *wire.Push             `protobuf:"bytes,45,opt,name=redacted,proto3" json:"redacted,omitempty"` // if set, subscribers who are not insiders receive these entries instead of push
-	Insiders      []string               `protobuf:"bytes,46,rep,name=insiders,proto3" json:"insiders,omitempty"` // sorted
+	Push          *wire.Push             `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`                                         // absent with joined or withheld
+	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`                                         // only for this member; without a room from its list of conversations
+	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`                                     // a room that the user belongs to now
+	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`                                      // those who only follow the room are told how it stands now and then instead
+	FetchRequired bool                   `protobuf:"varint,7,opt,name=fetch_required,json=fetchRequired,proto3" json:"fetch_required,omitempty"` // there is an entry that not all may see: everybody has to read the log
+	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`                                       // with user: and for these
+	Redacted      *wire.Push             `protobuf:"bytes,45,opt,name=redacted,proto3" json:"redacted,omitempty"`                                // if set, subscribers who are not insiders receive these entries instead of push
+	Insiders      []string               `protobuf:"bytes,46,rep,name=insiders,proto3" json:"insiders,omitempty"`                                // sorted
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *RoomSaid) Reset() {
-	*x = RoomSaid{}
+func (x *RoomEntries) Reset() {
+	*x = RoomEntries{}
 	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *RoomSaid) String() string {
+func (x *RoomEntries) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*RoomSaid) ProtoMessage() {}
+func (*RoomEntries) ProtoMessage() {}
 
-func (x *RoomSaid) ProtoReflect() protoreflect.Message {
+func (x *RoomEntries) ProtoReflect() protoreflect.Message {
 	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -7007,75 +7007,75 @@ func (x *RoomSaid) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use RoomSaid.ProtoReflect.Descriptor instead.
-func (*RoomSaid) Descriptor() ([]byte, []int) {
+// Deprecated: Use RoomEntries.ProtoReflect.Descriptor instead.
+func (*RoomEntries) Descriptor() ([]byte, []int) {
 	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
-func (x *RoomSaid) GetApp() string {
+func (x *RoomEntries) GetApp() string {
 	if x != nil {
 		return x.App
 	}
 	return ""
 }
 
-func (x *RoomSaid) GetRoom() string {
+func (x *RoomEntries) GetRoom() string {
 	if x != nil {
 		return x.Room
 	}
 	return ""
 }
 
-func (x *RoomSaid) GetPush() *wire.Push {
+func (x *RoomEntries) GetPush() *wire.Push {
 	if x != nil {
 		return x.Push
 	}
 	return nil
 }
 
-func (x *RoomSaid) GetUser() string {
+func (x *RoomEntries) GetUser() string {
 	if x != nil {
 		return x.User
 	}
 	return ""
 }
 
-func (x *RoomSaid) GetJoined() string {
+func (x *RoomEntries) GetJoined() string {
 	if x != nil {
 		return x.Joined
 	}
 	return ""
 }
 
-func (x *RoomSaid) GetLarge() bool {
+func (x *RoomEntries) GetLarge() bool {
 	if x != nil {
 		return x.Large
 	}
 	return false
 }
 
-func (x *RoomSaid) GetWithheld() bool {
+func (x *RoomEntries) GetFetchRequired() bool {
 	if x != nil {
-		return x.Withheld
+		return x.FetchRequired
 	}
 	return false
 }
 
-func (x *RoomSaid) GetUsers() []string {
+func (x *RoomEntries) GetUsers() []string {
 	if x != nil {
 		return x.Users
 	}
 	return nil
 }
 
-func (x *RoomSaid) GetRedacted() *wire.Push {
+func (x *RoomEntries) GetRedacted() *wire.Push {
 	if x != nil {
 		return x.Redacted
 	}
 	return nil
 }
 
-func (x *RoomSaid) GetInsiders() []string {
+func (x *RoomEntries) GetInsiders() []string {
 	if x != nil {
 		return x.Insiders
 	}
@@ -7594,7 +7594,7 @@ func (x *ShownUsers) GetUsers() []string {
 	return nil
 }
 
-// EphemeralCast is a cast in an ephemeral room. It is not a RoomSaid, because older edge nodes would ignore has_sight.
+// EphemeralCast is a cast in an ephemeral room. It is not a RoomEntries, because older edge nodes would ignore has_sight.
 type EphemeralCast struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -8373,7 +8373,7 @@ type Ask struct {
 	//	*Ask_Contacts
 	//	*Ask_Events
 	//	*Ask_Outbox
-	//	*Ask_Letters
+	//	*Ask_DeadLetters
 	//	*Ask_Sights
 	//	*Ask_Naming
 	//	*Ask_Consent
@@ -8524,10 +8524,10 @@ func (x *Ask) GetOutbox() string {
 	return ""
 }
 
-func (x *Ask) GetLetters() *LettersPage {
+func (x *Ask) GetDeadLetters() *DeadLettersPage {
 	if x != nil {
-		if x, ok := x.What.(*Ask_Letters); ok {
-			return x.Letters
+		if x, ok := x.What.(*Ask_DeadLetters); ok {
+			return x.DeadLetters
 		}
 	}
 	return nil
@@ -8781,8 +8781,8 @@ type Ask_Outbox struct {
 	Outbox string `protobuf:"bytes,16,opt,name=outbox,proto3,oneof"` // user: state of the outbox, devices and cursors, as JSON
 }
 
-type Ask_Letters struct {
-	Letters *LettersPage `protobuf:"bytes,17,opt,name=letters,proto3,oneof"`
+type Ask_DeadLetters struct {
+	DeadLetters *DeadLettersPage `protobuf:"bytes,17,opt,name=dead_letters,json=deadLetters,proto3,oneof"`
 }
 
 type Ask_Sights struct {
@@ -8895,7 +8895,7 @@ func (*Ask_Events) isAsk_What() {}
 
 func (*Ask_Outbox) isAsk_What() {}
 
-func (*Ask_Letters) isAsk_What() {}
+func (*Ask_DeadLetters) isAsk_What() {}
 
 func (*Ask_Sights) isAsk_What() {}
 
@@ -10217,8 +10217,8 @@ func (x *EventsPage) GetWait() bool {
 	return false
 }
 
-// LettersPage lists what the webhook refused for good.
-type LettersPage struct {
+// DeadLettersPage lists what the webhook refused for good.
+type DeadLettersPage struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	After         uint64                 `protobuf:"varint,1,opt,name=after,proto3" json:"after,omitempty"`
 	Limit         uint32                 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
@@ -10226,20 +10226,20 @@ type LettersPage struct {
 	sizeCache     protoimpl.SizeCache
 }
 
-func (x *LettersPage) Reset() {
-	*x = LettersPage{}
+func (x *DeadLettersPage) Reset() {
+	*x = DeadLettersPage{}
 	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
 
-func (x *LettersPage) String() string {
+func (x *DeadLettersPage) String() string {
 	return protoimpl.X.MessageStringOf(x)
 }
 
-func (*LettersPage) ProtoMessage() {}
+func (*DeadLettersPage) ProtoMessage() {}
 
-func (x *LettersPage) ProtoReflect() protoreflect.Message {
+func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
@@ -10251,19 +10251,19 @@ func (x *LettersPage) ProtoReflect() protoreflect.Message {
 	return mi.MessageOf(x)
 }
 
-// Deprecated: Use LettersPage.ProtoReflect.Descriptor instead.
-func (*LettersPage) Descriptor() ([]byte, []int) {
+// Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
+func (*DeadLettersPage) Descriptor() ([]byte, []int) {
 	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
-func (x *LettersPage) GetAfter() uint64 {
+func (x *DeadLettersPage) GetAfter() uint64 {
 	if x != nil {
 		return x.After
 	}
 	return 0
 }
 
-func (x *LettersPage) GetLimit() uint32 {
+func (x *DeadLettersPage) GetLimit() uint32 {
 	if x != nil {
 		return x.Limit
 	}
@@ -10502,12 +10502,12 @@ type Answer struct {
 	Contacts           []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	More               bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
 	Events             []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
-	First              uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`           // the oldest event kept; a cursor before it has missed some
-	Last               uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`             // events: the newest there is, 0: none ever
-	Generation         uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"` // events: the shard's now; the seqs of a cursor of another mean nothing
-	Sights             []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`  // presence.Sight, by user, then by watcher
-	After              string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`            // naming, with more: those up to here are done
-	Unwilling          []string               `protobuf:"bytes,15,rep,name=unwilling,proto3" json:"unwilling,omitempty"`    // consent
+	First              uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`                         // the oldest event kept; a cursor before it has missed some
+	Last               uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`                           // events: the newest there is, 0: none ever
+	Generation         uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"`               // events: the shard's now; the seqs of a cursor of another mean nothing
+	Sights             []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`                // presence.Sight, by user, then by watcher
+	After              string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`                          // naming, with more: those up to here are done
+	NoConsent          []string               `protobuf:"bytes,15,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"` // consent
 	Friends            []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	Viewers            *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
 	Vapid              *VapidKey              `protobuf:"bytes,18,opt,name=vapid,proto3" json:"vapid,omitempty"`
@@ -10657,9 +10657,9 @@ func (x *Answer) GetAfter() string {
 	return ""
 }
 
-func (x *Answer) GetUnwilling() []string {
+func (x *Answer) GetNoConsent() []string {
 	if x != nil {
-		return x.Unwilling
+		return x.NoConsent
 	}
 	return nil
 }
@@ -10888,7 +10888,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06listed\x18( \x01(\v2\x13.muster.link.ListedH\x00R\x06listed\x12:\n" +
 	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
 	"listWantedB\x06\n" +
-	"\x04body\"\xfe\t\n" +
+	"\x04body\"\x8a\n" +
+	"\n" +
 	"\x04Down\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x10\n" +
@@ -10897,8 +10898,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04term\x18\x05 \x01(\x04R\x04term\x12(\n" +
 	"\x05trace\x18\x06 \x01(\v2\x12.muster.link.TraceR\x05trace\x123\n" +
 	"\battached\x18\n" +
-	" \x01(\v2\x15.muster.link.AttachedH\x00R\battached\x12*\n" +
-	"\x05acted\x18\v \x01(\v2\x12.muster.link.ActedH\x00R\x05acted\x12*\n" +
+	" \x01(\v2\x15.muster.link.AttachedH\x00R\battached\x12-\n" +
+	"\x06result\x18\v \x01(\v2\x13.muster.link.ResultH\x00R\x06result\x12*\n" +
 	"\x05views\x18\f \x01(\v2\x12.muster.link.ViewsH\x00R\x05views\x12-\n" +
 	"\x06change\x18\r \x01(\v2\x13.muster.link.ChangeH\x00R\x06change\x12-\n" +
 	"\x06remask\x18\x0e \x01(\v2\x13.muster.link.RemaskH\x00R\x06remask\x12+\n" +
@@ -10912,8 +10913,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x06answer\x18\x15 \x01(\v2\x13.muster.link.AnswerH\x00R\x06answer\x122\n" +
 	"\x06outbox\x18\x16 \x01(\v2\x18.muster.link.OutboxBatchH\x00R\x06outbox\x12:\n" +
 	"\bcontacts\x18\x17 \x01(\v2\x1c.muster.link.ContactsChangedH\x00R\bcontacts\x120\n" +
-	"\aresight\x18\x18 \x01(\v2\x14.muster.link.ResightH\x00R\aresight\x12+\n" +
-	"\x04said\x18\x19 \x01(\v2\x15.muster.link.RoomSaidH\x00R\x04said\x126\n" +
+	"\aresight\x18\x18 \x01(\v2\x14.muster.link.ResightH\x00R\aresight\x124\n" +
+	"\aentries\x18\x19 \x01(\v2\x18.muster.link.RoomEntriesH\x00R\aentries\x126\n" +
 	"\tfollowing\x18\x1a \x01(\v2\x16.muster.link.FollowingH\x00R\tfollowing\x126\n" +
 	"\tadmission\x18\x1b \x01(\v2\x16.muster.link.AdmissionH\x00R\tadmission\x127\n" +
 	"\aprofile\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileChangeH\x00R\aprofile\x121\n" +
@@ -10999,7 +11000,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04away\x18\x05 \x01(\bR\x04away\x12\x1b\n" +
 	"\tactive_at\x18\x06 \x01(\x03R\bactiveAt\x12\x1f\n" +
 	"\binactive\x18\a \x01(\bH\x00R\binactive\x88\x01\x01B\v\n" +
-	"\t_inactive\"\xf8\f\n" +
+	"\t_inactive\"\xf9\f\n" +
 	"\x03Act\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\x12\n" +
@@ -11031,8 +11032,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04list\x18\x1d \x01(\bR\x04list\x12\x12\n" +
 	"\x04room\x18\x1b \x01(\tR\x04room\x12\x16\n" +
 	"\x06naming\x18\x19 \x03(\tR\x06naming\x12\x1a\n" +
-	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1c\n" +
-	"\tunwilling\x18\x1f \x03(\tR\tunwilling\x12\x18\n" +
+	"\bmessages\x18\x1e \x01(\bR\bmessages\x12\x1d\n" +
+	"\n" +
+	"no_consent\x18\x1f \x03(\tR\tnoConsent\x12\x18\n" +
 	"\afriends\x18  \x03(\tR\afriends\x12\x14\n" +
 	"\x05pages\x18! \x01(\rR\x05pages\x12.\n" +
 	"\aviewers\x18\" \x01(\v2\x14.muster.link.ViewersR\aviewers\x12\x12\n" +
@@ -11058,8 +11060,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"<\n" +
 	"\bResender\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\aR\x06device\x12\x18\n" +
-	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xa7\x03\n" +
-	"\x05Acted\x12\x12\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xa8\x03\n" +
+	"\x06Result\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\tR\amessage\x12\x12\n" +
@@ -11160,7 +11162,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x02at\x18\x06 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05until\x18\a \x01(\x03R\x05until\x12\x1a\n" +
 	"\bcollapse\x18\b \x01(\tR\bcollapse\x12\x12\n" +
-	"\x04body\x18\t \x01(\tR\x04body\"\xb8\x04\n" +
+	"\x04body\x18\t \x01(\tR\x04body\"\xc9\x04\n" +
 	"\bTransfer\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x1e\n" +
 	"\n" +
@@ -11178,8 +11180,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\vnotify_when\x18\f \x01(\v2\x17.muster.link.NotifyWhenH\x00R\n" +
 	"notifyWhen\x120\n" +
 	"\apublish\x18\r \x01(\v2\x14.muster.link.PublishH\x00R\apublish\x12\x18\n" +
-	"\x06erased\x18\x0e \x01(\bH\x00R\x06erased\x12\x14\n" +
-	"\x04told\x18\x13 \x01(\fH\x00R\x04told\x12\x16\n" +
+	"\x06erased\x18\x0e \x01(\bH\x00R\x06erased\x12%\n" +
+	"\ractor_message\x18\x13 \x01(\fH\x00R\factorMessage\x12\x16\n" +
 	"\x06serial\x18\x0f \x01(\x04R\x06serial\x12\x14\n" +
 	"\x05floor\x18\x10 \x01(\x04R\x05floor\x12\x12\n" +
 	"\x04kind\x18\x11 \x01(\tR\x04kind\x12\x1b\n" +
@@ -11443,15 +11445,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05leave\x18\x06 \x03(\v2\x15.muster.link.OccupantR\x05leave\x12\x14\n" +
 	"\x05count\x18\a \x01(\rR\x05count\x12\x10\n" +
 	"\x03all\x18\b \x01(\bR\x03all\x12\x12\n" +
-	"\x04mode\x18\t \x01(\tR\x04mode\"\x92\x02\n" +
-	"\bRoomSaid\x12\x10\n" +
+	"\x04mode\x18\t \x01(\tR\x04mode\"\xa0\x02\n" +
+	"\vRoomEntries\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12#\n" +
 	"\x04push\x18\x03 \x01(\v2\x0f.muster.v1.PushR\x04push\x12\x12\n" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x16\n" +
 	"\x06joined\x18\x05 \x01(\tR\x06joined\x12\x14\n" +
-	"\x05large\x18\x06 \x01(\bR\x05large\x12\x1a\n" +
-	"\bwithheld\x18\a \x01(\bR\bwithheld\x12\x14\n" +
+	"\x05large\x18\x06 \x01(\bR\x05large\x12%\n" +
+	"\x0efetch_required\x18\a \x01(\bR\rfetchRequired\x12\x14\n" +
 	"\x05users\x18\b \x03(\tR\x05users\x12+\n" +
 	"\bredacted\x18- \x01(\v2\x0f.muster.v1.PushR\bredacted\x12\x1a\n" +
 	"\binsiders\x18. \x03(\tR\binsiders\"l\n" +
@@ -11545,7 +11547,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x14\n" +
 	"\x05users\x18\x02 \x01(\rR\x05users\x12$\n" +
 	"\rsubscriptions\x18\x03 \x01(\rR\rsubscriptions\x12\x18\n" +
-	"\amembers\x18\x04 \x03(\tR\amembers\"\x84\f\n" +
+	"\amembers\x18\x04 \x03(\tR\amembers\"\x91\f\n" +
 	"\x03Ask\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12\x10\n" +
 	"\x03app\x18\x02 \x01(\tR\x03app\x12\"\n" +
@@ -11557,8 +11559,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04user\x18\r \x01(\tH\x00R\x04user\x127\n" +
 	"\bcontacts\x18\x0e \x01(\v2\x19.muster.link.ContactsPageH\x00R\bcontacts\x121\n" +
 	"\x06events\x18\x0f \x01(\v2\x17.muster.link.EventsPageH\x00R\x06events\x12\x18\n" +
-	"\x06outbox\x18\x10 \x01(\tH\x00R\x06outbox\x124\n" +
-	"\aletters\x18\x11 \x01(\v2\x18.muster.link.LettersPageH\x00R\aletters\x12-\n" +
+	"\x06outbox\x18\x10 \x01(\tH\x00R\x06outbox\x12A\n" +
+	"\fdead_letters\x18\x11 \x01(\v2\x1c.muster.link.DeadLettersPageH\x00R\vdeadLetters\x12-\n" +
 	"\x06sights\x18\x12 \x01(\v2\x13.muster.link.SightsH\x00R\x06sights\x12-\n" +
 	"\x06naming\x18\x13 \x01(\v2\x13.muster.link.NamingH\x00R\x06naming\x120\n" +
 	"\aconsent\x18\x14 \x01(\v2\x14.muster.link.ConsentH\x00R\aconsent\x12\x1a\n" +
@@ -11669,8 +11671,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"EventsPage\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\x04R\x05after\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12\x12\n" +
-	"\x04wait\x18\x03 \x01(\bR\x04wait\"9\n" +
-	"\vLettersPage\x12\x14\n" +
+	"\x04wait\x18\x03 \x01(\bR\x04wait\"=\n" +
+	"\x0fDeadLettersPage\x12\x14\n" +
 	"\x05after\x18\x01 \x01(\x04R\x05after\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\"\xc3\x01\n" +
 	"\x05Event\x12\x10\n" +
@@ -11692,7 +11694,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\"7\n" +
 	"\aExplain\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x18\n" +
-	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xca\t\n" +
+	"\awatcher\x18\x02 \x01(\tR\awatcher\"\xcb\t\n" +
 	"\x06Answer\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -11710,8 +11712,9 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"generation\x18\f \x01(\x04R\n" +
 	"generation\x12\x16\n" +
 	"\x06sights\x18\r \x03(\rR\x06sights\x12\x14\n" +
-	"\x05after\x18\x0e \x01(\tR\x05after\x12\x1c\n" +
-	"\tunwilling\x18\x0f \x03(\tR\tunwilling\x12\x18\n" +
+	"\x05after\x18\x0e \x01(\tR\x05after\x12\x1d\n" +
+	"\n" +
+	"no_consent\x18\x0f \x03(\tR\tnoConsent\x12\x18\n" +
 	"\afriends\x18\x10 \x03(\tR\afriends\x12.\n" +
 	"\aviewers\x18\x11 \x01(\v2\x14.muster.link.ViewersR\aviewers\x12+\n" +
 	"\x05vapid\x18\x12 \x01(\v2\x15.muster.link.VapidKeyR\x05vapid\x12,\n" +
@@ -11814,7 +11817,7 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Act)(nil),              // 12: muster.link.Act
 	(*Veto)(nil),             // 13: muster.link.Veto
 	(*Resender)(nil),         // 14: muster.link.Resender
-	(*Acted)(nil),            // 15: muster.link.Acted
+	(*Result)(nil),           // 15: muster.link.Result
 	(*ContactAct)(nil),       // 16: muster.link.ContactAct
 	(*Import)(nil),           // 17: muster.link.Import
 	(*ContactRow)(nil),       // 18: muster.link.ContactRow
@@ -11864,7 +11867,7 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Occupant)(nil),         // 62: muster.link.Occupant
 	(*RoomReply)(nil),        // 63: muster.link.RoomReply
 	(*RoomChange)(nil),       // 64: muster.link.RoomChange
-	(*RoomSaid)(nil),         // 65: muster.link.RoomSaid
+	(*RoomEntries)(nil),      // 65: muster.link.RoomEntries
 	(*Follow)(nil),           // 66: muster.link.Follow
 	(*Following)(nil),        // 67: muster.link.Following
 	(*Admission)(nil),        // 68: muster.link.Admission
@@ -11904,7 +11907,7 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Sights)(nil),           // 102: muster.link.Sights
 	(*ContactsPage)(nil),     // 103: muster.link.ContactsPage
 	(*EventsPage)(nil),       // 104: muster.link.EventsPage
-	(*LettersPage)(nil),      // 105: muster.link.LettersPage
+	(*DeadLettersPage)(nil),  // 105: muster.link.DeadLettersPage
 	(*Event)(nil),            // 106: muster.link.Event
 	(*OnlinePage)(nil),       // 107: muster.link.OnlinePage
 	(*Explain)(nil),          // 108: muster.link.Explain
@@ -11947,7 +11950,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	75,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
 	4,   // 19: muster.link.Down.trace:type_name -> muster.link.Trace
 	8,   // 20: muster.link.Down.attached:type_name -> muster.link.Attached
-	15,  // 21: muster.link.Down.acted:type_name -> muster.link.Acted
+	15,  // 21: muster.link.Down.result:type_name -> muster.link.Result
 	47,  // 22: muster.link.Down.views:type_name -> muster.link.Views
 	48,  // 23: muster.link.Down.change:type_name -> muster.link.Change
 	49,  // 24: muster.link.Down.remask:type_name -> muster.link.Remask
@@ -11961,7 +11964,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	26,  // 32: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	19,  // 33: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
 	51,  // 34: muster.link.Down.resight:type_name -> muster.link.Resight
-	65,  // 35: muster.link.Down.said:type_name -> muster.link.RoomSaid
+	65,  // 35: muster.link.Down.entries:type_name -> muster.link.RoomEntries
 	67,  // 36: muster.link.Down.following:type_name -> muster.link.Following
 	68,  // 37: muster.link.Down.admission:type_name -> muster.link.Admission
 	70,  // 38: muster.link.Down.profile:type_name -> muster.link.ProfileChange
@@ -11995,11 +11998,11 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	59,  // 66: muster.link.Act.enter:type_name -> muster.link.RoomCommand
 	112, // 67: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 68: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 69: muster.link.Acted.code:type_name -> muster.link.Code
-	21,  // 70: muster.link.Acted.published:type_name -> muster.link.Published
-	18,  // 71: muster.link.Acted.contact:type_name -> muster.link.ContactRow
-	114, // 72: muster.link.Acted.reply:type_name -> muster.v1.Reply
-	63,  // 73: muster.link.Acted.entered:type_name -> muster.link.RoomReply
+	0,   // 69: muster.link.Result.code:type_name -> muster.link.Code
+	21,  // 70: muster.link.Result.published:type_name -> muster.link.Published
+	18,  // 71: muster.link.Result.contact:type_name -> muster.link.ContactRow
+	114, // 72: muster.link.Result.reply:type_name -> muster.v1.Reply
+	63,  // 73: muster.link.Result.entered:type_name -> muster.link.RoomReply
 	18,  // 74: muster.link.Import.rows:type_name -> muster.link.ContactRow
 	18,  // 75: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
 	28,  // 76: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
@@ -12039,8 +12042,8 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	62,  // 110: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
 	62,  // 111: muster.link.RoomChange.update:type_name -> muster.link.Occupant
 	62,  // 112: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	115, // 113: muster.link.RoomSaid.push:type_name -> muster.v1.Push
-	115, // 114: muster.link.RoomSaid.redacted:type_name -> muster.v1.Push
+	115, // 113: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	115, // 114: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
 	115, // 115: muster.link.Following.push:type_name -> muster.v1.Push
 	0,   // 116: muster.link.Following.code:type_name -> muster.link.Code
 	116, // 117: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
@@ -12057,7 +12060,7 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	108, // 128: muster.link.Ask.explain:type_name -> muster.link.Explain
 	103, // 129: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
 	104, // 130: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	105, // 131: muster.link.Ask.letters:type_name -> muster.link.LettersPage
+	105, // 131: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
 	102, // 132: muster.link.Ask.sights:type_name -> muster.link.Sights
 	101, // 133: muster.link.Ask.naming:type_name -> muster.link.Naming
 	98,  // 134: muster.link.Ask.consent:type_name -> muster.link.Consent
@@ -12132,7 +12135,7 @@ func file_actors_link_link_proto_init() {
 	}
 	file_actors_link_link_proto_msgTypes[1].OneofWrappers = []any{
 		(*Down_Attached)(nil),
-		(*Down_Acted)(nil),
+		(*Down_Result)(nil),
 		(*Down_Views)(nil),
 		(*Down_Change)(nil),
 		(*Down_Remask)(nil),
@@ -12146,7 +12149,7 @@ func file_actors_link_link_proto_init() {
 		(*Down_Outbox)(nil),
 		(*Down_Contacts)(nil),
 		(*Down_Resight)(nil),
-		(*Down_Said)(nil),
+		(*Down_Entries)(nil),
 		(*Down_Following)(nil),
 		(*Down_Admission)(nil),
 		(*Down_Profile)(nil),
@@ -12182,7 +12185,7 @@ func file_actors_link_link_proto_init() {
 		(*Transfer_NotifyWhen)(nil),
 		(*Transfer_Publish)(nil),
 		(*Transfer_Erased)(nil),
-		(*Transfer_Told)(nil),
+		(*Transfer_ActorMessage)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[57].OneofWrappers = []any{
 		(*RoomCommand_Enter)(nil),
@@ -12205,7 +12208,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_Contacts)(nil),
 		(*Ask_Events)(nil),
 		(*Ask_Outbox)(nil),
-		(*Ask_Letters)(nil),
+		(*Ask_DeadLetters)(nil),
 		(*Ask_Sights)(nil),
 		(*Ask_Naming)(nil),
 		(*Ask_Consent)(nil),

@@ -26,8 +26,8 @@ func TestPayloadsAreEncodedAsBytes(t *testing.T) {
 	}{
 		{&Act{}, 26, send},
 		{&Act{}, 26, newer},
-		{&Acted{}, 8, &wire.Reply{Body: &wire.Reply_Send{Send: &wire.SendReply{Offset: 3}}}},
-		{&RoomSaid{}, 3, push},
+		{&Result{}, 8, &wire.Reply{Body: &wire.Reply_Send{Send: &wire.SendReply{Offset: 3}}}},
+		{&RoomEntries{}, 3, push},
 		{&Following{}, 4, push},
 		{&Listing{}, 3, lobby},
 		{&Find{}, 2, &wire.LobbyList{Kind: "game"}},
@@ -65,8 +65,8 @@ func TestPayloadsAreBounded(t *testing.T) {
 	} {
 		q := sendQueue{remote: &Remote{cfg: RemoteConfig{Queue: c.bound, Log: slog.New(slog.DiscardHandler)}}}
 		q.open(1)
-		said := &RoomSaid{Push: &wire.Push{Messages: []*wire.RoomMessage{{Body: c.body}}}}
-		q.message(Commands, 1, 0, &Down{Body: &Down_Said{Said: said}})
+		said := &RoomEntries{Push: &wire.Push{Messages: []*wire.RoomMessage{{Body: c.body}}}}
+		q.message(Commands, 1, 0, &Down{Body: &Down_Entries{Entries: said}})
 		if l := &q.classes[Commands]; bytes.Contains(l.open, []byte(c.body)) != c.queued || l.lost != c.lost {
 			t.Errorf("a body of %d bytes: %d bytes queued, lost: %v", len(c.body), len(l.open), l.lost)
 		}

@@ -610,7 +610,7 @@ func TestRemoteMessageThatIsNoText(t *testing.T) {
 		_ = up.Up(attach(2, "\xff"))
 		_ = up.Up(&Up{Shard: 5, Body: &Up_Announce{Announce: &Announce{User: "\xff"}}}) // what follows waits for none
 		_ = up.Up(attach(3, ""))
-		down.Down(&Down{Body: &Down_Acted{Acted: &Acted{Message: "\xff"}}})
+		down.Down(&Down{Body: &Down_Result{Result: &Result{Message: "\xff"}}})
 		down.Down(&Down{})
 		synctest.Wait()
 		up.Beat(&Beat{})

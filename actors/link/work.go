@@ -1,7 +1,7 @@
 package link
 
 // Work is an estimate of processor time in microseconds. It is computed from counts, never measured, so a busy machine
-// does not use up anybody's budget. Shards report it in Acted and Answer, and edge nodes charge it to the caller.
+// does not use up anybody's budget. Shards report it in Result and Answer, and edge nodes charge it to the caller.
 const (
 	WorkPerCommand   = 200  // an ordinary command, which the rate limit on commands already covers
 	WorkPerTransfer  = 100  // a message to another actor, with its commits
@@ -20,4 +20,4 @@ const (
 const WorkPerUndo = 10_000
 
 // Work returns what the request that a message answers has cost its shard.
-func (d *Down) Work() int { return int(d.GetActed().GetWork() + d.GetAnswer().GetWork()) }
+func (d *Down) Work() int { return int(d.GetResult().GetWork() + d.GetAnswer().GetWork()) }

@@ -30,11 +30,11 @@ func (w *codeWorld) step(of core.Actor, in *kernel.Input) kernel.Output {
 		w.rows[of] = actorstest.Table{}
 	}
 	restore := map[string]*kernel.Kind{chat.RoomKind: Rooms, codeKind: Codes}[of.Kind].Restore
-	out := restore(of.User, w.rows[of], 0).Step(time.Unix(1e9, 0), in, w.rows[of])
+	out := restore(of.ID, w.rows[of], 0).Step(time.Unix(1e9, 0), in, w.rows[of])
 	w.rows[of].Put(out.Writes)
 	for _, t := range out.Messages {
 		if t.To.Kind == chat.RoomKind || t.To.Kind == codeKind {
-			w.tells = append(w.tells, sentTell{t, of.User})
+			w.tells = append(w.tells, sentTell{t, of.ID})
 		}
 	}
 	return out
@@ -47,13 +47,13 @@ func (w *codeWorld) settle() {
 }
 
 func (w *codeWorld) ask(room string, c *wire.Command) kernel.Output {
-	return w.step(core.Actor{Kind: chat.RoomKind, Key: core.Key{User: room}}, &kernel.Input{
+	return w.step(core.Actor{Kind: chat.RoomKind, Key: core.Key{ID: room}}, &kernel.Input{
 		Caller: actorstest.As("ann"), Command: c,
 	})
 }
 
 func (w *codeWorld) holder(code string) string {
-	return CodeOwner(w.rows[core.Actor{Kind: codeKind, Key: core.Key{User: code}}])
+	return CodeOwner(w.rows[core.Actor{Kind: codeKind, Key: core.Key{ID: code}}])
 }
 
 var createWithCode = &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{
@@ -88,6 +88,6 @@ func TestCodeIsFreeWhenItsLobbyDeniesIt(t *testing.T) {
 			t.Errorf("it is of %q, not of %q", w.holder("000000"), want)
 		}
 		// As after restoring an older backup.
-		delete(w.rows, core.Actor{Kind: chat.RoomKind, Key: core.Key{User: "game:a"}})
+		delete(w.rows, core.Actor{Kind: chat.RoomKind, Key: core.Key{ID: "game:a"}})
 	}
 }

@@ -344,7 +344,7 @@ func TestBanAndEndWithdrawInvitePushes(t *testing.T) {
 		got := ""
 		for _, m := range h.take(h.room.Step(h.now, in, h.rows)).Messages {
 			if body, _ := m.Body.(*notify.Message); body.GetUninvited() {
-				got += m.To.User
+				got += m.To.ID
 			}
 		}
 		if got != c.want {

@@ -51,7 +51,7 @@ func (s *backfillSim) follow(_ *actor, _ *kernel.Input, out *kernel.Output) {
 	for _, m := range out.Messages {
 		body := asSeating(m.Body)
 		if body.GetMatch() != nil {
-			s.rooms = append(s.rooms, m.To.User)
+			s.rooms = append(s.rooms, m.To.ID)
 		}
 		if n := body.GetMatchNews(); n.GetTicket() != 0 && n.What == seating.MatchNews_COMPLETE {
 			s.fills++

@@ -161,7 +161,7 @@ func (w *world) step(to name, c *call) {
 	}
 	if len(out.Writes) > 0 || c.in.Message != nil { // tells are kept with a row
 		for _, t := range out.Messages {
-			w.post(to, name{t.To.Kind, t.To.User}, t.Body)
+			w.post(to, name{t.To.Kind, t.To.ID}, t.Body)
 		}
 	}
 	for _, p := range out.Publishes {

@@ -60,7 +60,7 @@ func (s *tokenSim) carry(u *tokenUser, up bool) {
 	s.bug(in, &out)
 	s.rows.Put(out.Writes)
 	for _, t := range out.Messages {
-		to := s.users[t.To.User[0]-'0']
+		to := s.users[t.To.ID[0]-'0']
 		to.down = append(to.down, t.Body.(*Message).GetHolds())
 	}
 	if out.Redeliver {

@@ -61,7 +61,7 @@ func newTown(heard func(user string, e *wire.PushEvent)) *town {
 }
 
 func (w *town) at(kind, id string) *resident {
-	name := core.Actor{Kind: kind, Key: core.Key{User: id}}
+	name := core.Actor{Kind: kind, Key: core.Key{ID: id}}
 	if w.actors[name] == nil {
 		w.actors[name] = &resident{name: name, rows: actorstest.Table{}, alarms: map[int64]bool{}}
 		w.order = append(w.order, w.actors[name])
@@ -87,7 +87,7 @@ var kinds = map[string]*kernel.Kind{
 
 func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	if r.actor == nil {
-		r.actor = kinds[r.name.Kind].Restore(r.name.User, r.rows, 1)
+		r.actor = kinds[r.name.Kind].Restore(r.name.ID, r.rows, 1)
 	}
 	switch r.name.Kind {
 	case chat.RoomKind:
@@ -95,7 +95,7 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	case chat.ListKind:
 		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}
 	case NotifierKind:
-		in.Env = new(*w.user(r.name.User))
+		in.Env = new(*w.user(r.name.ID))
 	}
 	if w.bug.kind == r.name.Kind && w.bug.in != nil {
 		w.bug.in(in)
@@ -112,7 +112,7 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 		if t.To.Kind == NotifierKind {
 			w.told++
 		}
-		w.mail = append(w.mail, letter{w.now + w.delay(), r.name.User, t})
+		w.mail = append(w.mail, letter{w.now + w.delay(), r.name.ID, t})
 	}
 	for _, e := range out.Events {
 		w.heard(e.User, e.Data.(*wire.PushEvent))
@@ -138,7 +138,7 @@ func (w *town) pass(d time.Duration) {
 		for len(w.mail) > 0 && w.mail[0].at <= w.now {
 			l := w.mail[0]
 			w.mail = w.mail[1:]
-			w.step(w.at(l.To.Kind, l.To.User), &kernel.Input{From: l.from, Message: l.Body})
+			w.step(w.at(l.To.Kind, l.To.ID), &kernel.Input{From: l.from, Message: l.Body})
 		}
 	}
 }

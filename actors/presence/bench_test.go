@@ -32,13 +32,13 @@ func BenchmarkUserAttachDetach(b *testing.B) {
 func benchShard(edges, watchers int) (*Shard, Key) {
 	cfg := DefaultConfig()
 	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: noon, Term: 1})
-	k := Key{App: testApp, User: "star"}
+	k := Key{App: testApp, ID: "star"}
 	for e := range edges {
 		s.Step(noon, EdgeUp{Edge{Name: fmt.Sprint("edge-", e), Incarnation: 1}})
 	}
 	for i := range watchers {
 		s.Step(noon, Interest{
-			Edge: Edge{Name: fmt.Sprint("edge-", i%edges), Incarnation: 1}, App: testApp, Watcher: Watcher{User: fmt.Sprint("watcher-", i)}, Add: []string{k.User},
+			Edge: Edge{Name: fmt.Sprint("edge-", i%edges), Incarnation: 1}, App: testApp, Watcher: Watcher{User: fmt.Sprint("watcher-", i)}, Add: []string{k.ID},
 		})
 	}
 	s.Step(noon, Deliver{Key: k, In: SetInvisible{}})

@@ -49,9 +49,9 @@ func (s *Shard) takeReport(now int64, in StepReport, out *Effects) {
 	}
 	tell := func(edge Edge) {
 		if p.Self != nil {
-			s.toEdge(edge, &SelfView{u.key.App, u.key.User, u.version, p.Self}, out)
+			s.toEdge(edge, &SelfView{u.key.App, u.key.ID, u.version, p.Self}, out)
 		} else if p.Resight != nil {
-			s.toEdge(edge, &Resight{u.key.App, u.key.User, *p.Resight}, out)
+			s.toEdge(edge, &Resight{u.key.App, u.key.ID, *p.Resight}, out)
 		}
 	}
 	for _, edge := range p.Edges {
@@ -168,7 +168,7 @@ func (s *Shard) change(now int64, u *watchedUser, old, v *View, forced bool, out
 			continue
 		}
 		if views := u.views(t.edge, masked); len(views) > 0 {
-			s.toEdge(s.edges[t.edge].edge, &Change{App: u.key.App, User: u.key.User, Version: u.version, Views: views}, out)
+			s.toEdge(s.edges[t.edge].edge, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views}, out)
 		}
 	}
 }
@@ -219,7 +219,7 @@ func (s *Shard) remask(now int64, u *watchedUser, out *Effects) {
 	var msg *Remask
 	for i, c := range all {
 		if i == 0 || c.edge != all[i-1].edge {
-			msg = &Remask{App: u.key.App, User: u.key.User, Version: u.version}
+			msg = &Remask{App: u.key.App, User: u.key.ID, Version: u.version}
 			s.toEdge(s.edges[c.edge].edge, msg, out)
 		}
 		msg.add(c.name, c.mask, u.shows(), now)

@@ -8,7 +8,7 @@ import (
 
 // checkOwned compares what the step did with what the model says, and what both keep.
 func (w *world) checkOwned(a *actor, in Input, out *Output, want *result) {
-	name := a.key.User
+	name := a.key.ID
 	got, model := items(out), append([]item(nil), want.items...)
 	slices.SortStableFunc(model, func(a, b item) int {
 		if a.conn.Edge != b.conn.Edge {
@@ -60,7 +60,7 @@ func (w *world) checkOwned(a *actor, in Input, out *Output, want *result) {
 
 // checkKept compares what user and model keep.
 func (w *world) checkKept(a *actor, in Input) {
-	name := a.key.User
+	name := a.key.ID
 	rows, _ := a.u.Relations("", 1<<20)
 	var model []RelationRow
 	for _, user := range sortedKeys(a.m.rel) {

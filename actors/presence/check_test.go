@@ -8,8 +8,8 @@ import (
 // checkUser steps the model along and compares.
 func (w *world) checkUser(a *actor, in Input, out *Output) {
 	from := a.m.state
-	want := a.m.step(a.key.User, w.now, in)
-	name := a.key.User
+	want := a.m.step(a.key.ID, w.now, in)
+	name := a.key.ID
 	if _, announced := in.(EdgeSessions); !announced && want.code != out.Reply.Code {
 		w.fail("%s: %+v: code %d, the model says %d", name, in, out.Reply.Code, want.code)
 	}

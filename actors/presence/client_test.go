@@ -47,7 +47,7 @@ func (w *world) connect(c *client, edge string) {
 		w.acks(pos)
 	}
 	e.conns[e.next] = &vconn{user: c.user, attach: a}
-	e.send(Deliver{Key{App: testApp, User: c.user}, e.id(), a})
+	e.send(Deliver{Key{App: testApp, ID: c.user}, e.id(), a})
 	c.edge, c.conn, c.state = edge, e.next, "connecting"
 }
 
@@ -99,7 +99,7 @@ func (w *world) disconnect(c *client, why Cause) {
 		return
 	}
 	a := &v.attach
-	e.send(Deliver{Key{App: testApp, User: c.user}, e.id(), Detach{
+	e.send(Deliver{Key{App: testApp, ID: c.user}, e.id(), Detach{
 		Conn: a.Conn, Session: a.Session, Attempt: a.Attempt, Cause: why, Away: a.Away, Inactive: c.inactive, ActiveAt: a.ActiveAt,
 	}})
 	delete(e.conns, c.conn)
@@ -116,7 +116,7 @@ func (w *world) activity(c *client, away bool) {
 	if !away {
 		v.attach.ActiveAt = w.now
 	}
-	e.send(Deliver{Key{App: testApp, User: c.user}, e.id(), Active{Conn: v.attach.Conn, Session: v.attach.Session, Away: away, ActiveAt: v.attach.ActiveAt}})
+	e.send(Deliver{Key{App: testApp, ID: c.user}, e.id(), Active{Conn: v.attach.Conn, Session: v.attach.Session, Away: away, ActiveAt: v.attach.ActiveAt}})
 }
 
 // act sends a command from the client's session, or from the HTTP API if it is not on.
@@ -127,11 +127,11 @@ func (w *world) act(user, device string, in func(session string, conn Conn) Inpu
 			if end, ok := in(v.attach.Session, v.attach.Conn).(EndClaim); ok {
 				v.attach.Claims = slices.DeleteFunc(slices.Clone(v.attach.Claims), func(h Claim) bool { return h.ID == end.ID })
 			}
-			e.send(Deliver{Key{App: testApp, User: user}, e.id(), in(v.attach.Session, v.attach.Conn)})
+			e.send(Deliver{Key{App: testApp, ID: user}, e.id(), in(v.attach.Session, v.attach.Conn)})
 			return
 		}
 	}
-	w.toShard(Deliver{Key: Key{App: testApp, User: user}, In: in("", Conn{})})
+	w.toShard(Deliver{Key: Key{App: testApp, ID: user}, In: in("", Conn{})})
 }
 
 // watch declares that a watcher at an edge wants to see users.

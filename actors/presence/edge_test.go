@@ -141,7 +141,7 @@ func (e *vedge) announce(w *world) {
 	a := msg()
 	for _, id := range e.connIDs() {
 		c := e.conns[id]
-		a.Sessions = append(a.Sessions, UserAttach{Key{App: testApp, User: c.user}, c.attach})
+		a.Sessions = append(a.Sessions, UserAttach{Key{App: testApp, ID: c.user}, c.attach})
 		if len(a.Sessions) == 2 {
 			e.outbox = append(e.outbox, a)
 			a = msg()
@@ -150,7 +150,7 @@ func (e *vedge) announce(w *world) {
 	for _, watcher := range sortedKeys(e.hub) {
 		for _, user := range sortedKeys(e.hub[watcher]) {
 			if s := e.hub[watcher][user]; s.known && s.view.State != Offline {
-				a.Seen = append(a.Seen, Key{App: testApp, User: user})
+				a.Seen = append(a.Seen, Key{App: testApp, ID: user})
 			}
 		}
 	}
@@ -171,7 +171,7 @@ func (e *vedge) watched(one Key) (list []Watched) {
 		}
 	}
 	for _, user := range sortedKeys(users) {
-		w := Watched{Key: Key{App: testApp, User: user}}
+		w := Watched{Key: Key{App: testApp, ID: user}}
 		for _, watcher := range sortedKeys(e.hub) {
 			if s := e.hub[watcher][user]; s != nil && (one == (Key{}) || one == w.Key) {
 				s.known = true
@@ -189,7 +189,7 @@ func (e *vedge) watched(one Key) (list []Watched) {
 func (e *vedge) announceOne(k Key) {
 	a := Announce{Edge: e.id(), ID: e.announceID, Term: e.term, Only: k, SessionsDone: true, Done: true}
 	for _, id := range e.connIDs() {
-		if c := e.conns[id]; c.user == k.User {
+		if c := e.conns[id]; c.user == k.ID {
 			a.Sessions = append(a.Sessions, UserAttach{k, c.attach})
 		}
 	}
@@ -223,7 +223,7 @@ func (e *vedge) hangUp(id uint64, why Cause) {
 		return
 	}
 	delete(e.conns, id)
-	e.send(Deliver{Key{App: testApp, User: v.user}, e.id(), Detach{
+	e.send(Deliver{Key{App: testApp, ID: v.user}, e.id(), Detach{
 		Conn: v.attach.Conn, Session: v.attach.Session, Attempt: v.attach.Attempt, Cause: why, Away: v.attach.Away,
 	}})
 }

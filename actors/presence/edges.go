@@ -174,7 +174,7 @@ func (s *Shard) announce(now int64, in *Announce, out *Effects) {
 		e.marking = e.watches > 0
 	}
 	for _, s := range in.Sessions {
-		if validID(s.Key.User) {
+		if validID(s.Key.ID) {
 			e.hearing.sessions[s.Key] = append(e.hearing.sessions[s.Key], s.Attach)
 		}
 	}

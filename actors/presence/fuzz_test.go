@@ -16,7 +16,7 @@ func FuzzUser(f *testing.F) {
 		w := newWorld(cfg)
 		w.fail = func(format string, args ...any) { t.Fatalf(format, args...) }
 		w.open()
-		a := w.actor(Key{App: testApp, User: "u"})
+		a := w.actor(Key{App: testApp, ID: "u"})
 		for len(data) >= 3 {
 			in := decode(data[0], data[1], data[2], w.now)
 			data = data[3:]

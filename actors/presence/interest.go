@@ -9,22 +9,22 @@ func (s *Shard) interest(now int64, in *Interest, out *Effects) {
 		return
 	}
 	for _, user := range in.Remove {
-		s.unwatch(Key{App: in.App, User: user}, in.Watcher.User, slot)
+		s.unwatch(Key{App: in.App, ID: user}, in.Watcher.User, slot)
 	}
 	if in.Call == 0 && len(in.Add) == 0 {
 		return
 	}
 	v := &Views{Call: in.Call, App: in.App, Watcher: in.Watcher.User, Rows: make([]UserView, 0, len(in.Add))}
 	for _, user := range in.Add {
-		v.Rows = append(v.Rows, s.addWatch(now, Key{App: in.App, User: user}, in.Watcher, slot))
+		v.Rows = append(v.Rows, s.addWatch(now, Key{App: in.App, ID: user}, in.Watcher, slot))
 	}
 	s.toEdge(in.Edge, v, out)
 }
 
 // addWatch adds or renews a watch and returns what it shows.
 func (s *Shard) addWatch(now int64, k Key, w Watcher, slot uint16) UserView {
-	if !validID(k.User) || !validID(w.User) {
-		return UserView{User: k.User, Version: s.version}
+	if !validID(k.ID) || !validID(w.User) {
+		return UserView{User: k.ID, Version: s.version}
 	}
 	u := s.user(k)
 	m := s.maskOf(u, w, NoFields)
@@ -69,12 +69,12 @@ func (s *Shard) putWatch(u *watchedUser, w Watcher, slot uint16, m Mask) (was Ma
 // confirmWatches takes the watches that an edge announces of one user. It answers what they show, and before that the
 // masks that are not those the edge knows.
 func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects) {
-	if !validID(w.Key.User) {
+	if !validID(w.Key.ID) {
 		return
 	}
 	u := s.user(w.Key)
 	pending := s.pending(u)
-	changed := &Remask{App: u.key.App, User: u.key.User, Version: u.version}
+	changed := &Remask{App: u.key.App, User: u.key.ID, Version: u.version}
 	for i, by := range w.Watchers {
 		if !validID(by.User) {
 			continue
@@ -101,13 +101,13 @@ func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects)
 		s.toEdge(to, changed, out)
 	}
 	views := u.views(slot, func(m Mask) *View { v := u.shows().Masked(m, instant(now)); return &v })
-	s.toEdge(to, &Change{App: u.key.App, User: u.key.User, Version: u.version, Views: views, Again: true}, out)
+	s.toEdge(to, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views, Again: true}, out)
 }
 
 // viewFor is what those with the mask see of a user.
 func (s *Shard) viewFor(now int64, u *watchedUser, m Mask) UserView {
 	// Whoever may not see the user learns no guess.
-	r := UserView{User: u.key.User, Mask: m, Version: u.version, Pending: m&FieldState != 0 && s.pending(u)}
+	r := UserView{User: u.key.ID, Mask: m, Version: u.version, Pending: m&FieldState != 0 && s.pending(u)}
 	if r.Pending || u.view == nil {
 		return r
 	}
@@ -163,14 +163,14 @@ func (s *Shard) sweepWatches(slot uint16, keep func(*watch) bool) {
 func (s *Shard) query(now int64, in *Query, out *Effects) {
 	v := &Views{Call: in.Call, App: in.App, Watcher: in.Watcher.User, Rows: make([]UserView, 0, len(in.Users))}
 	for _, user := range in.Users {
-		v.Rows = append(v.Rows, s.ViewFor(instant(now), Key{App: in.App, User: user}, in.Watcher))
+		v.Rows = append(v.Rows, s.ViewFor(instant(now), Key{App: in.App, ID: user}, in.Watcher))
 	}
 	s.toEdge(in.Edge, v, out)
 }
 
 // typing passes on what a user types to one watcher who may see it.
 func (s *Shard) typing(in *Typing, out *Effects) {
-	u := s.users[Key{App: in.App, User: in.User}]
+	u := s.users[Key{App: in.App, ID: in.User}]
 	id := s.names.Find(in.To)
 	if u == nil || id == 0 || u.guessed || u.state() == Offline {
 		return

@@ -44,7 +44,7 @@ func TestMemory(t *testing.T) {
 	perUser := float64(heapBytes()-start) / users
 	mid := heapBytes()
 	for i := range actives {
-		k := Key{App: testApp, User: ids[i]}
+		k := Key{App: testApp, ID: ids[i]}
 		gate(i).Step(noon, Deliver{k, benchEdge, attaches[i]})
 		gate(i).Step(noon, StepReport{k, 1, &Shown{View: views[i], Edges: []Edge{benchEdge}, Live: 1}})
 	}

@@ -15,19 +15,19 @@ const chunkSize = 256
 // at finds the chunk of a user id and the place in it.
 func (x *index) at(user string) (chunk, place int, found bool) {
 	chunk, _ = slices.BinarySearchFunc(x.chunks, user, func(c []*watchedUser, user string) int {
-		return strings.Compare(c[len(c)-1].key.User, user)
+		return strings.Compare(c[len(c)-1].key.ID, user)
 	})
 	if chunk == len(x.chunks) {
 		return chunk, 0, false
 	}
 	place, found = slices.BinarySearchFunc(x.chunks[chunk], user, func(u *watchedUser, user string) int {
-		return strings.Compare(u.key.User, user)
+		return strings.Compare(u.key.ID, user)
 	})
 	return chunk, place, found
 }
 
 func (x *index) insert(u *watchedUser) {
-	c, p, found := x.at(u.key.User)
+	c, p, found := x.at(u.key.ID)
 	if found {
 		return
 	}
@@ -50,7 +50,7 @@ func (x *index) insert(u *watchedUser) {
 }
 
 func (x *index) remove(u *watchedUser) {
-	c, p, found := x.at(u.key.User)
+	c, p, found := x.at(u.key.ID)
 	if !found {
 		return
 	}
@@ -88,12 +88,12 @@ func (s *Shard) Online(app, prefix, after string, limit int) []UserView {
 	}
 	var rows []UserView
 	a.online.from(max(prefix, after), func(u *watchedUser) bool {
-		if !strings.HasPrefix(u.key.User, prefix) {
+		if !strings.HasPrefix(u.key.ID, prefix) {
 			return false
 		}
-		if u.key.User > after || after == "" {
+		if u.key.ID > after || after == "" {
 			v := *u.view
-			rows = append(rows, UserView{User: u.key.User, Mask: AllFields, Version: u.version, Pending: s.pending(u), View: &v})
+			rows = append(rows, UserView{User: u.key.ID, Mask: AllFields, Version: u.version, Pending: s.pending(u), View: &v})
 		}
 		return len(rows) < limit
 	})
@@ -183,7 +183,7 @@ func (s *Shard) ViewFor(now time.Time, k Key, w Watcher) UserView {
 		}
 		return r
 	}
-	r := UserView{User: k.User, Mask: AllFields, Version: u.version, Pending: s.pending(u)}
+	r := UserView{User: k.ID, Mask: AllFields, Version: u.version, Pending: s.pending(u)}
 	if !r.Pending && u.view != nil {
 		v := *u.view
 		r.View = &v
@@ -206,7 +206,7 @@ func (s *Shard) Verdicts(k Key, w Watcher) []Verdict {
 	}
 	verdicts := make([]Verdict, 0, fields)
 	for i := range a.rules {
-		verdicts = append(verdicts, a.verdict(i, k.User, w, s.cfg.Reciprocal))
+		verdicts = append(verdicts, a.verdict(i, k.ID, w, s.cfg.Reciprocal))
 	}
 	return verdicts
 }

@@ -24,7 +24,7 @@ func newDesk(t *testing.T) *desk {
 		t.Fatal(fmt.Sprintf(format, args...)[:min(2000, len(fmt.Sprintf(format, args...)))])
 	}
 	w.open()
-	return &desk{w, w.actor(Key{App: testApp, User: "u"}), t}
+	return &desk{w, w.actor(Key{App: testApp, ID: "u"}), t}
 }
 
 // do steps the user and holds the model against it.

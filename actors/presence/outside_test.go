@@ -53,7 +53,7 @@ func (w *world) publish(to string, p Publish) {
 		w.serial++
 		p.NewEpoch = w.serial<<8 | 1
 	}
-	w.toShard(Deliver{Key: Key{App: testApp, User: to}, In: p})
+	w.toShard(Deliver{Key: Key{App: testApp, ID: to}, In: p})
 }
 
 // lookUp adds what the shell does: the dedupe row, unless its commit may be under way.
@@ -62,11 +62,11 @@ func (w *world) lookUp(a *actor, in Input) Input {
 	if !ok {
 		return in
 	}
-	for _, r := range w.stored(a.key.User) {
+	for _, r := range w.stored(a.key.ID) {
 		if d, ok := r.(DedupeSet); ok && d.Sender == p.Sender && d.ID == p.ID && (w.maker[d.ID] != a || w.now.Sub(d.At) > 50*time.Second || w.pick(2) == 0) {
 			p.Known = &Known{d.Epoch, d.Offset, d.At, d.Digest}
-			if in24h := w.now.Sub(d.ID.Time()) <= dedupeWindow; in24h && d.At.After(w.wiped[a.key.User]) && !a.u.MayKnow(d.Sender, d.ID) {
-				w.fail("%s: an id of %q is stored and would not be looked up", a.key.User, d.Sender)
+			if in24h := w.now.Sub(d.ID.Time()) <= dedupeWindow; in24h && d.At.After(w.wiped[a.key.ID]) && !a.u.MayKnow(d.Sender, d.ID) {
+				w.fail("%s: an id of %q is stored and would not be looked up", a.key.ID, d.Sender)
 			}
 		}
 	}
@@ -92,7 +92,7 @@ func (w *world) published(user string, in Publish, r *Reply) {
 
 // stores checks the entries that a step stores: they follow one another.
 func (w *world) stores(a *actor, records []Record) {
-	user := a.key.User
+	user := a.key.ID
 	for _, r := range records {
 		switch r := r.(type) {
 		case OutboxSet:
@@ -130,7 +130,7 @@ func (w *world) outboxes(a *actor, out *Output) {
 		}
 		p := push{d: d}
 		rows := map[uint64]Entry{}
-		for _, r := range w.stored(a.key.User) {
+		for _, r := range w.stored(a.key.ID) {
 			if e, ok := r.(EntryPut); ok {
 				rows[e.Entry.Offset] = e.Entry
 			}
@@ -139,11 +139,11 @@ func (w *world) outboxes(a *actor, out *Output) {
 			if e, ok := rows[o]; ok {
 				p.entries = append(p.entries, e)
 			} else {
-				w.fail("%s: row %d is not there when it is delivered", a.key.User, o)
+				w.fail("%s: row %d is not there when it is delivered", a.key.ID, o)
 			}
 		}
 		if len(p.entries) > windowEntries {
-			w.fail("%s: %d entries at once", a.key.User, len(p.entries))
+			w.fail("%s: %d entries at once", a.key.ID, len(p.entries))
 		}
 		w.toEdge(d.Conn.Holder(), p)
 	}
@@ -225,7 +225,7 @@ func (w *world) ack(c *client) {
 	w.acks(pos)
 	v.attach.Outbox = &pos
 	ack := AckOutbox{Session: v.attach.Session, Conn: v.attach.Conn, Epoch: pos.Epoch, Offset: pos.Offset}
-	e.send(Deliver{Key{App: testApp, User: c.user}, e.id(), ack})
+	e.send(Deliver{Key{App: testApp, ID: c.user}, e.id(), ack})
 }
 
 // read demands that every device that reads has come to the end.

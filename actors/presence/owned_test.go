@@ -123,10 +123,10 @@ func (w *world) post() func() {
 	return func() {
 		l.sent = true
 		if l.back {
-			w.toShard(Deliver{Key: Key{App: testApp, User: l.from}, In: TransferRefused{To: l.to, What: l.what}})
+			w.toShard(Deliver{Key: Key{App: testApp, ID: l.from}, In: TransferRefused{To: l.to, What: l.what}})
 			return
 		}
-		w.toShard(Deliver{Key: Key{App: testApp, User: l.to}, In: TransferIn{
+		w.toShard(Deliver{Key: Key{App: testApp, ID: l.to}, In: TransferIn{
 			Source: 1, Generation: 1, Seq: l.seq, From: l.from, At: l.at, NewEpoch: l.seq<<8 | 3, What: l.what,
 		}})
 	}
@@ -155,16 +155,16 @@ func (w *world) outcome(a *actor, in Input, out *Output) {
 		}
 	case TransferRefused:
 		for _, l := range w.letters {
-			if l.from == a.key.User && l.to == in.To && l.back {
+			if l.from == a.key.ID && l.to == in.To && l.back {
 				l.back = false
 				break
 			}
 		}
 	case Publish:
-		w.published(a.key.User, in, &out.Reply)
+		w.published(a.key.ID, in, &out.Reply)
 	}
 	for _, c := range out.Contacts {
-		w.log("%s: %s is %s", a.key.User, c.User, c.Relation)
+		w.log("%s: %s is %s", a.key.ID, c.User, c.Relation)
 	}
 	w.outboxes(a, out)
 }
@@ -202,7 +202,7 @@ func (w *world) learn(in ShardInput) {
 	var keys []Key
 	add := func(app string, users []string) {
 		for _, u := range users {
-			keys = append(keys, Key{App: app, User: u})
+			keys = append(keys, Key{App: app, ID: u})
 		}
 	}
 	switch in := in.(type) {
@@ -220,7 +220,7 @@ func (w *world) learn(in ShardInput) {
 			continue
 		}
 		in := StoredUser{Key: k}
-		if records := w.stored(k.User); len(records) > 0 {
+		if records := w.stored(k.ID); len(records) > 0 {
 			u := NewUser(w.cfg, time.Time{})
 			u.Restore(records...)
 			in.Publish = u.Step(w.now, Tick{}).Publish

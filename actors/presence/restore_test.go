@@ -61,7 +61,7 @@ func (u *User) durable() (s stored) {
 
 // checkRestore demands that what is stored makes the same user again, in whatever order.
 func (w *world) checkRestore(a *actor) {
-	records := slices.Clone(w.stored(a.key.User))
+	records := slices.Clone(w.stored(a.key.ID))
 	for i := len(records) - 1; i > 0; i-- {
 		if j := w.pick(i + 1); !w.ordered(records[i]) && !w.ordered(records[j]) {
 			records[i], records[j] = records[j], records[i]
@@ -74,13 +74,13 @@ func (w *world) checkRestore(a *actor) {
 	}
 	u.Step(w.now, Tick{})
 	if live, back := a.u.durable(), u.durable(); !reflect.DeepEqual(live, back) {
-		w.fail("%s: restores\n%+v, not\n%+v", a.key.User, back, live)
+		w.fail("%s: restores\n%+v, not\n%+v", a.key.ID, back, live)
 	}
 	if live, back := a.u.view, u.view; live.State == Offline && (!live.Equal(back) || live.Reason != back.Reason && !live.Since.IsZero()) {
-		w.fail("%s: restored it shows %+v, not %+v", a.key.User, *back, *live)
+		w.fail("%s: restored it shows %+v, not %+v", a.key.ID, *back, *live)
 	}
 	if u.lastSeen != a.u.lastSeen && a.u.view.State == Offline {
-		w.fail("%s: restored it was last seen %d, not %d", a.key.User, u.lastSeen, a.u.lastSeen)
+		w.fail("%s: restored it was last seen %d, not %d", a.key.ID, u.lastSeen, a.u.lastSeen)
 	}
 }
 

@@ -130,7 +130,7 @@ func (s *Shard) extend(u *watchedUser, out *Effects) {
 // hash is FNV-1a.
 func hash(k Key) uint64 {
 	h := fnv.New64a()
-	h.Write([]byte(k.App + "\x00" + k.User))
+	h.Write([]byte(k.App + "\x00" + k.ID))
 	return h.Sum64()
 }
 

@@ -11,7 +11,7 @@ import (
 func TestAnnouncedUserIsNotOfflineBeforeItIsHeard(t *testing.T) {
 	cfg := DefaultConfig()
 	now := time.Unix(1000, 0)
-	e, k := Edge{Name: "e", Incarnation: 1}, Key{App: testApp, User: "ann"}
+	e, k := Edge{Name: "e", Incarnation: 1}, Key{App: testApp, ID: "ann"}
 	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7, Barrier: []Edge{e}})
 	s.Step(now, EdgeUp{Edge: e})
 	out := s.Step(now, Announce{Edge: e, ID: 1, Term: 7, SessionsDone: true, Sessions: []UserAttach{{Key: k, Attach: Attach{Session: "s", Device: "d"}}}})
@@ -20,7 +20,7 @@ func TestAnnouncedUserIsNotOfflineBeforeItIsHeard(t *testing.T) {
 	}
 	bob := []Watcher{{User: "bob"}}
 	out = s.Step(now, Announce{Edge: e, ID: 1, Term: 7, Done: true, Watched: []Watched{
-		{Key: k, Watchers: bob, Masks: []Mask{AllFields}}, {Key: Key{App: testApp, User: "cid"}, Watchers: bob, Masks: []Mask{AllFields}}}})
+		{Key: k, Watchers: bob, Masks: []Mask{AllFields}}, {Key: Key{App: testApp, ID: "cid"}, Watchers: bob, Masks: []Mask{AllFields}}}})
 	if len(out.Edges) != 0 {
 		t.Fatalf("told %v of users who are pending", out.Edges[0].Message)
 	}
@@ -43,7 +43,7 @@ func TestSettlingEndsWithoutAnAnswer(t *testing.T) {
 	e := Edge{Name: "e", Incarnation: 1}
 	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7, Barrier: []Edge{e}})
 	s.Step(now, EdgeUp{Edge: e})
-	s.Step(now, Announce{Edge: e, ID: 1, Term: 7, SessionsDone: true, Sessions: []UserAttach{{Key: Key{App: testApp, User: "ann"}, Attach: Attach{Session: "s", Device: "d"}}}})
+	s.Step(now, Announce{Edge: e, ID: 1, Term: 7, SessionsDone: true, Sessions: []UserAttach{{Key: Key{App: testApp, ID: "ann"}, Attach: Attach{Session: "s", Device: "d"}}}})
 	at, ok := s.Deadline()
 	if !ok || !at.Equal(now.Add(cfg.Settle)) {
 		t.Fatalf("deadline %v, %v", at, ok)
@@ -57,7 +57,7 @@ func TestSettlingEndsWithoutAnAnswer(t *testing.T) {
 func TestUnmetEdgesAreWaitedFor(t *testing.T) {
 	cfg := DefaultConfig()
 	now := time.Unix(1000, 0)
-	here, there, k := Edge{Name: "e1", Incarnation: 1}, Edge{Name: "e2", Incarnation: 1}, Key{App: testApp, User: "ann"}
+	here, there, k := Edge{Name: "e1", Incarnation: 1}, Edge{Name: "e2", Incarnation: 1}, Key{App: testApp, ID: "ann"}
 	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7, Unmet: true})
 	s.Step(now, EdgeUp{Edge: here})
 	out := s.Step(now, Announce{Edge: here, ID: 1, Term: 7, SessionsDone: true, Done: true, Watched: []Watched{
@@ -88,7 +88,7 @@ func TestUnmetEdgesAreWaitedFor(t *testing.T) {
 func TestPresumedUserIsPendingForFew(t *testing.T) {
 	cfg := DefaultConfig()
 	now := time.Unix(1000, 0)
-	e, k := Edge{Name: "e", Incarnation: 1}, Key{App: testApp, User: "ann"}
+	e, k := Edge{Name: "e", Incarnation: 1}, Key{App: testApp, ID: "ann"}
 	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7})
 	s.Step(now, EdgeUp{Edge: e})
 	s.Step(now, Deliver{Key: k, In: Wake{}})

@@ -221,7 +221,7 @@ func (s *Shard) send(u *watchedUser, in Input, out *Effects) {
 }
 
 func (s *Shard) deliver(in Deliver, out *Effects) {
-	if !validID(in.Key.User) {
+	if !validID(in.Key.ID) {
 		return
 	}
 	slot, known := s.slots[in.Edge]
@@ -364,7 +364,7 @@ func (s *Shard) contactsKnown(u *watchedUser) {
 
 // maskOf decides what a watcher may see. While contacts are not known, it goes on to see what it did: was.
 func (s *Shard) maskOf(u *watchedUser, w Watcher, was Mask) Mask {
-	if w.User == u.key.User {
+	if w.User == u.key.ID {
 		return AllFields
 	}
 	a := s.audienceOf(u)

@@ -51,7 +51,7 @@ func TestIndexPages(t *testing.T) {
 			x.remove(u)
 			delete(users, name)
 		} else {
-			users[name] = &watchedUser{key: Key{User: name}, view: &View{State: Online}}
+			users[name] = &watchedUser{key: Key{ID: name}, view: &View{State: Online}}
 			x.insert(users[name])
 		}
 	}
@@ -120,7 +120,7 @@ func TestShardForgets(t *testing.T) {
 	}
 	w.watch("bob", "e1", "alice")
 	w.drain()
-	if seen := w.edges["e1"].hub["bob"]["alice"]; seen.view.LastSeen.IsZero() && w.gw.LastSeen(Key{App: testApp, User: "alice"}).IsZero() {
+	if seen := w.edges["e1"].hub["bob"]["alice"]; seen.view.LastSeen.IsZero() && w.gw.LastSeen(Key{App: testApp, ID: "alice"}).IsZero() {
 		t.Error("last seen is forgotten")
 	}
 	w.unwatch("bob", "e1", "alice")
@@ -154,10 +154,10 @@ func TestTyping(t *testing.T) {
 	w.connect(w.client("alice", "phone"), "e1")
 	types("bob")
 	types("dee") // does not watch
-	w.toShard(Deliver{Key: Key{App: testApp, User: "alice"}, In: SetAudience{Rules: []FieldRule{{Field: FieldTyping, Rule: Only, Users: []string{"cid"}}}}})
+	w.toShard(Deliver{Key: Key{App: testApp, ID: "alice"}, In: SetAudience{Rules: []FieldRule{{Field: FieldTyping, Rule: Only, Users: []string{"cid"}}}}})
 	types("bob")
 	types("cid")
-	w.toShard(Deliver{Key: Key{App: testApp, User: "alice"}, In: SetInvisible{On: true}})
+	w.toShard(Deliver{Key: Key{App: testApp, ID: "alice"}, In: SetInvisible{On: true}})
 	types("cid")
 	want := []string{"alice→bob@e1 text false", "alice→bob@e2 text false", "alice→cid@e2 text false"}
 	if !slices.Equal(got, want) {
@@ -178,7 +178,7 @@ func TestOneViewPerMask(t *testing.T) {
 	w.open()
 	w.start("e1")
 	w.start("e2")
-	w.toShard(Deliver{Key: Key{App: testApp, User: "alice"}, In: Import{Rows: []RelationRow{{"friend", RelationFrom}}}})
+	w.toShard(Deliver{Key: Key{App: testApp, ID: "alice"}, In: Import{Rows: []RelationRow{{"friend", RelationFrom}}}})
 	for i := range 50 {
 		w.watch(fmt.Sprint("w", i), "e1", "alice")
 		w.watch(fmt.Sprint("w", i), "e2", "alice")

@@ -34,8 +34,8 @@ type glimpses struct {
 func (w *world) checkSight(a *actor, p *Shown) {
 	by := map[string]Sight{}
 	for user := range w.actors {
-		if user != a.key.User {
-			by[user] = a.m.sight(a.key.User, user)
+		if user != a.key.ID {
+			by[user] = a.m.sight(a.key.ID, user)
 		}
 	}
 	g := &a.glimpses
@@ -59,7 +59,7 @@ func (w *world) checkSight(a *actor, p *Shown) {
 	for _, user := range slices.Sorted(maps.Keys(by)) {
 		if was, ok := g.by[user]; ok && g.sight != 0 && was != by[user] || g.sight == 0 && by[user] != all {
 			w.fail("%s is seen by %s in rooms as %b, which were told %x and %b",
-				a.key.User, user, by[user], g.sight, was)
+				a.key.ID, user, by[user], g.sight, was)
 		}
 	}
 }

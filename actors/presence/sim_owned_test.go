@@ -20,15 +20,15 @@ func (s *sim) own() {
 	case n < 33:
 		in := NotifyWhen{User: s.someoneBut(c.user), TTL: time.Duration(10+s.r.Intn(100)) * time.Second, End: s.r.Intn(4) == 0}
 		s.log("%s asks for %+v", c.user, in)
-		s.toShard(Deliver{Key: Key{App: testApp, User: c.user}, In: in})
+		s.toShard(Deliver{Key: Key{App: testApp, ID: c.user}, In: in})
 	case n < 36:
 		in := SetDevice{Device: simDevices[s.r.Intn(len(simDevices))], Provider: "fcm", Token: fmt.Sprint("t", s.r.Intn(3)), Forget: s.r.Intn(2) == 0}
 		s.log("%s: device %+v", c.user, in)
-		s.toShard(Deliver{Key: Key{App: testApp, User: c.user}, In: in})
+		s.toShard(Deliver{Key: Key{App: testApp, ID: c.user}, In: in})
 	case n < 37:
 		s.log("outbox of %s is purged", c.user)
 		s.serial++
-		s.toShard(Deliver{Key: Key{App: testApp, User: c.user}, In: Purge{s.serial<<8 | 2}})
+		s.toShard(Deliver{Key: Key{App: testApp, ID: c.user}, In: Purge{s.serial<<8 | 2}})
 	case n < 38:
 		s.erase(c.user)
 	default:
@@ -77,7 +77,7 @@ func (s *sim) someContact(c *client) {
 		in.Action = ContactAction(1 + s.r.Intn(2))
 	}
 	s.log("%s does %+v", c.user, in)
-	s.toShard(Deliver{Key: Key{App: testApp, User: c.user}, In: in})
+	s.toShard(Deliver{Key: Key{App: testApp, ID: c.user}, In: in})
 }
 
 // erase removes a user, whose clients forget, too.
@@ -88,7 +88,7 @@ func (s *sim) erase(user string) {
 			x.safe = s.now
 		}
 	}
-	s.toShard(Deliver{Key: Key{App: testApp, User: user}, In: Erase{}})
+	s.toShard(Deliver{Key: Key{App: testApp, ID: user}, In: Erase{}})
 }
 
 // sentTo is a publish that may be sent again.

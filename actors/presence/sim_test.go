@@ -238,7 +238,7 @@ func (s *sim) end9(c *client, kick bool) {
 			x.safe = s.now
 		}
 	}
-	s.toShard(Deliver{Key: Key{App: testApp, User: c.user}, In: in})
+	s.toShard(Deliver{Key: Key{App: testApp, ID: c.user}, In: in})
 }
 
 func (s *sim) look() {

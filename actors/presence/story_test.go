@@ -216,7 +216,7 @@ func (s *story) command(user, device, what string, rest []string) {
 
 // person steps: bob watches e2 alice.
 func (s *story) person(user, what string, rest []string) {
-	toUser := func(user string, in Input) { s.toShard(Deliver{Key: Key{App: testApp, User: user}, In: in}) }
+	toUser := func(user string, in Input) { s.toShard(Deliver{Key: Key{App: testApp, ID: user}, In: in}) }
 	field := func(name string) Mask { return 1 << slices.Index(fieldNames[:], name) }
 	switch what {
 	case "watches":
@@ -269,7 +269,7 @@ func (s *story) person(user, what string, rest []string) {
 			s.log("%s %s %s: %s → %s", tr.At.Sub(s.start), tr.What, tr.Cause, tr.From, tr.To)
 		}
 	case "seen":
-		s.log("%+v", s.gw.Verdicts(Key{App: testApp, User: user}, Watcher{User: rest[0]}))
+		s.log("%+v", s.gw.Verdicts(Key{App: testApp, ID: user}, Watcher{User: rest[0]}))
 	default:
 		s.command(user, "", what, rest)
 	}

@@ -112,7 +112,7 @@ func (w *world) open() {
 		}
 		w.mark(user)
 		if online {
-			o.Online = append(o.Online, Key{App: testApp, User: user})
+			o.Online = append(o.Online, Key{App: testApp, ID: user})
 		}
 	}
 	if w.bug.open != nil {
@@ -154,7 +154,7 @@ func (w *world) toShard(in ShardInput) {
 	}
 	w.learn(in)
 	if p, ok := in.(StepReport); ok && p.Publish != nil {
-		w.told[p.Key.User] = p.Publish
+		w.told[p.Key.ID] = p.Publish
 	}
 	out := w.gw.Step(w.now, in)
 	for _, m := range out.Edges {
@@ -176,11 +176,11 @@ func (w *world) toShard(in ShardInput) {
 		a.inbox = append(a.inbox, m.In)
 	}
 	for _, k := range out.Stop {
-		if a := w.actors[k.User]; a != nil {
+		if a := w.actors[k.ID]; a != nil {
 			if len(a.inbox) > 0 {
-				w.fail("%s stopped with %d inputs on their way", k.User, len(a.inbox))
+				w.fail("%s stopped with %d inputs on their way", k.ID, len(a.inbox))
 			}
-			delete(w.actors, k.User)
+			delete(w.actors, k.ID)
 		}
 	}
 	if w.checked {
@@ -189,13 +189,13 @@ func (w *world) toShard(in ShardInput) {
 }
 
 func (w *world) actor(k Key) *actor {
-	a := w.actors[k.User]
+	a := w.actors[k.ID]
 	if a == nil {
 		seen := w.gw.LastSeen(k)
 		a = &actor{key: k, u: NewUser(w.cfg, seen), m: newModel(w.cfg, seen)}
-		a.u.Restore(w.stored(k.User)...)
-		a.m.restore(w.stored(k.User))
-		w.actors[k.User] = a
+		a.u.Restore(w.stored(k.ID)...)
+		a.m.restore(w.stored(k.ID))
+		w.actors[k.ID] = a
 	}
 	return a
 }
@@ -225,20 +225,20 @@ func (w *world) user(a *actor, in Input) {
 		w.bug.output(w, a, given, &out)
 	}
 	if _, ok := given.(Erase); ok {
-		w.marked[a.key.User] = false
+		w.marked[a.key.ID] = false
 	}
 	if w.checked {
 		w.checkUser(a, given, &out)
 	} else {
-		a.m.step(a.key.User, w.now, given)
+		a.m.step(a.key.ID, w.now, given)
 	}
-	w.keep(a.key.User, out.Records)
+	w.keep(a.key.ID, out.Records)
 	if w.checked {
 		w.checkRestore(a)
 	}
 	w.outcome(a, given, &out)
 	for _, c := range out.Closes {
-		w.log("order %s conn %d of %s closed: %d %s", c.Conn.Edge, c.Conn.ID, a.key.User, c.Code, c.Reason)
+		w.log("order %s conn %d of %s closed: %d %s", c.Conn.Edge, c.Conn.ID, a.key.ID, c.Code, c.Reason)
 		if e := w.edges[c.Conn.Edge]; e != nil && e.id() == c.Conn.Holder() && e.conns[c.Conn.ID] != nil {
 			e.conns[c.Conn.ID].doomed = true
 		}
@@ -251,13 +251,13 @@ func (w *world) user(a *actor, in Input) {
 		w.toEdge(c.Conn.Holder(), claimed{c})
 	}
 	if code := out.Reply.Code; code != OK {
-		w.log("%s: refused %T: code %d %s", a.key.User, given, code, out.Reply.Message)
+		w.log("%s: refused %T: code %d %s", a.key.ID, given, code, out.Reply.Message)
 	}
 	if _, tick := given.(Tick); !tick || out.Publish != nil {
 		a.outbox = append(a.outbox, StepReport{a.key, a.u.Seen(), out.Publish})
 	}
-	if w.bug.hasty && a.u.Idle() && w.actors[a.key.User] == a {
-		delete(w.actors, a.key.User)
+	if w.bug.hasty && a.u.Idle() && w.actors[a.key.ID] == a {
+		delete(w.actors, a.key.ID)
 	}
 	if a.u.Idle() {
 		a.outbox = append(a.outbox, Passivate{a.key, a.u.Seen()})

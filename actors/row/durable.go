@@ -13,8 +13,8 @@ import (
 // durablePrefix returns the prefix of a durable actor's rows. The actor defines the letters of its rows. Rows with an
 // uppercase letter are keyed and ordered by offset, and all others by ID.
 func durablePrefix(a core.Actor) []byte {
-	b := make([]byte, 0, 8+len(a.Kind)+len(a.App)+len(a.User)+16)
-	return codec.AppendID(codec.AppendID(codec.AppendID(append(b, kindDurable), a.Kind), a.App), a.User)
+	b := make([]byte, 0, 8+len(a.Kind)+len(a.App)+len(a.ID)+16)
+	return codec.AppendID(codec.AppendID(codec.AppendID(append(b, kindDurable), a.Kind), a.App), a.ID)
 }
 
 // DurableKey returns the key of a durable actor's row. A row with a client ID is stored with the other client IDs of

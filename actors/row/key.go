@@ -45,8 +45,8 @@ func withPrefix(prefix []byte) Range {
 }
 
 func userKey(kind byte, k core.Key) []byte {
-	b := make([]byte, 0, 4+len(k.App)+len(k.User)+16)
-	return codec.AppendID(codec.AppendID(append(b, kind), k.App), k.User)
+	b := make([]byte, 0, 4+len(k.App)+len(k.ID)+16)
+	return codec.AppendID(codec.AppendID(append(b, kind), k.App), k.ID)
 }
 
 // UserRow returns the key of a user's row with a letter, or the prefix of such rows.
@@ -91,7 +91,7 @@ func actorOf(b []byte, a core.Actor) []byte {
 	if a.Kind != "" {
 		b = codec.AppendID(append(b, ofKind), a.Kind)
 	}
-	return codec.AppendID(codec.AppendID(b, a.App), a.User)
+	return codec.AppendID(codec.AppendID(b, a.App), a.ID)
 }
 
 // DedupeKey returns the key of the row that records what a sender's client ID was used for.
@@ -207,7 +207,7 @@ func NamesTold() Write { return Put(NamesToldKey(), codec.Empty()) }
 func Users(app, after string) Range {
 	r := withPrefix(codec.AppendID([]byte{kindUser}, app))
 	if after != "" {
-		r.From = User(core.Key{App: app, User: after}).To
+		r.From = User(core.Key{App: app, ID: after}).To
 	}
 	return r
 }

@@ -35,7 +35,7 @@ func Locate(key []byte) (at Location, ok bool) {
 	case kindDurable:
 		at.Owner.Kind = p.ID()
 		at.Owner.App = p.ID()
-		at.Owner.User = p.ID()
+		at.Owner.ID = p.ID()
 		if at.Prefix = p.Byte(); numbered(at.Prefix) {
 			at.Offset = p.Number()
 		} else {

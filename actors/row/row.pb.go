@@ -705,7 +705,7 @@ type Transfer struct {
 	//	*Transfer_NotifyWhen
 	//	*Transfer_Publish
 	//	*Transfer_Erased
-	//	*Transfer_Told
+	//	*Transfer_ActorMessage
 	What          isTransfer_What `protobuf_oneof:"what"`
 	Serial        uint64          `protobuf:"varint,10,opt,name=serial,proto3" json:"serial,omitempty"`                    // of the stanza
 	FromKind      string          `protobuf:"bytes,11,opt,name=from_kind,json=fromKind,proto3" json:"from_kind,omitempty"` // none: a user
@@ -825,10 +825,10 @@ func (x *Transfer) GetErased() bool {
 	return false
 }
 
-func (x *Transfer) GetTold() []byte {
+func (x *Transfer) GetActorMessage() []byte {
 	if x != nil {
-		if x, ok := x.What.(*Transfer_Told); ok {
-			return x.Told
+		if x, ok := x.What.(*Transfer_ActorMessage); ok {
+			return x.ActorMessage
 		}
 	}
 	return nil
@@ -886,8 +886,8 @@ type Transfer_Erased struct {
 	Erased bool `protobuf:"varint,9,opt,name=erased,proto3,oneof"`
 }
 
-type Transfer_Told struct {
-	Told []byte `protobuf:"bytes,13,opt,name=told,proto3,oneof"`
+type Transfer_ActorMessage struct {
+	ActorMessage []byte `protobuf:"bytes,13,opt,name=actor_message,json=actorMessage,proto3,oneof"`
 }
 
 func (*Transfer_Stanza) isTransfer_What() {}
@@ -900,7 +900,7 @@ func (*Transfer_Publish) isTransfer_What() {}
 
 func (*Transfer_Erased) isTransfer_What() {}
 
-func (*Transfer_Told) isTransfer_What() {}
+func (*Transfer_ActorMessage) isTransfer_What() {}
 
 type Event struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1291,7 +1291,7 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x10\n" +
 	"\x03ttl\x18\x02 \x01(\x03R\x03ttl\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12\x16\n" +
-	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\x9d\x03\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\xae\x03\n" +
 	"\bTransfer\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -1303,8 +1303,8 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\vnotify_when\x18\a \x01(\v2\x16.muster.row.NotifyWhenH\x00R\n" +
 	"notifyWhen\x12/\n" +
 	"\apublish\x18\b \x01(\v2\x13.muster.row.PublishH\x00R\apublish\x12\x18\n" +
-	"\x06erased\x18\t \x01(\bH\x00R\x06erased\x12\x14\n" +
-	"\x04told\x18\r \x01(\fH\x00R\x04told\x12\x16\n" +
+	"\x06erased\x18\t \x01(\bH\x00R\x06erased\x12%\n" +
+	"\ractor_message\x18\r \x01(\fH\x00R\factorMessage\x12\x16\n" +
 	"\x06serial\x18\n" +
 	" \x01(\x04R\x06serial\x12\x1b\n" +
 	"\tfrom_kind\x18\v \x01(\tR\bfromKind\x12\x17\n" +
@@ -1382,7 +1382,7 @@ func file_actors_row_row_proto_init() {
 		(*Transfer_NotifyWhen)(nil),
 		(*Transfer_Publish)(nil),
 		(*Transfer_Erased)(nil),
-		(*Transfer_Told)(nil),
+		(*Transfer_ActorMessage)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

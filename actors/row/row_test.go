@@ -8,9 +8,9 @@ import (
 )
 
 var (
-	ann  = core.Key{App: "acme", User: "ann"}
+	ann  = core.Key{App: "acme", ID: "ann"}
 	anns = core.Actor{Key: ann}
-	hall = core.Actor{Kind: "room", Key: core.Key{App: "acme", User: "hall"}}
+	hall = core.Actor{Kind: "room", Key: core.Key{App: "acme", ID: "hall"}}
 )
 
 func id(ms int64, tail byte) (id [16]byte) {

@@ -13,7 +13,7 @@ func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}
 // among the cursors, where earlier releases ignore it. No service has "#" in its name.
 func PushWaitingKey(service string) []byte { return PushCursorKey(service + "#waiting") }
 
-// EncodePushWaiting returns the value of that row. Package edge/pushqueue defines its content.
+// EncodePushWaiting returns the value of that row. Package node/push/queue defines its content.
 func EncodePushWaiting(content []byte) []byte { return append([]byte{codec.Base}, content...) }
 
 // DecodePushWaiting returns the content of that row.

@@ -6,7 +6,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/node/codel"
+	"muster/internal/codel"
 )
 
 // arrival is a request that may be rejected for having waited too long; see link.Up.TimeoutMs. Everything else in the

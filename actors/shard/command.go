@@ -17,9 +17,9 @@ import (
 
 // routeCommand admits a command for a durable actor and gives it to that actor.
 func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
-	key := core.Key{App: act.App, User: act.Room}
+	key := core.Key{App: act.App, ID: act.Room}
 	if act.List {
-		key.User = act.User
+		key.ID = act.User
 	}
 	step := &DurableStep{Cause: m}
 	valid := decodeCommand(act, &step.In)
@@ -27,7 +27,7 @@ func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
 	if !valid || k == nil || !s.Holds(key, k.placement) {
 		s.Stats.Malformed.Add(1)
 		s.Reject(m, link.Code_BAD_REQUEST, "no such command or room in this shard")
-	} else if s.Forgotten(core.Key{App: act.App, User: act.User}, step.In.ClientID) {
+	} else if s.Forgotten(core.Key{App: act.App, ID: act.User}, step.In.ClientID) {
 		s.Reject(m, link.Code(core.IDExpired), IDForgotten)
 	} else if code, why := k.admit(key, &step.In); code != link.Code_OK {
 		s.Reject(m, code, why)
@@ -129,7 +129,7 @@ func commandReply(act *link.Act, r *kernel.Reply, work int) *link.Down {
 	if act.GetCall() == 0 {
 		return nil
 	}
-	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{
+	return &link.Down{Body: &link.Down_Result{Result: &link.Result{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
 		Refused: r.Refused, Data: r.Data, Reply: r.Body, Work: uint32(work),
 	}}}

@@ -115,8 +115,8 @@ func unknownOutcome(d *link.Down) *link.Down {
 			Call: a.Call, App: a.App, User: a.User, Conn: a.Conn,
 			Code: link.Code_UNKNOWN_OUTCOME, Message: outcomeUnknown}}}
 	}
-	if a := d.GetActed(); a != nil {
-		return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{
+	if a := d.GetResult(); a != nil {
+		return &link.Down{Body: &link.Down_Result{Result: &link.Result{
 			Call: a.Call, Conn: a.Conn, Code: link.Code_UNKNOWN_OUTCOME, Message: outcomeUnknown}}}
 	}
 	return nil

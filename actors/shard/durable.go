@@ -39,7 +39,7 @@ type DurableSpec struct {
 	Propose func(step *DurableStep, p *Proposal, now time.Time)
 	// Finish runs once a step is proposed, and may amend its reply. The function that it returns, if any, runs after
 	// the commit and before the reply is sent.
-	Finish func(step *DurableStep, reply *link.Acted) (publish func())
+	Finish func(step *DurableStep, reply *link.Result) (publish func())
 }
 
 // DurableKind runs the durable actors of one kind in a shard.
@@ -116,7 +116,7 @@ func (k *DurableKind) Rows(key core.Key) core.Rows { return k.shard.Storage.Rows
 
 // Restore reads an actor from its rows without activating it.
 func (k *DurableKind) Restore(key core.Key) kernel.Actor {
-	return k.spec.Restore(key.User, k.Rows(key), k.shard.generation)
+	return k.spec.Restore(key.ID, k.Rows(key), k.shard.generation)
 }
 
 // Active returns an actor if it is in memory, and otherwise nil. The caller must not step it.
@@ -179,21 +179,21 @@ func (k *DurableKind) FireTimer(key core.Key, now time.Time) {
 
 func (k *DurableKind) decodeTransfer(m *link.Up, _ uint64) func(time.Time) {
 	t := m.GetTransfer()
-	body := k.spec.DecodeMessage(t.GetTold())
-	if _, isMessage := t.What.(*link.Transfer_Told); body == nil || !isMessage && t.What != nil {
+	body := k.spec.DecodeMessage(t.GetActorMessage())
+	if _, isMessage := t.What.(*link.Transfer_ActorMessage); body == nil || !isMessage && t.What != nil {
 		return nil
 	}
 	return func(now time.Time) {
 		step := &DurableStep{Cause: m, In: kernel.Input{From: t.From, Message: body}}
-		k.Deliver(core.Key{App: t.App, User: t.User}, step, now)
+		k.Deliver(core.Key{App: t.App, ID: t.User}, step, now)
 	}
 }
 
 func (k *DurableKind) deliverRejection(t *Transfer, now time.Time) {
-	rejected := &kernel.Message{To: t.To, Body: k.spec.DecodeMessage(t.Content.GetTold())}
+	rejected := &kernel.Message{To: t.To, Body: k.spec.DecodeMessage(t.Content.GetActorMessage())}
 	if k.Deliver(t.From.Key, &DurableStep{In: kernel.Input{Rejected: rejected}}, now); t.Held != nil {
-		r := t.Held.Reply.GetActed()
-		r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.To.User)
+		r := t.Held.Reply.GetResult()
+		r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.To.ID)
 		r.Message = k.spec.Limit + " for " + strings.Join(r.Refused, ", ") + "; the rest was applied"
 	}
 }
@@ -232,9 +232,9 @@ func (step *DurableStep) RunFirst(in kernel.Input, now time.Time) {
 }
 
 // Pushes returns Out.Publishes as messages for edge nodes.
-func (step *DurableStep) Pushes() []*link.RoomSaid {
-	return MapList(step.Out.Publishes, func(m *link.RoomSaid, p *kernel.Publish) {
-		if m.App, m.Push, m.Withheld = step.Key.App, p.Push, p.FetchRequired; len(p.Users) > 0 {
+func (step *DurableStep) Pushes() []*link.RoomEntries {
+	return MapList(step.Out.Publishes, func(m *link.RoomEntries, p *kernel.Publish) {
+		if m.App, m.Push, m.FetchRequired = step.Key.App, p.Push, p.FetchRequired; len(p.Users) > 0 {
 			m.User, m.Users = p.Users[0], p.Users[1:]
 		}
 	})
@@ -270,7 +270,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 		r.Reply = commandReply(step.Cause.GetAct(), &out.Reply, work)
 	}
 	if k.spec.Finish != nil {
-		r.publish = k.spec.Finish(step, r.Reply.GetActed())
+		r.publish = k.spec.Finish(step, r.Reply.GetResult())
 	}
 	if r.respond = step.Respond; out.Awaits() {
 		p.HoldReply(&r.Result, step.Cause, false, now)
@@ -317,10 +317,10 @@ func (d *durable) buildProposal(step *DurableStep, rejection []row.Write, now ti
 	if spec.Propose != nil {
 		spec.Propose(step, p, now)
 	}
-	if len(out.Events) > 0 && spec.Events != nil && spec.Events(name.User) {
+	if len(out.Events) > 0 && spec.Events != nil && spec.Events(name.ID) {
 		for _, e := range out.Events {
 			data, _ := json.Marshal(e.Data)
-			p.AddEvent(core.Key{App: name.App, User: e.User}, e.Type, now, string(data))
+			p.AddEvent(core.Key{App: name.App, ID: e.User}, e.Type, now, string(data))
 		}
 	}
 	return p

@@ -30,7 +30,7 @@ func (s *Shard) Announcing() bool { return len(s.edges.announcing) > 0 }
 
 // RequestAnnouncement asks an edge node to announce one user again, or the whole shard if user is zero.
 func (s *Shard) RequestAnnouncement(e core.Edge, user core.Key) {
-	s.Send(e, &link.Down{Body: &link.Down_Again{Again: &link.AnnounceAgain{App: user.App, User: user.User}}})
+	s.Send(e, &link.Down{Body: &link.Down_Again{Again: &link.AnnounceAgain{App: user.App, User: user.ID}}})
 }
 
 func (t *edgeTable) apply(m edgeEvent, now time.Time) {

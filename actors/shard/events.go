@@ -290,7 +290,7 @@ func (l *eventLog) answerLongPolls(now time.Time, all bool) {
 	})
 }
 
-func (l *eventLog) queryDeadLetters(q *Query, p *link.LettersPage) {
+func (l *eventLog) queryDeadLetters(q *Query, p *link.DeadLettersPage) {
 	s := l.shard
 	letters, err := s.node.readExpanded(s.ID, row.DeadLettersFrom(p.GetAfter()+1), int(p.GetLimit()))
 	if err != nil {

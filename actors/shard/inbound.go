@@ -23,7 +23,7 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 	if k.DecodeTransfer != nil {
 		deliver = k.DecodeTransfer(m, generation)
 	}
-	if deliver == nil || !s.Holds(core.Key{App: t.GetApp(), User: t.GetUser()}, k.Placement) ||
+	if deliver == nil || !s.Holds(core.Key{App: t.GetApp(), ID: t.GetUser()}, k.Placement) ||
 		t.Source >= link.Shards {
 		s.Stats.Malformed.Add(1)
 		s.Route(Outcome(t, link.Code_BAD_REQUEST))

@@ -19,6 +19,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/actors/tracing"
+	"muster/internal/release"
 )
 
 // Config configures a Node. Callbacks must not block, and may be nil unless they are marked as required.
@@ -34,6 +35,8 @@ type Config struct {
 	Behind func() bool
 	// LowOnSpace reports whether a shard may take only writes that free space or remove access.
 	LowOnSpace func(shard uint32) bool
+	// Level returns the cluster level. It only rises, and can do so at any time. Default: release.Current.
+	Level func() release.Level
 	// Records returns the version in which rows are written. Default: row.Version. An upgrade uses the one before.
 	Records func() uint8
 	// OnCommit receives the commit latency of each command, in whole milliseconds.
@@ -77,6 +80,9 @@ func (c *Config) setDefaults() {
 	}
 	if c.LowOnSpace == nil {
 		c.LowOnSpace = func(uint32) bool { return false }
+	}
+	if c.Level == nil {
+		c.Level = func() release.Level { return release.Current }
 	}
 	if c.Records == nil {
 		c.Records = func() uint8 { return row.Version }

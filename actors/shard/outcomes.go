@@ -196,7 +196,7 @@ func (r *Request) fingerprint() uint64 {
 	case *link.Act:
 		content = &link.Act{What: m.GetWhat()}
 	}
-	key := fmt.Appendf(nil, "%q %q %q %q %x ", r.To.Kind, r.To.App, r.To.User, r.Caller, r.ID)
+	key := fmt.Appendf(nil, "%q %q %q %q %x ", r.To.Kind, r.To.App, r.To.ID, r.Caller, r.ID)
 	key, _ = proto.MarshalOptions{Deterministic: true}.MarshalAppend(key, content) // its strings are UTF-8
 	return Digest(string(key))
 }

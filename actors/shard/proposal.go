@@ -57,7 +57,7 @@ func (p *Proposal) AddEvent(about core.Key, kind string, at time.Time, data stri
 	st.counters.Events++
 	p.lastEvent, p.counted = st.counters.Events, true
 	p.Writes = append(p.Writes, row.Put(row.EventKey(p.lastEvent), row.EncodeEvent(&row.Event{
-		App: about.App, User: about.User, Type: kind, At: core.Millis(at), Json: data,
+		App: about.App, User: about.ID, Type: kind, At: core.Millis(at), Json: data,
 		Generation: st.shard.generation})))
 }
 
@@ -66,7 +66,7 @@ func (p *Proposal) AddTransfer(from, to core.Actor, content *row.Transfer, now t
 	st := p.storage
 	st.counters.Transfers++
 	content.App, content.At, content.Generation = to.App, core.Millis(now), st.shard.generation
-	content.FromKind, content.From, content.ToKind, content.To = from.Kind, from.User, to.Kind, to.User
+	content.FromKind, content.From, content.ToKind, content.To = from.Kind, from.ID, to.Kind, to.ID
 	t := st.shard.transfers.newTransfer(st.counters.Transfers, content)
 	p.Writes = append(p.Writes, row.Put(row.TransferKey(t.seq), row.EncodeTransfer(content)))
 	p.transfers, p.counted = append(p.transfers, t), true
@@ -75,7 +75,7 @@ func (p *Proposal) AddTransfer(from, to core.Actor, content *row.Transfer, now t
 // AddMessage adds a transfer that carries a message of package kernel.
 func (p *Proposal) AddMessage(from, to core.Actor, body proto.Message, now time.Time) {
 	encoded, _ := proto.Marshal(body) // its strings were validated as UTF-8
-	p.AddTransfer(from, to, &row.Transfer{What: &row.Transfer_Told{Told: encoded}}, now)
+	p.AddTransfer(from, to, &row.Transfer{What: &row.Transfer_ActorMessage{ActorMessage: encoded}}, now)
 }
 
 // AddDeferred adds writes that were waiting for the next flush.

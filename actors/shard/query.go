@@ -21,7 +21,7 @@ type Query struct {
 }
 
 // Key returns the key of a user or a room in the query's application.
-func (q *Query) Key(id string) core.Key { return core.Key{App: q.Ask.GetApp(), User: id} }
+func (q *Query) Key(id string) core.Key { return core.Key{App: q.Ask.GetApp(), ID: id} }
 
 // SetCode sets the answer's result.
 func (q *Query) SetCode(code link.Code, why string) { q.Answer.Code, q.Answer.Message = code, why }
@@ -70,8 +70,8 @@ func (s *Shard) answerQuery(q *Query, now time.Time) {
 	switch w := q.Ask.GetWhat().(type) {
 	case *link.Ask_Events:
 		s.events.queryEvents(q, now)
-	case *link.Ask_Letters:
-		s.events.queryDeadLetters(q, w.Letters)
+	case *link.Ask_DeadLetters:
+		s.events.queryDeadLetters(q, w.DeadLetters)
 	case *link.Ask_Relay:
 		s.relay(q, w.Relay)
 	default:

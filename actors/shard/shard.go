@@ -10,7 +10,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
-	"muster/node/codel"
+	"muster/internal/codel"
 )
 
 // Shard is the actor of one shard, and the interface through which features use it.
@@ -112,8 +112,8 @@ const maxID = 128 // bytes of an app, user or room ID
 
 // Holds reports whether a key is valid and belongs to this shard. placement is link.KindUser or link.KindRoom.
 func (s *Shard) Holds(k core.Key, placement string) bool {
-	fits := len(k.User) <= maxID || placement == link.KindRoom && link.IsChannel(k.User)
-	return k.App != "" && k.User != "" && len(k.App) <= maxID && fits && link.ShardOf(k.App, placement, k.User) == s.ID
+	fits := len(k.ID) <= maxID || placement == link.KindRoom && link.IsChannel(k.ID)
+	return k.App != "" && k.ID != "" && len(k.App) <= maxID && fits && link.ShardOf(k.App, placement, k.ID) == s.ID
 }
 
 // Send sends a message to an edge node. Without a link it is dropped, and the next announcement makes up for it.

@@ -96,7 +96,7 @@ func TestIdleShardExpiresRowsOnTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := startIdleProbe(t)
 		for _, after := range []time.Duration{20 * time.Second, 90 * time.Second} {
-			due, of := time.Now().Add(after), core.Actor{Kind: "probe", Key: core.Key{App: "a", User: "u"}}
+			due, of := time.Now().Add(after), core.Actor{Kind: "probe", Key: core.Key{App: "a", ID: "u"}}
 			p.node.Do(0, func(s *Shard, _ time.Time) { s.Storage.Defer(row.Expiry(due.UnixMilli(), of)) }, nil)
 			if late := (<-p.expired).Sub(due); late < 0 || late > flushEvery*turn {
 				t.Errorf("a row that was due after %v expired %v late", after, late)

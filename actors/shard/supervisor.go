@@ -52,7 +52,7 @@ func (v *supervisor) HandleFailure(_ *actor.ActorSystem, parent actor.Supervisor
 	of, now := c.of.Name(), s.Now()
 	if c.stack != nil {
 		s.Stats.Panics.Add(1)
-		log.Error("actor panicked", "shard", s.ID, "app", of.App, "id", of.User, "room", of.Kind == link.KindRoom,
+		log.Error("actor panicked", "shard", s.ID, "app", of.App, "id", of.ID, "room", of.Kind == link.KindRoom,
 			"panic", c.why, "stack", string(c.stack))
 	}
 	if !c.of.Active() {
@@ -61,7 +61,7 @@ func (v *supervisor) HandleFailure(_ *actor.ActorSystem, parent actor.Supervisor
 	if c.of.remove(); !c.rejected {
 		f := v.failuresOf(of)
 		if f.at = append(Within(f.at, failureWindow, now), now); len(f.at) >= maxFailures {
-			log.Error("actor suspended", "shard", s.ID, "app", of.App, "id", of.User, "until", s.Park(of, now))
+			log.Error("actor suspended", "shard", s.ID, "app", of.App, "id", of.ID, "until", s.Park(of, now))
 		}
 	}
 	v.reportLost(of, now)

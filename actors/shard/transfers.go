@@ -71,7 +71,7 @@ func Digest(s string) uint64 { return xxhash.Sum64String(s) }
 
 func (t *Transfer) line() line {
 	if t.fanOut {
-		return line{from: t.From, lane: uint64(t.target)*lanes + Digest(t.To.User)%lanes}
+		return line{from: t.From, lane: uint64(t.target)*lanes + Digest(t.To.ID)%lanes}
 	}
 	return line{from: t.From, to: t.To}
 }
@@ -124,8 +124,8 @@ func (ts *transfers) abandon(s *Shard) {
 func (ts *transfers) newTransfer(seq uint64, m *row.Transfer) *Transfer {
 	from, to := ts.shard.kindNamed(m.FromKind), ts.shard.kindNamed(m.ToKind)
 	return &Transfer{
-		From: core.Actor{Kind: m.FromKind, Key: core.Key{App: m.App, User: m.From}},
-		To:   core.Actor{Kind: m.ToKind, Key: core.Key{App: m.App, User: m.To}}, Content: m,
+		From: core.Actor{Kind: m.FromKind, Key: core.Key{App: m.App, ID: m.From}},
+		To:   core.Actor{Kind: m.ToKind, Key: core.Key{App: m.App, ID: m.To}}, Content: m,
 		seq: seq, target: link.ShardOf(m.App, to.Placement, m.To), urgent: from.Urgent || to.Urgent,
 		fanOut: from.FanOut,
 	}
@@ -165,12 +165,12 @@ func (ts *transfers) send(t *Transfer, now time.Time) {
 	t.next = now.Add(t.wait)
 	floor := ts.lowestOpen()
 	m := &link.Transfer{
-		Source: s.ID, Generation: s.generation, Seq: t.seq, App: t.To.App, User: t.To.User, Kind: t.To.Kind,
-		From: t.From.User, FromKind: t.From.Kind, At: t.Content.At, Floor: floor,
+		Source: s.ID, Generation: s.generation, Seq: t.seq, App: t.To.App, User: t.To.ID, Kind: t.To.Kind,
+		From: t.From.ID, FromKind: t.From.Kind, At: t.Content.At, Floor: floor,
 		OriginGeneration: ts.earlierGeneration(t), FloorGeneration: ts.earlierGeneration(ts.open[floor]),
 	}
-	if message, ok := t.Content.What.(*row.Transfer_Told); ok {
-		m.What = &link.Transfer_Told{Told: message.Told}
+	if message, ok := t.Content.What.(*row.Transfer_ActorMessage); ok {
+		m.What = &link.Transfer_ActorMessage{ActorMessage: message.ActorMessage}
 	} else {
 		s.kindNamed(t.To.Kind).EncodeTransfer(t.Content, m)
 	}

@@ -48,7 +48,7 @@ type Config struct {
 	Rows      Rows
 	Sizes     Sizes // nil: the progress of snapshots is not reported
 	Net       Net
-	Told      func(Cluster, []Node) // the node table, each time it comes, every second; must not block
+	OnNodes   func(Cluster, []Node) // the node table, each time it comes, every second; must not block
 	Logger    *slog.Logger          // default: discards
 	Now       func() time.Time      // default: time.Now
 	Every     time.Duration         // between rounds; default 1 s. A tenth of it while something moves
@@ -89,8 +89,8 @@ func NewAgent(cfg Config) *Agent {
 	if cfg.Every == 0 {
 		cfg.Every = time.Second
 	}
-	if cfg.Told == nil {
-		cfg.Told = func(Cluster, []Node) {}
+	if cfg.OnNodes == nil {
+		cfg.OnNodes = func(Cluster, []Node) {}
 	}
 	if cfg.Peers == nil {
 		cfg.Peers = func() []uint64 { return nil }

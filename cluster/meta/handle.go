@@ -141,7 +141,7 @@ func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (
 	}
 	a.table = t
 	a.mu.Unlock()
-	a.cfg.Told(t.Cluster, slices.Clone(t.Nodes))
+	a.cfg.OnNodes(t.Cluster, slices.Clone(t.Nodes))
 	all, err := engine.Statuses()
 	if err != nil {
 		return nil, err

@@ -4,7 +4,7 @@ import (
 	"net"
 	"sync/atomic"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // Sent counts the bytes written to the port's connections, TLS included.

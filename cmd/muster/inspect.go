@@ -113,7 +113,7 @@ func inspect(store *persistence.Store, app, user string) (*inspection, error) {
 	}
 	slices.SortFunc(in.Rows, func(a, b rowCount) int { return strings.Compare(a.Kind, b.Kind) })
 	if user != "" {
-		in.User, err = inspectUser(store, in.Groups, presence.Key{App: app, User: user})
+		in.User, err = inspectUser(store, in.Groups, presence.Key{App: app, ID: user})
 	}
 	return in, err
 }

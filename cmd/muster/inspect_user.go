@@ -32,7 +32,7 @@ type userRow struct {
 }
 
 func inspectUser(store *persistence.Store, groups []groupState, user presence.Key) (*userRows, error) {
-	u := &userRows{App: user.App, User: user.User, Shard: link.ShardOf(user.App, link.KindUser, user.User)}
+	u := &userRows{App: user.App, User: user.ID, Shard: link.ShardOf(user.App, link.KindUser, user.ID)}
 	for _, g := range groups {
 		if g.Group == 0 {
 			continue
@@ -41,7 +41,7 @@ func inspectUser(store *persistence.Store, groups []groupState, user presence.Ke
 		err := store.Scan(g.Group-1, nil, nil, func(key, value []byte) bool {
 			if r := inventory.Identify(key, value); r.Kind != nil && slices.Contains(r.Users(), user) {
 				u.Rows = append(u.Rows, userRow{
-					Kind: r.Kind.Name, Shard: g.Group - 1, Owner: r.Owner.User, Bytes: len(key) + len(value),
+					Kind: r.Kind.Name, Shard: g.Group - 1, Owner: r.Owner.ID, Bytes: len(key) + len(value),
 					Erasure: r.Kind.Erasure.String(), Export: r.Exported(user), Text: r.Text(g.Generation),
 				})
 			}

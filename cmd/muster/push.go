@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/actors/link"
-	"muster/edge/pushqueue"
+	"muster/node/push/queue"
 )
 
 func pushCommand() *cobra.Command {
@@ -62,7 +62,7 @@ func printDeliveries(w io.Writer, user string, deliveries []link.PushDelivery) e
 		if _, err := fmt.Fprintf(w, "%s (%s): %s: %s\n", d.Device, d.Provider, d.Outcome, d.Answer); err != nil {
 			return fault(err)
 		}
-		if d.Outcome != string(pushqueue.Sent) {
+		if d.Outcome != string(queue.Sent) {
 			failed++
 		}
 	}

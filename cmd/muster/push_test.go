@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"muster/edge/nativepush/providertest"
 	"muster/node"
+	"muster/node/push/native/providertest"
 )
 
 func TestPushTestCommand(t *testing.T) {

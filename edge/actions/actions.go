@@ -205,7 +205,7 @@ func (l *Log) Read(ctx context.Context, app string, before uint64, limit uint32)
 func (l *Log) tell(ctx context.Context, app string, c *wire.Command) (*wire.Reply, *request.Fault) {
 	line := request.Of(c)
 	down, err := l.cfg.Call(ctx, line.Messages(request.Caller{App: app, Backend: true}, c)[0])
-	switch acted := down.GetActed(); {
+	switch acted := down.GetResult(); {
 	case err != nil || acted == nil:
 		return nil, &request.Fault{Code: wire.CodeNotReady, Message: "the shard did not respond", Retry: retryAfter}
 	case acted.Code != link.Code_OK:

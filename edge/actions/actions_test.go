@@ -61,7 +61,7 @@ func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 		return nil, errors.New("no answer")
 	}
 	reply := out.Reply.Body
-	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Code: link.Code(out.Reply.Code), Reply: reply}}}, nil
+	return &link.Down{Body: &link.Down_Result{Result: &link.Result{Code: link.Code(out.Reply.Code), Reply: reply}}}, nil
 }
 
 func (r *rig) record(app, target string) { r.Record(r.t.Context(), app, Action{Target: target}) }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/node/codel"
+	"muster/internal/codel"
 )
 
 // MaxPatience is how long the command of an otherwise idle user, or of the backend, may wait in overload.

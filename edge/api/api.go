@@ -288,13 +288,13 @@ func (a *API) act(ctx context.Context, act *link.Act) error {
 }
 
 // acted is act with what the shard says.
-func (a *API) acted(ctx context.Context, act *link.Act) (*link.Acted, error) {
+func (a *API) acted(ctx context.Context, act *link.Act) (*link.Result, error) {
 	act.App = appOf(ctx)
 	down, err := a.call(ctx, &link.Up{Shard: userShard(ctx, act.User), Body: &link.Up_Act{Act: act}})
 	if err != nil {
 		return nil, err
 	}
-	if acted := down.GetActed(); acted != nil {
+	if acted := down.GetResult(); acted != nil {
 		return acted, nil
 	}
 	return nil, wrongAnswer()

@@ -104,7 +104,7 @@ func TestStories(t *testing.T) {
 					t.Fatal(err)
 				}
 				core.index = nil
-				core.users[presence.Key{App: d.CmdArgs[0].Key, User: d.CmdArgs[1].Key}] = v
+				core.users[presence.Key{App: d.CmdArgs[0].Key, ID: d.CmdArgs[1].Key}] = v
 				return ""
 			case "unreachable":
 				core.down[link.ShardOf("default", link.KindUser, d.CmdArgs[0].Key)] = errors.New("no link")
@@ -424,7 +424,7 @@ func TestLinearizable(t *testing.T) {
 	}
 	shard := link.ShardOf("default", link.KindUser, "alice")
 	for name, broken := range map[string]func(){
-		"settling":    func() { core.settle[shard] = true; delete(core.users, presence.Key{App: "default", User: "alice"}) },
+		"settling":    func() { core.settle[shard] = true; delete(core.users, presence.Key{App: "default", ID: "alice"}) },
 		"unreachable": func() { core.down[shard] = errors.New("no link") },
 	} {
 		broken()

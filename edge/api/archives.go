@@ -12,7 +12,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/actions"
-	"muster/edge/archiving"
+	"muster/edge/archive"
 )
 
 type archiveStartRequest struct {
@@ -36,14 +36,14 @@ func init() { operations = append(operations, addArchiveRoutes) }
 
 // addArchiveRoutes registers the calls of muster export and muster import, which are not in the OpenAPI document.
 func addArchiveRoutes(a *API) {
-	service := func(ctx context.Context) archiving.Service {
-		return archiving.Service{
-			App: appOf(ctx), Checker: archiving.Checker{Now: a.cfg.Now(), Upgraded: a.cfg.AnyUser},
+	service := func(ctx context.Context) archive.Service {
+		return archive.Service{
+			App: appOf(ctx), Checker: archive.Checker{Now: a.cfg.Now(), Upgraded: a.cfg.AnyUser},
 			Call: func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) },
 			Run:  func(user string, c *wire.Command) (*wire.Reply, error) { return a.sendCommand(ctx, user, c) },
 		}
 	}
-	handle(a, huma.Operation{OperationID: "archive", Method: http.MethodPost, Path: archiving.StartPath, Hidden: true},
+	handle(a, huma.Operation{OperationID: "archive", Method: http.MethodPost, Path: archive.StartPath, Hidden: true},
 		func(ctx context.Context, in *archiveStartRequest) (empty, error) {
 			action := actions.Action{What: in.What, Target: cmp.Or(in.User, in.Room)}
 			if in.User != "" && wire.ValidRoom(in.Room) {
@@ -51,7 +51,7 @@ func addArchiveRoutes(a *API) {
 			}
 			return empty{}, a.Recorded(ctx, action, nil)
 		})
-	handle(a, huma.Operation{OperationID: "export", Method: http.MethodGet, Path: archiving.ExportPath, Hidden: true},
+	handle(a, huma.Operation{OperationID: "export", Method: http.MethodGet, Path: archive.ExportPath, Hidden: true},
 		func(ctx context.Context, in *archivePageRequest) (Document, error) {
 			page, err := service(ctx).Export(in.Room, in.User, in.After)
 			if err != nil {
@@ -60,7 +60,7 @@ func addArchiveRoutes(a *API) {
 			return json.Marshal(page)
 		})
 	handle(a, huma.Operation{
-		OperationID: "import", Method: http.MethodPost, Path: archiving.ImportPath, Hidden: true,
+		OperationID: "import", Method: http.MethodPost, Path: archive.ImportPath, Hidden: true,
 		SkipValidateBody: true,
 	}, func(ctx context.Context, in *archiveBatchRequest) (Document, error) {
 		result, err := service(ctx).Import(in.Room, in.RawBody)
@@ -69,7 +69,7 @@ func addArchiveRoutes(a *API) {
 }
 
 func archiveError(err error) error {
-	if rejection, ok := errors.AsType[archiving.Rejection](err); ok {
+	if rejection, ok := errors.AsType[archive.Rejection](err); ok {
 		return Fail(rejection.Code, 0, "%s", rejection.Message)
 	}
 	return err

@@ -8,7 +8,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/actions"
-	"muster/edge/listing"
+	"muster/edge/catalog"
 	"muster/edge/lobby"
 	"muster/edge/request"
 	"muster/edge/request/runner"
@@ -48,7 +48,7 @@ func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *ht
 	case x.err != nil:
 		return x
 	case c.GetRoomList() != nil:
-		page, err := listing.Rooms(a.directory(ctx), from, c.GetRoomList())
+		page, err := catalog.Rooms(a.directory(ctx), from, c.GetRoomList())
 		x.Finish(&wire.Reply{Body: &wire.Reply_RoomList{RoomList: page}}, err)
 	case c.GetProfiles() != nil:
 		x.ReadProfiles(from)
@@ -84,7 +84,7 @@ func (x *httpCommand) call(up *link.Up) bool {
 	switch x.last, x.err = x.api.call(x.ctx, up); {
 	case x.err != nil && x.linearizable:
 		x.err = unconfirmed()
-	case x.err == nil && x.last.GetActed() == nil && x.last.GetAnswer() == nil:
+	case x.err == nil && x.last.GetResult() == nil && x.last.GetAnswer() == nil:
 		x.err = wrongAnswer()
 	}
 	return x.err == nil
@@ -138,7 +138,7 @@ func (x httpSearch) Gather(queries []*link.Up, then func([]*link.Down)) {
 
 // refusalOf returns the error in a core node's response, or nil if it reports success.
 func refusalOf(d *link.Down) error {
-	if d.GetActed() == nil && d.GetAnswer() == nil {
+	if d.GetResult() == nil && d.GetAnswer() == nil {
 		return wrongAnswer()
 	}
 	if err := request.Refusal(d, coreRefusal); err != nil {

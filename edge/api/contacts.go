@@ -345,13 +345,13 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 		if err != nil {
 			return results{}, err
 		}
-		markRefused(out, down.GetActed())
+		markRefused(out, down.GetResult())
 	}
 	return results{Results: out}, nil
 }
 
 // markRefused gives an error to the rows that have met a limit.
-func markRefused(rows []Result, acted *link.Acted) {
+func markRefused(rows []Result, acted *link.Result) {
 	for i := range rows {
 		if slices.Contains(acted.GetRefused(), rows[i].User) {
 			rows[i].Error = Fail(wire.CodeLimitExceeded, 0, "exceeds the limit on %s", acted.Message)

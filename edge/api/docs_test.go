@@ -31,7 +31,7 @@ func TestGuide(t *testing.T) {
 		t.Fatal(err)
 	}
 	core := newFake(t)
-	core.users[presence.Key{App: "default", User: "alice"}] = &link.View{
+	core.users[presence.Key{App: "default", ID: "alice"}] = &link.View{
 		State: uint32(presence.DND), Text: "in a call", Emoji: "📞", Since: 1_800_000_000_000, LastSeen: 1_800_000_000_000,
 		Devices: []*link.Device{{Class: uint32(presence.Mobile), State: uint32(presence.Online)}, {Class: uint32(presence.Web), State: uint32(presence.Away)}},
 	}

@@ -309,8 +309,8 @@ func (a *API) deadEvents(ctx context.Context, in *deadRequest) (deadReply, error
 
 func (a *API) lettersAfter(ctx context.Context, shard uint32, from place, limit int) (f fetched) {
 	f = fetched{place: from}
-	letters := &link.LettersPage{After: from.seq, Limit: uint32(limit)}
-	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Letters{Letters: letters}})
+	letters := &link.DeadLettersPage{After: from.seq, Limit: uint32(limit)}
+	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_DeadLetters{DeadLetters: letters}})
 	answer := down.GetAnswer()
 	if err != nil || answer == nil || answer.Code != link.Code_OK {
 		return f

@@ -420,8 +420,8 @@ func TestPublishAgain(t *testing.T) {
 			switch user := up.GetAct().GetUser(); {
 			case user == "bob":
 				if tries++; tries < 4 {
-					return []*link.Down{1: nil, 2: {Body: &link.Down_Acted{Acted: &link.Acted{Code: link.Code_UNKNOWN_OUTCOME}}}, 3: {
-						Body: &link.Down_Acted{Acted: &link.Acted{Code: link.Code_MOVING}}}}[tries], nil
+					return []*link.Down{1: nil, 2: {Body: &link.Down_Result{Result: &link.Result{Code: link.Code_UNKNOWN_OUTCOME}}}, 3: {
+						Body: &link.Down_Result{Result: &link.Result{Code: link.Code_MOVING}}}}[tries], nil
 				}
 			case user == "carol":
 				return nil, errors.New("no link")

@@ -18,7 +18,7 @@ func (agreeing) Call(_ context.Context, up *link.Up) (*link.Down, error) {
 	if claim := up.GetAct().GetClaim(); claim != nil {
 		fmt.Println(up.GetAct().User, "is", claim.Text)
 	}
-	return &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{}}}, nil
+	return &link.Down{Body: &link.Down_Result{Result: &link.Result{}}}, nil
 }
 
 // A call of a backend becomes a message for the shard of its user.

@@ -104,8 +104,8 @@ func after(list []*link.Event, seq uint64, limit uint32) (page []*link.Event, mo
 	return page, false
 }
 
-func (f *fakeCore) act(a *link.Act) *link.Acted {
-	v := &link.Acted{Code: f.code, Message: "said the core"}
+func (f *fakeCore) act(a *link.Act) *link.Result {
+	v := &link.Result{Code: f.code, Message: "said the core"}
 	if code, ok := f.refused[a.User]; ok {
 		v.Code = code
 	}
@@ -148,7 +148,7 @@ func newFake(t testing.TB) *fakeCore {
 
 func (f *fakeCore) online(app, user string) {
 	f.index = nil
-	f.users[presence.Key{App: app, User: user}] = &link.View{State: uint32(presence.Online), Since: 1}
+	f.users[presence.Key{App: app, ID: user}] = &link.View{State: uint32(presence.Online), Since: 1}
 }
 
 func (f *fakeCore) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
@@ -179,11 +179,11 @@ func (f *fakeCore) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 		down.Body = &link.Down_Views{Views: f.query(up.Shard, body.Query)}
 	case *link.Up_Act:
 		if body.Act.Room != "" || body.Act.List {
-			down.Body = &link.Down_Acted{Acted: f.tell(up.Shard, body.Act)}
+			down.Body = &link.Down_Result{Result: f.tell(up.Shard, body.Act)}
 			break
 		}
 		f.mine(up.Shard, body.Act.App, link.KindUser, body.Act.User)
-		down.Body = &link.Down_Acted{Acted: f.act(body.Act)}
+		down.Body = &link.Down_Result{Result: f.act(body.Act)}
 	case *link.Up_Ask:
 		down.Body = &link.Down_Answer{Answer: f.ask(up.Shard, body.Ask)}
 	case *link.Up_Follow:
@@ -213,7 +213,7 @@ func (f *fakeCore) rows(id string) actorstest.Table {
 }
 
 // tell gives a command to a room that lasts, or to a list of conversations, at the time in its client id.
-func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
+func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Result {
 	in := &kernel.Input{Caller: kernel.Caller{User: a.User, Backend: a.Session == ""}, Command: a.GetCommand()}
 	now := time.UnixMilli(1_800_000_000_000)
 	if copy(in.ClientID[:], a.Id) > 0 {
@@ -234,10 +234,10 @@ func (f *fakeCore) tell(shard uint32, a *link.Act) *link.Acted {
 		out = f.step(lobby.Rooms, a.Room, now, in)
 	}
 	for _, t := range out.Messages {
-		f.step(conversations.Lists, "list of "+t.To.User, now, &kernel.Input{From: a.Room, Message: t.Body})
+		f.step(conversations.Lists, "list of "+t.To.ID, now, &kernel.Input{From: a.Room, Message: t.Body})
 	}
 	r := out.Reply
-	return &link.Acted{Code: link.Code(r.Code), Message: r.Message, Reply: r.Body, Refused: r.Refused}
+	return &link.Result{Code: link.Code(r.Code), Message: r.Message, Reply: r.Body, Refused: r.Refused}
 }
 
 func (f *fakeCore) step(kind *kernel.Kind, id string, now time.Time, in *kernel.Input) kernel.Output {
@@ -256,7 +256,7 @@ func (f *fakeCore) query(shard uint32, q *link.Query) *link.Views {
 	v := &link.Views{App: q.App}
 	for _, user := range q.Users {
 		f.mine(shard, q.App, link.KindUser, user)
-		view := f.users[presence.Key{App: q.App, User: user}]
+		view := f.users[presence.Key{App: q.App, ID: user}]
 		row := &link.Row{User: user, View: view, Pending: f.settle[shard] && view == nil}
 		if view != nil {
 			row.Version = 3
@@ -308,8 +308,8 @@ func (f *fakeCore) ask(shard uint32, ask *link.Ask) *link.Answer {
 		}
 		a.Events, _ = after(s.events, what.Events.After, what.Events.Limit)
 		a.First, a.Last, a.Generation = s.first, s.last, s.generation
-	case *link.Ask_Letters:
-		a.Events, a.More = after(f.streams[shard].letters, what.Letters.After, what.Letters.Limit)
+	case *link.Ask_DeadLetters:
+		a.Events, a.More = after(f.streams[shard].letters, what.DeadLetters.After, what.DeadLetters.Limit)
 	case *link.Ask_Naming:
 		if f.older[shard] {
 			return &link.Answer{Code: link.Code_BAD_REQUEST, Message: "unknown query"}
@@ -346,8 +346,8 @@ func (f *fakeCore) ids(app string, shard uint32) []string {
 			if f.index[key.App] == nil {
 				f.index[key.App] = &[link.Shards][]string{}
 			}
-			list := &f.index[key.App][link.ShardOf(key.App, link.KindUser, key.User)]
-			*list = append(*list, key.User)
+			list := &f.index[key.App][link.ShardOf(key.App, link.KindUser, key.ID)]
+			*list = append(*list, key.ID)
 		}
 		for _, app := range f.index {
 			for shard := range app {
@@ -364,7 +364,7 @@ func (f *fakeCore) ids(app string, shard uint32) []string {
 func (f *fakeCore) page(shard uint32, app string, p *link.OnlinePage) (rows []*link.Row) {
 	for _, user := range f.ids(app, shard) {
 		if user > p.After && strings.HasPrefix(user, p.Prefix) && len(rows) < int(p.Limit) {
-			rows = append(rows, &link.Row{User: user, Version: 3, View: f.users[presence.Key{App: app, User: user}]})
+			rows = append(rows, &link.Row{User: user, Version: 3, View: f.users[presence.Key{App: app, ID: user}]})
 		}
 	}
 	return rows

@@ -101,10 +101,10 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 	}
 	c := &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}}
 	down, err := a.do(ctx, request.Caller{User: in.User}, c)
-	if err != nil && len(down.GetActed().GetRefused()) == 0 { // otherwise it has failed only for those users
+	if err != nil && len(down.GetResult().GetRefused()) == 0 { // otherwise it has failed only for those users
 		return out, err
 	}
-	markRefused(out.Results, down.GetActed())
+	markRefused(out.Results, down.GetResult())
 	out.room = request.Of(c).Reply(c, down).GetRoomAdd()
 	return out, nil
 }

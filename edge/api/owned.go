@@ -63,7 +63,7 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 	if err != nil {
 		return handshakeReply{}, err
 	}
-	row := down.GetActed().GetContact()
+	row := down.GetResult().GetContact()
 	if row == nil {
 		row = &link.ContactRow{User: in.Contact}
 	}

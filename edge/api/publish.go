@@ -119,9 +119,9 @@ func (a *API) publishTo(ctx, soon context.Context, r *Published, p *link.Publish
 }
 
 // put asks a user's shard once, while there is time.
-func (a *API) put(ctx, room context.Context, user string, p *link.Publish) (*link.Acted, error) {
+func (a *API) put(ctx, room context.Context, user string, p *link.Publish) (*link.Result, error) {
 	if room.Err() != nil {
-		return &link.Acted{Code: link.Code_BUSY, Message: "entries are being published faster than they can be stored; nothing was stored for this user"}, nil
+		return &link.Result{Code: link.Code_BUSY, Message: "entries are being published faster than they can be stored; nothing was stored for this user"}, nil
 	}
 	return a.acted(ctx, &link.Act{User: user, What: &link.Act_Publish{Publish: p}})
 }

@@ -155,7 +155,7 @@ func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, li
 
 // deliverListChange passes on a push that is addressed to a user and not to a room: a new conversation, changed
 // settings or scheduled messages of one, or a matchmaking ticket.
-func (sv *Service) deliverListChange(m *link.RoomSaid) {
+func (sv *Service) deliverListChange(m *link.RoomEntries) {
 	room := m.Joined
 	for _, c := range m.Push.GetConversations() {
 		room = c.Room

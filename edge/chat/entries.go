@@ -21,11 +21,11 @@ type batch struct {
 	large   bool // the room is large; see largerooms.go
 	traced  []*hub.Fanout
 
-	restricted *link.RoomSaid // if set, the batch has only these entries, and some subscribers get their redacted form
+	restricted *link.RoomEntries // if set, the batch has only these entries, and some subscribers get them redacted
 }
 
 // deliver passes on a push that a persistent room or a conversation list has published.
-func (sv *Service) deliver(shard uint32, m *link.RoomSaid) {
+func (sv *Service) deliver(shard uint32, m *link.RoomEntries) {
 	switch key := (rooms.Key{App: m.App, ID: m.Room}); {
 	case len(m.Push.GetAppend()) > 0:
 		key.ID = m.Push.Append[0].Room // a chunk for one user has no m.Room
@@ -35,7 +35,7 @@ func (sv *Service) deliver(shard uint32, m *link.RoomSaid) {
 		sv.deliverListChange(m)
 	case len(m.Push.GetCast()) > 0:
 		sv.deliverCast(sv.rooms.Room(shard, key), m.App, m.Push.Cast[0])
-	case m.Withheld: // clients must fetch the entries
+	case m.FetchRequired: // clients must fetch the entries
 		sv.flushBatch(key)
 		sv.broadcast(key, m.Large, func(s *conn.Socket) []byte {
 			sv.markMissed(key, s)
@@ -96,7 +96,7 @@ func (sv *Service) deliverChunk(shard uint32, key rooms.Key, onlyFor string, chu
 	}
 }
 
-func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomSaid) {
+func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomEntries) {
 	if m.Redacted != nil {
 		sv.flushBatch(key)
 	}

@@ -67,8 +67,8 @@ func (sv *Service) Feature() hub.Feature {
 
 func (sv *Service) receive(m *link.Down) bool {
 	switch b := m.Body.(type) {
-	case *link.Down_Said:
-		sv.deliver(m.Shard, b.Said)
+	case *link.Down_Entries:
+		sv.deliver(m.Shard, b.Entries)
 	case *link.Down_Following:
 		sv.applyAnnounced(m.Shard, b.Following)
 	case *link.Down_Admission:

@@ -14,7 +14,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/netpoll"
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // The sizes of the WebSocket library's buffers. Most commands fit in the read buffer. Every control frame fits in the

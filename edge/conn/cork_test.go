@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // Corked frames keep their place among direct writes, pauses and the last frames, also if the kernel's buffer fills up.

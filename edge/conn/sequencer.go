@@ -6,7 +6,7 @@ import (
 	"sync"
 	"syscall"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // Limits of a socket's write queue, which holds what does not fit in the kernel's buffer.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"muster/clients/wire"
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 var slowClose = closeFrame(uint16(wire.CloseSlow), wire.CloseSlow.Reason())

@@ -166,7 +166,7 @@ func (h *Hub) finishCall(id uint64, reply *link.Down) bool {
 	if c == nil {
 		return false
 	}
-	undecided := reply.GetActed().GetCode() == link.Code_UNKNOWN_OUTCOME
+	undecided := reply.GetResult().GetCode() == link.Code_UNKNOWN_OUTCOME
 	if c.retry != nil && !c.waiting && (Moved(reply) || undecided && !c.unsafe) {
 		h.waitForLeader(id, c, c.retry)
 		return true
@@ -236,8 +236,8 @@ func (g *Group) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 			return
 		case up.GetAct() != nil && !h.Gate.Admit(nil, 0, arrived):
 			g.Count.Shed.Add(1)
-			busy := &link.Acted{Code: link.Code_BUSY, Message: admission.Overloaded}
-			reply <- &link.Down{Body: &link.Down_Acted{Acted: busy}}
+			busy := &link.Result{Code: link.Code_BUSY, Message: admission.Overloaded}
+			reply <- &link.Down{Body: &link.Down_Result{Result: busy}}
 			return
 		}
 		h.Call(up.Shard, up, span, func(d *link.Down) {
@@ -296,8 +296,8 @@ func callID(m *link.Down) (id uint64, replyOnly bool) {
 	switch b := m.Body.(type) {
 	case *link.Down_Attached:
 		return b.Attached.Call, true
-	case *link.Down_Acted:
-		return b.Acted.Call, true
+	case *link.Down_Result:
+		return b.Result.Call, true
 	case *link.Down_Answer:
 		return b.Answer.Call, true
 	case *link.Down_Room:
@@ -311,7 +311,7 @@ func callID(m *link.Down) (id uint64, replyOnly bool) {
 }
 
 func replyCode(d *link.Down) link.Code {
-	return cmp.Or(d.GetActed().GetCode(), d.GetAnswer().GetCode(), d.GetAttached().GetCode())
+	return cmp.Or(d.GetResult().GetCode(), d.GetAnswer().GetCode(), d.GetAttached().GetCode())
 }
 
 // Moved reports whether a reply says that the core node does not lead the shard.

@@ -30,7 +30,7 @@ func (o *Output) Fanout() *Fanout { return o.fanout }
 
 // traceFanout starts the span of a traced message that is meant for sockets. The caller must call end.
 func (o *Output) traceFanout(m *link.Down) (end func()) {
-	if m.GetChange() == nil && m.GetSaid() == nil && m.GetOutbox() == nil {
+	if m.GetChange() == nil && m.GetEntries() == nil && m.GetOutbox() == nil {
 		return func() {}
 	}
 	span := o.hub.Group.cfg.Tracer.Continue("fanout", m.Trace)

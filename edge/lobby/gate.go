@@ -102,7 +102,7 @@ func wishOf(m *wire.RoomJoin) *wire.RoomJoin {
 
 // Observe must see the response to every command for the hub's shards, from clients and from the backend.
 func (g *Gate) Observe(act *link.Act, response *link.Down) {
-	key, c, acted := keyOf(act), act.GetCommand(), response.GetActed()
+	key, c, acted := keyOf(act), act.GetCommand(), response.GetResult()
 	switch {
 	case len(acted.GetInside()) > 0 && c.GetRoomJoin() != nil && act.Session != "" && g.full[key].response != response:
 		now := g.Clock()
@@ -129,7 +129,7 @@ func (g *Gate) Cached(act *link.Act) *link.Down {
 	}
 	l := g.full[keyOf(act)]
 	if l.until <= g.Clock() || !proto.Equal(l.wish, wishOf(join)) ||
-		slices.Contains(l.response.GetActed().GetInside(), link.Mark(act.User)) {
+		slices.Contains(l.response.GetResult().GetInside(), link.UserHash(act.User)) {
 		return nil
 	}
 	return l.response

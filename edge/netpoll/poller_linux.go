@@ -9,7 +9,7 @@ import (
 	"unsafe"
 
 	"muster/edge/tlsconn"
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 const (

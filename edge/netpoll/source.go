@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"muster/edge/tlsconn"
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // Conn is a net.Conn that remembers whether its last read left the kernel's buffer empty.

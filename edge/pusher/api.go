@@ -115,7 +115,7 @@ func (s *Server) ask(ctx context.Context, question func() *link.Up) (*link.Down,
 		d, err := s.cfg.Edge.Call(ctx, question())
 		if err == nil {
 			code, why := d.GetAnswer().GetCode(), d.GetAnswer().GetMessage()
-			if acted := d.GetActed(); acted != nil {
+			if acted := d.GetResult(); acted != nil {
 				code, why = acted.Code, acted.Message
 			}
 			if code == link.Code_OK || code == link.Code_NOT_FOUND {

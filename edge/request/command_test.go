@@ -26,7 +26,7 @@ func TestCore(t *testing.T) {
 		said *wire.Reply
 		want string
 	}{{nil, ""}, {said, "said"}} {
-		r := l.Reply(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{Reply: c.said}}})
+		r := l.Reply(&wire.Command{Id: 7}, &link.Down{Body: &link.Down_Result{Result: &link.Result{Reply: c.said}}})
 		if r.Id != 7 || r.GetError().GetName() != c.want || (r.GetPing() == nil) != (c.said != nil) {
 			t.Errorf("answered is %v", r)
 		}

@@ -24,7 +24,7 @@ func contact(_ Caller, m *wire.Contact) *link.Act {
 
 func contactReply(c *wire.Command, d *link.Down) *wire.Reply {
 	row := &wire.ContactRow{User: c.GetContact().User}
-	if r := d.GetActed().Contact; r != nil {
+	if r := d.GetResult().Contact; r != nil {
 		row = contactRow(r)
 	}
 	return &wire.Reply{Body: &wire.Reply_Contact{Contact: &wire.ContactReply{Contact: row}}}
@@ -52,7 +52,7 @@ func (from Caller) others(field string, ids []string) *Fault {
 	return nil
 }
 
-// block takes the users who fit. Acted names the others.
+// block takes the users who fit. Result names the others.
 func block(_ Caller, m *wire.Block) *link.Act {
 	return &link.Act{What: &link.Act_Relations{Relations: &link.Relations{Block: m.Add, Unblock: m.Remove, Each: true}}}
 }

@@ -20,7 +20,7 @@ func ListOf(app, user string) *link.Up {
 
 // Listed returns the conversations in the response to ListOf. They must not be modified, but the slice may be.
 func Listed(d *link.Down) []*wire.Conversation {
-	return slices.Clone(d.GetActed().GetReply().GetConversations().GetConversations())
+	return slices.Clone(d.GetResult().GetReply().GetConversations().GetConversations())
 }
 
 // Followed returns the state of rooms, as their shard has reported it. The same rule applies as for Listed.

@@ -51,11 +51,11 @@ func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
 
 // AddPrerequisite adds the answer to one of those queries to the command's message.
 func AddPrerequisite(act *link.Act, d *link.Down) {
-	if entries := d.GetActed().GetReply().GetHistory().GetMessages(); len(entries) > 0 {
+	if entries := d.GetResult().GetReply().GetHistory().GetMessages(); len(entries) > 0 {
 		act.Reported = entries[0]
 	}
 	a := d.GetAnswer()
-	act.Unwilling = append(act.Unwilling, a.GetUnwilling()...)
+	act.NoConsent = append(act.NoConsent, a.GetNoConsent()...)
 	act.Friends = append(act.Friends, a.GetFriends()...)
 	act.Party = append(act.Party, a.GetParty()...)
 	act.Viewers = a.GetViewers()

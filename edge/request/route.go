@@ -119,7 +119,7 @@ func (l *Command) idempotentID(c *wire.Command) string {
 
 // forwardedReply unwraps the owner's reply. The caller may set the result's fields, but its body is shared.
 func (l *Command) forwardedReply(c *wire.Command, d *link.Down) *wire.Reply {
-	if body := d.GetActed().GetReply().GetBody(); body != nil {
+	if body := d.GetResult().GetReply().GetBody(); body != nil {
 		return &wire.Reply{Body: body}
 	}
 	return l.Done(c)
@@ -219,7 +219,7 @@ func (l *Command) checkEnvelope(from Caller, c *wire.Command) *Fault {
 // Refusal returns the error in a core node's response, or nil if there is none. convert maps the response's code and
 // message to an error, and decides how long the caller should wait before a retry.
 func Refusal(d *link.Down, convert func(link.Code, string) *wire.Error) *wire.Error {
-	acted, answer := d.GetActed(), d.GetAnswer()
+	acted, answer := d.GetResult(), d.GetAnswer()
 	code := cmp.Or(acted.GetCode(), answer.GetCode())
 	if code == link.Code_OK {
 		return nil

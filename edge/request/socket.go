@@ -19,7 +19,7 @@ const (
 // SocketRefusal returns the error that a core node's response means to a socket's client, or nil if it reports success.
 // A missing response counts as MOVING.
 func SocketRefusal(d *link.Down) *wire.Error {
-	switch acted := d.GetActed(); {
+	switch acted := d.GetResult(); {
 	case acted == nil && d.GetAnswer() == nil:
 		return SocketError(link.Code_MOVING, "")
 	case len(acted.GetRefused()) > 0:

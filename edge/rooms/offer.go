@@ -58,7 +58,7 @@ func (o *Offer) AddTo(act *link.Act) {
 
 // Settle takes the response to the command, which may be nil, and reports whether the session has entered the room.
 func (o *Offer) Settle(response *link.Down) bool {
-	sv, s, reply := o.owner, o.socket, response.GetActed().GetEntered()
+	sv, s, reply := o.owner, o.socket, response.GetResult().GetEntered()
 	entered := o.isOpen() && reply != nil
 	if o.isOpen() && sv.closeOffer(s, o.key) != nil && response == nil { // the leader may still apply it
 		sv.hub.Notify(o.shard, toRoom(o.sub.leaveCommand(o.key, link.Cause_BYE)))

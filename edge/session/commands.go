@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"muster/clients/wire"
+	"muster/edge/catalog"
 	"muster/edge/conn"
-	"muster/edge/listing"
 	"muster/edge/request"
 )
 
@@ -201,7 +201,7 @@ func (sv *Service) roomListCommand(s *conn.Socket, c *wire.Command) *request.Fau
 	holdBehind(s, c)
 	from := sv.caller(s)
 	go func() {
-		page, err := listing.Rooms(chargedDirectory(s, sv.all.features.Directory), from, c.GetRoomList())
+		page, err := catalog.Rooms(chargedDirectory(s, sv.all.features.Directory), from, c.GetRoomList())
 		if err != nil {
 			s.Reject(c.Id, err)
 		} else {

@@ -209,7 +209,7 @@ func resenderOf(s *conn.Socket, c *wire.Command) *link.Resender {
 	case !s.Is(resendsRejected):
 		return neverResends
 	}
-	return &link.Resender{Device: link.Mark(s.Session.Device), Attempt: s.Session.Attempt}
+	return &link.Resender{Device: link.UserHash(s.Session.Device), Attempt: s.Session.Attempt}
 }
 
 // startSpan starts the span of a command if the user is sampled, and otherwise returns nil.

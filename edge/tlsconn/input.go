@@ -5,7 +5,7 @@ import (
 	"sync"
 	"syscall"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // errWouldBlock reports that there is nothing to read. A tls.Conn survives it, because it is a temporary net.Error.

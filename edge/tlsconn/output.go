@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"time"
 
-	"muster/node/nonblock"
+	"muster/internal/nonblock"
 )
 
 // errBusy reports that a handshake was dropped because it waited too long for a processor.

@@ -234,7 +234,7 @@ func (t *trio) publish(ctx context.Context, sender int, latency *latencies, retr
 			if err != nil {
 				return err
 			}
-			switch a := d.GetActed(); a.GetCode() {
+			switch a := d.GetResult(); a.GetCode() {
 			case link.Code_OK:
 				latency.add(time.Since(begin))
 				return nil

@@ -46,7 +46,7 @@ func newDriver() (*driver, error) {
 func (d *driver) step(in *kernel.Input) kernel.Reply {
 	out := d.queue.Step(d.now, in, noRows{})
 	for _, sent := range out.Messages {
-		m, from := sent.Body.(*seating.Message), sent.To.User
+		m, from := sent.Body.(*seating.Message), sent.To.ID
 		if h := m.GetHold(); h != nil && h.Stage == seating.Holding_REQUESTED {
 			d.sendVerdict(from, &seating.Verdict{What: seating.Verdict_GRANTED, Number: h.Number})
 		} else if m.GetMatch() != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/chromedp/cdproto/serviceworker"
 	"github.com/chromedp/chromedp"
 
-	"muster/edge/webpush/pushtest"
+	"muster/node/push/web/pushtest"
 )
 
 // StartPushService starts a local stand-in for a browser vendor's push service.

@@ -164,8 +164,8 @@ func announce(up link.Uplink, shard uint32, term uint64) {
 func (p *Port) Down(d *link.Down) {
 	var call uint64
 	switch b := d.Body.(type) {
-	case *link.Down_Acted:
-		call = b.Acted.Call
+	case *link.Down_Result:
+		call = b.Result.Call
 	case *link.Down_Attached:
 		call = b.Attached.Call
 	case *link.Down_Answer:

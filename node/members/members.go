@@ -232,7 +232,7 @@ func (n *Node) Agent(store *persistence.Store) (*meta.Agent, error) {
 		return nil, err
 	}
 	id := store.Identity()
-	cfg := meta.Config{Self: n.metaNode(), Known: n.table, Rows: store, Net: n.raft, Logger: n.log, Peers: n.cores, Told: n.told, Now: n.cfg.Clock.Now}
+	cfg := meta.Config{Self: n.metaNode(), Known: n.table, Rows: store, Net: n.raft, Logger: n.log, Peers: n.cores, OnNodes: n.told, Now: n.cfg.Clock.Now}
 	cfg.Sizes = store
 	if !id.Joined {
 		cfg.Bootstrap = meta.Cluster{ID: id.Cluster, Born: time.UnixMilli(id.BornAt), Shards: link.Shards,

@@ -141,9 +141,9 @@ func (s *scan) countRooms() error {
 		if err != nil {
 			return row.Range{}, err
 		}
-		if row.ParseDurable(room, key).Kind == kernel.OfHead && wire.KindOf(room.User) != wire.ActionsKind {
+		if row.ParseDurable(room, key).Kind == kernel.OfHead && wire.KindOf(room.ID) != wire.ActionsKind {
 			if err = row.DecodeDurable(value, &head); err == nil {
-				s.addRoom(room.App, room.User, &head)
+				s.addRoom(room.App, room.ID, &head)
 			}
 		}
 		return row.DurableOfActor(room), err

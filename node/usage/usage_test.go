@@ -85,7 +85,7 @@ func (n *testNode) write(shard uint32, writes ...row.Write) {
 
 // putRoom stores a room's head, followed by an entry that cannot be decoded.
 func (n *testNode) putRoom(shard uint32, app, id string, head *schema.Head) {
-	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: id}}
+	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, ID: id}}
 	entry := row.Write{Key: row.DurableKey(room, core.Row{Kind: schema.OfEntry, Offset: 1}), Value: []byte{0}}
 	n.write(shard, row.Puts([]row.Write{entry}, room, []core.Put{{Row: core.Row{Kind: kernel.OfHead}, Value: head}})...)
 }
@@ -175,7 +175,7 @@ func TestDiskBytesIncludeOutboxes(t *testing.T) {
 		n := newNode(t, "a", 0, link.Shards-1)
 		outbox := make([]row.Write, size/1024)
 		for i := range outbox {
-			key := userrow.EntryKey(presence.Key{App: "mail", User: "ann"}, uint64(i))
+			key := userrow.EntryKey(presence.Key{App: "mail", ID: "ann"}, uint64(i))
 			outbox[i] = row.Write{Key: key, Value: make([]byte, 1024)}
 			rand.Read(outbox[i].Value)
 		}

@@ -54,7 +54,7 @@ func describe(r inventory.Row, user core.Key) (*archive.Data, error) {
 	if err != nil || value == nil {
 		return nil, err
 	}
-	data := &archive.Data{Type: archive.TypeData, User: user.User, Kind: f.kind, Value: value}
+	data := &archive.Data{Type: archive.TypeData, User: user.ID, Kind: f.kind, Value: value}
 	if f.hasID {
 		data.ID = r.ID
 	}

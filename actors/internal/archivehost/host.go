@@ -76,7 +76,7 @@ func (h host) addProfiles(page *archive.Page, app, after string) {
 		if profile := h.readProfile(owner.Key); profile != nil {
 			page.Profiles = append(page.Profiles, profile)
 		}
-		after = owner.User
+		after = owner.ID
 	}
 	page.Next = after
 }
@@ -87,5 +87,5 @@ func (h host) readProfile(k core.Key) *archive.User {
 	if proto.Size(p) == 0 {
 		return nil
 	}
-	return &archive.User{Type: archive.TypeUser, ID: k.User, Name: p.Name, Picture: p.Picture, Data: []byte(p.Data)}
+	return &archive.User{Type: archive.TypeUser, ID: k.ID, Name: p.Name, Picture: p.Picture, Data: []byte(p.Data)}
 }

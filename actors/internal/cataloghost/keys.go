@@ -14,7 +14,7 @@ import (
 // the next greater length. It returns "" if there is neither. The room may have ended.
 func (h *Host) seek(app string, length int, from string) string {
 	owner, _ := h.shard.Storage.FirstOwner(row.DurableFrom(chat.RoomKind, app, length, from))
-	return owner.User
+	return owner.ID
 }
 
 // storedRooms yields the IDs that have a prefix and are not less than from, in order. Keys are ordered by the length of

@@ -38,7 +38,7 @@ func (h *Host) loadOpenRooms(app string) *openRooms {
 		if kind, _, ok := strings.Cut(id, ":"); ok && !h.isListed(kind) {
 			open.from = kind + ":\xff" // skips the other rooms of this kind and length
 		} else if ok {
-			h.SettingsChanged(core.Key{App: app, User: id})
+			h.SettingsChanged(core.Key{App: app, ID: id})
 		}
 	}
 	return open
@@ -46,7 +46,7 @@ func (h *Host) loadOpenRooms(app string) *openRooms {
 
 // SettingsChanged must be called after the commit of a write to a room's settings, including its creation and end.
 func (h *Host) SettingsChanged(room core.Key) {
-	open, id := h.open[room.App], room.User
+	open, id := h.open[room.App], room.ID
 	if open == nil || !h.isListed(wire.KindOf(id)) {
 		return
 	}

@@ -25,7 +25,7 @@ func (c *Config) HasEvents(kind string) bool {
 
 // AddEvents adds the events for a room's new entries to its proposal.
 func (h *Host) AddEvents(p *shard.Proposal, room core.Key, entries []*wire.RoomMessage) {
-	if !h.Config.HasEvents(wire.KindOf(room.User)) {
+	if !h.Config.HasEvents(wire.KindOf(room.ID)) {
 		return
 	}
 	for _, m := range entries {
@@ -41,7 +41,7 @@ func ExpandEvent(store shard.Store, id uint32, e *link.Event) error {
 	if notReference != nil {
 		return nil
 	}
-	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: e.App, User: e.User}}
+	room := core.Actor{Kind: chat.RoomKind, Key: core.Key{App: e.App, ID: e.User}}
 	rows := &committedRows{store: store, shard: id, of: room}
 	m := history.Event(&wire.RoomMessage{Room: e.User, Offset: offset, At: uint64(e.At)}, rows)
 	e.Room, e.Offset, e.User, e.Json = m.Room, offset, m.From, string(m.AppendJSON(nil))

@@ -136,12 +136,12 @@ func (h *Host) Shown(k core.Key, viewer string, users []string, now time.Time) (
 // Env returns what a room needs to know for a step.
 func (h *Host) Env(step *shard.DurableStep) chat.Env {
 	act := step.Cause.GetAct()
-	env := chat.Env{NoConsent: act.GetUnwilling(), Friends: act.GetFriends(), Pages: int(act.GetPages()),
-		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.User)), Push: h.Config.Push,
+	env := chat.Env{NoConsent: act.GetNoConsent(), Friends: act.GetFriends(), Pages: int(act.GetPages()),
+		Defaults: wire.DefaultsOf(h.Config.Defaults, wire.KindOf(step.Key.ID)), Push: h.Config.Push,
 		NamedUsers: h.Config.NamedUsers, RoomsExhausted: act.GetRoomsExhausted(),
-		LobbiesExhausted: act.GetLobbiesExhausted(), Locked: h.Config.Locks.Of(wire.KindOf(step.Key.User))}
+		LobbiesExhausted: act.GetLobbiesExhausted(), Locked: h.Config.Locks.Of(wire.KindOf(step.Key.ID))}
 	env.Unsent = files.Unsent{Actors: h.Uploads, Room: step.Key}
-	if env.Search = h.Config.Search.Of(wire.KindOf(step.Key.User)); env.Search != nil {
+	if env.Search = h.Config.Search.Of(wire.KindOf(step.Key.ID)); env.Search != nil {
 		env.LowDisk = h.shard.Storage.LowOnSpace()
 	}
 	if v := act.GetViewers(); v != nil {

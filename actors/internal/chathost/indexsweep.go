@@ -44,7 +44,7 @@ func (s *indexSweep) advance(now time.Time) (busy bool) {
 			break
 		}
 		s.remaining.From = row.DurableKey(room, core.Row{Kind: math.MaxUint8}) // after all of its rows
-		k, fields := room.Key, s.Config.Search.Of(wire.KindOf(room.User))
+		k, fields := room.Key, s.Config.Search.Of(wire.KindOf(room.ID))
 		if fields != nil && search.NeedsTimer(s.Peek(k).(Room).Head(), s.rooms.Rows(k), fields) {
 			s.rooms.FireTimer(k, now)
 			woken++

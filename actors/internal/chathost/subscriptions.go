@@ -32,7 +32,7 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 	var states []*wire.Conversation
 	uncommitted := false
 	for _, id := range f.GetRooms() {
-		switch k := (core.Key{App: f.App, User: id}); {
+		switch k := (core.Key{App: f.App, ID: id}); {
 		case !h.shard.Holds(k, link.KindRoom):
 			h.shard.Stats.Malformed.Add(1)
 		case f.User == "":
@@ -125,7 +125,7 @@ func (h *Host) dropUnannounced(e core.Edge, all *link.Announce, _ time.Time) {
 	announced := map[core.Key]bool{}
 	for _, f := range all.GetFollows() {
 		for _, id := range f.GetRooms() {
-			announced[core.Key{App: f.App, User: id}] = true
+			announced[core.Key{App: f.App, ID: id}] = true
 		}
 	}
 	for k := range h.subscriptions {
@@ -142,12 +142,12 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 }
 
 // Pushes returns the pushes of a room's step, for Publish.
-func Pushes(step *shard.DurableStep) []*link.RoomSaid {
+func Pushes(step *shard.DurableStep) []*link.RoomEntries {
 	pushes := step.Pushes()
 	for _, m := range pushes {
 		// An edge node of the previous release would send a chunk for one user to everyone in the room that it names.
 		if m.User == "" || len(m.Push.GetAppend()) == 0 {
-			m.Room, m.Large = step.Key.User, !m.Withheld && step.Actor.(Room).Large()
+			m.Room, m.Large = step.Key.ID, !m.FetchRequired && step.Actor.(Room).Large()
 		}
 	}
 	return pushes
@@ -155,7 +155,7 @@ func Pushes(step *shard.DurableStep) []*link.RoomSaid {
 
 // Publish sends the pushes of a committed step to the edge nodes with subscribers or occupants. It then expels the
 // occupants who have lost access.
-func (h *Host) Publish(k core.Key, pushes []*link.RoomSaid, effects *chat.Effects) {
+func (h *Host) Publish(k core.Key, pushes []*link.RoomEntries, effects *chat.Effects) {
 	var edges []core.Edge
 	if sub := h.subscriptions[k]; sub != nil {
 		edges = sub.edges
@@ -170,10 +170,10 @@ func (h *Host) Publish(k core.Key, pushes []*link.RoomSaid, effects *chat.Effect
 	room, active := h.rooms.Active(k).(Room)
 	for _, m := range pushes {
 		if active && m.User == "" && room.PrecedesListener(m.Push) {
-			m = &link.RoomSaid{App: k.App, Room: k.User, Withheld: true}
+			m = &link.RoomEntries{App: k.App, Room: k.ID, FetchRequired: true}
 		}
 		for _, e := range edges {
-			h.shard.Send(e, &link.Down{Body: &link.Down_Said{Said: m}})
+			h.shard.Send(e, &link.Down{Body: &link.Down_Entries{Entries: m}})
 		}
 	}
 	h.occupancy.Expel(k, effects.Revoked, effects.RevokedAll)

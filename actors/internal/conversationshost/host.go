@@ -68,10 +68,10 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	}
 }
 
-func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+func (h *host) finish(step *shard.DurableStep, _ *link.Result) func() {
 	pushes := step.Pushes()
 	if e, ok := step.Out.Effects.(*conversations.Effects); ok {
-		pushes = append(pushes, &link.RoomSaid{App: step.Key.App, User: step.Key.User, Joined: e.Joined})
+		pushes = append(pushes, &link.RoomEntries{App: step.Key.App, User: step.Key.ID, Joined: e.Joined})
 	}
 	return h.users.Publisher(step.Key, pushes)
 }
@@ -80,8 +80,8 @@ func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
 // would have, but in the room's shard. That saves a transfer, and an erasure queries all shards anyway.
 func AppendIndex(writes []row.Write, room core.Key, index []chat.IndexEntry) []row.Write {
 	for _, e := range index {
-		put := conversations.IndexWrite(room.User, e.Named)
-		writes = row.Puts(writes, List(core.Key{App: room.App, User: e.User}), []core.Put{put})
+		put := conversations.IndexWrite(room.ID, e.Named)
+		writes = row.Puts(writes, List(core.Key{App: room.App, ID: e.User}), []core.Put{put})
 	}
 	return writes
 }
@@ -115,7 +115,7 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 			q.SetCode(link.Code_BUSY, "still fetching contacts from the backend")
 		}
 		if !consents || full {
-			q.Answer.Unwilling = append(q.Answer.Unwilling, user)
+			q.Answer.NoConsent = append(q.Answer.NoConsent, user)
 		}
 	}
 }
@@ -155,7 +155,7 @@ func (h *host) eraseFromIndex(p *shard.Proposal, k core.Key, messages bool, now 
 func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, now time.Time) {
 	transfer, _ := r.(presence.TransferOut)
 	if block, ok := transfer.What.(presence.BlockedBy); ok {
-		if room := wire.DirectRoom(k.User, transfer.To); conversations.RefersTo(h.lists.Rows(k), room) {
+		if room := wire.DirectRoom(k.ID, transfer.To); conversations.RefersTo(h.lists.Rows(k), room) {
 			sendToRoom(p, k, room, &schema.Message{What: &schema.Message_Blocks{Blocks: block.On}}, now)
 		}
 	}
@@ -165,7 +165,7 @@ func (h *host) forwardBlock(p *shard.Proposal, k core.Key, r presence.Record, no
 func blockHops(k core.Key, others []string) []shard.Hop {
 	rooms := make([]core.Actor, len(others))
 	for i, other := range others {
-		rooms[i] = roomActor(k.App, wire.DirectRoom(k.User, other))
+		rooms[i] = roomActor(k.App, wire.DirectRoom(k.ID, other))
 	}
 	return []shard.Hop{{From: List(k), To: rooms}}
 }
@@ -187,5 +187,5 @@ func sendToRoom(p *shard.Proposal, user core.Key, room string, m *schema.Message
 }
 
 func roomActor(app, room string) core.Actor {
-	return core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, User: room}}
+	return core.Actor{Kind: chat.RoomKind, Key: core.Key{App: app, ID: room}}
 }

@@ -71,24 +71,24 @@ func (h *Host) setListed(n int) {
 
 // indexOf returns the owner of the index rows of the lobbies that belong in the directory of one shard.
 func indexOf(directory uint32) core.Actor {
-	return core.Actor{Kind: "listed", Key: core.Key{User: strconv.Itoa(int(directory))}}
+	return core.Actor{Kind: "listed", Key: core.Key{ID: strconv.Itoa(int(directory))}}
 }
 
 func indexRow(id string) core.Row { return core.Row{Kind: 'l', ID: id} }
 
 // AppendIndex appends the write that stores a lobby's changed listing.
 func AppendIndex(writes []row.Write, k core.Key, l *lobby.Listing) []row.Write {
-	put := core.Put{Row: indexRow(k.App + "/" + k.User)}
+	put := core.Put{Row: indexRow(k.App + "/" + k.ID)}
 	if l.Row != nil {
 		put.Value = l.Row
 	}
-	return row.Puts(writes, indexOf(link.ListShard(k.App, wire.KindOf(k.User))), []core.Put{put})
+	return row.Puts(writes, indexOf(link.ListShard(k.App, wire.KindOf(k.ID))), []core.Put{put})
 }
 
 // Announce sends a committed change of a lobby's listing to its directory.
 func (h *Host) Announce(k core.Key, l *lobby.Listing) {
-	to := link.ListShard(k.App, wire.KindOf(k.User))
-	change := &link.Listing{App: k.App, Room: k.User, Row: l.Row, Seated: l.Seated}
+	to := link.ListShard(k.App, wire.KindOf(k.ID))
+	change := &link.Listing{App: k.App, Room: k.ID, Row: l.Row, Seated: l.Seated}
 	if m := h.feeds[to].Changed(h.shard.Now(), change); m != nil {
 		h.sendListings(to, m)
 	}
@@ -135,7 +135,7 @@ func (h *Host) readIndex(directory uint32) (all []*link.Listing) {
 	st.Rows(indexOf(directory)).Each(indexRow(""), indexRow("\xff"), func(at core.Row, read func(proto.Message)) bool {
 		cut := strings.LastIndexByte(at.ID, '/')
 		l := &link.Listing{App: at.ID[:cut], Room: at.ID[cut+1:], Row: &wire.ListedLobby{}}
-		room := core.Actor{Kind: lobby.Rooms.Name, Key: core.Key{App: l.App, User: l.Room}}
+		room := core.Actor{Kind: lobby.Rooms.Name, Key: core.Key{App: l.App, ID: l.Room}}
 		if st.Queue(room) == nil && !lobby.IsListed(st.Rows(room)) {
 			h.stats.ListedWithoutLobby.Add(1)
 			return true

@@ -74,7 +74,7 @@ func (h *Host) redactEvent(p *shard.Proposal, r inventory.Row, now time.Time) {
 	if red.data.has("preview") {
 		var offset uint64
 		_ = json.Unmarshal(red.data["offset"], &offset) // a push event always has one
-		room := core.Key{App: e.App, User: red.data.text("room")}
+		room := core.Key{App: e.App, ID: red.data.text("room")}
 		if purging || age >= previewFor || pass.deleted[message{room, offset}] {
 			red.remove(red.data, "preview")
 		}
@@ -124,7 +124,7 @@ type redaction struct {
 }
 
 func (r *redaction) find(user string) *erasure.Tombstone {
-	return r.tombstones.Find(core.Key{App: r.App, User: user})
+	return r.tombstones.Find(core.Key{App: r.App, ID: user})
 }
 
 // erased reports whether a user must be removed. ending means that the event may report their erasure.

@@ -42,7 +42,7 @@ var receiverOf = sync.OnceValue(func() (all [link.Shards]core.Actor) {
 	for n, found := 0, 0; found < link.Shards; n++ {
 		id := strconv.Itoa(n)
 		if a := &all[link.ShardOf(receiverApp, link.KindUser, id)]; a.Kind == "" {
-			*a = core.Actor{Kind: erasure.Kind, Key: core.Key{App: receiverApp, User: id}}
+			*a = core.Actor{Kind: erasure.Kind, Key: core.Key{App: receiverApp, ID: id}}
 			found++
 		}
 	}
@@ -75,7 +75,7 @@ func (h *Host) announce(batch map[erasure.Hash]*erasure.Tombstone, now time.Time
 	}
 	p, m := st.NewProposal(nil), &erasure.Message{}
 	for _, t := range batch {
-		_, returned, err := st.GetCommitted(row.ProfileKey(core.Key{App: t.Guest.App, User: t.Guest.User}))
+		_, returned, err := st.GetCommitted(row.ProfileKey(core.Key{App: t.Guest.App, ID: t.Guest.User}))
 		h.shard.Must(err)
 		t.Guest.Returned = returned
 		m.Guests = append(m.Guests, t.Guest)
@@ -102,7 +102,7 @@ func (h *Host) announce(batch map[erasure.Hash]*erasure.Tombstone, now time.Time
 func (h *Host) receiveGuests(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
 	m, _ := step.In.Message.(*erasure.Message)
 	for _, guest := range m.GetGuests() {
-		user := core.Key{App: guest.App, User: guest.User}
+		user := core.Key{App: guest.App, ID: guest.User}
 		h.store(p, erasure.HashOf(user), h.extend(user, min(guest.At, now.UnixMilli()), false))
 		for _, expired := range h.On.GuestExpired {
 			if !guest.Returned { // an index does not tell the new user's rooms from the guest's

@@ -105,7 +105,7 @@ func (h *Host) start(_ shard.Start, now time.Time) {
 func (h *Host) RecordOwn(p *shard.Proposal, user core.Key, messages bool, now time.Time) {
 	t := h.extend(user, now.UnixMilli(), messages)
 	if t.Guest = nil; !messages {
-		t.Guest = &erasure.Guest{App: user.App, User: user.User, At: t.At}
+		t.Guest = &erasure.Guest{App: user.App, User: user.ID, At: t.At}
 	}
 	h.store(p, erasure.HashOf(user), t)
 	h.sweeper.planBy(now.Add(settleFor))
@@ -118,7 +118,7 @@ func (h *Host) Record(p *shard.Proposal, user core.Key, messages, own bool, now 
 		t = h.extend(user, now.UnixMilli(), messages)
 	}
 	t.Guest = nil
-	h.shard.Storage.Outcomes.ForgetUser(user.User)
+	h.shard.Storage.Outcomes.ForgetUser(user.ID)
 	if h.store(p, erasure.HashOf(user), t); own {
 		record := h.ReadRecord(user)
 		record.At, record.MessagesAt = max(record.At, t.At), max(record.MessagesAt, t.MessagesAt)

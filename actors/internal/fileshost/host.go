@@ -59,14 +59,14 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	}}
 }
 
-func (h *host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+func (h *host) finish(step *shard.DurableStep, _ *link.Result) func() {
 	room, deletions := step.Key, kernel.EffectsOf[files.Effects](&step.Out).Deletions
 	if len(deletions) == 0 {
 		return nil
 	}
 	keys := make([]string, len(deletions))
 	for i, d := range deletions {
-		keys[i] = link.FileKey(room.App, room.User, d.File)
+		keys[i] = link.FileKey(room.App, room.ID, d.File)
 	}
 	report := func(succeeded int) {
 		h.cfg.Node().Do(h.shard.ID, func(_ *shard.Shard, now time.Time) {
@@ -98,7 +98,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 func (h *host) sweepUpload(_ *shard.Proposal, r inventory.Row, now time.Time) {
 	u := &files.Upload{}
 	h.shard.Must(row.DecodeDurable(r.Value, u))
-	if h.erasures.Tombstones.Find(core.Key{App: r.Owner.App, User: u.User}).Covers(u.ReservedAt) {
+	if h.erasures.Tombstones.Find(core.Key{App: r.Owner.App, ID: u.User}).Covers(u.ReservedAt) {
 		h.deliver(r.Owner.Key, &files.Message{What: &files.Message_Drop{Drop: r.ID}}, now)
 	}
 }

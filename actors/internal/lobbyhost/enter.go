@@ -39,7 +39,7 @@ func stateIn(r *wire.Reply) *wire.RoomState { return cmp.Or(r.GetRoomJoin(), r.G
 func isSeated(state *wire.RoomState) bool { return state.GetLobby() != nil && state.Role != "" }
 
 func (j *enteringJoin) respond(reply *link.Down) {
-	switch acted := reply.GetActed(); {
+	switch acted := reply.GetResult(); {
 	case acted.GetCode() != link.Code_OK || !isSeated(stateIn(acted.GetReply())):
 		j.sendWithoutEntering(reply)
 	case j.current:
@@ -51,11 +51,11 @@ func (j *enteringJoin) respond(reply *link.Down) {
 
 // refreshState runs a room.get for the user, and replies with its result.
 func (j *enteringJoin) refreshState(reply *link.Down, now time.Time) {
-	command := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: j.room.User}}}
+	command := &wire.Command{Method: &wire.Command_RoomGet{RoomGet: &wire.RoomGet{Room: j.room.ID}}}
 	get := &shard.DurableStep{}
 	get.In.User, get.In.Command = j.cause.GetAct().User, command
 	get.Respond = func(*link.Down) {
-		switch acted, state := reply.GetActed(), get.Out.Reply.Body.GetRoomGet(); {
+		switch acted, state := reply.GetResult(), get.Out.Reply.Body.GetRoomGet(); {
 		case !isSeated(state):
 			j.sendWithoutEntering(reply)
 			return
@@ -72,7 +72,7 @@ func (j *enteringJoin) refreshState(reply *link.Down, now time.Time) {
 }
 
 func (j *enteringJoin) enterAndSend(reply *link.Down) {
-	reply.GetActed().Entered = j.host.Occupancy.AcceptOffer(j.cause, j.host.shard.Now())
+	reply.GetResult().Entered = j.host.Occupancy.AcceptOffer(j.cause, j.host.shard.Now())
 	j.host.shard.Send(shard.Sender(j.cause), reply)
 }
 

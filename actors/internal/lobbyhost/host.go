@@ -114,7 +114,7 @@ func (h *host) markTime(time.Time) (busy bool) {
 
 // decodeJoinable decodes a lobby's message that others can join a user there, or no longer can.
 func decodeJoinable(t *link.Transfer) presence.Transferred {
-	m, _ := lobby.Codes.DecodeMessage(t.GetTold()).(*seating.Message)
+	m, _ := lobby.Codes.DecodeMessage(t.GetActorMessage()).(*seating.Message)
 	if joinable, ok := m.GetWhat().(*seating.Message_Joinable); ok {
 		return presence.Joinable{On: joinable.Joinable}
 	}

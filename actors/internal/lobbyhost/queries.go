@@ -27,7 +27,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 	case *link.Ask_Party:
 		if k := q.Key(w.Party.GetRoom()); q.Holds(k, link.KindRoom) {
 			caller := kernel.Caller{User: w.Party.User, Backend: w.Party.Backend}
-			members, r := lobby.PartyMembers(k.User, h.rooms.Rows(k), caller)
+			members, r := lobby.PartyMembers(k.ID, h.rooms.Rows(k), caller)
 			q.SetCode(link.Code(r.Code), r.Message)
 			q.Answer.Party = shard.MapList(members, func(to *link.Companion, c *seating.Companion) {
 				to.User, to.Attributes = c.User, c.Attributes

@@ -42,7 +42,7 @@ func (h *host) admit(k core.Key, in *kernel.Input) (link.Code, string) {
 	if c.GetSend() != nil && st.Status().InFlight >= maxInFlightForChat && h.peek(k).IsLobby() {
 		return link.Code_BUSY, "the disk is overloaded; seat changes have priority over lobby messages"
 	}
-	code, why := st.Admit(DiskNeed(k.User, c))
+	code, why := st.Admit(DiskNeed(k.ID, c))
 	joins := c.GetRoomJoin() != nil
 	crowded := joins && code == link.Code_OK && h.rooms.Waiting(k) >= MaxJoins
 	if overloaded := code == link.Code_BUSY && (joins || c.GetRoomQuit() != nil); !crowded && !overloaded {
@@ -104,7 +104,7 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	occupied := h.Occupancy.Room(step.Key)
 	opened, outage := s.Opened()
 	env.World = seating.World{
-		Name: step.Key.App + " " + step.Key.User, Hook: h.cfg.Launch != nil,
+		Name: step.Key.App + " " + step.Key.ID, Hook: h.cfg.Launch != nil,
 		Term: s.Term(), Opened: opened.UnixMilli(), Outage: outage.Milliseconds(),
 		Here: func(user string) bool { return occupied != nil && occupied.IsConnected(user) },
 	}
@@ -134,13 +134,13 @@ func (h *host) propose(step *shard.DurableStep, p *shard.Proposal, now time.Time
 	for _, n := range e.Notices {
 		entry := userrow.EncodeTransfer(presence.Publish{
 			Type: presence.LobbyEntry, Sender: n.From, Body: n.Body, Class: presence.Normal,
-			TTL: time.Duration(n.TTLMs) * time.Millisecond, Collapse: wire.RoomName("lobby", k.User),
+			TTL: time.Duration(n.TTLMs) * time.Millisecond, Collapse: wire.RoomName("lobby", k.ID),
 		})
-		p.AddTransfer(h.rooms.Actor(k), core.Actor{Key: core.Key{App: k.App, User: n.To}}, entry, now)
+		p.AddTransfer(h.rooms.Actor(k), core.Actor{Key: core.Key{App: k.App, ID: n.To}}, entry, now)
 	}
 }
 
-func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
+func (h *host) finish(step *shard.DurableStep, reply *link.Result) func() {
 	e, k, pushes := effectsOf(step), step.Key, chathost.Pushes(step)
 	for _, m := range pushes {
 		if e.Redacted != nil && m.User == "" && len(m.Push.GetMessages()) > 0 {
@@ -152,7 +152,7 @@ func (h *host) finish(step *shard.DurableStep, reply *link.Acted) func() {
 	}
 	if reply != nil && e.FullForAll { // lets the edge node reject the joins of all other users itself
 		room := step.Actor.(*lobby.Room)
-		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.Mark(user)) })
+		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.UserHash(user)) })
 	}
 	if act := step.Cause.GetAct(); act.GetEnter() != nil && act.Call != 0 {
 		h.enterWithReply(step)

@@ -103,7 +103,7 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 	return shard.DeclaredNeed(c)
 }
 
-func (h *host) finishSeats(step *shard.DurableStep, _ *link.Acted) func() {
+func (h *host) finishSeats(step *shard.DurableStep, _ *link.Result) func() {
 	h.cfg.GroupViolations.Add(uint64(kernel.EffectsOf[match.Effects](&step.Out).GroupViolations))
 	h.trackAttendee(step)
 	return h.users.Publisher(step.Key, step.Pushes())
@@ -113,8 +113,8 @@ func (h *host) finishSeats(step *shard.DurableStep, _ *link.Acted) func() {
 func (h *host) recordTickets(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
 	record := func(t *wire.Ticket, change string) {
 		h.cfg.Stats.Tickets[slices.Index(ticketChanges[:], change)].Add(1)
-		if pool := h.cfg.Pools[step.Key.User]; pool != nil && h.cfg.HasEvents(pool.Kind) {
-			p.AddEvent(core.Key{App: step.Key.App, User: t.Users[0]}, "queue.ticket", now, string(t.AppendJSON(nil)))
+		if pool := h.cfg.Pools[step.Key.ID]; pool != nil && h.cfg.HasEvents(pool.Kind) {
+			p.AddEvent(core.Key{App: step.Key.App, ID: t.Users[0]}, "queue.ticket", now, string(t.AppendJSON(nil)))
 		}
 	}
 	effects := kernel.EffectsOf[match.Effects](&step.Out)
@@ -160,7 +160,7 @@ func (h *host) blockHops(k core.Key, _ []string) []shard.Hop {
 	}
 	var queues []core.Actor
 	for _, pool := range match.TicketPools(h.seats.Rows(k)) {
-		queues = append(queues, h.queues.Actor(core.Key{App: k.App, User: pool}))
+		queues = append(queues, h.queues.Actor(core.Key{App: k.App, ID: pool}))
 	}
 	seats := h.seats.Actor(k)
 	return []shard.Hop{{From: conversationshost.List(k), To: []core.Actor{seats}}, {From: seats, To: queues}}

@@ -90,7 +90,7 @@ func (h *Host) answerTest(q *shard.Query, now time.Time) bool {
 func (h *Host) startTest(k core.Key, now time.Time) *pushTest {
 	t := &pushTest{started: now}
 	devices := h.users.Peek(k, now).PushDevices(now.UnixMilli())
-	h.cfg.SendTest(k.App, k.User, devices, notify.Badge(h.notifiers.Rows(k)), func(all []link.PushDelivery) {
+	h.cfg.SendTest(k.App, k.ID, devices, notify.Badge(h.notifiers.Rows(k)), func(all []link.PushDelivery) {
 		h.shard.Post(func(time.Time) { t.report = &link.PushTestReport{Deliveries: all} })
 	})
 	return t

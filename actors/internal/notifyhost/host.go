@@ -86,7 +86,7 @@ func (h *Host) reachOf(k core.Key, now time.Time) *notify.Reach {
 		Unknown: h.users.State().Settling() || !committed, ActiveUntil: u.ActiveUntil(), DND: u.DND(ms),
 		Devices: u.PushDevices(ms), Outbox: outbox, Reading: o.Reading, Blocks: u.Blocks,
 		Erased: func(author string, at int64) (erased, message bool) {
-			t := h.users.Erasures().Tombstones.Find(core.Key{App: k.App, User: author})
+			t := h.users.Erasures().Tombstones.Find(core.Key{App: k.App, ID: author})
 			return t.Covers(at) || author == wire.ErasedUser, t.CoversMessage(at)
 		},
 		Conversation: func(room string) *wire.ConversationSettings {
@@ -98,7 +98,7 @@ func (h *Host) reachOf(k core.Key, now time.Time) *notify.Reach {
 		},
 		Profile: func(user string) (*wire.Profile, int64) {
 			retry := func(now time.Time) { h.notifiers.FireTimer(k, now) }
-			return h.profiles.Lookup(core.Key{App: k.App, User: user}, retry, now)
+			return h.profiles.Lookup(core.Key{App: k.App, ID: user}, retry, now)
 		},
 	}
 }
@@ -154,7 +154,7 @@ func (h *Host) forwardRecord(p *shard.Proposal, k core.Key, r presence.Record, n
 			p.AddMessage(user, to, checkOutbox, now)
 		}
 	case presence.TokenHeld:
-		token := h.tokens.Actor(core.Key{App: k.App, User: r.Key})
+		token := h.tokens.Actor(core.Key{App: k.App, ID: r.Key})
 		p.AddMessage(user, token, &notify.Message{What: &notify.Message_Holds{Holds: r.Since}}, now)
 	}
 }
@@ -164,7 +164,7 @@ func decodeTokenMessage(t *link.Transfer) presence.Transferred {
 	if t.FromKind != notify.TokenKind {
 		return nil
 	}
-	m, _ := notify.Tokens.DecodeMessage(t.GetTold()).(*notify.Message)
+	m, _ := notify.Tokens.DecodeMessage(t.GetActorMessage()).(*notify.Message)
 	return presence.TokenTaken{Since: m.GetHolds()}
 }
 
@@ -198,6 +198,6 @@ func (h *Host) sweepNote(_ *shard.Proposal, r inventory.Row, now time.Time) {
 func (h *Host) retractPreviews(step *shard.DurableStep, _ *shard.Proposal, now time.Time) {
 	m, _ := step.In.Message.(*notify.Message)
 	for _, offset := range m.GetUnread().GetDeleted() {
-		h.users.Erasures().MessageDeleted(core.Key{App: step.Key.App, User: step.In.From}, offset, now)
+		h.users.Erasures().MessageDeleted(core.Key{App: step.Key.App, ID: step.In.From}, offset, now)
 	}
 }

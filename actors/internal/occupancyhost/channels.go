@@ -63,7 +63,7 @@ func (h *Host) listChannels(q *shard.Query, m *link.ChannelQuery) {
 		return
 	}
 	for k, r := range h.rooms.All() {
-		name, ok := link.ChannelOf(k.User)
+		name, ok := link.ChannelOf(k.ID)
 		if !ok || k.App != q.Ask.App || !strings.HasPrefix(name, m.GetPrefix()) || link.IsUserChannel(name) ||
 			!r.inUse() {
 			continue
@@ -76,7 +76,7 @@ func (h *Host) listChannels(q *shard.Query, m *link.ChannelQuery) {
 }
 
 func (h *Host) describeChannel(k core.Key, withMembers bool) *link.Channel {
-	c := &link.Channel{Room: k.User}
+	c := &link.Channel{Room: k.ID}
 	if r := h.Room(k); r != nil {
 		users, subscriptions := r.Counts()
 		if c.Users, c.Subscriptions = uint32(users), uint32(subscriptions); withMembers && users > 0 {
@@ -89,11 +89,11 @@ func (h *Host) describeChannel(k core.Key, withMembers bool) *link.Channel {
 // trigger sends an event to the edge nodes with subscribers of its channel. A client's event gets no answer.
 func (h *Host) trigger(q *shard.Query, m *link.ChannelEvent, now time.Time) {
 	k := q.Key(m.GetRoom())
-	name, _ := link.ChannelOf(k.User)
+	name, _ := link.ChannelOf(k.ID)
 	byClient := q.Answer.Call == 0
 	cached := !byClient && link.IsCacheChannel(name)
 	switch {
-	case !h.checkChannel(q, k.User):
+	case !h.checkChannel(q, k.ID):
 	case !h.shard.Holds(k, link.KindRoom):
 		q.SetCode(link.Code_BAD_REQUEST, "no such channel in this shard")
 	case cached:
@@ -132,13 +132,13 @@ func (h *Host) EraseFromChannels(q *shard.Query, user core.Key, now time.Time) b
 		if k.App != user.App || r.channel == nil {
 			continue
 		}
-		if r.cacheNames(user.User) {
+		if r.cacheNames(user.ID) {
 			r.channel.cachedUntil = now
 			r.send(occupancy.Update{}, nil) // changes nothing, but stores the channel
 		}
-		if r.state.Occupies(user.User) {
-			r.broadcast(&link.ChannelEvent{Room: k.User, Name: link.MemberErased, User: user.User})
-			r.send(occupancy.Evict{User: user.User}, nil)
+		if r.state.Occupies(user.ID) {
+			r.broadcast(&link.ChannelEvent{Room: k.ID, Name: link.MemberErased, User: user.ID})
+			r.send(occupancy.Evict{User: user.ID}, nil)
 		}
 	}
 	return true
@@ -227,7 +227,7 @@ type webhook struct {
 }
 
 func (h *Host) wantsWebhook(k core.Key, event string) bool {
-	name, _ := link.ChannelOf(k.User)
+	name, _ := link.ChannelOf(k.ID)
 	return h.cfg.Channels && slices.Contains(h.cfg.Webhooks, event) && !link.IsUserChannel(name)
 }
 
@@ -245,7 +245,7 @@ func (h *Host) proposeChannel(k core.Key, puts []core.Put, webhooks []webhook, n
 	p := h.shard.Storage.NewProposal(row.Puts(nil, row.Channel(k), puts))
 	for _, w := range webhooks {
 		if h.wantsWebhook(k, w.Name) {
-			w.Channel, _ = link.ChannelOf(k.User)
+			w.Channel, _ = link.ChannelOf(k.ID)
 			data, _ := json.Marshal(w) // it has only strings
 			p.AddEvent(k, link.ChannelEventType+w.Name, now, string(data))
 		}

@@ -104,7 +104,7 @@ func (h *Host) activate(k core.Key, now time.Time) *room {
 	cfg := h.roomConfig(k)
 	cfg.TracksConnected = cfg.Grows && h.On.TracksConnected(k)
 	r := &room{host: h, state: occupancy.New(cfg, h.floor, settle)}
-	if name, ok := link.ChannelOf(k.User); ok {
+	if name, ok := link.ChannelOf(k.ID); ok {
 		r.channel = &channel{name: name}
 	}
 	return h.rooms.Activate(k, r)
@@ -112,11 +112,11 @@ func (h *Host) activate(k core.Key, now time.Time) *room {
 
 func (h *Host) roomConfig(k core.Key) occupancy.Config {
 	cfg := h.cfg.Room
-	if link.IsChannel(k.User) {
+	if link.IsChannel(k.ID) {
 		cfg.Channel, cfg.Places = true, 200_000
 		cfg.Info, cfg.Occupants = h.cfg.UserInfo, link.ChannelMembers(h.cfg.UserInfo)
 	} else {
-		cfg.Grows = wire.ValidRoom(k.User) // a persistent room may have any size
+		cfg.Grows = wire.ValidRoom(k.ID) // a persistent room may have any size
 	}
 	return cfg
 }
@@ -168,7 +168,7 @@ func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Tim
 				Sight: e.Sight, EnteredAt: e.EnteredAt}}
 			place := &link.HandedPlace{Edge: e.Conn.Edge, Incarnation: e.Conn.Incarnation, Reason: uint32(p.Reason),
 				LeftMs: p.Until.Sub(now).Milliseconds(),
-				Enter: &link.RoomCommand{App: k.App, Room: k.User, User: e.User,
+				Enter: &link.RoomCommand{App: k.App, Room: k.ID, User: e.User,
 					Session: e.Session, Conn: e.Conn.ID, Attempt: e.Attempt,
 					What: &link.RoomCommand_Enter{Enter: enter}}}
 			m := reserve(place)

@@ -26,7 +26,7 @@ type offerKey struct {
 
 func offerKeyOf(join *link.Up) offerKey {
 	act := join.GetAct()
-	return offerKey{core.Key{App: act.App, User: act.Room}, act.User}
+	return offerKey{core.Key{App: act.App, ID: act.Room}, act.User}
 }
 
 // AddOffer keeps the enter in a join for AcceptOffer or DropOffer. Call it in the turn in which the join arrives.

@@ -104,10 +104,10 @@ func encodeReply(c *link.RoomCommand, r *occupancy.Reply) *link.Down {
 func encodeSend(k core.Key, s occupancy.Send) *link.Down {
 	if t := s.Typing; t != nil {
 		return &link.Down{Body: &link.Down_Typing{Typing: &link.TypingOut{
-			App: k.App, User: t.User, Room: k.User, Kind: t.Kind, Stop: t.Stop}}}
+			App: k.App, User: t.User, Room: k.ID, Kind: t.Kind, Stop: t.Stop}}}
 	}
 	c := s.Change
-	return &link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: k.App, Room: k.User,
+	return &link.Down{Body: &link.Down_RoomChange{RoomChange: &link.RoomChange{App: k.App, Room: k.ID,
 		Version: c.Version, Enter: encodeOccupants(c.Enter), Update: encodeOccupants(c.Update),
 		Leave: encodeOccupants(c.Leave), Count: uint32(c.Count), All: c.All, Mode: c.Mode.String()}}}
 }

@@ -15,7 +15,7 @@ import (
 	"muster/clients/wire"
 )
 
-func roomOf(c *link.RoomCommand) core.Key { return core.Key{App: c.GetApp(), User: c.GetRoom()} }
+func roomOf(c *link.RoomCommand) core.Key { return core.Key{App: c.GetApp(), ID: c.GetRoom()} }
 
 func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 	switch b := m.GetBody().(type) {
@@ -25,8 +25,8 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		}
 	case *link.Up_Typing:
 		t := b.Typing
-		k := core.Key{App: t.GetApp(), User: t.GetRoom()}
-		if r := h.rooms.Get(k); r != nil && (!wire.ValidRoom(k.User) || h.On.ShowsTyping(k, t.User, now)) {
+		k := core.Key{App: t.GetApp(), ID: t.GetRoom()}
+		if r := h.rooms.Get(k); r != nil && (!wire.ValidRoom(k.ID) || h.On.ShowsTyping(k, t.User, now)) {
 			r.send(occupancy.Typing{User: t.User, Conn: shard.Sender(m).Conn(t.Conn), Kind: t.Kind, Stop: t.Stop}, nil)
 		}
 	default:
@@ -47,14 +47,14 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 	case in == nil || !h.shard.Holds(k, link.KindRoom):
 		h.shard.Stats.Malformed.Add(1)
 		return link.Code_BAD_REQUEST, "no such command or room in this shard"
-	case link.IsChannel(k.User) && !h.cfg.Channels:
+	case link.IsChannel(k.ID) && !h.cfg.Channels:
 		return link.Code_BAD_REQUEST, channelsDisabled
 	case enters && c.Call == 0: // the edge node already holds the place
 		if h.checkPlaces(e, k, []occupancy.Enter{enter}, now) == nil {
 			return link.Code_OK, ""
 		}
 	case (enters || c.GetList()) && !h.admits(k, c.User, now):
-		return link.Code_NOT_FOUND, "there is no room " + k.User
+		return link.Code_NOT_FOUND, "there is no room " + k.ID
 	case lists && (h.settling || r != nil && r.state.Settling()):
 		return link.Code_UNAVAILABLE, presencehost.Recovering
 	case r == nil && !enters && !h.shard.Parked(roomActor(k), now): // an empty room needs no activation to answer
@@ -78,7 +78,7 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 func (h *Host) cast(q *shard.Query, m *wire.CastPush) {
 	k := q.Key(m.GetRoom())
 	switch room := h.Room(k); {
-	case !wire.ValidID(k.User) || !q.Holds(k, link.KindRoom):
+	case !wire.ValidID(k.ID) || !q.Holds(k, link.KindRoom):
 		q.SetCode(link.Code_BAD_REQUEST, "no such ephemeral room in this shard")
 	case room != nil && (m.From == "" || room.Occupies(m.From)):
 		if sender, visible := room.Occupant(m.From); visible || m.From == "" {
@@ -153,15 +153,15 @@ func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time)
 
 // admits reports whether a user may enter a room or list its occupants. Only persistent rooms restrict that.
 func (h *Host) admits(k core.Key, user string, now time.Time) bool {
-	return user == "" || !wire.ValidRoom(k.User) || h.On.Admits(k, user, now)
+	return user == "" || !wire.ValidRoom(k.ID) || h.On.Admits(k, user, now)
 }
 
 // checkPlaces returns those of an edge node's places that a room still admits, and sends the edge node the verdict.
 func (h *Host) checkPlaces(e core.Edge, k core.Key, places []occupancy.Enter, now time.Time) (kept []occupancy.Enter) {
-	if !wire.ValidRoom(k.User) {
+	if !wire.ValidRoom(k.ID) {
 		return places
 	}
-	m := &link.Admission{App: k.App, Room: k.User}
+	m := &link.Admission{App: k.App, Room: k.ID}
 	for _, p := range places {
 		if h.admits(k, p.User, now) {
 			kept, m.Admitted = append(kept, p), append(m.Admitted, p.User)
@@ -184,7 +184,7 @@ func (h *Host) Expel(k core.Key, users []string, all bool) {
 	}
 	now := h.shard.Now()
 	if users = slices.DeleteFunc(users, func(user string) bool { return h.admits(k, user, now) }); len(users) > 0 {
-		m := &link.Admission{App: k.App, Room: k.User, Expelled: users}
+		m := &link.Admission{App: k.App, Room: k.ID, Expelled: users}
 		for _, e := range h.shard.Edges() {
 			h.shard.Send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})
 		}

@@ -25,14 +25,14 @@ func encodeMessage(m presence.Message) *link.Down {
 		return &link.Down{Body: &link.Down_Remask{Remask: out}}
 	case *presence.SelfView:
 		return &link.Down{
-			Body: &link.Down_Self{Self: encodeSelf(core.Key{App: m.App, User: m.User}, m.Version, m.Self)}}
+			Body: &link.Down_Self{Self: encodeSelf(core.Key{App: m.App, ID: m.User}, m.Version, m.Self)}}
 	case *presence.Resight:
 		return &link.Down{Body: &link.Down_Resight{Resight: &link.Resight{App: m.App, User: m.User, Sight: m.Sight}}}
 	case *presence.TypingOut:
 		return &link.Down{Body: &link.Down_Typing{
 			Typing: &link.TypingOut{App: m.App, User: m.User, To: m.To, Kind: m.Kind, Stop: m.Stop}}}
 	case *presence.AnnounceAgain:
-		return &link.Down{Body: &link.Down_Again{Again: &link.AnnounceAgain{App: m.Key.App, User: m.Key.User}}}
+		return &link.Down{Body: &link.Down_Again{Again: &link.AnnounceAgain{App: m.Key.App, User: m.Key.ID}}}
 	}
 	panic("presencehost: unknown message of presence.Shard")
 }
@@ -73,7 +73,7 @@ func encodeSelf(k core.Key, version uint64, s *presence.Self) *link.SelfView {
 	if s == nil {
 		return nil
 	}
-	out := &link.SelfView{App: k.App, User: k.User, Version: version, View: encodeView(presence.AllFields, &s.View),
+	out := &link.SelfView{App: k.App, User: k.ID, Version: version, View: encodeView(presence.AllFields, &s.View),
 		Invisible: s.Invisible, Everyone: uint32(s.Everyone), Hidden: uint32(s.Hidden), Sight: s.Sight}
 	out.Claims = shard.MapList(s.Claims, encodeClaim)
 	if len(s.Rules)+len(s.Grants) == 0 {
@@ -105,14 +105,14 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 			return nil
 		}
 		return &link.Down{Body: &link.Down_Attached{Attached: &link.Attached{
-			Call: b.Attach.Call, App: k.App, User: k.User, Conn: b.Attach.Conn, Code: link.Code(r.Code),
+			Call: b.Attach.Call, App: k.App, User: k.ID, Conn: b.Attach.Conn, Code: link.Code(r.Code),
 			Message: r.Message, Session: r.Session, Resumed: r.Resumed, Hidden: uint32(r.Hidden),
 			Self: encodeSelf(k, 0, r.Self), ActiveAt: core.Millis(r.ActiveAt), Away: r.Away}}}
 	case *link.Up_Act:
 		if b.Act.GetCall() == 0 {
 			return nil
 		}
-		out := &link.Acted{Call: b.Act.Call, Code: link.Code(r.Code), Message: r.Message, Conn: b.Act.Conn,
+		out := &link.Result{Call: b.Act.Call, Code: link.Code(r.Code), Message: r.Message, Conn: b.Act.Conn,
 			Refused: r.Refused}
 		if p := r.Published; p != nil {
 			out.Published = &link.Published{Epoch: p.Epoch, Offset: p.Offset, At: core.Millis(p.At),
@@ -123,7 +123,7 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 			encodeContact(out.Contact, r.Relation)
 		}
 		out.Reply = r.Wire
-		return &link.Down{Body: &link.Down_Acted{Acted: out}}
+		return &link.Down{Body: &link.Down_Result{Result: out}}
 	}
 	return nil
 }

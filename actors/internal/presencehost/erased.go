@@ -30,8 +30,8 @@ func (u *user) forgetErasedSenders(now time.Time) {
 
 // sweepOutbox implements erasurehost.Handler. One input removes all of a sender's rows, which often follow each other.
 func (h *Host) sweepOutbox(_ *shard.Proposal, r inventory.Row, now time.Time) {
-	if users := r.Users(); h.swept != (sweptOutbox{r.Owner.Key, users[len(users)-1].User, now}) {
-		h.swept = sweptOutbox{r.Owner.Key, users[len(users)-1].User, now}
+	if users := r.Users(); h.swept != (sweptOutbox{r.Owner.Key, users[len(users)-1].ID, now}) {
+		h.swept = sweptOutbox{r.Owner.Key, users[len(users)-1].ID, now}
 		h.forgetSenders(r.Owner.Key, []string{h.swept.sender}, now)
 	}
 }
@@ -45,7 +45,7 @@ type sweptOutbox struct {
 
 func (h *Host) forgetSenders(k core.Key, senders []string, now time.Time) {
 	for _, sender := range senders {
-		t := h.erasures.Tombstones.Find(core.Key{App: k.App, User: sender})
+		t := h.erasures.Tombstones.Find(core.Key{App: k.App, ID: sender})
 		if t == nil {
 			continue
 		}

@@ -41,7 +41,7 @@ func (g *graph) request(k core.Key, now time.Time) {
 		g.known[k] = c
 	}
 	if !c.requested && now.Sub(c.at) >= contactsKept {
-		c.requested, g.wanted[k.App] = true, append(g.wanted[k.App], k.User)
+		c.requested, g.wanted[k.App] = true, append(g.wanted[k.App], k.ID)
 	}
 }
 
@@ -97,7 +97,7 @@ func (g *graph) applyAnswer(term uint64, app string, users []string, all map[str
 			err)
 	}
 	for _, u := range users {
-		k := core.Key{App: app, User: u}
+		k := core.Key{App: app, ID: u}
 		c := g.known[k]
 		if c == nil || err != nil && term != h.shard.Term() { // this term has sent its own request
 			continue

@@ -18,7 +18,7 @@ func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Tim
 		if !some {
 			continue
 		}
-		handed := &link.HandedUser{App: k.App, User: k.User, Live: state.Live || h.state.Unheard(k)}
+		handed := &link.HandedUser{App: k.App, User: k.ID, Live: state.Live || h.state.Unheard(k)}
 		handed.Sessions = shard.MapList(state.Sessions, func(to *link.HandedSession, s *presence.HandoverSession) {
 			to.Attach, to.Edge, to.Incarnation = encodeAttach(&s.Attach), s.Attach.Conn.Edge, s.Attach.Conn.Incarnation
 			to.Cause, to.AgoMs = link.Cause(s.Cause), now.Sub(s.Since).Milliseconds()
@@ -51,7 +51,7 @@ func (h *Host) takeOver(m *link.Handover, waited time.Duration, now time.Time) {
 				Since:  now.Add(-waited - Duration(s.GetAgoMs())), Until: now.Add(Duration(s.GetLeftMs()) - waited),
 			})
 		}
-		if k := (core.Key{App: u.GetApp(), User: u.GetUser()}); h.shard.Holds(k, link.KindUser) {
+		if k := (core.Key{App: u.GetApp(), ID: u.GetUser()}); h.shard.Holds(k, link.KindUser) {
 			h.send(k, in, now)
 		}
 	}

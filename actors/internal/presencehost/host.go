@@ -230,14 +230,14 @@ func (h *Host) wakeIfInactive(k core.Key, now time.Time) {
 }
 
 // Publisher returns a function that sends pushes to the edge nodes with sessions of a user, or nil if there are none.
-func (h *Host) Publisher(k core.Key, pushes []*link.RoomSaid) func() {
+func (h *Host) Publisher(k core.Key, pushes []*link.RoomEntries) func() {
 	if len(pushes) == 0 {
 		return nil
 	}
 	return func() {
 		for _, m := range pushes {
 			for _, e := range h.state.Edges(k) {
-				h.shard.Send(e, &link.Down{Body: &link.Down_Said{Said: m}})
+				h.shard.Send(e, &link.Down{Body: &link.Down_Entries{Entries: m}})
 			}
 		}
 	}

@@ -164,7 +164,7 @@ func (h *Host) loadView(k core.Key, now time.Time) {
 func (h *Host) loadViews(app string, users []string, now time.Time) []string {
 	users = h.LocalUsers(app, users)
 	for _, u := range users {
-		h.loadView(core.Key{App: app, User: u}, now)
+		h.loadView(core.Key{App: app, ID: u}, now)
 	}
 	return users
 }
@@ -191,6 +191,6 @@ func (h *Host) Peek(k core.Key, now time.Time) *presence.User {
 
 // park suspends a user whose rows cannot be read.
 func (h *Host) park(k core.Key, why error, now time.Time) {
-	h.shard.Config.Logger.Error("user cannot be loaded", "shard", h.shard.ID, "app", k.App, "id", k.User, "error", why,
+	h.shard.Config.Logger.Error("user cannot be loaded", "shard", h.shard.ID, "app", k.App, "id", k.ID, "error", why,
 		"until", h.shard.Park(core.Actor{Key: k}, now))
 }

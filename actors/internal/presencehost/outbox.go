@@ -64,13 +64,13 @@ func (b *batcher) addEntry(e *link.OutboxEntry) {
 func (u *user) readBatches(d *presence.Delivery) []*link.OutboxBatch {
 	s := u.host.shard
 	b := &batcher{head: func() *link.OutboxBatch {
-		return &link.OutboxBatch{App: u.Key.App, User: u.Key.User, Conn: d.Conn.ID, Epoch: d.Epoch, Head: d.Head}
+		return &link.OutboxBatch{App: u.Key.App, User: u.Key.ID, Conn: d.Conn.ID, Epoch: d.Epoch, Head: d.Head}
 	}}
 	b.next().Reset_ = d.Reset
 	if d.Ahead {
 		u.host.cfg.Stats.ResumeAhead.Add(1)
 		s.Config.Logger.Error("a device has read past the end of its outbox: acknowledged data was lost",
-			"shard", s.ID, "app", u.Key.App, "user", u.Key.User, "head", d.Head)
+			"shard", s.ID, "app", u.Key.App, "user", u.Key.ID, "head", d.Head)
 	}
 	if d.Gap != nil {
 		b.addGap(d.Gap.From, d.Gap.To, d.Gap.Reason)

@@ -142,7 +142,7 @@ func (h *Host) explain(q *shard.Query, k core.Key, watcher string, now time.Time
 		return
 	}
 	s, name := h.shard, core.Actor{Key: k}
-	x := &Explanation{User: k.User, Node: s.Config.Name, Shard: s.ID, Term: s.Term(), Version: h.state.Version(),
+	x := &Explanation{User: k.ID, Node: s.Config.Name, Shard: s.ID, Term: s.Term(), Version: h.state.Version(),
 		Settling: h.state.Settling(), InFlight: h.storage.Status().InFlight, Waiting: h.storage.Waiting(name),
 		Generation: s.Generation(), Watcher: watcher}
 	if s.Parked(name, now) {
@@ -192,12 +192,12 @@ func (h *Host) queryCensus(q *shard.Query, c *link.Census, now time.Time) {
 	for _, e := range h.shard.Edges() {
 		q.Answer.Edges = append(q.Answer.Edges, e.Name)
 	}
-	all := h.state.Census(now, func(k core.Key) bool { return c.Has(k.App, k.User) })
+	all := h.state.Census(now, func(k core.Key) bool { return c.Has(k.App, k.ID) })
 	if q.Answer.More = len(all) > link.MaxCounted; q.Answer.More {
 		return
 	}
 	q.Answer.Counted = shard.MapList(all, func(to *link.Counted, u *presence.Counted) {
-		to.App, to.User, to.Shown, to.Live = u.App, u.User, u.Shown, uint32(u.Live)
+		to.App, to.User, to.Shown, to.Live = u.App, u.ID, u.Shown, uint32(u.Live)
 		to.InGrace, to.Unsure, to.Stamp = u.InGrace, u.Unsure, u.Stamp+h.state.Term()<<48
 	})
 }

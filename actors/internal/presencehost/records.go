@@ -178,7 +178,7 @@ func (rs *records) propose(p *shard.Proposal, b *batch, now time.Time) {
 		case presence.Erased:
 			rs.erase(p, k, r.Messages, now)
 		case presence.TransferOut:
-			p.AddTransfer(name, core.Actor{Key: core.Key{App: k.App, User: r.To}}, userrow.EncodeTransfer(r.What), now)
+			p.AddTransfer(name, core.Actor{Key: core.Key{App: k.App, ID: r.To}}, userrow.EncodeTransfer(r.What), now)
 		case presence.Event:
 			p.AddEvent(k, r.Type, r.At, r.JSON)
 		}

@@ -26,9 +26,9 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		h.Route(m, a.GetApp(), a.GetUser(), presence.AckOutbox{
 			Session: a.GetSession(), Conn: e.Conn(a.GetConn()), Epoch: a.GetEpoch(), Offset: a.GetOffset()}, now)
 	case *link.Up_Act:
-		k := core.Key{App: b.Act.GetApp(), User: b.Act.GetUser()}
+		k := core.Key{App: b.Act.GetApp(), ID: b.Act.GetUser()}
 		if _, reload := b.Act.GetWhat().(*link.Act_Regraph); !reload || !h.shard.Holds(k, link.KindUser) {
-			h.Route(m, k.App, k.User, decodeAct(e, b.Act), now)
+			h.Route(m, k.App, k.ID, decodeAct(e, b.Act), now)
 			break
 		}
 		h.graph.reload(k, now)
@@ -56,13 +56,13 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 
 // Route admits an input and gives it to its user, who answers m. m may be nil.
 func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Time) {
-	k := core.Key{App: app, User: id}
+	k := core.Key{App: app, ID: id}
 	if in == nil || !h.shard.Holds(k, link.KindUser) {
 		h.shard.Stats.Malformed.Add(1)
 		h.shard.Reject(m, link.Code_BAD_REQUEST, "no such command or user in this shard")
 		return
 	}
-	if p, ok := in.(presence.Publish); ok && h.shard.Forgotten(core.Key{App: app, User: p.Sender}, p.ID) {
+	if p, ok := in.(presence.Publish); ok && h.shard.Forgotten(core.Key{App: app, ID: p.Sender}, p.ID) {
 		h.shard.Reject(m, link.Code(core.IDExpired), shard.IDForgotten)
 		return
 	}
@@ -79,7 +79,7 @@ func (h *Host) Route(m *link.Up, app, id string, in presence.Input, now time.Tim
 
 // LocalUsers returns those of some users who belong to this shard, and counts a list with others as malformed.
 func (h *Host) LocalUsers(app string, users []string) []string {
-	foreign := func(u string) bool { return !h.shard.Holds(core.Key{App: app, User: u}, link.KindUser) }
+	foreign := func(u string) bool { return !h.shard.Holds(core.Key{App: app, ID: u}, link.KindUser) }
 	if !slices.ContainsFunc(users, foreign) {
 		return users
 	}
@@ -90,24 +90,24 @@ func (h *Host) LocalUsers(app string, users []string) []string {
 func (h *Host) applyAnnouncement(e core.Edge, a *link.Announce, now time.Time) {
 	in := presence.Announce{Edge: e, ID: a.Id, Term: a.Term, SessionsDone: a.SessionsDone, Done: a.Done}
 	if a.User != "" {
-		in.Only = core.Key{App: a.App, User: a.User}
+		in.Only = core.Key{App: a.App, ID: a.User}
 	}
 	for _, session := range a.Sessions {
-		if k := (core.Key{App: session.GetApp(), User: session.GetUser()}); h.shard.Holds(k, link.KindUser) {
+		if k := (core.Key{App: session.GetApp(), ID: session.GetUser()}); h.shard.Holds(k, link.KindUser) {
 			attach := decodeAttach(e, session)
 			attach.NoRoom = h.storage.LowOnSpace()
 			in.Sessions = append(in.Sessions, presence.UserAttach{Key: k, Attach: attach})
 		}
 	}
 	for _, w := range a.Watched {
-		if k := (core.Key{App: w.GetApp(), User: w.GetUser()}); h.shard.Holds(k, link.KindUser) {
+		if k := (core.Key{App: w.GetApp(), ID: w.GetUser()}); h.shard.Holds(k, link.KindUser) {
 			h.loadView(k, now)
 			in.Watched = append(in.Watched, decodeWatched(k, w))
 		}
 	}
 	for _, seen := range a.Seen {
 		for _, u := range h.LocalUsers(seen.GetApp(), seen.GetUsers()) {
-			in.Seen = append(in.Seen, core.Key{App: seen.GetApp(), User: u})
+			in.Seen = append(in.Seen, core.Key{App: seen.GetApp(), ID: u})
 		}
 	}
 	h.step(in, nil, now)

@@ -48,7 +48,7 @@ func (h *Host) decodeTransfer(m *link.Up, generation uint64) func(time.Time) {
 		}
 	case *link.Transfer_Erased:
 		what = presence.Erased{}
-	case *link.Transfer_Told:
+	case *link.Transfer_ActorMessage:
 		for i := 0; what == nil && i < len(h.On.Message); i++ {
 			what = h.On.Message[i](t)
 		}
@@ -56,12 +56,12 @@ func (h *Host) decodeTransfer(m *link.Up, generation uint64) func(time.Time) {
 	if what == nil {
 		return nil
 	}
-	if p, _ := what.(presence.Publish); h.erasures.Tombstones.Find(core.Key{App: t.App, User: p.Sender}).Covers(t.At) {
+	if p, _ := what.(presence.Publish); h.erasures.Tombstones.Find(core.Key{App: t.App, ID: p.Sender}).Covers(t.At) {
 		return func(time.Time) { h.shard.Route(shard.Outcome(t, link.Code_OK)) } // the erasure has overtaken an invite
 	}
 	return func(now time.Time) {
 		if code, _ := h.storage.Admit(shard.NeedsReserve); code == link.Code_OK { // otherwise the source retries
-			h.step(presence.Deliver{Key: core.Key{App: t.App, User: t.User}, In: presence.TransferIn{
+			h.step(presence.Deliver{Key: core.Key{App: t.App, ID: t.User}, In: presence.TransferIn{
 				Source: t.Source, Generation: generation, Seq: t.Seq, From: t.From, At: core.FromMillis(t.At),
 				What: what,
 			}}, m, now)
@@ -74,11 +74,11 @@ func (h *Host) decodeTransfer(m *link.Up, generation uint64) func(time.Time) {
 func (h *Host) deliverRejection(t *shard.Transfer, now time.Time) {
 	var command *link.Up
 	if held := t.Held; held != nil && held.Command.GetAct().GetRelations().GetEach() {
-		r := held.Reply.GetActed()
-		r.Refused, r.Message = append(r.Refused, t.To.User), "blocks by others"
+		r := held.Reply.GetResult()
+		r.Refused, r.Message = append(r.Refused, t.To.ID), "blocks by others"
 	} else if held != nil {
 		command, held.Command = held.Command, nil
 	}
-	in := presence.TransferRefused{To: t.To.User, What: userrow.DecodeTransfer(t.Content)}
+	in := presence.TransferRefused{To: t.To.ID, What: userrow.DecodeTransfer(t.Content)}
 	h.step(presence.Deliver{Key: t.From.Key, In: in}, command, now)
 }

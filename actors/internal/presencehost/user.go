@@ -121,7 +121,7 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 		silent: ticked && out.Publish == nil, idle: u.state.Idle()}
 	if r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply); p != nil {
 		r.Seq = h.storage.Status().Seq
-		if acted := r.Reply.GetActed(); acted != nil {
+		if acted := r.Reply.GetResult(); acted != nil {
 			acted.Work = uint32(p.TransferWork())
 		}
 	}
@@ -200,7 +200,7 @@ func (r *result) Release() {
 	}
 	for _, c := range r.effects.closes {
 		r.user.host.shard.Send(c.Conn.Holder(), &link.Down{Body: &link.Down_Close{Close: &link.CloseConn{
-			App: r.user.Key.App, User: r.user.Key.User, Conn: c.Conn.ID, Code: c.Code, Reason: c.Reason}}})
+			App: r.user.Key.App, User: r.user.Key.ID, Conn: c.Conn.ID, Code: c.Code, Reason: c.Reason}}})
 	}
 }
 
@@ -245,7 +245,7 @@ func (r *result) replyWithEffects() {
 		}
 	}
 	if len(e.contacts) > 0 && r.publish != nil {
-		m := &link.ContactsChanged{App: u.Key.App, User: u.Key.User, Rows: shard.MapList(e.contacts, encodeContact)}
+		m := &link.ContactsChanged{App: u.Key.App, User: u.Key.ID, Rows: shard.MapList(e.contacts, encodeContact)}
 		for _, to := range r.publish.Edges {
 			s.Send(to, &link.Down{Body: &link.Down_Contacts{Contacts: m}})
 		}
@@ -276,7 +276,7 @@ func (u *user) execute(
 	}
 	outcomes, deduplicated := &u.host.storage.Outcomes, attempt != nil
 	applied := deduplicated && presence.Applied(u.state, presence.OwnCommands, attempt.ID, attempt.Known)
-	request := shard.Request{To: u.Name(), Caller: u.Key.User, ID: shard.RequestID(act), Content: act}
+	request := shard.Request{To: u.Name(), Caller: u.Key.ID, ID: shard.RequestID(act), Content: act}
 	if p, ok := in.(presence.Publish); ok {
 		request.Caller, request.ID, request.Backend = p.Sender, kernel.ClientID(p.ID), p.Sender == ""
 		deduplicated, applied = true, presence.Applied(u.state, p.Sender, p.ID, p.Known)

@@ -56,7 +56,7 @@ func (h *Host) admit(_ core.Key, in *kernel.Input) (link.Code, string) {
 	return h.shard.Storage.Admit(shard.ReserveIf(m.GetName()+m.GetPicture()+m.GetData() == ""))
 }
 
-func (h *Host) finish(step *shard.DurableStep, _ *link.Acted) func() {
+func (h *Host) finish(step *shard.DurableStep, _ *link.Result) func() {
 	if !kernel.EffectsOf[profiles.Effects](&step.Out).Changed {
 		return nil
 	}
@@ -70,7 +70,7 @@ func (h *Host) committed(k core.Key) *wire.Profile {
 	if h.shard.Must(err); ok {
 		h.shard.Must(row.DecodeDurable(value, stored))
 	}
-	return stored.Of(k.User)
+	return stored.Of(k.ID)
 }
 
 // announce sends a user's profile to all edge nodes.

@@ -33,8 +33,8 @@ func (h *Host) Lookup(k core.Key, arrived func(now time.Time), now time.Time) (p
 	if l == nil || now.Sub(l.at) >= lookupKept || h.erasedSince(k, l) {
 		l = &lookup{at: now}
 		h.lookups[k] = l
-		request := &link.ProfileLookup{Source: h.shard.ID, App: k.App, User: k.User}
-		h.route(link.ShardOf(k.App, link.KindUser, k.User), request)
+		request := &link.ProfileLookup{Source: h.shard.ID, App: k.App, User: k.ID}
+		h.route(link.ShardOf(k.App, link.KindUser, k.ID), request)
 	}
 	if timeout := l.at.Add(lookupTimeout).UnixMilli(); l.profile == nil && now.UnixMilli() < timeout {
 		l.waiters = append(l.waiters, arrived)
@@ -58,7 +58,7 @@ func (h *Host) handleLookup(up *link.Up, now time.Time) bool {
 	if m == nil {
 		return false
 	}
-	k := core.Key{App: m.App, User: m.User}
+	k := core.Key{App: m.App, ID: m.User}
 	switch l := h.lookups[k]; {
 	case m.Profile == nil:
 		h.route(m.Source, &link.ProfileLookup{App: m.App, User: m.User, Profile: h.committed(k)})

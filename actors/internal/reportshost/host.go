@@ -52,7 +52,7 @@ func (h *host) prepare(step *shard.DurableStep, _ time.Time) {
 
 func (h *host) tombstonesOf(app string) func(string) *erasure.Tombstone {
 	return func(user string) *erasure.Tombstone {
-		return h.erasures.Tombstones.Find(core.Key{App: app, User: user})
+		return h.erasures.Tombstones.Find(core.Key{App: app, ID: user})
 	}
 }
 

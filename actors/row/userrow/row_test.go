@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	ann = presence.Key{App: "acme", User: "ann"}
+	ann = presence.Key{App: "acme", ID: "ann"}
 )
 
 func id(ms int64, tail byte) (id presence.ID) {
@@ -301,7 +301,7 @@ func TestReadBack(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(200) {
 		g, rows := gen{rand.New(rand.NewPCG(seed, 1))}, table{}
-		other := presence.Key{App: "acme", User: "ann2"}
+		other := presence.Key{App: "acme", ID: "ann2"}
 		var q Profile
 		rows.apply(q.Append(nil, other, []presence.Record{g.record(), presence.Marker{}}))
 		_, before := rows.read(t, other)

@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"muster/clients/go/backend"
-	"muster/edge/archiving"
+	"muster/edge/archive"
 )
 
 const (
@@ -56,7 +56,7 @@ func (c *Client) Close() { c.http.CloseIdleConnections() }
 // start records an export or an import in the action log.
 func (c *Client) start(ctx context.Context, what, room, user string) error {
 	query := url.Values{"what": {what}, "room": {room}, "user": {user}}
-	return c.call(ctx, http.MethodPost, archiving.StartPath, query, nil, &struct{}{})
+	return c.call(ctx, http.MethodPost, archive.StartPath, query, nil, &struct{}{})
 }
 
 // call sends a request and decodes its response. A server's rejection is a *backend.Error.

@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/go/backend"
-	"muster/edge/archiving"
+	edgearchive "muster/edge/archive"
 )
 
 // Export writes an archive. With neither Room nor User, it covers the whole app.
@@ -86,7 +86,7 @@ func (e Export) copyPages(ctx context.Context, room string) error {
 	query := url.Values{"room": {room}, "user": {e.User}}
 	for {
 		var page archive.Page
-		if err := e.Client.call(ctx, http.MethodGet, archiving.ExportPath, query, nil, &page); err != nil {
+		if err := e.Client.call(ctx, http.MethodGet, edgearchive.ExportPath, query, nil, &page); err != nil {
 			return err
 		}
 		if _, err := io.WriteString(e.To, page.Lines); err != nil {

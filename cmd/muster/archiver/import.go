@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
-	"muster/edge/archiving"
+	edgearchive "muster/edge/archive"
 )
 
 // maxBatchBytes is the size of a batch's lines, unless it has only one.
@@ -37,7 +37,7 @@ type Summary struct {
 // importer turns records into batches.
 type importer struct {
 	Import
-	checker archiving.Checker
+	checker edgearchive.Checker
 	sender  *sender
 	room    *openRoom // nil before the first room
 
@@ -76,7 +76,7 @@ func (i Import) Run(ctx context.Context, from io.Reader) (Summary, error) {
 		}
 	}
 	im := &importer{Import: i, sender: startSender(ctx, i), roomLines: map[string]int{}}
-	im.checker = archiving.Checker{Now: time.Now(), Upgraded: func() bool { return true }}
+	im.checker = edgearchive.Checker{Now: time.Now(), Upgraded: func() bool { return true }}
 	for im.sender.ctx.Err() == nil {
 		line, err := lines.next()
 		if err == io.EOF {
@@ -108,7 +108,7 @@ func (im *importer) addLine(text []byte, line int) error {
 	switch r := record.(type) {
 	case *archive.User:
 		if err = im.checker.User(r); err == nil {
-			batch := im.batchFor(nil, line, archiving.ProfileCost, len(text))
+			batch := im.batchFor(nil, line, edgearchive.ProfileCost, len(text))
 			batch.Profiles = append(batch.Profiles, r)
 		}
 	case *archive.UserReaction, *archive.Data:
@@ -203,7 +203,7 @@ func (im *importer) batchFor(room *archive.Room, line, cost, size int) *archive.
 	if room != nil {
 		id, users = room.ID, room.Users
 	}
-	full := im.cost+cost > archiving.MaxBatchCost || im.bytes+size > maxBatchBytes
+	full := im.cost+cost > edgearchive.MaxBatchCost || im.bytes+size > maxBatchBytes
 	if im.pending == nil || im.pending.room != id || full {
 		im.flush()
 		batch := &archive.Batch{Users: users, DropExpired: im.DropExpired, RestoreErased: im.RestoreErased}
@@ -227,7 +227,7 @@ func (im *importer) closeRoom() {
 		return
 	}
 	for _, m := range room.members {
-		batch := im.batchFor(room.record, m.line, archiving.MemberCost, 0)
+		batch := im.batchFor(room.record, m.line, edgearchive.MemberCost, 0)
 		batch.Members = append(batch.Members, m.Member)
 	}
 	if pins := room.record.Pins; len(pins) > 0 {

@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"muster/actors/chat/archive"
-	"muster/edge/archiving"
+	edgearchive "muster/edge/archive"
 )
 
 // lanes is the number of requests in flight. Each waits for a disk, so small rooms need many.
@@ -123,7 +123,7 @@ func (s *sender) run(j *job) bool {
 func (s *sender) request(j *job) (result archive.Result, err error) {
 	if s.Client != nil {
 		query := url.Values{"room": {j.room}}
-		err = s.Client.call(s.ctx, http.MethodPost, archiving.ImportPath, query, j.body, &result)
+		err = s.Client.call(s.ctx, http.MethodPost, edgearchive.ImportPath, query, j.body, &result)
 		return result, err
 	}
 	result.Users, result.Messages, result.Members = len(j.batch.Profiles), len(j.batch.Messages), len(j.batch.Members)

@@ -35,7 +35,7 @@ func (r *Run) ReadHistories(from request.Caller) {
 	r.Transport.Gather(queries, func(responses []*link.Down) {
 		all := &wire.HistoriesReply{}
 		for i, d := range responses {
-			page := d.GetActed().GetReply().GetHistory()
+			page := d.GetResult().GetReply().GetHistory()
 			if err := r.Transport.Refusal(d); err != nil {
 				page = &wire.HistoryReply{Room: m.Rooms[i].Room, Error: err}
 			}

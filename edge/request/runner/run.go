@@ -79,7 +79,7 @@ func (r *Run) Consult(queries []*link.Up, then func()) {
 				request.AddPrerequisite(r.Messages[0].GetAct(), d)
 				continue
 			}
-			if r.veto(cmp.Or(d.GetAnswer().GetCode(), d.GetActed().GetCode()), err) {
+			if r.veto(cmp.Or(d.GetAnswer().GetCode(), d.GetResult().GetCode()), err) {
 				break
 			}
 			r.Transport.Finish(nil, err)
@@ -150,7 +150,7 @@ func (r *Run) conclude(reply *wire.Reply, err *wire.Error) {
 func checkSettingsApplied(c *wire.Command, response *link.Down) *wire.Error {
 	m := c.GetConversation()
 	if m == nil || c.Cancel || m.Pinned == nil && m.MarkedFrom == 0 && m.Level == "" ||
-		response.GetActed().GetReply().GetConversation() != nil {
+		response.GetResult().GetReply().GetConversation() != nil {
 		return nil
 	}
 	return request.NotUpgraded("conversation with pinned, marked_from or level").Wire()

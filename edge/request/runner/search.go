@@ -184,8 +184,8 @@ func (s *search) runRound() {
 // receive adds a room's response to its progress. It returns an error if the search cannot be exact without the room.
 func (s *search) receive(r *searchedRoom, d *link.Down) *wire.Error {
 	s.work += link.WorkPerRoom + d.Work()
-	step := d.GetActed().GetReply().GetSearch()
-	switch code := d.GetActed().GetCode(); {
+	step := d.GetResult().GetReply().GetSearch()
+	switch code := d.GetResult().GetCode(); {
 	case code == link.Code_BAD_REQUEST: // the room's leader does not know the command
 		return request.NotUpgraded("search").Wire()
 	case s.room == "" && (code == link.Code_NOT_FOUND || code == link.Code_ENDED): // the list lags behind

@@ -8,7 +8,7 @@ import (
 )
 
 func TestSettingsThatAnOlderLeaderIgnoresAreNotAcknowledged(t *testing.T) {
-	older := &link.Down{Body: &link.Down_Acted{Acted: &link.Acted{}}}
+	older := &link.Down{Body: &link.Down_Result{Result: &link.Result{}}}
 	for m, ignored := range map[*wire.ConversationSet]bool{
 		{Pinned: new(false)}: true, {MarkedFrom: 7}: true, {Level: "none"}: true, {Hidden: new(true)}: false,
 	} {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"muster/edge/webpush/pushtest"
 	"muster/lab/testkit"
+	"muster/node/push/web/pushtest"
 )
 
 // TestChatNotifications needs the complete Chromium, unlike the chat's other tests.

@@ -162,7 +162,7 @@ func (w *torn) publish(ctx context.Context, id string) bool {
 	if err != nil {
 		return false
 	}
-	a := d.GetActed()
+	a := d.GetResult()
 	if a.GetCode() != link.Code_OK {
 		if a.GetCode() != link.Code_BUSY && a.GetCode() != link.Code_MOVING && a.GetCode() != link.Code_UNKNOWN_OUTCOME && a.GetCode() != link.Code_OUTBOX_FULL {
 			w.t.Errorf("publish %s: %v %s", id, a.GetCode(), a.GetMessage())

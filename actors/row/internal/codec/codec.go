@@ -141,7 +141,7 @@ func (p *Parser) Expect(k byte) { p.Bad = p.Byte() != k || p.Bad }
 
 // Key reads an application and an ID.
 func (p *Parser) Key() core.Key {
-	return core.Key{App: p.ID(), User: p.ID()}
+	return core.Key{App: p.ID(), ID: p.ID()}
 }
 
 // End returns an error unless the key was read completely and without a fault.

@@ -1,0 +1,207 @@
+package archive
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"muster/actors/chat/archive"
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/request"
+)
+
+// These bound the work of one step.
+const (
+	// MaxBatchCost is the highest total cost of a batch's records.
+	MaxBatchCost = 500
+	// MemberCost is the cost of a member, whose read position takes a search of the log.
+	MemberCost = 5
+	// ProfileCost is the cost of a profile, which is a write of its own.
+	ProfileCost = 5
+)
+
+// Checker validates records. muster import uses it to report lines, and an edge node to protect rooms.
+type Checker struct {
+	Now      time.Time
+	Upgraded func() bool // see request.Caller.AnyUser
+}
+
+// in names the field of a fault, which may be nil.
+func in(field string, bad *request.Fault) error {
+	if bad == nil {
+		return nil
+	}
+	return errors.New(bad.In(field).Message)
+}
+
+// require returns an error unless a condition holds.
+func require(condition bool, format string, args ...any) error {
+	if condition {
+		return nil
+	}
+	return fmt.Errorf(format, args...)
+}
+
+func hasDuplicates[T cmp.Ordered](values []T) bool {
+	return len(values) > 1 && len(slices.Compact(slices.Sorted(slices.Values(values)))) < len(values)
+}
+
+func (c Checker) checkUsers(field string, users ...string) error {
+	for _, user := range users {
+		if err := in(field, request.User(user, c.Upgraded)); err != nil {
+			return err
+		}
+	}
+	return require(!hasDuplicates(users), "%s: names a user twice", field)
+}
+
+// checkTime rejects a time that is probably in seconds or microseconds.
+func (c Checker) checkTime(field string, ms int64) error {
+	const earliest = 100_000_000_000 // in 1973
+	if ms >= earliest && ms <= c.Now.Add(24*time.Hour).UnixMilli() {
+		return nil
+	}
+	return fmt.Errorf("%s: must be a past time in Unix milliseconds, such as 1700000000000, not %d", field, ms)
+}
+
+// User validates a profile.
+func (c Checker) User(u *archive.User) error {
+	if err := c.checkUsers("id", u.ID); err != nil {
+		return err
+	}
+	from, command := request.Caller{User: u.ID, Backend: true, AnyUser: c.Upgraded}, setProfile(u)
+	if bad := request.Of(command).Check(from, command); bad != nil {
+		return errors.New(strings.TrimPrefix(bad.Message, "profile.set."))
+	}
+	return nil
+}
+
+// Room validates a room.
+func (c Checker) Room(r *archive.Room) error {
+	direct := wire.KindOf(r.ID) == wire.DirectKind
+	return cmp.Or(
+		require(wire.ValidRoom(r.ID), "id: must be the ID of a persistent room, such as team:general"),
+		c.checkTime("created_at", r.CreatedAt),
+		require(len(r.Users) == 0 || direct && len(r.Users) == 2, "users: must be the two users of a direct room"),
+		c.checkUsers("users", r.Users...),
+		require(r.Settings.GetLobby() == nil, "settings.lobby: lobbies cannot be imported"),
+		in("settings", request.Settings(r.ID, r.Settings)),
+		require(!r.ClosedFinal || r.Settings.GetClosed(), "closed_final: requires settings.closed"),
+		in("document", request.CheckDocument(r.Document.Wire(), c.Upgraded)),
+		require(!hasDuplicates(r.Pins), "pins: names a message twice"),
+	)
+}
+
+// Member validates a member of a room, whose Room.Users are given.
+func (c Checker) Member(m *archive.Member, users []string) error {
+	direct := wire.KindOf(m.Room) == wire.DirectKind
+	return cmp.Or(
+		c.checkUsers("user", m.User),
+		require(slices.Contains([]string{"", "member", "moderator", "owner"}, m.Role),
+			"role: must be member, moderator or owner"),
+		require(m.Role != "" || m.Creator || m.BannedUntil != 0 || m.MutedUntil != 0,
+			"role: is required, unless the user is banned, is muted or created the room"),
+		require(m.Role == "" || m.BannedUntil == 0, "banned_until: a banned user cannot have a role"),
+		require(min(m.BannedUntil, m.MutedUntil) >= 0 && max(m.BannedUntil, m.MutedUntil) <= wire.NoEnd,
+			"banned_until and muted_until: must be times in Unix milliseconds"),
+		require(!direct || m.Role == "" || m.Role == "member", "role: must be member in a direct room"),
+		require(len(users) == 0 || slices.Contains(users, m.User), "user: must be one of the room's users"),
+		require(direct || !m.Unlisted, "unlisted: requires a direct room"),
+	)
+}
+
+// Message validates a message.
+func (c Checker) Message(m *archive.Message) error {
+	const maxID = 1<<63 - 1 // leaves IDs for the messages that are sent after the import
+	err := cmp.Or(
+		require(m.ID > 0 && m.ID <= maxID, "id: must be a positive 63-bit integer"),
+		c.checkTime("at", m.At),
+		require(m.ReplyTo < m.ID, "reply_to: must be the ID of an earlier message"),
+		require(m.From == "" || !m.FromErased, "from_erased: cannot be used with from"),
+		require(len(m.Text) <= wire.MaxGrown, "text: must be at most %d bytes", wire.MaxGrown),
+		require(len(m.Mentions) <= wire.MaxMentions, "mentions: at most %d are allowed", wire.MaxMentions),
+		c.checkUsers("mentions", m.Mentions...), checkFiles(m.Files), c.checkReactions(m),
+	)
+	if err == nil && m.From != "" {
+		err = c.checkUsers("from", m.From)
+	}
+	if err == nil && m.EditedAt != 0 {
+		err = c.checkTime("edited_at", m.EditedAt)
+	}
+	if err != nil || m.Deleted {
+		return cmp.Or(err, require(len(m.Body)+len(m.Preview)+len(m.Text)+len(m.Files)+len(m.Reactions) == 0,
+			"deleted: a deleted message cannot have a body, preview, text, files or reactions"))
+	}
+	if bad := request.CheckContent(string(m.Body), m.Preview, c.Upgraded); bad != nil {
+		return errors.New(bad.Message)
+	}
+	return nil
+}
+
+func checkFiles(files []*wire.Attachment) error {
+	var ids []string
+	for _, file := range files {
+		if !link.ValidFileID(file.GetId()) {
+			return errors.New("files.id: must be the ID of a file that Muster has stored; put links in the body")
+		}
+		if err := in("files", request.CheckAttachment(file)); err != nil {
+			return err
+		}
+		ids = append(ids, file.Id)
+	}
+	return require(len(ids) <= wire.MaxFiles && !hasDuplicates(ids),
+		"files: must be at most %d different files", wire.MaxFiles)
+}
+
+func (c Checker) checkReactions(m *archive.Message) error {
+	var keys []string
+	for _, r := range m.Reactions {
+		if err := cmp.Or(
+			require(r.Key != "" && len(r.Key) <= wire.MaxReactionKey, "reactions.key: must be 1 to %d bytes",
+				wire.MaxReactionKey),
+			require(len(r.Users) > 0 || r.Anonymous > 0, "reactions: %q needs users or anonymous", r.Key),
+			require(r.Anonymous <= wire.MaxMembers, "reactions.anonymous: must be at most %d", wire.MaxMembers),
+			c.checkUsers("reactions.users", r.Users...),
+		); err != nil {
+			return err
+		}
+		keys = append(keys, r.Key)
+	}
+	return cmp.Or(require(!hasDuplicates(keys), "reactions: has a key twice"),
+		require(m.Cost()-len(m.Mentions) <= 1+archive.MaxReactors,
+			"reactions: can name at most %d users; count the others in anonymous", archive.MaxReactors))
+}
+
+// checkBatch validates a batch for a room, or without one a batch of profiles.
+func (c Checker) checkBatch(room string, b *archive.Batch) error {
+	if slices.Contains(b.Profiles, nil) || slices.Contains(b.Messages, nil) || slices.Contains(b.Members, nil) {
+		return errors.New("a record is null")
+	}
+	err := cmp.Or(
+		require((room == "") == (len(b.Profiles) > 0), "a batch has either a room or profiles"),
+		require(room == "" || wire.ValidRoom(room), "room: must be the ID of a persistent room"),
+		require(len(b.Users) == 0 || len(b.Users) == 2 && wire.DirectRoom(b.Users[0], b.Users[1]) == room,
+			"users: must be the two users of this direct room"),
+		c.checkUsers("users", b.Users...), require(!hasDuplicates(b.Pins), "pins: names a message twice"),
+	)
+	if b.Room != nil {
+		b.Room.ID = room
+		err = cmp.Or(err, c.Room(b.Room))
+	}
+	cost := MemberCost*len(b.Members) + ProfileCost*len(b.Profiles)
+	for _, u := range b.Profiles {
+		err = cmp.Or(err, c.User(u))
+	}
+	for _, m := range b.Messages {
+		err, cost = cmp.Or(err, c.Message(m)), cost+m.Cost()
+	}
+	for _, m := range b.Members {
+		m.Room = room
+		err = cmp.Or(err, c.Member(m, b.Users))
+	}
+	return cmp.Or(err, require(cost <= MaxBatchCost, "the batch is too large"))
+}

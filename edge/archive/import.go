@@ -1,0 +1,115 @@
+package archive
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"sync"
+
+	"muster/actors/chat/archive"
+	"muster/actors/link"
+	"muster/clients/wire"
+)
+
+// Import applies an archive.Batch to a room, or without one to profiles. It returns the archive.Result as JSON.
+func (s Service) Import(room string, body []byte) ([]byte, error) {
+	batch := &archive.Batch{}
+	err := json.Unmarshal(body, batch)
+	if err == nil {
+		err = s.checkBatch(room, batch)
+	}
+	if err != nil {
+		return nil, Rejection{wire.CodeBadRequest, err.Error()}
+	}
+	if batch.Erased, err = s.findErasures(batch); err != nil {
+		return nil, err
+	}
+	if room == "" {
+		result, err := s.importProfiles(batch)
+		return archive.AppendLine(nil, result), err
+	}
+	if len(batch.Erased) > 0 {
+		body = archive.AppendLine(nil, batch)
+	}
+	act := &link.Act{App: s.App, Room: room, What: &link.Act_ImportBatch{ImportBatch: body}}
+	down, err := s.Call(&link.Up{Shard: link.ShardOf(s.App, link.KindRoom, room), Body: &link.Up_Act{Act: act}})
+	acted := down.GetResult()
+	if err != nil || acted == nil {
+		return nil, errNoAnswer
+	}
+	return []byte(acted.Data), rejectionOf(acted.Code, acted.Message)
+}
+
+// findErasures returns the erasures of the users whom a batch names.
+func (s Service) findErasures(b *archive.Batch) (archive.Erasures, error) {
+	if b.RestoreErased {
+		return nil, nil
+	}
+	var queries [link.Shards]*link.Export
+	seen := map[string]bool{"": true}
+	add := func(users ...string) {
+		for _, user := range users {
+			if seen[user] {
+				continue
+			}
+			shard := link.ShardOf(s.App, link.KindUser, user)
+			if seen[user] = true; queries[shard] == nil {
+				queries[shard] = &link.Export{}
+			}
+			queries[shard].Erased = append(queries[shard].Erased, user)
+		}
+	}
+	add(b.Users...)
+	for _, u := range b.Profiles {
+		add(u.ID)
+	}
+	for _, m := range b.Members {
+		add(m.User)
+	}
+	for _, m := range b.Messages {
+		add(m.From)
+		add(m.Mentions...)
+		for _, r := range m.Reactions {
+			add(r.Users...)
+		}
+	}
+	pages, err := s.askPages(&queries)
+	erased := archive.Erasures{}
+	for _, page := range pages {
+		maps.Copy(erased, page.Erased)
+	}
+	return erased, err
+}
+
+// importProfiles sets the profiles of the users who have none, so that a repeated import undoes no change.
+func (s Service) importProfiles(b *archive.Batch) (result archive.Result, err error) {
+	query := &wire.Profiles{}
+	for _, u := range b.Profiles {
+		query.Users = append(query.Users, u.ID)
+	}
+	reply, err := s.Run("", &wire.Command{Method: &wire.Command_Profiles{Profiles: query}})
+	if err != nil {
+		return result, err
+	}
+	existing, errs := reply.GetProfiles().GetProfiles(), make([]error, len(b.Profiles))
+	var setting sync.WaitGroup
+	for i, u := range b.Profiles {
+		switch {
+		case b.Erased[u.ID].At != 0:
+			result.Erased++
+		case slices.ContainsFunc(existing, func(p *wire.Profile) bool { return p.User == u.ID }):
+			result.Existing++
+		default:
+			result.Users++
+			setting.Go(func() { _, errs[i] = s.Run(u.ID, setProfile(u)) })
+		}
+	}
+	setting.Wait()
+	return result, cmp.Or(errs...)
+}
+
+func setProfile(u *archive.User) *wire.Command {
+	m := &wire.ProfileSet{Name: u.Name, Picture: u.Picture, Data: string(u.Data)}
+	return &wire.Command{Method: &wire.Command_ProfileSet{ProfileSet: m}}
+}

@@ -1,0 +1,33 @@
+// Package release holds Muster's version, and the gate that keeps new features off until every node has them.
+//
+// A cluster has one level: the oldest release among its nodes. A command, field, setting or kind of row that a release
+// adds declares that release, and is rejected through Level.Require while the level is lower. Code never infers a
+// peer's release from its replies.
+package release
+
+import "fmt"
+
+// Version is the version of this build. The binary, the OpenAPI document, the console and the SDK packages take theirs
+// from here: run "make docs" after changing it.
+const Version = "0.4.0"
+
+// Level identifies a minor release. Levels are stored and sent between nodes, so their numbers never change.
+type Level uint8
+
+// The releases, each with what it added for other nodes or for the store.
+const (
+	V01 Level = 1 + iota // presence and the outbox
+	V02                  // persistent rooms, lobbies, matchmaking and push
+	V03                  // profiles, attachments, search, reports and archives
+	V04                  // the cluster level; one stored timer
+)
+
+const (
+	// Current is the release of this build.
+	Current = V04
+	// Previous is the oldest release that can share a cluster with this build.
+	Previous = Current - 1
+)
+
+// String returns the release's number, such as "0.4".
+func (l Level) String() string { return fmt.Sprintf("0.%d", uint8(l)) }
