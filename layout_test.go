@@ -184,6 +184,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/ergochat/webpush-go", "github.com/golang-jwt/jwt", "golang.org/x/sync"},
 	},
 	"node/push/web/pushtest": {},
+	"edge/webpush/pushtest":  {module: []string{"node/push/web/pushtest"}},
 	"edge/filestore": {
 		module: []string{"actors/link", "clients/wire"},
 		thirdParty: []string{ // only the signer, which knows no default endpoint or credentials
@@ -588,6 +589,33 @@ func TestFunctionLength(t *testing.T) {
 			t.Errorf("%s: counted %d lines, want %d", name, got, c.want)
 		}
 	}
+}
+
+// TestConditionsHideNoCalls rejects "if f(); done {", in which a reader can overlook the call.
+func TestConditionsHideNoCalls(t *testing.T) {
+	sourceFiles(t, func(file string) {
+		if generated(file) {
+			return
+		}
+		fset := token.NewFileSet()
+		f, err := parser.ParseFile(fset, file, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for node := range ast.Preorder(f) {
+			var init ast.Stmt
+			switch s := node.(type) {
+			case *ast.IfStmt:
+				init = s.Init
+			case *ast.SwitchStmt:
+				init = s.Init
+			}
+			switch init.(type) {
+			case *ast.ExprStmt, *ast.IncDecStmt:
+				t.Errorf("%s: put this statement on its own line, before the condition", fset.Position(init.Pos()))
+			}
+		}
+	})
 }
 
 // TestNames refuses package names that say nothing.

@@ -76,7 +76,8 @@ func (g *group) quorum(voters []uint64) time.Duration {
 // endLease ends the term of a leader that may have been deposed without hearing of it: it stops serving
 // what it holds in memory. Raft's own check of the quorum takes up to twice the election time-out.
 func (g *group) endLease() bool {
-	if g.renewLease(); g.host.now <= g.leaseEnd || g.host.cfg.bugs.noLease {
+	g.renewLease()
+	if g.host.now <= g.leaseEnd || g.host.cfg.bugs.noLease {
 		return false
 	}
 	for range 2 { // the first forgets who answered since raft's own last check

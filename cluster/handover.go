@@ -52,7 +52,8 @@ func (h *Host) Yield(on bool) {
 // Refuse stops Propose (but not ProposeAdmitted) and received snapshots, and yields in haste, while a reason is set;
 // "" resumes.
 func (h *Host) Refuse(reason string) {
-	if h.refusing = reason; reason == "" {
+	h.refusing = reason
+	if reason == "" {
 		for _, g := range h.order {
 			g.keepUntil, g.timesKept = 0, 0
 		}

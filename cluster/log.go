@@ -77,7 +77,8 @@ func (l *log) trim() {
 
 func (l *log) drop(n int) {
 	l.tail = l.tail[n:]
-	if l.dropped += n; l.dropped > len(l.tail) {
+	l.dropped += n
+	if l.dropped > len(l.tail) {
 		l.tail, l.dropped = slices.Clone(l.tail), 0
 	}
 }

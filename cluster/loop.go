@@ -102,7 +102,8 @@ func (e *Engine) tick(late time.Duration) {
 		e.host.Late(e.cfg.Transport.Late())
 	}
 	e.host.Tick()
-	if e.ticks++; e.ticks%lookEvery == 1 || e.refusal.Load() != nil {
+	e.ticks++
+	if e.ticks%lookEvery == 1 || e.refusal.Load() != nil {
 		e.checkSpace()
 	}
 	e.checkFollowersSpace()

@@ -176,7 +176,8 @@ func (e *Engine) watch() {
 }
 
 func (e *Engine) fatal(err error) {
-	if e.dead = true; errors.Is(err, errDied) {
+	e.dead = true
+	if errors.Is(err, errDied) {
 		return
 	}
 	e.log.Error("the store failed", "error", err)

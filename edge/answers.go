@@ -35,7 +35,8 @@ func (t *answerTimes) counts() (all [len(AnswerBounds) + 1]uint64) {
 func (t *answerTimes) metric() prometheus.Metric {
 	buckets, total := map[float64]uint64{}, uint64(0)
 	for i, n := range t.counts() {
-		if total += n; i < len(AnswerBounds) {
+		total += n
+		if i < len(AnswerBounds) {
 			buckets[float64(AnswerBounds[i])/1000] = total
 		}
 	}

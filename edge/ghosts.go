@@ -69,7 +69,8 @@ func (e *Edge) Audit(ctx context.Context, wanted func(shard uint32) bool) GhostA
 			found, checked, ok := e.auditShard(ctx, shard)
 			mu.Lock()
 			defer mu.Unlock()
-			if all.add(found, checked); !ok {
+			all.add(found, checked)
+			if !ok {
 				all.Unchecked = append(all.Unchecked, shard)
 			}
 			return nil
@@ -106,7 +107,8 @@ func (e *Edge) auditShard(ctx context.Context, shard uint32) (found []Finding, c
 	for part := range parts {
 		c := &link.Census{Part: part, Parts: parts}
 		first, n, ok := e.compare(ctx, shard, c)
-		if checked += n; !ok {
+		checked += n
+		if !ok {
 			return nil, checked, false
 		}
 		for _, f := range first {
@@ -188,7 +190,8 @@ func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding,
 		case core.live < edges.live, edges.shown && !core.shown:
 			f.Kind = Unshown
 		}
-		if checked++; f.Kind != "" {
+		checked++
+		if f.Kind != "" {
 			differ = append(differ, f)
 		}
 	}

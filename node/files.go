@@ -87,7 +87,8 @@ func (n *Node) openFiles() (err error) {
 }
 
 func (n *Node) configureFiles(core *actors.Config) {
-	if _, core.FileQuotas, _ = n.cfg.fileLimits(); n.files != nil { // checkFiles has validated the limits
+	_, core.FileQuotas, _ = n.cfg.fileLimits()
+	if n.files != nil { // checkFiles has validated the limits
 		core.DeleteFiles = n.files.Delete
 	}
 }

@@ -88,7 +88,8 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 	if bad := request.Of(c).Check(from, c); bad != nil {
 		err = errors.New(bad.Message)
 	}
-	if result = "answered"; err != nil {
+	result = "answered"
+	if err != nil {
 		result, m.End, m.Address, m.Data = "refused", true, "", ""
 	}
 	d, lost := l.n.edge.Call(l.ctx, request.Of(c).Messages(from, c)[0])

@@ -32,7 +32,8 @@ func StartCluster(ctx context.Context, size int, cfg Config) (Cluster, error) {
 		}
 		nodes[i], errs[i] = Start(ctx, own)
 	}
-	if start(0); errs[0] == nil {
+	start(0)
+	if errs[0] == nil {
 		cfg.Join = []string{nodes[0].Gossip()}
 		var joining sync.WaitGroup
 		for i := 1; i < size; i++ {

@@ -86,7 +86,8 @@ func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
 			case answer.GetCode() == link.Code_BAD_REQUEST:
 				return errors.New("not all nodes are upgraded")
 			case err == nil && answer != nil && answer.Code == link.Code_OK:
-				if heard[shard], done[shard] = time.Now(), !answer.More; done[shard] {
+				heard[shard], done[shard] = time.Now(), !answer.More
+				if done[shard] {
 					left--
 				}
 			case min(time.Since(began), time.Since(heard[shard])) > silenceLimit:

@@ -70,7 +70,8 @@ func (c *Config) pushRoots() (*x509.CertPool, error) {
 
 // checkNativePush reads the keys for APNs and FCM. An edge node sends nothing, so it does not need the files.
 func (c *Config) checkNativePush() error {
-	if c.Push = c.Push || len(c.APNs)+len(c.FCM) > 0; !c.core() {
+	c.Push = c.Push || len(c.APNs)+len(c.FCM) > 0
+	if !c.core() {
 		return c.nativePush().CheckSyntax()
 	}
 	_, err := c.nativePush().Services(time.Now)

@@ -97,7 +97,8 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) er
 	defer context.AfterFunc(e.life, cancel)()
 	err, outcome := e.SpanExporter.ExportSpans(ctx, spans), "sent"
 	if err != nil {
-		if outcome = "failed"; !e.failing {
+		outcome = "failed"
+		if !e.failing {
 			e.log.Warn("cannot export traces; they are dropped until the collector accepts them again", "error", err)
 		}
 	}

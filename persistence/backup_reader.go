@@ -162,7 +162,8 @@ func (r *backupReader) nextChunk() (c chunk, ok bool, err error) {
 	if !ok {
 		return chunk{}, false, r.blame(damaged("a chunk of group %d is missing", r.head.group))
 	}
-	if r.position++; r.position == 1 {
+	r.position++
+	if r.position == 1 {
 		r.digests[r.head.group] = sha256.New()
 	}
 	r.digests[r.head.group].Write(c.hash[:])

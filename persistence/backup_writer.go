@@ -201,7 +201,8 @@ func (r *remoteSource) writeGroup(ctx context.Context, out *backupEncoder, group
 		}
 		return out.add(c)
 	})
-	if r.left--; err != nil || r.left > 0 {
+	r.left--
+	if err != nil || r.left > 0 {
 		return err
 	}
 	return r.in.drain()

@@ -161,7 +161,8 @@ func (s *chunkSession) recordLocked(u *Update) {
 		journal = appendBytes(appendBytes(journal, op.Key), op.End)
 	}
 	s.journals[u.Group] = journal
-	if s.size += len(journal); s.size > maxJournalBytes {
+	s.size += len(journal)
+	if s.size > maxJournalBytes {
 		s.takeJournalLocked(u.Group)
 	}
 }

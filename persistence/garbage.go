@@ -52,7 +52,8 @@ func (c *changes) record(b *pebble.Batch) {
 
 // offer is one step of reservoir sampling.
 func (c *changes) offer(key []byte, size int) {
-	if c.keys++; len(c.samples) < maxSamples {
+	c.keys++
+	if len(c.samples) < maxSamples {
 		c.samples = append(c.samples, sample{bytes.Clone(key), size})
 	} else if i := rand.IntN(c.keys); i < maxSamples {
 		c.samples[i] = sample{append(c.samples[i].key[:0], key...), size}

@@ -71,7 +71,8 @@ func (s *Store) runLoop(ctx context.Context, loop func(context.Context) error) {
 // stopMaintenance waits for the background work, unless a failure has left it blocked in Pebble.
 func (s *Store) stopMaintenance() {
 	if m := s.maintenance.Load(); m != nil {
-		if m.stop(); !s.stuck.Load() {
+		m.stop()
+		if !s.stuck.Load() {
 			m.running.Wait()
 		}
 	}

@@ -93,7 +93,8 @@ func (p *purger) loop(ctx context.Context) error {
 		if err == nil {
 			err = p.s.writeFile(purgedFile, fmt.Sprintln(began.UnixMilli()))
 		}
-		if least = purgeRetry; err == nil {
+		least = purgeRetry
+		if err == nil {
 			p.last.Store(began.UnixMilli())
 			p.s.log.Info("purged deleted data", "dir", p.s.dir, "took", time.Since(began).Round(time.Millisecond))
 		} else if ctx.Err() == nil {
@@ -127,7 +128,8 @@ func (p *purger) purge(ctx context.Context, paced bool) error {
 	for from := []byte{0}; from != nil; {
 		began := time.Now()
 		to, err := p.compactFrom(ctx, from, flushed)
-		if from = to; err != nil {
+		from = to
+		if err != nil {
 			return err
 		}
 		for paced && sleep(ctx, time.Since(began)) && s.db.Metrics().Levels[0].Sublevels >= manyOverlaps {
@@ -157,7 +159,8 @@ func (p *purger) compactFrom(ctx context.Context, from []byte, before uint64) (n
 	}
 	to := []byte{0xff}
 	for i := rs.find(from); i+1 < len(rs) && next == nil; i++ {
-		if size += rs[i].size; size >= int64(min(uint64(16*p.s.o.Memtable), free/4)) {
+		size += rs[i].size
+		if size >= int64(min(uint64(16*p.s.o.Memtable), free/4)) {
 			to, next = rs[i+1].start, rs[i+1].start
 		}
 	}

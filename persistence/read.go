@@ -181,7 +181,8 @@ func readLog(r pebble.Reader, group uint32, lo, hi, maxBytes uint64) ([]*raftpb.
 		if v, err = it.ValueAndErr(); err != nil {
 			break
 		}
-		if size += uint64(len(v)); size > maxBytes && len(es) > 0 {
+		size += uint64(len(v))
+		if size > maxBytes && len(es) > 0 {
 			return es, it.Close()
 		}
 		var e *raftpb.Entry

@@ -98,7 +98,8 @@ func (p reclaimPolicy) choose(rs regions) (from, to int) {
 	for i := range rs {
 		var size, estimate int64
 		for j := i; rs[i].garbage.bytes > 0 && j < len(rs); j++ {
-			if size += rs[j].size; size > p.maxSize && j > i {
+			size += rs[j].size
+			if size > p.maxSize && j > i {
 				break
 			}
 			estimate += rs[j].garbage.bytes

@@ -136,7 +136,8 @@ func (c *scrubber) pass(ctx context.Context) {
 		if table < p.Next || table >= p.End {
 			continue
 		}
-		if c.verify(ctx, table); ctx.Err() != nil {
+		c.verify(ctx, table)
+		if ctx.Err() != nil {
 			return
 		}
 		c.update(func(p *scrubProgress) { p.Next = table + 1 })
@@ -198,7 +199,8 @@ type pacedFile struct {
 }
 
 func (f *pacedFile) ReadAt(p []byte, off int64) (int, error) {
-	if f.c.owed += time.Duration(len(p)) * time.Second / scrubRate; f.c.owed >= 50*time.Millisecond {
+	f.c.owed += time.Duration(len(p)) * time.Second / scrubRate
+	if f.c.owed >= 50*time.Millisecond {
 		if !sleep(f.ctx, f.c.owed) {
 			return 0, f.ctx.Err()
 		}

@@ -116,7 +116,8 @@ func (m *Memory) Propose(shard uint32, term, seq uint64, _ int64, writes []row.W
 	defer s.mu.Unlock()
 	s.Write(writes...)
 	s.index++
-	if s.tell = func() { m.node.Committed(shard, term, seq, s.index) }; !s.held {
+	s.tell = func() { m.node.Committed(shard, term, seq, s.index) }
+	if !s.held {
 		s.tell()
 		s.tell = nil
 	}
@@ -128,7 +129,8 @@ func (m *Memory) Hold(on bool) {
 	for n := range m.shards {
 		s := &m.shards[n]
 		s.mu.Lock()
-		if s.held = on; !on && s.tell != nil {
+		s.held = on
+		if !on && s.tell != nil {
 			s.tell()
 			s.tell = nil
 		}

@@ -193,7 +193,8 @@ func (r *Room) Shown(viewer string, users []string, rows core.Rows) (shown []str
 	scanned, rest := 0, users[:0]
 	for at, m := range schema.ScanMembers(rows, "") {
 		i, found := slices.BinarySearch(users, at.ID)
-		if scanned++; scanned > len(users) {
+		scanned++
+		if scanned > len(users) {
 			rest = users[i:]
 			break
 		}

@@ -15,7 +15,8 @@ func init() {
 // handleCast publishes transient data to the room's occupants. It stores nothing.
 func handleCast(s *Step, me *schema.Member, m *wire.Cast) kernel.Reply {
 	blocked, known := s.isBlocked(me)
-	if s.Out.Wait = !known; known && (!blocked || m.To == s.In.User) {
+	s.Out.Wait = !known
+	if known && (!blocked || m.To == s.In.User) {
 		cast := &wire.CastPush{Room: s.room.id, From: s.In.User, Key: m.Key, To: m.To, Body: m.Body}
 		s.publish(&wire.Push{Cast: []*wire.CastPush{cast}})
 	}

@@ -86,7 +86,8 @@ func continueDeletion(s *Step) {
 		return e.Previous
 	})
 	s.In = in
-	if h.Deletions, h.DeletionAt = h.Deletions[1:], 0; d.Next != 0 {
+	h.Deletions, h.DeletionAt = h.Deletions[1:], 0
+	if d.Next != 0 {
 		h.Deletions = append(h.Deletions, d)
 	}
 	if len(h.Deletions) > 0 {

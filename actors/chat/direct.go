@@ -51,7 +51,8 @@ func handleOpen(s *Step, me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
 		return s.openDirectRoom(peer)
 	}
 	blocked, known := s.isBlocked(me)
-	if s.Out.Wait = !known; !known {
+	s.Out.Wait = !known
+	if !known {
 		return kernel.Reply{}
 	}
 	if wait, r := relistDirectRoom(s, me, blocked); wait || !r.OK() {
@@ -83,7 +84,8 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	for i, user := range users {
 		m := s.Member(user)
 		m.Unlisted = user == peer && (m.Unlisted || !m.IsMember()) // until their list reports that there is no block
-		if m.Peer, m.BlocksKnown = users[1-i], false; m.IsMember() {
+		m.Peer, m.BlocksKnown = users[1-i], false
+		if m.IsMember() {
 			s.Write(schema.MemberRow(user), m)
 			s.updateList(user, m)
 		}
@@ -141,7 +143,8 @@ func unlistDirectRoom(s *Step, me *schema.Member) {
 		return
 	}
 	user := s.In.User
-	if me.Unlisted = true; me.Notified != 0 {
+	me.Unlisted = true
+	if me.Notified != 0 {
 		s.sendToNotifier(user, s.newScanner().Report(user, me, 0, nil))
 	}
 	s.Write(schema.MemberRow(user), me)

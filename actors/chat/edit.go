@@ -63,7 +63,8 @@ func (s *Step) changeMessage(me *schema.Member, target *schema.Entry, content *w
 		dropPrivateContent(s, target)
 		return s.replaceAndLog(me, target, content)
 	}
-	if setPrivateContent(s, target, content); target.Message.Open { // the stream must end for the peer too
+	setPrivateContent(s, target, content)
+	if target.Message.Open { // the stream must end for the peer too
 		whole := wholeStream(target, schema.ReadTail(s.Rows, offset))
 		whole.ClientId = content.ClientId
 		return s.replaceAndLog(me, target, whole)

@@ -118,11 +118,13 @@ func (s *Step) releaseMembers() {
 		m.Role = schema.NoRole
 		s.Write(at, nil)
 		ended := &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true}
-		if s.sendToList(at.ID, ended); m.Creator && s.head.Ephemeral {
+		s.sendToList(at.ID, ended)
+		if m.Creator && s.head.Ephemeral {
 			reportToCreator(s, at.ID, ended)
 		}
 		s.updateNotifier(at.ID, m)
-		if n++; n == listsPerStep {
+		n++
+		if n == listsPerStep {
 			break
 		}
 	}

@@ -26,7 +26,8 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	m := s.Member(user)
 	s.removeAnonymously(user, m, bodies)
 	searchFrom := func(offset uint64) { m.EraseFrom = uint64(core.Earlier(int64(m.EraseFrom), int64(offset))) }
-	if searchFrom(m.LastNamed); bodies && m.Number != 0 && m.LastNamed != 0 {
+	searchFrom(m.LastNamed)
+	if bodies && m.Number != 0 && m.LastNamed != 0 {
 		searchFrom(1) // a member can react to messages from before they joined
 	}
 	budget := erasuresPerStep
@@ -35,7 +36,8 @@ func (s *Step) eraseUser(user string, bodies bool) {
 		previous = e.PreviousNamed[i]
 		e.Message.Members = slices.Delete(e.Message.Members, i, i+1)
 		e.PreviousNamed = slices.Delete(e.PreviousNamed, i, i+1)
-		if e.Message.Erased = s.room.IsLobby(); e.Message.From == user {
+		e.Message.Erased = s.room.IsLobby()
+		if e.Message.From == user {
 			removeAuthor(e.Message)
 		}
 		s.Write(schema.EntryRow(m.LastNamed), e)
@@ -46,7 +48,8 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		s.Invalidate(m.LastEntry)
 		removeAuthor(e.Message)
-		if dropPrivateContent(s, e); e.OnlyFor != "" {
+		dropPrivateContent(s, e)
+		if e.OnlyFor != "" {
 			blankHiddenEntry(s, e)
 		} else if bodies {
 			deleted := e.Message.Deleted || e.Message.Body != ""
@@ -103,7 +106,8 @@ func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) 
 		if i := slices.Index(e.Message.Mentions, user); i >= 0 {
 			e.Message.Mentions, changed = slices.Delete(e.Message.Mentions, i, i+1), true
 		}
-		if searches -= cost; changed {
+		searches -= cost
+		if changed {
 			s.head.Bytes, budget = s.head.Bytes-min(s.head.Bytes, size)+e.Size(), budget-cost
 			s.Write(at, e)
 			s.Invalidate(at.Offset)
@@ -153,7 +157,8 @@ func (s *Step) removeAnonymously(user string, m *schema.Member, bodies bool) {
 	stored := &wire.RoomMessage{Members: slices.Clone(changes), Lobby: status, Erased: s.room.IsLobby()}
 	if i := IndexOfUser(changes, user); i >= 0 {
 		stored.Members, s.previousNamed = slices.Delete(stored.Members, i, i+1), slices.Delete(s.previousNamed, i, i+1)
-		if changes[i].Erased = "user"; bodies {
+		changes[i].Erased = "user"
+		if bodies {
 			changes[i].Erased = "messages"
 		}
 	}

@@ -31,13 +31,15 @@ func buildIndexes(s *Step) {
 	to := cmp.Or(h.IndexedFrom, h.Offset+1) - 1
 	from := to - min(to, entriesPerIndexStep) + 1
 	for _, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {
-		if indexThread(s, e, nil); e.Message.Deleted && len(e.Message.Files) > 0 {
+		indexThread(s, e, nil)
+		if e.Message.Deleted && len(e.Message.Files) > 0 {
 			s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: e.Message.EditedAt})
 		} else if e.Message.Deleted {
 			indexDeletion(s, e)
 		}
 	}
-	if h.IndexedFrom = max(from, 2); from <= h.First && deleteLeftovers(s) {
+	h.IndexedFrom = max(from, 2)
+	if from <= h.First && deleteLeftovers(s) {
 		h.IndexedFrom = 1
 		s.fetchRequired = s.fetchRequired || h.LastDeleted != 0 // subscribers have counts that are too high
 	}
@@ -57,7 +59,8 @@ func deleteLeftovers(s *Step) bool {
 	}
 	n, from := 0, schema.ReactorRow(h.ReactorsChecked+1)
 	for at, r := range core.Scan[schema.Reactor](s.Rows, from, schema.ReactorRow(math.MaxUint32)) {
-		if n++; n > entriesPerIndexStep {
+		n++
+		if n > entriesPerIndexStep {
 			return false
 		}
 		h.ReactorsChecked = uint32(at.Offset)
@@ -65,7 +68,8 @@ func deleteLeftovers(s *Step) bool {
 			s.Write(at, nil)
 		}
 	}
-	if h.ReactorsChecked = 0; trimmed > 0 {
+	h.ReactorsChecked = 0
+	if trimmed > 0 {
 		s.deleteRows(schema.ThreadRow(trimmed), schema.ThreadRow(0))
 		s.deleteRows(schema.PositionRow(0, 0), schema.PositionRow(trimmed, math.MaxUint32))
 	}
@@ -77,7 +81,8 @@ func deleteLeftovers(s *Step) bool {
 
 // writeIndex stores a row of one of the kinds in schema.IndexRanges.
 func writeIndex(s *Step, at core.Row, value proto.Message) {
-	if s.Write(at, value); !s.head.HasIndexes {
+	s.Write(at, value)
+	if !s.head.HasIndexes {
 		s.head.HasIndexes = true
 		s.WriteHead()
 	}

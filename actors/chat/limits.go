@@ -77,7 +77,8 @@ func RejectCreation(what string) kernel.Reply {
 func chargeCreator(s *Step) {
 	user := cmp.Or(s.In.User, s.Env.Creator)
 	m := s.Member(user)
-	if m.Founder = true; s.In.Backend || user == "" {
+	m.Founder = true
+	if s.In.Backend || user == "" {
 		return
 	}
 	m.Creator = true

@@ -57,7 +57,8 @@ func (s *Step) sendScheduled(m *schema.Scheduled) {
 	if me := s.Member(user); Participants(s, me) {
 		r = s.postMessage(me, m.Message.Send)
 	}
-	if s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false; !r.OK() {
+	s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false
+	if !r.OK() {
 		failed := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message}}
 		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: failed}})
 	}
@@ -112,11 +113,13 @@ func listUpdate(s *Step, m *schema.Member) *schema.Message {
 // updateAllLists notifies the next batch of members' lists that the room was closed or reopened.
 func (s *Step) updateAllLists() {
 	from, n := s.head.ListCursor, 0
-	if s.head.ListCursor = ""; from == "" {
+	s.head.ListCursor = ""
+	if from == "" {
 		return
 	}
 	for at, m := range schema.ScanMembers(s.Rows, from) {
-		if n++; n > listsPerStep {
+		n++
+		if n > listsPerStep {
 			s.head.ListCursor, s.head.MaintenanceAt = at.ID, s.Now+1
 			return
 		}

@@ -21,7 +21,8 @@ func (s *Step) Member(user string) *schema.Member {
 	if m != nil {
 		return m
 	}
-	if m = new(schema.Member); user == "" {
+	m = new(schema.Member)
+	if user == "" {
 		return m
 	}
 	if s.room.members == nil {
@@ -158,8 +159,10 @@ func (s *Step) assignRole(user string, m *schema.Member, role schema.Role) {
 	if role < m.Role {
 		s.Effects.Revoked = append(s.Effects.Revoked, user)
 	}
-	if m.Role = role; role == schema.Owner {
-		if h.Owner = user; !m.HasFinalMute(s.Now) {
+	m.Role = role
+	if role == schema.Owner {
+		h.Owner = user
+		if !m.HasFinalMute(s.Now) {
 			m.MutedUntil = 0 // no member could unmute the owner
 		}
 	} else if h.Owner == user {

@@ -148,12 +148,14 @@ func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
 			continue
 		}
 		target.MuteFinal = until > s.Now && (m.Final || target.HasFinalMute(s.Now))
-		if target.MutedUntil = until; moves && target.IsMember() {
+		target.MutedUntil = until
+		if moves && target.IsMember() {
 			changes = append(changes, s.DescribeMember(user, target))
 		}
 		s.RememberUser(user, target)
 	}
-	if s.LogMembers(changes); m.Final {
+	s.LogMembers(changes)
+	if m.Final {
 		noteFinal(s)
 	}
 	return kernel.Reply{}

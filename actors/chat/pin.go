@@ -104,7 +104,8 @@ func handlePins(s *Step, me *schema.Member, m *wire.Pins) kernel.Reply {
 			page.Next = position
 			break
 		}
-		if position++; position > m.Skip {
+		position++
+		if position > m.Skip {
 			message := reader.Present(e)
 			page.Messages, bytes = append(page.Messages, message), bytes+history.Weight(message)
 		}
@@ -119,7 +120,8 @@ func unpinRemoved(s *Step, e *schema.Entry) {
 		if pin.Offset != e.Message.Offset {
 			continue
 		}
-		if s.WriteHead(); pin.OnlyFor == 0 && e.OnlyFor == "" {
+		s.WriteHead()
+		if pin.OnlyFor == 0 && e.OnlyFor == "" {
 			s.notice().Message.PinsChanged = true
 			continue
 		}

@@ -34,7 +34,8 @@ func (s *Step) runPushRound() {
 	if slices.ContainsFunc(s.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfDeleted }) {
 		return // the scanner cannot read this step's deletions, so the round waits for the next step
 	}
-	if s.WriteHead(); !s.Env.Push {
+	s.WriteHead()
+	if !s.Env.Push {
 		h.Round, h.NextRound = nil, nil
 		return
 	}
@@ -45,7 +46,8 @@ func (s *Step) runPushRound() {
 	h.Round = nil
 	for at, m := range schema.ScanMembers(s.Rows, round.From) {
 		user := at.ID
-		if n++; n > membersPerRoundStep {
+		n++
+		if n > membersPerRoundStep {
 			h.Round, round.From, round.At = round, user, s.Now+1
 			return
 		}

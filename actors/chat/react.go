@@ -40,7 +40,8 @@ func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
 	m = inStoredForm(m, keys, counts)
 	if slices.Contains(keys, m.Key) == m.End {
 		before := len(counts)
-		switch counts, keys = countReaction(counts, m), toggleKey(keys, m); {
+		counts, keys = countReaction(counts, m), toggleKey(keys, m)
+		switch {
 		case !m.End && len(counts) > limits.ReactionKeys:
 			return kernel.Reject(core.Limit, "a message can have at most %d different reactions", limits.ReactionKeys)
 		case len(counts) > before && len(keys) > limits.OwnReactions && !s.In.Backend:

@@ -42,7 +42,8 @@ func handleRead(s *Step, me *schema.Member, m *wire.Read) kernel.Reply {
 func handleClear(s *Step, me *schema.Member, m *wire.RoomClear) kernel.Reply {
 	if to := min(cmp.Or(m.Offset, s.head.Offset), s.head.Offset); to > me.Cleared {
 		me.Cleared = to
-		if unread.MarkRead(s.head, me, s.Rows, to); me.Mark != nil && me.Mark.Read < to {
+		unread.MarkRead(s.head, me, s.Rows, to)
+		if me.Mark != nil && me.Mark.Read < to {
 			me.Mark = unread.NewMark(s.head, me, s.Rows, to+1)
 		}
 		s.Write(schema.MemberRow(s.In.User), me)
@@ -63,7 +64,8 @@ func recordMark(s *Step, user string, from uint64) {
 	if m.Mark == nil && (from == 0 || !m.IsMember()) {
 		return
 	}
-	if m.Mark = nil; from != 0 {
+	m.Mark = nil
+	if from != 0 {
 		m.Mark = unread.NewMark(s.head, m, s.Rows, max(from, s.room.firstReadable(m)))
 	}
 	s.Write(schema.MemberRow(user), m)

@@ -73,7 +73,8 @@ func enforceKeepBytes(s *Step) {
 		if last != 0 && done == nil {
 			done = map[uint64]bool{last: true}
 		}
-		if last = p.Offset; done != nil {
+		last = p.Offset
+		if done != nil {
 			done[last] = true
 		}
 		if e, ok := p.Value.(*schema.Entry); ok {

@@ -55,7 +55,8 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	}
 	h, onlyFor := s.head, ""
 	readMoved := m.Read != 0 && me.IsMember() && !h.Ephemeral && unread.MarkRead(h, me, s.Rows, m.Read)
-	if me.SentAt = s.Now; blocked {
+	me.SentAt = s.Now
+	if blocked {
 		onlyFor = s.In.User
 		private := privateLog(s, onlyFor)
 		private.Count, private.LastMessage, private.At = private.Count+1, h.Offset+1, s.Now
@@ -79,7 +80,8 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		})
 	}
 	if !blocked {
-		if s.recordMentions(me, mentions); s.causesPush(mentions) {
+		s.recordMentions(me, mentions)
+		if s.causesPush(mentions) {
 			unread.PlanMessage(h, s.Now)
 		}
 	}

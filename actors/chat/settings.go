@@ -66,14 +66,16 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	if m.Settings != nil {
 		stays := s.room.hasFinalClosure()
 		change.Settings = s.changeSettings(m.Settings)
-		if s.head.ClosedFinal = (stays || m.Final) && s.room.settings.GetClosed(); m.Final {
+		s.head.ClosedFinal = (stays || m.Final) && s.room.settings.GetClosed()
+		if m.Final {
 			noteFinal(s)
 		}
 	}
 	// Subscribers who are not members must not receive the members' part.
 	s.fetchRequired = m.Document.GetMembers() != "" && (s.room.settings.Enter == "everyone" || s.Effects.RevokedAll)
 	s.head.Ver = s.head.Offset + 1
-	if s.appendAsCaller(&wire.RoomMessage{RoomChange: change}, me); s.extended() {
+	s.appendAsCaller(&wire.RoomMessage{RoomChange: change}, me)
+	if s.extended() {
 		s.ext.SettingsChanged(m)
 	}
 	return s.ReplyWithState()

@@ -127,7 +127,8 @@ func (s *Step) Finish(extensionTimer int64) {
 		first = append(first, kernel.Publish{Push: &wire.Push{Messages: s.Effects.Entries}})
 	}
 	s.Out.Publishes = append(first, s.Out.Publishes...)
-	if s.room.idle.Touch(s.time, s.In); len(s.room.members) > membersCached {
+	s.room.idle.Touch(s.time, s.In)
+	if len(s.room.members) > membersCached {
 		s.room.members = nil
 	}
 }
@@ -285,11 +286,13 @@ func (s *Step) appendEntry(m *wire.RoomMessage, author *schema.Member) *schema.E
 		e.Cause = describeCause(s.In)
 	}
 	s.previousNamed, author.LastEntry = nil, m.Offset
-	if author.Entries++; author.Entries%skipEvery == 0 {
+	author.Entries++
+	if author.Entries%skipEvery == 0 {
 		author.Skip = m.Offset
 	}
 	s.Write(schema.EntryRow(m.Offset), e)
-	if h.Bytes += e.Size(); h.MaintenanceAt == 0 {
+	h.Bytes += e.Size()
+	if h.MaintenanceAt == 0 {
 		h.MaintenanceAt = s.room.trimTime(s.Now)
 	}
 	s.WriteHead()

@@ -42,12 +42,16 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 		if r = CanSend(s, me); !r.OK() {
 			return r
 		}
-		if tail.At = s.Now; !isPrivate {
+		tail.At = s.Now
+		if !isPrivate {
 			tail.Text += chunk
-		} else if onlyFor = s.In.User; chunk != "" {
-			content := wholeStream(target, tail)
-			content.Text = text + chunk
-			setPrivateContent(s, target, content)
+		} else {
+			onlyFor = s.In.User
+			if chunk != "" {
+				content := wholeStream(target, tail)
+				content.Text = text + chunk
+				setPrivateContent(s, target, content)
+			}
 		}
 		if m.End {
 			s.finishStream(target, tail)

@@ -126,7 +126,8 @@ func (c positionCache) find(user string) (p position, found bool) {
 	for len(c) > 0 {
 		id, rest := cutSized(c)
 		packed, rest := cutSized(rest)
-		if c = rest; string(id) != user {
+		c = rest
+		if string(id) != user {
 			continue
 		}
 		for _, n := range p.numbers() {

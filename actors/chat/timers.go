@@ -59,7 +59,8 @@ func (s *Step) setTimer(next int64) {
 	if next == h.Timer || firing {
 		return
 	}
-	if s.Out.Timer, h.Timer = (kernel.Timer{At: next, Cancel: h.Timer}), next; !s.room.Unused() {
+	s.Out.Timer, h.Timer = (kernel.Timer{At: next, Cancel: h.Timer}), next
+	if !s.room.Unused() {
 		s.WriteHead()
 	}
 }

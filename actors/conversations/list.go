@@ -162,7 +162,8 @@ func (l *list) updateMembership(
 		if !m.Ended {
 			left.Value = &Conversation{Origin: c.Origin} // for a closed room that reopens
 		}
-		if writes = append(writes, left); listed {
+		writes = append(writes, left)
+		if listed {
 			writes = append(writes, core.Put{Row: conversationRow(room)})
 		}
 		if listed && c.Settings.GetMarkedFrom() != 0 && !m.Ended {
@@ -181,7 +182,8 @@ func (l *list) updateMembership(
 		writes = append(writes, core.Put{Row: conversationRow(room), Value: c}, IndexWrite(room, false))
 		out.Effects = &Effects{Joined: room}
 	}
-	if out.Writes = append(out.Writes, writes...); m.GetMember() && m.Peer != "" {
+	out.Writes = append(out.Writes, writes...)
+	if m.GetMember() && m.Peer != "" {
 		out.Send(chat.RoomKind, room, &schema.Message{What: &schema.Message_Blocks{Blocks: blocksPeer}})
 	}
 	return kernel.Reply{}

@@ -58,7 +58,8 @@ func (q *Quotas) fits(rows core.Rows, origin *Origin) bool {
 	all, group, sameUser, admits, c := 0, 0, 0, true, &Conversation{}
 	rows.Each(conversationRow(""), conversationRow("\xff"), func(_ core.Row, read func(proto.Message)) bool {
 		c.Reset()
-		if read(c); c.Origin.GetStranger() == origin.GetStranger() {
+		read(c)
+		if c.Origin.GetStranger() == origin.GetStranger() {
 			group++
 		}
 		if origin != nil && c.Origin.GetAddedBy() == origin.AddedBy {

@@ -50,7 +50,8 @@ func (l *list) withSchedule(
 	before := s.sortByDue()
 	reply := handle(s)
 	if next := s.sortByDue(); next != before {
-		if out.Timer.Cancel = before; next != 0 {
+		out.Timer.Cancel = before
+		if next != 0 {
 			out.Timer.At = max(next, s.now+1)
 		}
 	}
@@ -136,11 +137,13 @@ func (s *schedule) handleScheduled(in *kernel.Input) kernel.Reply {
 		return kernel.Reject(core.BadRequest, "scheduled.due: must be at most a year from now")
 	default:
 		send := s.messages[i].Message.Send
-		if s.remove(s.messages[i]); m.Cancel {
+		s.remove(s.messages[i])
+		if m.Cancel {
 			files.HoldFor(s.out, send, true)
 			break
 		}
-		if send.Due = cmp.Or(m.Due, send.Due); m.Body != "" {
+		send.Due = cmp.Or(m.Due, send.Due)
+		if m.Body != "" {
 			send.Body, send.Preview = m.Body, m.Preview
 		}
 		s.add(&schema.Scheduled{Message: &wire.ScheduledMessage{Send: send}, Backend: in.Backend})

@@ -99,7 +99,8 @@ func (d *Directory) Beat(now time.Time) (all [link.Shards]bool) {
 	for key, l := range d.lists {
 		l.pages = nil
 		l.ageIndexes()
-		if l.lapse(now); len(l.entries) == 0 {
+		l.lapse(now)
+		if len(l.entries) == 0 {
 			delete(d.lists, key)
 		}
 	}

@@ -26,7 +26,8 @@ func (f *Feed) next(lobbies []*link.Listing) *link.Listed {
 // Wanted answers a directory's wish. all reads the shard's lobbies for it.
 func (f *Feed) Wanted(now time.Time, m *link.ListWanted, all func() []*link.Listing) (out []*link.Listed) {
 	lapsed := !now.Before(f.until)
-	if f.until = now.Add(lease); !m.All && !lapsed {
+	f.until = now.Add(lease)
+	if !m.All && !lapsed {
 		return []*link.Listed{f.next(nil)}
 	}
 	for part := range slices.Chunk(all(), announce) {

@@ -36,7 +36,8 @@ func (x *index) add(e *entry) {
 
 func (x *index) remove(e *entry) {
 	v := x.valueOf(e.Lobby)
-	if delete(x.parts[v], e); len(x.parts[v]) == 0 {
+	delete(x.parts[v], e)
+	if len(x.parts[v]) == 0 {
 		delete(x.parts, v)
 	}
 }
@@ -60,10 +61,12 @@ func (l *list) candidates(q *query.Query, planned bool) (_ iter.Seq[*query.Lobby
 	entries, fewest := slices.Values(l.entries), len(l.entries)
 	for _, eq := range q.Equalities() {
 		x, n := l.indexFor(eq)
-		if visits += n; x == nil {
+		visits += n
+		if x == nil {
 			continue
 		}
-		if x.unused = 0; len(x.parts[eq.Value]) < fewest {
+		x.unused = 0
+		if len(x.parts[eq.Value]) < fewest {
 			entries, fewest = maps.Keys(x.parts[eq.Value]), len(x.parts[eq.Value])
 		}
 	}
@@ -79,7 +82,8 @@ func (l *list) candidates(q *query.Query, planned bool) (_ iter.Seq[*query.Lobby
 // ageIndexes is due with each beat.
 func (l *list) ageIndexes() {
 	for key, x := range l.indexes {
-		if x.unused++; x.unused > indexBeats {
+		x.unused++
+		if x.unused > indexBeats {
 			delete(l.indexes, key)
 		}
 	}

@@ -122,7 +122,8 @@ func (l *list) release(user string) {
 		return
 	}
 	delete(l.holds, user)
-	if h.in.held[h.seatType]--; h.in.held[h.seatType] == 0 {
+	h.in.held[h.seatType]--
+	if h.in.held[h.seatType] == 0 {
 		delete(h.in.held, h.seatType)
 	}
 }

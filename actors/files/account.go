@@ -35,7 +35,8 @@ func (a *account) Step(now time.Time, in *kernel.Input, rows core.Rows) (out ker
 		usage.Files, usage.Bytes = usage.Files+1, usage.Bytes+file.Size
 		out.Send(UploadsKind, in.From, &Message{What: &Message_Granted{Granted: file}})
 	}
-	if out.Writes = []core.Put{{Row: kernel.HeadRow()}}; usage.Files > 0 {
+	out.Writes = []core.Put{{Row: kernel.HeadRow()}}
+	if usage.Files > 0 {
 		out.Writes[0].Value = usage
 	}
 	return out

@@ -58,7 +58,8 @@ func (s *step) startDeletions() {
 }
 
 func (s *step) finishDeletions(m *Deleted) {
-	if s.running = false; !m.Failed {
+	s.running = false
+	if !m.Failed {
 		s.busyUntil = 0
 	}
 	for _, id := range m.Rows {

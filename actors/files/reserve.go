@@ -45,7 +45,8 @@ func (s *step) reserve() kernel.Reply {
 	}
 	u := newUpload(in, s.now)
 	s.write(core.Put{Row: row, Value: &kernel.DedupeRecord{At: s.now, Digest: in.Digest}})
-	if s.out.Wait = u.Charged; u.Charged {
+	s.out.Wait = u.Charged
+	if u.Charged {
 		s.write(core.Put{Row: uploadRow(u.File.Id), Value: u})
 		s.out.Send(AccountKind, AccountOf(u.User), &Message{What: &Message_Charge{Charge: u.object()}})
 	} else {

@@ -91,7 +91,8 @@ func DeleteSent(out *kernel.Output, room string, rows core.Rows, through uint64)
 	for at, sent := range core.Scan[Objects](rows, SentRow(0), SentRow(through)) {
 		out.Writes = append(out.Writes, core.Put{Row: at})
 		Delete(out, room, sent)
-		if n += len(sent.Objects); n >= objectsPerStep {
+		n += len(sent.Objects)
+		if n >= objectsPerStep {
 			return true
 		}
 	}

@@ -45,7 +45,8 @@ func DueTimers(rows core.Rows, now int64, limit int) (due []core.Key, stored boo
 	from, through := allRows(OfTimer)
 	rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
 		at, key := parseTimedRow(row)
-		if stored = true; at <= now {
+		stored = true
+		if at <= now {
 			app, room, _ := strings.Cut(key, " ")
 			due = append(due, core.Key{App: app, ID: room})
 		}

@@ -144,7 +144,8 @@ func (s *step) setTimer() {
 		return
 	}
 	put := core.Put{Row: kernel.HeadRow()}
-	if s.out.Timer = (kernel.Timer{At: next, Cancel: head.Timer}); next != 0 {
+	s.out.Timer = (kernel.Timer{At: next, Cancel: head.Timer})
+	if next != 0 {
 		put.Value = &Head{Timer: next}
 	}
 	s.write(put)

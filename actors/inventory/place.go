@@ -43,7 +43,8 @@ func index() (map[Place]*Kind, map[string]bool) {
 		if kinds[k.Place] != nil {
 			panic("inventory: " + k.Name + " has the same keys as " + kinds[k.Place].Name)
 		}
-		if kinds[k.Place] = k; strings.Contains(k.Names, "$owner") {
+		kinds[k.Place] = k
+		if strings.Contains(k.Names, "$owner") {
 			actors[k.Place.Actor] = true
 		}
 	}

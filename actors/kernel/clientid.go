@@ -71,7 +71,8 @@ func Deduplicate(now int64, in *Input, rows core.Rows, out *Output, apply, repea
 		return RejectExpiredID()
 	}
 	r := apply(record)
-	if record.At, record.Digest = now, in.Digest; r.OK() && !in.Resumed {
+	record.At, record.Digest = now, in.Digest
+	if r.OK() && !in.Resumed {
 		out.Writes = append(out.Writes, core.Put{Row: row, Value: record})
 	} else if !r.OK() && in.Resumed {
 		out.Writes = append(out.Writes, core.Put{Row: row})

@@ -320,7 +320,8 @@ func (c *coreEnd) inOrder(class Class, h heldUp, epoch uint64) {
 		list = list[1:]
 		c.heldCount--
 	}
-	if c.held[n] = list; len(list) == 0 {
+	c.held[n] = list
+	if len(list) == 0 {
 		delete(c.held, n)
 	}
 }

@@ -305,7 +305,8 @@ func (l *classReader) take(payload []byte, present uint64, before bool,
 			b = b[head+int(size):]
 			continue
 		}
-		if l.part = b; !joined {
+		l.part = b
+		if !joined {
 			l.part = bytes.Clone(b)
 		}
 		break

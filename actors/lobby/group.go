@@ -112,7 +112,8 @@ func (s *step) applyVerdict(user string, v *seating.Verdict) {
 		s.room.rejections.Record(decided.Users, user, "room", v)
 		return
 	}
-	if s.notifyParty(decided.Party); decided.Creator != "" && s.room.Head().Owner == "" {
+	s.notifyParty(decided.Party)
+	if decided.Creator != "" && s.room.Head().Owner == "" {
 		s.chat.LogMembers(s.chat.SetRole([]string{decided.Creator}, schema.Owner, 0))
 	}
 }
@@ -124,7 +125,8 @@ func (s *step) releaseIncomplete() {
 	if seats == nil {
 		return
 	}
-	if seats.ReleaseIncomplete(); seats.FounderRejected && s.room.Exists() && s.room.Head().LastJoin == 0 {
+	seats.ReleaseIncomplete()
+	if seats.FounderRejected && s.room.Exists() && s.room.Head().LastJoin == 0 {
 		rejections := s.room.rejections // the waiting room.create still needs its answer
 		s.chat.Discard()
 		s.room.rejections = rejections

@@ -66,7 +66,8 @@ func (s *step) project() (p projection) {
 		p.vacancy, p.pool = s.seats().Vacancy()
 	}
 	listed, joinable := settings.Lobby.GetListed(), settings.Lobby.GetJoinable()
-	if p.code = s.requestedCode(); !s.room.Exists() || !listed && !joinable || s.seats().AwaitsFounders() {
+	p.code = s.requestedCode()
+	if !s.room.Exists() || !listed && !joinable || s.seats().AwaitsFounders() {
 		return p
 	}
 	row := s.seats().Listing()
@@ -103,7 +104,8 @@ func (s *step) publishProjection(before projection) {
 	if after.listing != nil {
 		abandoned = s.seats().Abandons
 	}
-	if s.room.projection = &after; !proto.Equal(before.listing, after.listing) || len(abandoned) > 0 {
+	s.room.projection = &after
+	if !proto.Equal(before.listing, after.listing) || len(abandoned) > 0 {
 		decided := append(seatedUsers(s.chat.Effects.Entries), abandoned...)
 		s.effects.Listing = &Listing{Row: after.listing, Seated: decided}
 	}
@@ -184,7 +186,8 @@ func (s *step) discardUnusedLobby() {
 		return
 	}
 	unused := s.room.Head().LastJoin == 0
-	if s.seats().EachExpected(func(string) { unused = false }); unused {
+	s.seats().EachExpected(func(string) { unused = false })
+	if unused {
 		s.chat.Discard()
 	}
 }

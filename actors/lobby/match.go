@@ -17,7 +17,8 @@ func (s *step) openMatch(pool string, m *seating.Match) {
 	asBackend.Backend, s.chat.In = true, &asBackend
 	if !s.room.Exists() && defaults != nil && seating.CheckFit(defaults, m.Players).OK() &&
 		s.discardIfRejected(s.chat.Create(create)).OK() {
-		if s.Flush(); s.seats().ReserveMatch(m).OK() {
+		s.Flush()
+		if s.seats().ReserveMatch(m).OK() {
 			news.What = seating.MatchNews_OPEN
 			s.notifyMatched(m.Players)
 		}
@@ -65,7 +66,8 @@ func (s *step) advanceMatch() {
 		s.sendToQueue(pool, &seating.MatchNews{What: seating.MatchNews_COMPLETE})
 	case seats.MatchFailed():
 		// The entry shows who is missing, and may give the seat to a user on the waitlist.
-		if s.Flush(); seats.MatchFailed() {
+		s.Flush()
+		if seats.MatchFailed() {
 			s.chat.End()
 		}
 	}

@@ -223,7 +223,8 @@ func (s *step) Flush() {
 // CompleteState implements chat.Extension.
 func (s *step) CompleteState(state *wire.RoomState, seesSeats bool) {
 	seats := s.seats()
-	if state.Place = uint32(seats.WaitlistPosition(s.caller())); seesSeats {
+	state.Place = uint32(seats.WaitlistPosition(s.caller()))
+	if seesSeats {
 		state.Lobby, state.Self = seats.Snapshot(), seats.PrivateData(s.caller())
 	}
 	if s.chat.In.Backend && s.caller() == "" { // a reply for a user may be passed on to them
@@ -243,7 +244,8 @@ func (s *step) redactEntries() {
 		e.Redacted = append(e.Redacted, history.ForNonMembers(m))
 	}
 	if seats := s.seats(); seats != nil {
-		if e.Insiders = seats.MemberIDs(); seats.UsesHook() {
+		e.Insiders = seats.MemberIDs()
+		if seats.UsesHook() {
 			e.Insiders = append(e.Insiders, wire.ServerUser(seats.Launch()))
 			slices.Sort(e.Insiders)
 		}

@@ -40,7 +40,8 @@ func (s *step) authorizeServer() bool {
 		s.seats().RenewLease()
 		asBackend := *in
 		// A cast keeps its sender, so that players can answer.
-		if asBackend.Backend = true; in.Command.GetCast() == nil {
+		asBackend.Backend = true
+		if in.Command.GetCast() == nil {
 			asBackend.User = ""
 		}
 		s.chat.In, s.chat.GameServer = &asBackend, true

@@ -183,7 +183,8 @@ func (s *step) reconcile() (ended bool) {
 	s.room.reconciled = true
 	s.checkCustom()
 	seats.Reconcile()
-	if seats.Expire(); !seats.Abandoned() {
+	seats.Expire()
+	if !seats.Abandoned() {
 		return false
 	}
 	s.chat.End()

@@ -123,7 +123,8 @@ func (s *step) applyPause(p *seating.Pause) {
 }
 
 func setMember(set []string, user string, member bool) []string {
-	if set = slices.DeleteFunc(set, func(u string) bool { return u == user }); member {
+	set = slices.DeleteFunc(set, func(u string) bool { return u == user })
+	if member {
 		set = append(set, user)
 	}
 	return set
@@ -137,7 +138,8 @@ const holdAfterOpen = 3000
 func (s *step) holdInheritedTickets() {
 	until := kernel.EnvOf[QueueEnv](s.in).Opened + holdAfterOpen
 	for t := range s.tickets.all() {
-		if t.inherited = true; s.attended(t) {
+		t.inherited = true
+		if s.attended(t) {
 			t.heldUntil = until
 		}
 	}

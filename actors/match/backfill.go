@@ -45,7 +45,8 @@ func (s *step) applyVacancy(m *seating.Vacancy) {
 		return
 	}
 	m = proto.CloneOf(m)
-	if m.Since = s.now; s.vacancies[room] != nil {
+	m.Since = s.now
+	if s.vacancies[room] != nil {
 		m.Since = s.vacancies[room].Since
 	}
 	s.vacancies[room] = &vacancy{m, room, s.pool.traitsOfVacancy(m)}

@@ -98,7 +98,8 @@ func (s *step) dropOrphanedBlocks() {
 		if s.separatesBlocked() && s.tickets.find(s.blocks[user].Ticket) != nil {
 			continue
 		}
-		if delete(s.blocks, user); len(s.out.Writes) < 10*writesPerStep { // the next restore finds the rest
+		delete(s.blocks, user)
+		if len(s.out.Writes) < 10*writesPerStep { // the next restore finds the rest
 			s.out.Writes = append(s.out.Writes, core.Put{Row: blocksRow(user)})
 		}
 	}

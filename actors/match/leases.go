@@ -44,7 +44,8 @@ func (s *step) leaseView() func(*ticket) *wire.Ticket {
 	avoided := s.avoidedTickets()
 	return func(t *ticket) *wire.Ticket {
 		m := proto.CloneOf(t.Ticket)
-		if m.Avoid = avoided(t); len(m.Members) == 0 { // a single user, or a ticket from an earlier release
+		m.Avoid = avoided(t)
+		if len(m.Members) == 0 { // a single user, or a ticket from an earlier release
 			for _, user := range m.Users {
 				m.Members = append(m.Members, &wire.TicketMember{User: user, Attributes: m.Attributes})
 			}

@@ -58,7 +58,8 @@ func (l *ticketList) update(t *ticket) {
 func (l *ticketList) remove(t *ticket) {
 	t.removed = true
 	l.update(t)
-	if l.garbage++; l.garbage > len(l.items)/2 {
+	l.garbage++
+	if l.garbage > len(l.items)/2 {
 		l.items, l.garbage = slices.Collect(l.all()), 0 // a new slice, because a scan may hold the old one
 	}
 }

@@ -71,7 +71,8 @@ func (t *ticket) detailsOf(user string) *wire.MatchPlayer {
 			continue
 		}
 		all := parseAttributes(t.Ticket.Attributes)
-		if maps.Copy(all, parseAttributes(m.Attributes)); t.Request.GetTrusted() {
+		maps.Copy(all, parseAttributes(m.Attributes))
+		if t.Request.GetTrusted() {
 			maps.Copy(all, parseAttributes(t.Request.Attributes))
 		}
 		details.Attributes = all.String()

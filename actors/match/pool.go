@@ -104,7 +104,8 @@ func (p *Pool) setRule(rule, value string) (err error) {
 	case "near":
 		name, limits, _ := strings.Cut(value, ":")
 		within, bad := parseSpan(limits)
-		if p.Near = append(p.Near, Near{name, within}); bad != nil || !wire.ValidID(name) {
+		p.Near = append(p.Near, Near{name, within})
+		if bad != nil || !wire.ValidID(name) {
 			err = errors.New("must be an attribute and its distance, such as rating:50..400")
 		}
 	case "ping":
@@ -118,7 +119,8 @@ func (p *Pool) setRule(rule, value string) (err error) {
 			err = errors.New("must be builtin or outside")
 		}
 	case "balance":
-		if p.Balance = value; !wire.ValidID(value) {
+		p.Balance = value
+		if !wire.ValidID(value) {
 			err = errors.New("must be the name of a numeric attribute")
 		}
 	case "blocks":
@@ -134,7 +136,8 @@ func (p *Pool) setRule(rule, value string) (err error) {
 			err = errors.New("must be end or keep")
 		}
 	case "owner":
-		if p.Owner = value; value != "none" && value != "player" {
+		p.Owner = value
+		if value != "none" && value != "player" {
 			err = errors.New("must be none or player")
 		}
 	case "ready_ms":

@@ -92,7 +92,8 @@ func restoreQueue(name string, pool *Pool, rows core.Rows) *queue {
 	rows.Get(kernel.HeadRow(), &q.head)
 	rows.Each(ticketRow(0), ticketRow(math.MaxUint64), func(_ core.Row, read func(proto.Message)) bool {
 		t := &ticket{}
-		if read(&t.Entry); pool != nil {
+		read(&t.Entry)
+		if pool != nil {
 			t.traits = pool.traitsOf(t.Ticket)
 		}
 		q.index(t)
@@ -104,7 +105,8 @@ func restoreQueue(name string, pool *Pool, rows core.Rows) *queue {
 }
 
 func (q *queue) index(t *ticket) {
-	if q.tickets.add(t); t.Ticket.State == "" {
+	q.tickets.add(t)
+	if t.Ticket.State == "" {
 		q.pending++
 	}
 	for _, user := range t.Ticket.Users {

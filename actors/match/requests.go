@@ -90,7 +90,8 @@ func (s *step) updateRequest(t *ticket, m *wire.QueueJoin) kernel.Reply {
 	}
 	attended := s.attended(t)
 	t.Request, t.Roster = r, roster
-	if s.updateTicket(t); !t.removed && t.Ticket.State != "" && attended != s.attended(t) {
+	s.updateTicket(t)
+	if !t.removed && t.Ticket.State != "" && attended != s.attended(t) {
 		s.sendHolding(t, &seating.Holding{Stage: seating.Holding_TAKEN, Recheck: true})
 	}
 	return kernel.Reply{}
@@ -123,7 +124,8 @@ func (s *step) applyAttributes(attributes string) {
 // updateTicket must follow every change of a ticket's request or roster.
 func (s *step) updateTicket(t *ticket) {
 	before := proto.CloneOf(t.Ticket)
-	if t.Outdated = true; t.Ticket.Room != "" || s.reviseTicket(t) {
+	t.Outdated = true
+	if t.Ticket.Room != "" || s.reviseTicket(t) {
 		s.storeUpdate(t, before)
 	}
 }
@@ -143,7 +145,8 @@ func (s *step) storeUpdate(t *ticket, before *wire.Ticket) {
 // requeue returns a ticket from a match to its place in the queue, unless its party has broken up meanwhile.
 func (s *step) requeue(t *ticket) {
 	t.Ticket.Room, t.Ticket.Region, t.Ticket.Type, t.Lease, t.LeasedUntil = "", "", "", 0, 0
-	if t.Fills = false; !t.Outdated || s.reviseTicket(t) {
+	t.Fills = false
+	if !t.Outdated || s.reviseTicket(t) {
 		s.setState(t, waiting)
 	}
 }

@@ -27,7 +27,8 @@ func (s *step) scanTickets() {
 	if !s.scan.running {
 		s.scan, s.scannedAt = scan{running: true, unchecked: s.tickets.items}, s.now
 	}
-	if s.nextScan = s.now + 1; s.checkTickets() && s.createMatches() {
+	s.nextScan = s.now + 1
+	if s.checkTickets() && s.createMatches() {
 		s.scan, s.nextScan = scan{}, s.scannedAt+scanEvery
 		if s.scannedAt != s.now { // tickets may have arrived during the scan
 			s.scheduleScan()

@@ -89,7 +89,8 @@ func (p *Pool) traitsOf(t *wire.Ticket) search.Ticket {
 	}
 	for i, name := range p.Regions {
 		ms, known := pings[name].(float64)
-		if r.Pings[i] = ms; !known {
+		r.Pings[i] = ms
+		if !known {
 			r.Pings[i] = math.Inf(1)
 		}
 	}

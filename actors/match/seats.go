@@ -241,7 +241,8 @@ func (s *seatsStep) forwardAttributes(m *seating.Message) {
 // eraseUser deletes all holds and ends the user's tickets. Lobbies learn of the erasure like any other room.
 func (s *seatsStep) eraseUser() {
 	for _, h := range slices.Clone(s.all) {
-		if s.deleteHold(h); h.Ticket != nil {
+		s.deleteHold(h)
+		if h.Ticket != nil {
 			s.sendVerdict(h, &seating.Verdict{What: seating.Verdict_LEFT, Reason: left})
 		}
 	}

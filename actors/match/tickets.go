@@ -180,7 +180,8 @@ func (s *step) endTicket(t *ticket, reason string) {
 
 // setState stores a ticket's new state and notifies its users.
 func (s *step) setState(t *ticket, state string) {
-	if t.Ticket.State = state; state == waiting {
+	t.Ticket.State = state
+	if state == waiting {
 		s.scheduleScan()
 	}
 	s.storeTicket(t)
@@ -211,7 +212,8 @@ func (s *step) sendHolding(t *ticket, h *seating.Holding) {
 // may not exist yet.
 func publicTicket(t *ticket) *wire.Ticket {
 	m := proto.CloneOf(t.Ticket)
-	if m.Attributes, m.Regions, m.Members = "", "", nil; m.State == waiting {
+	m.Attributes, m.Regions, m.Members = "", "", nil
+	if m.State == waiting {
 		m.Room, m.Region, m.Type = "", "", ""
 	} else {
 		m.Paused = ""

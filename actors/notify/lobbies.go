@@ -34,7 +34,8 @@ func (s *step) retractEarlier(n *Note, cancel func(offset uint64) *wire.PushEven
 	}
 	n.Earlier = slices.DeleteFunc(n.Earlier, func(earlier *Earlier) bool {
 		e := cancel(earlier.Offset)
-		if e.Lobby = earlier.Lobby; e.Reason != "" {
+		e.Lobby = earlier.Lobby
+		if e.Reason != "" {
 			s.pushes = append(s.pushes, e)
 		}
 		return e.Reason != ""

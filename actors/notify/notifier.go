@@ -64,7 +64,8 @@ func (n *notifier) Idle(now time.Time) bool { return n.head.Alarm == 0 && n.Idle
 func (n *notifier) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kernel.Output) {
 	n.Touch(now, in)
 	reach, _ := in.Env.(*Reach)
-	if n.head.Reset(); reach == nil {
+	n.head.Reset()
+	if reach == nil {
 		return out
 	}
 	rows.Get(kernel.HeadRow(), &n.head)
@@ -162,7 +163,8 @@ func (s *step) updateNote(about string, n *Note, report *Unread) {
 func (s *step) applyReport(about string, n *Note, report *Unread) {
 	old, pending, obsolete := n.Unread, n.pending(), report.obsoleteReason
 	latest := max(n.Decided, pending.GetOffset())
-	if n.Unread = report; old.GetEpoch() != report.Epoch {
+	n.Unread = report
+	if old.GetEpoch() != report.Epoch {
 		n.Decided, obsolete = 0, func(uint64) string { return "gone" }
 	}
 	if why := obsolete(pending.GetOffset()); pending != nil && why != "" {
@@ -243,7 +245,8 @@ func (s *step) finish() {
 		s.head.Badge = total.visible()
 		for _, e := range s.pushes {
 			event := kernel.Event{Type: wire.EventPushRequest, User: s.user, Data: e}
-			if e.UnreadTotal, e.DeletedTotal = total.count, total.hidden; e.Reason != "" {
+			e.UnreadTotal, e.DeletedTotal = total.count, total.hidden
+			if e.Reason != "" {
 				event.Type = wire.EventPushCancel
 			}
 			s.out.Events = append(s.out.Events, event)

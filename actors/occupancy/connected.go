@@ -11,10 +11,14 @@ func (r *Room) setConnected(p *place, connected bool) {
 	if !r.cfg.TracksConnected || p.connected == connected {
 		return
 	}
-	if p.connected = connected; connected {
+	p.connected = connected
+	if connected {
 		r.connected[p.user]++
-	} else if r.connected[p.user]--; r.connected[p.user] == 0 {
-		delete(r.connected, p.user)
+	} else {
+		r.connected[p.user]--
+		if r.connected[p.user] == 0 {
+			delete(r.connected, p.user)
+		}
 	}
 	r.connectedChanged = true
 }

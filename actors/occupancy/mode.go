@@ -58,7 +58,8 @@ func (r *Room) isLarge() bool { return r.mode > Full || r.requiredMode(100) > Fu
 func countFitting(n, most int, at func(int) *Occupant) int {
 	n = min(n, most)
 	for i, bytes := 0, 0; i < n; i++ {
-		if bytes += 64 + len(at(i).User) + len(at(i).Info); bytes > pageBytes {
+		bytes += 64 + len(at(i).User) + len(at(i).Info)
+		if bytes > pageBytes {
 			return i
 		}
 	}

@@ -213,7 +213,8 @@ func (r *Room) addSubscribers(e core.Edge, n int) {
 	if !ok {
 		r.edges = slices.Insert(r.edges, i, subscribers{edge: e})
 	}
-	if r.edges[i].n += n; r.edges[i].n == 0 {
+	r.edges[i].n += n
+	if r.edges[i].n == 0 {
 		r.edges = slices.Delete(r.edges, i, i+1)
 	}
 }

@@ -82,7 +82,8 @@ type subscribers struct {
 func New(cfg Config, version uint64, settle time.Time) *Room {
 	r := &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
 		places: map[holder]*place{}, members: map[string]*member{}, dirty: map[*member]uint64{}}
-	if r.mode = r.requiredMode(100); cfg.TracksConnected {
+	r.mode = r.requiredMode(100)
+	if cfg.TracksConnected {
 		r.connected = map[string]int{}
 	}
 	return r

@@ -73,7 +73,8 @@ func (r *FieldRule) check(most int) string {
 func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relations, graph *graph) *Audience {
 	b := &Audience{rules: a.rules, add: a.add, grants: grants, relations: relations, graph: graph}
 	for _, r := range rules {
-		if r.Users = union(nil, r.Users); r.Field == FieldAdd {
+		r.Users = union(nil, r.Users)
+		if r.Field == FieldAdd {
 			b.add = r
 			continue
 		}

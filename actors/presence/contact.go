@@ -156,7 +156,8 @@ func (u *User) stanza(from string, in Handshake, out *Output) Reply {
 			r.react(heardUnsubscribed)
 		}
 	case StanzaNamed:
-		if r.bits |= RelationNamed; r != was && u.relations().count(RelationNamed) >= u.cfg.NamedBy {
+		r.bits |= RelationNamed
+		if r != was && u.relations().count(RelationNamed) >= u.cfg.NamedBy {
 			return Reply{Code: Limit, Message: "named"} // so an erasure has to look for the other
 		}
 	case StanzaUnnamed:

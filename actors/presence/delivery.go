@@ -139,7 +139,8 @@ func (o *outbox) deliver(now int64, r *reader, out *Output) {
 	}
 	for ; i < len(o.entries); i++ {
 		h := &o.entries[i]
-		if n++; n > windowEntries || bytes+int(h.size) > windowBytes {
+		n++
+		if n > windowEntries || bytes+int(h.size) > windowBytes {
 			break
 		}
 		bytes += int(h.size)
@@ -148,7 +149,8 @@ func (o *outbox) deliver(now int64, r *reader, out *Output) {
 		if d == nil || d.To != 0 && d.To+1 != h.offset {
 			d = o.next(r, out)
 		}
-		if d.To = h.offset; d.From == 0 {
+		d.To = h.offset
+		if d.From == 0 {
 			d.From = h.offset
 		}
 		r.next = h.offset

@@ -14,7 +14,8 @@ func (u *watchedUser) Before(v *watchedUser) bool {
 // setExpiry says when what a user without activation shows ends by itself; Unix ms, 0: never.
 func (s *Shard) setExpiry(u *watchedUser, until int64) {
 	s.expiries.Remove(u)
-	if u.until = until; until != 0 && !u.active {
+	u.until = until
+	if until != 0 && !u.active {
 		s.expiries.Put(u)
 	}
 }

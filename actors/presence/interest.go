@@ -93,7 +93,8 @@ func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects)
 			changed.add(by.User, m, u.shows(), now)
 		}
 	}
-	if u.owesAnswer = u.owesAnswer || pending; pending {
+	u.owesAnswer = u.owesAnswer || pending
+	if pending {
 		return // resolve tells
 	}
 	to := s.edges[slot].edge

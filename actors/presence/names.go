@@ -64,7 +64,8 @@ func (n *Names) Release(id uint32) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	e := &n.names[id]
-	if e.refs--; e.refs == 0 {
+	e.refs--
+	if e.refs == 0 {
 		delete(n.ids, e.name)
 		e.name = ""
 		n.free = append(n.free, id)

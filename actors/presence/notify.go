@@ -90,7 +90,8 @@ func (u *User) await(now int64, from string, in NotifyWhen, out *Output) Reply {
 	}
 	ttl := min(max(in.TTL, minOutboxTTL), maxOutboxTTL)
 	w := waiter{from, now + ttl.Milliseconds(), in.Hidden & AllFields}
-	if m.waiters = slices.Clone(m.waiters); !found {
+	m.waiters = slices.Clone(m.waiters)
+	if !found {
 		m.waiters = slices.Insert(m.waiters, i, w)
 	}
 	m.waiters[i] = w

@@ -93,7 +93,8 @@ func (o *outbox) after(offset uint64) int {
 func (o *outbox) cursors() (low, high uint64) {
 	for i := range o.devices {
 		c := o.devices[i].cursor
-		if high = max(high, c); i == 0 || c < low {
+		high = max(high, c)
+		if i == 0 || c < low {
 			low = c
 		}
 	}
@@ -324,7 +325,8 @@ func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (
 		last = true
 	}
 	clear(o.entries[len(kept):])
-	if o.entries = kept; len(kept) == 0 {
+	o.entries = kept
+	if len(kept) == 0 {
 		o.entries = nil
 	}
 	o.trimGaps()

@@ -59,7 +59,8 @@ func (u *User) Unacked(now int64) (sum Unacked) {
 		if h.until <= now {
 			continue
 		}
-		if sum.Count++; sum.Last == nil {
+		sum.Count++
+		if sum.Last == nil {
 			sum.Last = h.entry()
 		}
 		if h.class == Critical && sum.Critical == nil {

@@ -168,7 +168,8 @@ func (u *User) fit(order []string, changed map[string]relation) (refused []strin
 			if !ok || seen[id] || !has(r) || has(u.relations().of(id)) {
 				continue
 			}
-			if seen[id] = true; n < u.cfg.Relations {
+			seen[id] = true
+			if n < u.cfg.Relations {
 				n++
 				continue
 			}
@@ -218,7 +219,8 @@ var limits = []struct {
 func (u *User) blockedBy(from string, on bool, out *Output) Reply {
 	r := u.relations().of(from)
 	was := r.bits
-	if r.bits &^= RelationBlockedBy; on {
+	r.bits &^= RelationBlockedBy
+	if on {
 		r.bits |= RelationBlockedBy
 	}
 	switch {

@@ -54,7 +54,8 @@ func (r Marker) restore(u *User) {
 
 func (r InvisibleSet) restore(u *User) {
 	m := u.needOptional()
-	if m.hiddenView = nil; !r.On {
+	m.hiddenView = nil
+	if !r.On {
 		return
 	}
 	m.hiddenView = &hiddenView{}

@@ -42,7 +42,8 @@ func (u *User) setInvisible(now int64, in *SetInvisible, out *Output) Reply {
 			m.hiddenView.claims = append(m.hiddenView.claims, c)
 		}
 	}
-	if u.showMarker(now, Bye); u.view.State != Offline {
+	u.showMarker(now, Bye)
+	if u.view.State != Offline {
 		u.noteLastSeen()
 		u.endCause = Bye
 	}

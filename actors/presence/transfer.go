@@ -70,7 +70,8 @@ func (u *User) receivedEntry(now int64, in *TransferIn, p Publish, out *Output) 
 	if u.Blocks(p.Sender) { // a lobby's notice on behalf of that user
 		return Reply{}
 	}
-	if p.NewEpoch = in.NewEpoch; p.Type == NotifyEntry {
+	p.NewEpoch = in.NewEpoch
+	if p.Type == NotifyEntry {
 		body, _ := json.Marshal(struct {
 			User  string `json:"user"`
 			State string `json:"state"`

@@ -175,7 +175,8 @@ func (u *User) publish(now int64, out *Output) {
 	erased := u.optional != nil && u.optional.erased
 	if erased {
 		u.optional.erased = false
-		if v = (View{}); from != Offline {
+		v = (View{})
+		if from != Offline {
 			v.Reason = ReasonKicked
 		}
 	}
@@ -208,7 +209,8 @@ func (u *User) publish(now int64, out *Output) {
 	out.Publish = p
 	back := from == Offline && u.onlineSince != 0 // by the marker the user never went: others are told nothing new
 	if (from == Offline) != (v.State == Offline) && !back {
-		if u.onlineSince = 0; v.State != Offline {
+		u.onlineSince = 0
+		if v.State != Offline {
 			u.onlineSince = milli(v.Since)
 		}
 		if !erased {
@@ -268,7 +270,8 @@ func (u *User) count(p *Shown) {
 			p.Live++
 			p.Edges = insertEdge(p.Edges, s.conn.Holder())
 		case inGrace:
-			if p.Detached++; s.conn.ID != 0 {
+			p.Detached++
+			if s.conn.ID != 0 {
 				p.GraceEdges = insertEdge(p.GraceEdges, s.conn.Holder())
 			}
 			presumed = presumed || s.id == ""

@@ -104,7 +104,8 @@ func (t *watchTable) remove(watcher uint32, edge uint16) {
 		}
 	}
 	t.slots[hole] = watch{}
-	if t.n--; t.n == 0 {
+	t.n--
+	if t.n == 0 {
 		t.slots = nil
 	} else if len(t.slots) > 8 && t.n < len(t.slots)/4 {
 		t.resize(len(t.slots) / 2)

@@ -47,7 +47,8 @@ func countReports(rows core.Rows, reporter string, limit int) (n int) {
 
 // appendDeletion appends the writes that delete a report.
 func appendDeletion(writes []core.Put, r *wire.OpenReport) []core.Put {
-	if writes = append(writes, core.Put{Row: reportRow(r.Id)}); r.From != "" {
+	writes = append(writes, core.Put{Row: reportRow(r.Id)})
+	if r.From != "" {
 		writes = append(writes, core.Put{Row: quotaRow(r.From, r.Id)})
 	}
 	return writes

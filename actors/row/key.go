@@ -37,7 +37,8 @@ type Range struct{ From, To []byte }
 func withPrefix(prefix []byte) Range {
 	to := append([]byte(nil), prefix...)
 	for i := len(to) - 1; i >= 0; i-- {
-		if to[i]++; to[i] != 0 {
+		to[i]++
+		if to[i] != 0 {
 			return Range{prefix, to[:i+1]}
 		}
 	}

@@ -29,7 +29,8 @@ func Locate(key []byte) (at Location, ok bool) {
 		at.ID = p.ID()
 	case kindUser:
 		at.Owner.Key = p.Key()
-		if at.Prefix = p.Byte(); len(p.Rest) > 0 && int(p.Rest[0]) == len(p.Rest)-1 {
+		at.Prefix = p.Byte()
+		if len(p.Rest) > 0 && int(p.Rest[0]) == len(p.Rest)-1 {
 			at.ID = p.ID()
 		}
 	case kindDurable:

@@ -191,7 +191,8 @@ func (s *Shard) publish(step Step, now time.Time) {
 		s.trace = r.trace
 		defer s.clearTrace()
 	}
-	if step.Publish(now); r.Outcome != nil {
+	step.Publish(now)
+	if r.Outcome != nil {
 		s.Route(r.Outcome)
 	}
 }

@@ -33,7 +33,8 @@ func (s *Shard) AwaitDelivery(r *Result, hops []Hop, now time.Time) {
 	}
 	ts, a := &s.transfers, &awaitingReply{to: r.To, hops: hops, since: now}
 	r.respond = func(reply *link.Down) {
-		if a.reply = reply; !ts.sendIfDelivered(a) {
+		a.reply = reply
+		if !ts.sendIfDelivered(a) {
 			ts.awaiting = append(ts.awaiting, a)
 		}
 	}

@@ -191,7 +191,8 @@ func (k *DurableKind) decodeTransfer(m *link.Up, _ uint64) func(time.Time) {
 
 func (k *DurableKind) deliverRejection(t *Transfer, now time.Time) {
 	rejected := &kernel.Message{To: t.To, Body: k.spec.DecodeMessage(t.Content.GetActorMessage())}
-	if k.Deliver(t.From.Key, &DurableStep{In: kernel.Input{Rejected: rejected}}, now); t.Held != nil {
+	k.Deliver(t.From.Key, &DurableStep{In: kernel.Input{Rejected: rejected}}, now)
+	if t.Held != nil {
 		r := t.Held.Reply.GetResult()
 		r.Code, r.Refused = link.Code_LIMIT, append(r.Refused, t.To.ID)
 		r.Message = k.spec.Limit + " for " + strings.Join(r.Refused, ", ") + "; the rest was applied"
@@ -234,7 +235,8 @@ func (step *DurableStep) RunFirst(in kernel.Input, now time.Time) {
 // Pushes returns Out.Publishes as messages for edge nodes.
 func (step *DurableStep) Pushes() []*link.RoomEntries {
 	return MapList(step.Out.Publishes, func(m *link.RoomEntries, p *kernel.Publish) {
-		if m.App, m.Push, m.FetchRequired = step.Key.App, p.Push, p.FetchRequired; len(p.Users) > 0 {
+		m.App, m.Push, m.FetchRequired = step.Key.App, p.Push, p.FetchRequired
+		if len(p.Users) > 0 {
 			m.User, m.Users = p.Users[0], p.Users[1:]
 		}
 	})
@@ -272,13 +274,15 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if k.spec.Finish != nil {
 		r.publish = k.spec.Finish(step, r.Reply.GetResult())
 	}
-	if r.respond = step.Respond; out.Awaits() {
+	r.respond = step.Respond
+	if out.Awaits() {
 		p.HoldReply(&r.Result, step.Cause, false, now)
 	}
 	if t := step.Cause.GetTransfer(); t != nil && !out.Redeliver {
 		r.Outcome = Outcome(t, link.Code(out.Reply.Code))
 	}
-	if d.Emit(r); step.In.Command == nil && !out.Wait {
+	d.Emit(r)
+	if step.In.Command == nil && !out.Wait {
 		d.resumeWaiters()
 	}
 }

@@ -50,7 +50,8 @@ func (t *edgeTable) apply(m edgeEvent, now time.Time) {
 	case EdgeDead:
 		t.lose(e, now)
 	}
-	if t.notify(e, m.change, now); m.returned {
+	t.notify(e, m.change, now)
+	if m.returned {
 		t.shard.RequestAnnouncement(e, core.Key{})
 	}
 }

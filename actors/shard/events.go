@@ -82,7 +82,8 @@ func (n *Node) readExpanded(shard uint32, span row.Range, limit int) ([]*link.Ev
 	events, err := n.readStored(shard, span, pageLimit(limit))
 	for i, e := range events {
 		err = cmp.Or(err, n.cfg.ExpandEvent(n.cfg.Store, shard, e))
-		if size += len(e.Json); size >= maxEventBytes {
+		size += len(e.Json)
+		if size >= maxEventBytes {
 			return events[:i+1], err
 		}
 	}

@@ -35,7 +35,8 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 	}
 	taken, known, err := s.Storage.GetCommitted(key)
 	s.Must(err)
-	if ts.noteFloor(t); known || isHigher(ts.floors[t.Source], row.Floor{Generation: generation, Seq: t.Seq}) {
+	ts.noteFloor(t)
+	if known || isHigher(ts.floors[t.Source], row.Floor{Generation: generation, Seq: t.Seq}) {
 		s.Route(Outcome(t, link.Code(row.DecodeTaken(taken))))
 		return
 	}

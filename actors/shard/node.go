@@ -160,7 +160,8 @@ func NewNode(cfg Config, install func(*Shard)) (*Node, error) {
 	if cfg.Name == "" || cfg.Store == nil {
 		return nil, errors.New("actors: the node needs a name and a store")
 	}
-	if cfg.setDefaults(); cfg.EventsKept < time.Hour || cfg.EventsKept > 30*24*time.Hour {
+	cfg.setDefaults()
+	if cfg.EventsKept < time.Hour || cfg.EventsKept > 30*24*time.Hour {
 		return nil, fmt.Errorf("actors: event retention is %v, must be from 1h to 720h", cfg.EventsKept)
 	}
 	n := &Node{cfg: cfg, created: time.Now(), links: map[core.Edge]*edgeLink{}, gone: map[core.Edge]time.Time{}}

@@ -102,7 +102,8 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 		p.Writes = p.Writes[n:]
 	}
 	st.enqueue(p, now)
-	if st.submit(); st.full {
+	st.submit()
+	if st.full {
 		st.withdraw(p, max(first, st.submitted))
 		return 0, ErrNoRoom
 	}
@@ -126,7 +127,8 @@ func (p *Proposal) countFitting() int {
 		most = maxAtomicBytes
 	}
 	for i := range p.Writes {
-		if size += sizeOf(&p.Writes[i]); size > most && i > 0 {
+		size += sizeOf(&p.Writes[i])
+		if size > most && i > 0 {
 			return i
 		}
 	}
@@ -171,7 +173,8 @@ func (st *Storage) submit() {
 		} else if !full && st.full {
 			s.Config.Logger.Info("the disk is no longer full; the shard accepts writes again", "shard", s.ID)
 		}
-		if st.full = full; err != nil {
+		st.full = full
+		if err != nil {
 			s.Stats.Refused.Add(1)
 			return
 		}

@@ -91,7 +91,8 @@ func (s *Shard) answerQuery(q *Query, now time.Time) {
 func (s *Shard) relay(q *Query, m *link.Relay) {
 	edges := s.Edges()
 	i := slices.IndexFunc(edges, func(e core.Edge) bool { return e.Name == m.GetEdge() })
-	switch q.Deferred = i >= 0 || q.Answer.Call == 0; {
+	q.Deferred = i >= 0 || q.Answer.Call == 0
+	switch {
 	case i < 0:
 		q.SetCode(link.Code_MOVING, "no connection to that node")
 	case m.GetAnswer() != nil:

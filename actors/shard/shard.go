@@ -167,7 +167,8 @@ func (s *Shard) receive(ctx actor.Context) {
 	case *actor.Terminated:
 	default:
 		defer s.containPanic()
-		if s.handle(msg, s.Now()); s.out != nil {
+		s.handle(msg, s.Now())
+		if s.out != nil {
 			for _, f := range s.On.EndTurn {
 				f()
 			}

@@ -94,7 +94,8 @@ func (st *Storage) open(s *Shard) {
 	st.reset(s)
 	st.fresh.open(st, s.Now())
 	v, ok, err := st.GetCommitted(row.CountersKey())
-	if s.Must(err); ok {
+	s.Must(err)
+	if ok {
 		st.counters, err = row.DecodeCounters(v)
 		s.Must(err)
 	}
@@ -165,7 +166,8 @@ type actorRows struct {
 // Get implements core.Rows.
 func (r actorRows) Get(at core.Row, into proto.Message) bool {
 	v, ok, err := r.st.Get(row.DurableKey(r.of, at))
-	if r.st.countRead(v); err == nil && ok {
+	r.st.countRead(v)
+	if err == nil && ok {
 		err = row.DecodeDurable(v, into)
 	}
 	r.st.shard.Must(err)
@@ -180,7 +182,8 @@ func (r actorRows) Each(from, to core.Row, visit func(core.Row, func(proto.Messa
 	read := func(into proto.Message) { r.st.shard.Must(row.DecodeDurable(value, into)) }
 	yield := func(key, v []byte) {
 		r.st.countRead(v)
-		if value = v; more && v != nil {
+		value = v
+		if more && v != nil {
 			more = visit(row.ParseDurable(r.of, key), read)
 		}
 	}

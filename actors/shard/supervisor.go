@@ -58,7 +58,8 @@ func (v *supervisor) HandleFailure(_ *actor.ActorSystem, parent actor.Supervisor
 	if !c.of.Active() {
 		return
 	}
-	if c.of.remove(); !c.rejected {
+	c.of.remove()
+	if !c.rejected {
 		f := v.failuresOf(of)
 		if f.at = append(Within(f.at, failureWindow, now), now); len(f.at) >= maxFailures {
 			log.Error("actor suspended", "shard", s.ID, "app", of.App, "id", of.ID, "until", s.Park(of, now))

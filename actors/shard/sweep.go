@@ -37,7 +37,8 @@ func (s *Shard) sweep(now time.Time) {
 const idleAfter = 3 * time.Second
 
 func (s *Shard) stayAwake(now time.Time) {
-	if s.worked = now; s.wakeAt.Load() != 0 {
+	s.worked = now
+	if s.wakeAt.Load() != 0 {
 		s.wakeAt.Store(0)
 	}
 }
@@ -99,7 +100,8 @@ func (s *Shard) expire(now time.Time) {
 	done, written := 0, int64(0)
 	for ; done < len(expired) && st.KeepsUp() && written <= maxExpiredBytes; done++ {
 		k, before := s.kindNamed(expired[done].Kind), st.bytes
-		if k.Expire(expired[done].Key, now); k.durable {
+		k.Expire(expired[done].Key, now)
+		if k.durable {
 			written += st.bytes - before
 		}
 	}
@@ -145,7 +147,8 @@ func (b *backlog) step(now time.Time) {
 	b.due = time.Time{}
 	if s.Storage.KeepsUp() && s.node.bytesInFlight.all.Load() < MaxBytesInFlight/16 {
 		d := b.deletions[0]
-		if b.deletions = slices.Delete(b.deletions, 0, 1); d.transfer != nil {
+		b.deletions = slices.Delete(b.deletions, 0, 1)
+		if d.transfer != nil {
 			s.transfers.receive(d.transfer, now) // like a retry, it is ignored if the transfer is done
 		} else {
 			s.kindNamed(d.actor.Kind).Expire(d.actor.Key, now)

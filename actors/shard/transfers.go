@@ -235,7 +235,8 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 		sender.Rejected(t, now)
 	}
 	if h := t.Held; h != nil {
-		if h.left--; h.left == 0 {
+		h.left--
+		if h.left == 0 {
 			h.send(s, h.Reply)
 		}
 	}

@@ -307,7 +307,8 @@ func (c *Client) callPaced(
 			return nil
 		}
 		if unreadable(s.err) {
-			if closed++; closed == blamed {
+			closed++
+			if closed == blamed {
 				return s.err
 			}
 		}

@@ -75,7 +75,8 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 	c.helpers.Go(func() { c.checkAfterSleep(s) })
 	c.catchUp(s, d)
 	c.tell(Connection{Up: true, Session: c.Session()})
-	if c.mu.Lock(); c.renewable() && !c.expires.IsZero() {
+	c.mu.Lock()
+	if c.renewable() && !c.expires.IsZero() {
 		c.helpers.Go(func() { c.renewInTime(s) })
 	}
 	c.mu.Unlock()
@@ -107,7 +108,8 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 	for _, name := range slices.Sorted(maps.Keys(c.rooms)) {
 		o := c.rooms[name].options()
 		enter := o.enter()
-		if bytes += len(enter.AppendJSON(nil)) + 1; bytes > roomBytes || len(d.rooms) == wire.MaxRooms {
+		bytes += len(enter.AppendJSON(nil)) + 1
+		if bytes > roomBytes || len(d.rooms) == wire.MaxRooms {
 			break // catchUp enters the others
 		}
 		d.rooms = append(d.rooms, o)
@@ -334,7 +336,8 @@ func (c *Client) roomAnswers(list []*wire.RoomEnterReply) {
 		if room == nil {
 			continue
 		}
-		if room.answer(answer); answer.GetError() != nil && !answer.GetError().Retryable {
+		room.answer(answer)
+		if answer.GetError() != nil && !answer.GetError().Retryable {
 			c.o.Logger.Warn("muster: could not enter", "room", answer.GetRoom(), "error", refusal(answer.GetError()))
 		}
 	}

@@ -62,7 +62,8 @@ func conversation(m *wire.Conversation, revision uint32) Conversation {
 	}
 	c.setSettings(m.Settings)
 	c.setPublic(m.Public)
-	if c.Ticks = c.Ticks.risen(m.Ticks); m.Last != nil {
+	c.Ticks = c.Ticks.risen(m.Ticks)
+	if m.Last != nil {
 		c.Last = roomMessage(m.Last, m.Epoch)
 	}
 	return c

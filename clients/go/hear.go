@@ -117,7 +117,8 @@ func (l *ConversationList) readLogs(
 					return false
 				}
 			}
-			if h.seen[room.Room] = (Position{page.Epoch, max(at.Offset, page.To)}); !page.More {
+			h.seen[room.Room] = (Position{page.Epoch, max(at.Offset, page.To)})
+			if !page.More {
 				continue
 			}
 		}
@@ -148,7 +149,8 @@ func (l *ConversationList) readLog(
 // take has a message wait that follows on what was told of its room before.
 func (h *hearing) take(m *wire.RoomMessage) {
 	h.waiting = append(h.waiting, m)
-	if h.bytes += len(m.Body); len(h.waiting) > tailMost || h.bytes > tailBytes {
+	h.bytes += len(m.Body)
+	if len(h.waiting) > tailMost || h.bytes > tailBytes {
 		for _, m := range h.waiting {
 			h.add(m.Room)
 		}

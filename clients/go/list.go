@@ -246,7 +246,8 @@ func (l *ConversationList) push(push *wire.Push) {
 
 // trim applies that the user can no longer read the entries before an offset.
 func (l *ConversationList) trim(r *listed, first uint64) {
-	if r.first = first; r.Last.Offset < first {
+	r.first = first
+	if r.Last.Offset < first {
 		r.Last = RoomMessage{}
 		l.feeds.notify(r.Room)
 	}
@@ -269,7 +270,8 @@ func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) 
 	now := conversation(m, l.c.serverRevision())
 	now.setSettings(r.settings)
 	known := r.known && r.Epoch == now.Epoch
-	if r.receipts = m.Ticks != nil; m.Acked < m.Head {
+	r.receipts = m.Ticks != nil
+	if m.Acked < m.Head {
 		l.got(r, m.Head)
 	}
 	if known && r.receipts {
@@ -316,8 +318,10 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	for h := range l.hearings {
 		h.take(m)
 	}
-	if r.Head = m.Offset; reloadOf(m) != nil {
-		if r.reload = m.Offset; m.Reload == nil { // otherwise the server sends the new state by itself
+	r.Head = m.Offset
+	if reloadOf(m) != nil {
+		r.reload = m.Offset
+		if m.Reload == nil { // otherwise the server sends the new state by itself
 			l.inquire(r)
 		}
 	}
@@ -368,7 +372,8 @@ func (l *ConversationList) inquiry(s *socket, room string) (*wire.Command, func(
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r, sent, read := l.row(room), l.clock, &wire.Read{Room: room}
-	if r.heard = 0; r.lost {
+	r.heard = 0
+	if r.lost {
 		read.Offset = r.Read
 	}
 	return &wire.Command{Method: &wire.Command_Read{Read: read}}, func(reply *wire.Reply) bool {
@@ -376,7 +381,8 @@ func (l *ConversationList) inquiry(s *socket, room string) (*wire.Command, func(
 		l.clock++
 		if r := l.row(room); l.from == s && (r.known || r.told <= sent) {
 			r.asked = false
-			if l.stands(r, reply.GetRead(), read.Offset); r.heard > r.Head {
+			l.stands(r, reply.GetRead(), read.Offset)
+			if r.heard > r.Head {
 				l.inquire(r)
 			}
 		}

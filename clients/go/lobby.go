@@ -112,7 +112,8 @@ func (l *Lobby) keep() error {
 		l.state, l.news = c.State, make(chan struct{})
 		return true
 	})
-	if deaf(); told != nil {
+	deaf()
+	if told != nil {
 		return told
 	}
 	if errors.Is(err, context.Canceled) {

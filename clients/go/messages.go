@@ -117,7 +117,8 @@ type tail struct {
 func (t *tail) take(m *wire.RoomMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.end = (Position{}); t.readers == 0 {
+	t.end = (Position{})
+	if t.readers == 0 {
 		return
 	}
 	if n := len(t.list); n > 0 && m.Offset != t.list[n-1].Offset+1 {
@@ -182,7 +183,8 @@ func (t *tail) tell() {
 func (t *tail) join(n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.readers += n; t.readers == 0 {
+	t.readers += n
+	if t.readers == 0 {
 		t.list, t.bytes = nil, 0
 	}
 }
@@ -238,7 +240,8 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 		for asked := r.tail.start(after); !r.isLeft(); {
 			m, news := r.tail.after(after.Offset, &asked)
 			if m != nil {
-				if after.Offset = m.Offset; !yield(roomMessage(m, after.Epoch), nil) {
+				after.Offset = m.Offset
+				if !yield(roomMessage(m, after.Epoch), nil) {
 					return
 				}
 				continue
@@ -288,7 +291,8 @@ func (c *Client) log(ctx context.Context, room string, after *Position) iter.Seq
 			}
 			after.Epoch, more = page.Epoch, page.More
 			for _, m := range page.Messages {
-				if after.Offset = m.Offset; !yield(roomMessage(m, after.Epoch), nil) {
+				after.Offset = m.Offset
+				if !yield(roomMessage(m, after.Epoch), nil) {
 					return
 				}
 			}

@@ -221,7 +221,8 @@ func (o *Outbox) finish(ctx context.Context, d Delivery) bool {
 
 // owe sees to it that an ack follows before long.
 func (o *Outbox) owe() {
-	if o.sinceAck++; o.sinceAck == 1 {
+	o.sinceAck++
+	if o.sinceAck == 1 {
 		o.timer.Reset(ackWithin)
 	}
 }

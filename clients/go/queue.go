@@ -273,7 +273,8 @@ func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
 		copies++
 	}
 	reply, err := q.c.request(ctx, func() *wire.Command {
-		if copies++; ctx.Err() != nil || w.snapshot().Withdrawn {
+		copies++
+		if ctx.Err() != nil || w.snapshot().Withdrawn {
 			return nil
 		}
 		return q.prepare(w)

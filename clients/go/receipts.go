@@ -27,7 +27,8 @@ func (l *ConversationList) got(r *listed, offset uint64) {
 	if !r.receipts {
 		return
 	}
-	if l.unacked[r.Room] = max(offset, l.unacked[r.Room]); l.acking {
+	l.unacked[r.Room] = max(offset, l.unacked[r.Room])
+	if l.acking {
 		return
 	}
 	l.acking = true

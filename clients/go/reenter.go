@@ -29,7 +29,8 @@ func (r *Room) refuse(err *Error) {
 
 // keepEntering starts entering the room in the background, until that succeeds. r.mu is held.
 func (r *Room) keepEntering() {
-	if r.outside = true; !r.retrying {
+	r.outside = true
+	if !r.retrying {
 		r.retrying = true
 		go r.retryEnter()
 	}
@@ -47,7 +48,8 @@ func (r *Room) enterSoon() {
 func (r *Room) retryEnter() {
 	c := r.c
 	for n := 0; ; n++ {
-		if sleep(c.ctx, reenterBackoff.random(n, reenterBackoff.Min), r.wake); !r.needsEnter() {
+		sleep(c.ctx, reenterBackoff.random(n, reenterBackoff.Min), r.wake)
+		if !r.needsEnter() {
 			return
 		}
 		_, on := r.entering(r.options())
@@ -103,7 +105,8 @@ func (r *Room) applyEntry(m *wire.RoomMessage) {
 	gap := r.pushed.Offset != 0 && m.Offset != r.pushed.Offset+1
 	r.pushed.Offset = m.Offset
 	r.mu.Unlock()
-	if r.c.stale.markEntry(m); gap {
+	r.c.stale.markEntry(m)
+	if gap {
 		r.c.stale.mark(r.name, roomSubjects...)
 	}
 }

@@ -30,7 +30,8 @@ func (c *Client) first(ctx context.Context) (*socket, error) {
 		}
 		wait := c.o.Backoff.random(n, retryAfter(err))
 		c.tell(Connection{Err: err, RetryIn: wait})
-		if last = err; !sleep(ctx, wait, nil) {
+		last = err
+		if !sleep(ctx, wait, nil) {
 			return nil, err
 		}
 	}
@@ -72,7 +73,8 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 				c.lost(old)
 				return nil
 			}
-			if c.tries++; time.Since(old.born) >= steady {
+			c.tries++
+			if time.Since(old.born) >= steady {
 				c.tries = 0
 			}
 			wait = max(wait, c.o.Backoff.random(c.tries, retryAfter(old.err)))
@@ -241,7 +243,8 @@ func (c *Client) renewInTime(s *socket) {
 		if err == nil {
 			err = c.refresh(s.ctx, s, token)
 		}
-		if n++; err == nil {
+		n++
+		if err == nil {
 			n = 0
 		} else if s.ctx.Err() == nil {
 			c.o.Logger.Warn("muster: could not renew the token", "error", err)

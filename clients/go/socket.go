@@ -280,7 +280,8 @@ func (s *socket) believe(patience time.Duration, ask bool) {
 func (s *socket) silent() {
 	s.mu.Lock()
 	ask := s.ask && !s.asked
-	if s.asked = true; ask {
+	s.asked = true
+	if ask {
 		s.silence.Reset(lastWords)
 	}
 	s.mu.Unlock()

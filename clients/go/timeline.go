@@ -86,7 +86,8 @@ func (c *Client) OpenTimeline(room string) (*Timeline, error) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if t.room = r; !r.implicit || len(r.timelines) > 0 {
+	t.room = r
+	if !r.implicit || len(r.timelines) > 0 {
 		t.markStale()
 	} else {
 		r.keepEntering() // its reply starts the loading

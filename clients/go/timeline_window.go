@@ -141,7 +141,8 @@ func (w *logWindow) loadNewer() error {
 		if page.Epoch != w.epoch {
 			return w.load(0)
 		}
-		if w.messages, w.to = append(w.messages, messagesOf(page)...), max(w.to, page.To); !page.More {
+		w.messages, w.to = append(w.messages, messagesOf(page)...), max(w.to, page.To)
+		if !page.More {
 			w.to = math.MaxUint64 // the cursor is not beyond this page, so no entry is skipped
 		}
 	}
@@ -236,7 +237,8 @@ func (w *logWindow) applyEntry(e *wire.RoomMessage, fetched bool) error {
 	}
 	w.change(e.Edits, func(m *wire.RoomMessage) {
 		m.Body, m.Preview, m.Text, m.Open = e.Body, e.Preview, e.Text, false
-		if m.Deleted, m.EditedAt = e.Deleted, e.EditedAt; m.Deleted {
+		m.Deleted, m.EditedAt = e.Deleted, e.EditedAt
+		if m.Deleted {
 			m.Reactions, m.Files = nil, nil
 		}
 	})
@@ -290,7 +292,8 @@ func (w *logWindow) trim(first uint64) error {
 		return nil
 	}
 	i, _ := w.find(first)
-	if w.first, w.messages = first, w.messages[i:]; first >= w.from {
+	w.first, w.messages = first, w.messages[i:]
+	if first >= w.from {
 		w.from, w.older = first, false
 	}
 	if !w.older || w.from-first > nearStart {

@@ -70,7 +70,8 @@ func (ty *typists) set(table map[indicator]time.Time, in indicator, ttl time.Dur
 		maps.DeleteFunc(ty.sent, expired)
 	}
 	was = now.Before(table[in])
-	if delete(table, in); !stop {
+	delete(table, in)
+	if !stop {
 		table[in] = now.Add(ttl)
 	}
 	return was

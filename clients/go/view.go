@@ -84,7 +84,8 @@ func (v *View) next(f *feed[Presence]) (Change, bool) {
 		e, before := v.users[user], unknown(user)
 		if e == nil { // no longer watched
 			p, told := f.seen[user]
-			if delete(f.seen, user); told && v.follows && !v.ended[user] {
+			delete(f.seen, user)
+			if told && v.follows && !v.ended[user] {
 				return Change{Kind: kind(p.State, Offline), User: user, Presence: before, Before: p}, true
 			}
 			continue

@@ -97,7 +97,8 @@ const spread = 2 * time.Millisecond
 
 // begin takes a list that replaces what was known.
 func (r *Room) begin(occupants []*wire.Occupant) {
-	if r.roll = nil; r.mode != ModeMerged || r.o.EnterOnly {
+	r.roll = nil
+	if r.mode != ModeMerged || r.o.EnterOnly {
 		r.replace(occupants)
 		return
 	}

@@ -104,7 +104,8 @@ func commandID(line []byte) (id uint64) {
 			continue
 		}
 		var n uint64
-		if number(&f, 0, "id", &n); f.err == nil {
+		number(&f, 0, "id", &n)
+		if f.err == nil {
 			id = n
 		}
 	}
@@ -223,7 +224,8 @@ func (f *fields) boolean(n int, name string, p *bool) {
 // choice is a boolean that may be absent.
 func (f *fields) choice(n int, name string, p **bool) {
 	v := false
-	if f.boolean(n, name, &v); f.err == nil {
+	f.boolean(n, name, &v)
+	if f.err == nil {
 		*p = &v
 	}
 }

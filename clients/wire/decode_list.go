@@ -18,7 +18,8 @@ func number[T uint32 | uint64](f *fields, n int, name string, p *T) {
 
 func optional[T uint32 | uint64](f *fields, n int, name string, p **T) {
 	*p = new(T)
-	if number(f, n, name, *p); f.err != nil {
+	number(f, n, name, *p)
+	if f.err != nil {
 		*p = nil
 	}
 }

@@ -52,7 +52,8 @@ func soundJSON(s []byte, depth int) bool {
 // mended is JSON text with U+FFFD in place of half characters; nil: something else is wrong with it.
 func mended(text string) []byte {
 	x := scanner{s: []byte(text), mend: true}
-	if x.value(MaxRawDepth); x.why != "" || !soundJSON(x.s, MaxRawDepth) {
+	x.value(MaxRawDepth)
+	if x.why != "" || !soundJSON(x.s, MaxRawDepth) {
 		return nil
 	}
 	return x.s
@@ -284,7 +285,8 @@ func (x *scanner) escape() {
 
 // found notes half a character, which ends at i.
 func (x *scanner) found(i int) {
-	if x.half = i; x.mend {
+	x.half = i
+	if x.mend {
 		copy(x.s[i-4:i], "fffd")
 	}
 }
@@ -349,7 +351,8 @@ func skipPlain(s []byte, i int) int {
 		// A byte below the subtrahend wraps around and sets its high bit. A borrow can mark only later bytes.
 		w := binary.LittleEndian.Uint64(s[i:])
 		marks := (w - ones*' ') | ((w ^ ones*'"') - ones) | ((w ^ ones*'\\') - ones)
-		if marks &= ^w & highBits; marks != 0 {
+		marks &= ^w & highBits
+		if marks != 0 {
 			return i + bits.TrailingZeros64(marks)/8
 		}
 	}

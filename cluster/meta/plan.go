@@ -101,7 +101,8 @@ func (p *planner) slowDisk(node uint64) bool {
 	slow, all := 0, 0
 	for _, id := range p.ids {
 		if p.usable(id) {
-			if all++; p.reports[id].Slow {
+			all++
+			if p.reports[id].Slow {
 				slow++
 			}
 		}

@@ -82,7 +82,8 @@ type limited struct {
 }
 
 func (l *limited) Write(b []byte) (int, error) {
-	if l.left -= len(b); l.left < 0 {
+	l.left -= len(b)
+	if l.left < 0 {
 		return 0, errors.New("the server's response is too large")
 	}
 	return l.w.Write(b)

@@ -236,7 +236,8 @@ func convertSlack(cmd *cobra.Command, converter *slack.Converter, name string) e
 	})
 	converter.Progress = p.advance
 	converter.Report = func(file string, line int, cause string) {
-		if problems++; line > 0 {
+		problems++
+		if line > 0 {
 			file = fmt.Sprintf("%s:%d", file, line)
 		}
 		p.printLine(file + ": " + cause)
@@ -253,7 +254,8 @@ func convertSlack(cmd *cobra.Command, converter *slack.Converter, name string) e
 	if err != nil {
 		return err
 	}
-	if fmt.Fprintln(cmd.ErrOrStderr(), "converted", describeCounts(converter.Counts)); problems > 0 {
+	fmt.Fprintln(cmd.ErrOrStderr(), "converted", describeCounts(converter.Counts))
+	if problems > 0 {
 		return faultf("the export has %s; everything else was converted", countOf(problems, "problem"))
 	}
 	return nil

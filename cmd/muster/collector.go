@@ -52,7 +52,8 @@ type collectorPacer struct {
 func newCollectorPacer(cfg Config, from sources) collectorPacer {
 	p := collectorPacer{percent: cfg.GOGC, buffers: func() int64 { return 0 }}
 	if from["gogc"] == "default" {
-		if p.most = maxGarbage; cfg.Role == "core" {
+		p.most = maxGarbage
+		if cfg.Role == "core" {
 			p.least = maxGarbage
 		}
 	}

@@ -44,7 +44,8 @@ func (s setting) read(v typed, to reflect.Value) error {
 	case int:
 		var n float64
 		n, err = parseNumber(text)
-		if value = int(n); err == nil && n != float64(int(n)) {
+		value = int(n)
+		if err == nil && n != float64(int(n)) {
 			err = errors.New("use a whole number")
 		}
 	case float64:

@@ -152,7 +152,8 @@ func syncP99(was, now []uint64) *float64 {
 	}
 	sum := uint64(0)
 	for i, bound := range durable.SyncBuckets {
-		if sum += took[i]; total > 0 && sum*100 >= total*99 {
+		sum += took[i]
+		if total > 0 && sum*100 >= total*99 {
 			ms := bound * 1000
 			return &ms
 		}

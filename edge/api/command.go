@@ -120,7 +120,8 @@ func (x *httpCommand) Send() {
 func (*httpCommand) Refusal(d *link.Down) *wire.Error { return request.Refusal(d, coreRefusal) }
 
 func (x *httpCommand) Finish(reply *wire.Reply, err *wire.Error) {
-	if x.reply = reply; err != nil {
+	x.reply = reply
+	if err != nil {
 		x.err = errorOf(err)
 	}
 }

@@ -220,7 +220,8 @@ func (a *API) setContacts(ctx context.Context, in *setContactsRequest) (results,
 
 func (a *API) removeContact(ctx context.Context, in *contactPath) (empty, error) {
 	row := []ImportResult{{User: in.ID, Contact: in.Contact}}
-	if a.relate(ctx, row, []string{"none"}, false); row[0].Error != nil {
+	a.relate(ctx, row, []string{"none"}, false)
+	if row[0].Error != nil {
 		return empty{}, row[0].Error
 	}
 	return empty{}, nil
@@ -275,7 +276,8 @@ func (a *API) relate(ctx context.Context, rows []ImportResult, said []string, ad
 	}
 	undo := map[string][]*link.ContactRow{}
 	for pair, err := range a.imports(ctx, users, sides, &link.Import{Add: add, Each: true}) {
-		if wrong[pair] = err; err.Code == uint32(wire.CodeLimitExceeded) { // reached since it was looked at: the other side has no relation, either
+		wrong[pair] = err
+		if err.Code == uint32(wire.CodeLimitExceeded) { // reached since it was looked at: the other side has no relation, either
 			undo[pair[0]] = append(undo[pair[0]], &link.ContactRow{User: pair[1]})
 			undo[pair[1]] = append(undo[pair[1]], &link.ContactRow{User: pair[0]})
 		}

@@ -158,7 +158,8 @@ func inUTF8(text []byte, charset string) []byte {
 		if !utf8.Valid(text) {
 			letters := make([]rune, len(text))
 			for i, b := range text {
-				if letters[i] = rune(b); b >= 0x80 && b < 0xa0 {
+				letters[i] = rune(b)
+				if b >= 0x80 && b < 0xa0 {
 					letters[i] = windows[b-0x80]
 				}
 			}

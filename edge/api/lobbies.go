@@ -46,7 +46,8 @@ func (a *API) announceErasure(ctx context.Context, m *link.Erased) error {
 	errs := make([]error, link.Shards)
 	eachShard(allShards, func(shard uint32) {
 		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
-		if errs[shard] = err; err == nil && down.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
+		errs[shard] = err
+		if err == nil && down.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
 			errs[shard] = refusalOf(down)
 		}
 	})

@@ -83,7 +83,8 @@ func (changed) Schema(r huma.Registry) *huma.Schema {
 func (a *API) sift(items []Item[string]) (users []string, out results, _ error) {
 	for _, item := range items {
 		user, wrong := a.readUser(item)
-		if out.Results = append(out.Results, Result{User: user, Error: wrong}); wrong == nil {
+		out.Results = append(out.Results, Result{User: user, Error: wrong})
+		if wrong == nil {
 			users = append(users, user)
 		}
 	}

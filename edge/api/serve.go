@@ -212,7 +212,8 @@ func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app s
 // allowed are the methods of a path, of a request with another one; "": there is no such path. The router knows.
 func (a *API) allowed(r *http.Request) string {
 	said := &recorder{ResponseWriter: discard{http.Header{}}}
-	if a.mux.ServeHTTP(said, r); said.status != http.StatusMethodNotAllowed {
+	a.mux.ServeHTTP(said, r)
+	if said.status != http.StatusMethodNotAllowed {
 		return ""
 	}
 	return said.Header().Get("Allow") + ", OPTIONS"

@@ -134,7 +134,8 @@ func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply
 		}
 		at[user] = len(reply.Presences)
 		p := Presence{User: user, State: unknown}
-		if p.Error = wrong; wrong == nil {
+		p.Error = wrong
+		if wrong == nil {
 			shard := link.ShardOf(app, link.KindUser, user)
 			if byShard[shard] == nil {
 				shards = append(shards, shard)

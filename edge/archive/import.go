@@ -54,7 +54,8 @@ func (s Service) findErasures(b *archive.Batch) (archive.Erasures, error) {
 				continue
 			}
 			shard := link.ShardOf(s.App, link.KindUser, user)
-			if seen[user] = true; queries[shard] == nil {
+			seen[user] = true
+			if queries[shard] == nil {
 				queries[shard] = &link.Export{}
 			}
 			queries[shard].Erased = append(queries[shard].Erased, user)

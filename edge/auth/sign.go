@@ -42,7 +42,8 @@ func Sign(key Key, c Claims) (string, error) {
 	put("rooms", c.Rooms, c.Rooms != nil)
 	put("only", c.Only, c.Only != nil)
 	put("guest_ms", c.Guest.Milliseconds(), c.Guest != 0)
-	if put("attributes", c.Attributes, c.Attributes != nil); c.Attributes != nil && !wire.ValidAttributes(c.Attributes) {
+	put("attributes", c.Attributes, c.Attributes != nil)
+	if c.Attributes != nil && !wire.ValidAttributes(c.Attributes) {
 		return "", errors.New("auth: attributes: " + wire.WantAttributes)
 	}
 	body[c.userClaim()] = c.User

@@ -30,7 +30,8 @@ func Rooms(call Call, from request.Caller, m *wire.RoomList) (*wire.RoomListRepl
 	if m.Kind != "" {
 		p.filter.Prefix = cmp.Or(m.Prefix, m.Kind+":")
 	}
-	if p.batch = 2*limit/link.Shards + 2; byUser { // one shard has most of a user's rooms
+	p.batch = 2*limit/link.Shards + 2
+	if byUser { // one shard has most of a user's rooms
 		p.batch = limit
 	}
 	for i := range p.shards {

@@ -35,7 +35,8 @@ type Conversations struct {
 func (c *Conversations) merge(states []*wire.Conversation) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if request.Stand(c.byRoom, states); states == nil {
+	request.Stand(c.byRoom, states)
+	if states == nil {
 		c.err = wire.CodeMoving.Error("", request.RetryDelay)
 	}
 }
@@ -146,7 +147,8 @@ func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, li
 			list.gather.Add()
 		}
 		sv.hub.Pass(uint32(peer.hub.Index), func() {
-			if peer.follow(s, ids, list, list == nil); list != nil {
+			peer.follow(s, ids, list, list == nil)
+			if list != nil {
 				list.gather.Done(peer.hub)
 			}
 		})

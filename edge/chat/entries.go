@@ -112,12 +112,14 @@ func (sv *Service) addToBatch(shard uint32, key rooms.Key, m *link.RoomEntries) 
 	if f := sv.hub.Out.Fanout(); f != nil {
 		b.traced = append(b.traced, f)
 	}
-	if sv.batches[key] = b; b.bytes > hub.FrameTarget || b.restricted != nil {
+	sv.batches[key] = b
+	if b.bytes > hub.FrameTarget || b.restricted != nil {
 		sv.flushBatch(key)
 	}
 	if f := sv.followed[shard][key]; f != nil {
 		for _, e := range entries {
-			if sv.dismissFollowers(f, e); m.Large {
+			sv.dismissFollowers(f, e)
+			if m.Large {
 				sv.notifyMentioned(f, e)
 			} else if e.Deleted {
 				sv.refreshSoon(f)
@@ -226,7 +228,8 @@ func (sv *Service) reportMissed(s *conn.Socket) {
 			entered = append(entered, key.ID)
 		}
 	}
-	if delete(sv.missed, s); entered != nil {
+	delete(sv.missed, s)
+	if entered != nil {
 		s.Push(&wire.Push{Missed: entered})
 	}
 	if followed != nil {

@@ -59,7 +59,8 @@ func (f *followedRoom) follower(s *conn.Socket) *follower {
 }
 
 func (f *followedRoom) add(s *conn.Socket) {
-	if f.followers = append(f.followers, follower{socket: s}); f.index != nil {
+	f.followers = append(f.followers, follower{socket: s})
+	if f.index != nil {
 		f.index[s] = len(f.followers) - 1
 	} else if len(f.followers) >= indexFrom {
 		f.index = make(map[*conn.Socket]int, len(f.followers))
@@ -71,7 +72,8 @@ func (f *followedRoom) add(s *conn.Socket) {
 
 func (f *followedRoom) remove(s *conn.Socket) {
 	i, last := f.position(s), len(f.followers)-1
-	if f.followers[i] = f.followers[last]; f.index != nil {
+	f.followers[i] = f.followers[last]
+	if f.index != nil {
 		f.index[f.followers[i].socket] = i
 		delete(f.index, s)
 	}
@@ -108,7 +110,8 @@ func (sv *Service) addFollower(shard uint32, key rooms.Key, s *conn.Socket) bool
 // removeFollower removes a socket from a room, but not the room from sv.following. After the last follower, it tells
 // the leader that this edge node is no longer interested.
 func (sv *Service) removeFollower(f *followedRoom, s *conn.Socket) {
-	if f.remove(s); len(f.followers) == 0 {
+	f.remove(s)
+	if len(f.followers) == 0 {
 		delete(sv.followed[f.shard], f.key)
 		end := &link.Follow{App: f.key.App, Rooms: []string{f.key.ID}}
 		sv.hub.Notify(f.shard, &link.Up{Body: &link.Up_Follow{Follow: end}})
@@ -164,7 +167,8 @@ func (sv *Service) requestFollow(shard uint32, s *conn.Socket, ids []string, lis
 	m := &link.Follow{App: s.User.Key.App, User: s.User.Key.ID, Rooms: ids}
 	sv.hub.Call(shard, &link.Up{Body: &link.Up_Follow{Follow: m}}, nil, func(d *link.Down) {
 		states := d.GetFollowing().GetPush().GetConversations()
-		switch sv.admitFollower(shard, s, states); {
+		sv.admitFollower(shard, s, states)
+		switch {
 		case list != nil:
 			list.merge(states)
 			list.gather.Done(sv.hub)

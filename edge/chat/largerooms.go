@@ -29,7 +29,8 @@ func (sv *Service) notifySlot(f *followedRoom) {
 			sv.markMissed(f.key, who.socket)
 		}
 	}
-	if f.slotsLeft--; f.slotsLeft > 0 {
+	f.slotsLeft--
+	if f.slotsLeft > 0 {
 		sv.hub.After(slotTime, func() { sv.notifySlot(f) })
 	}
 }

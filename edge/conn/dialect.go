@@ -28,7 +28,8 @@ type Speaker interface {
 func (s *Socket) translate(frames []byte) (out []byte) {
 	for len(frames) > 0 {
 		frame, text, rest := cutFrame(frames)
-		if frames = rest; frame[0] != opText {
+		frames = rest
+		if frame[0] != opText {
 			out = append(out, frame...)
 			continue
 		}

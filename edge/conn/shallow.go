@@ -78,11 +78,13 @@ func truncateJSON(text string, depth int) string {
 			quoted = !quoted
 		case quoted:
 		case c == '{', c == '[':
-			if level++; level == depth+1 {
+			level++
+			if level == depth+1 {
 				short.WriteString("null")
 			}
 		case c == '}', c == ']':
-			if level--; level == depth {
+			level--
+			if level == depth {
 				continue
 			}
 		}

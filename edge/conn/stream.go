@@ -52,7 +52,8 @@ func (t *stream) Write(frames []byte) (int, error) {
 func framesToEvents(frames []byte) (events []byte, last bool) {
 	for len(frames) > 0 {
 		frame, text, rest := cutFrame(frames)
-		if frames = rest; frame[0] == opClose {
+		frames = rest
+		if frame[0] == opClose {
 			const form = "event: close\ndata: {\"code\":%d,\"reason\":%q}\n\n"
 			return fmt.Appendf(events, form, binary.BigEndian.Uint16(text), text[2:]), true
 		}

@@ -85,7 +85,8 @@ func (us *Users) update(key UserKey, f func(*User)) *User {
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if f(u); len(u.sockets) == 0 && u.pins == 0 {
+	f(u)
+	if len(u.sockets) == 0 && u.pins == 0 {
 		delete(sh.byKey, key)
 		sh.keepBuckets(u, time.Since(us.start))
 	}

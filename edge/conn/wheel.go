@@ -36,7 +36,8 @@ func (w *wheel) schedule(s *Socket, at int64) {
 func (w *wheel) advance(now int64, sockets *Table, buf []*Socket) (due []*Socket, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if due = buf[:0]; w.now >= now/tick {
+	due = buf[:0]
+	if w.now >= now/tick {
 		return due, false
 	}
 	w.now++

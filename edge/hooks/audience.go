@@ -116,7 +116,8 @@ func (a *Audience) send(app string) {
 		return
 	}
 	part := list[:n:n]
-	if a.queues[app] = list[n:]; n == len(list) {
+	a.queues[app] = list[n:]
+	if n == len(list) {
 		delete(a.queues, app)
 	}
 	a.waiting -= n

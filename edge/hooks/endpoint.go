@@ -84,7 +84,8 @@ func (e *endpoint) enter(ctx context.Context) (refusals int, rest time.Duration,
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
-		if e.mu.Lock(); err != nil {
+		e.mu.Lock()
+		if err != nil {
 			return 0, 0, err
 		}
 	}

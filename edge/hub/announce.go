@@ -93,7 +93,8 @@ func (a *Announcement) EachSocket(f func(*conn.Socket)) {
 // Reserve returns the message to which to add an item of about the given size. It starts a new message if the current
 // one is full. A single user is always announced in one message.
 func (a *Announcement) Reserve(bytes int) *link.Announce {
-	if a.size += bytes; a.size > announceBytes && a.size > bytes && a.Whole() {
+	a.size += bytes
+	if a.size > announceBytes && a.size > bytes && a.Whole() {
 		a.send()
 		a.size = bytes
 	}
@@ -118,7 +119,8 @@ func (h *Hub) announce(shard uint32, user conn.UserKey) *Announcement {
 			f.AnnounceSessions(a)
 		}
 	}
-	if a.next.SessionsDone = true; a.Whole() {
+	a.next.SessionsDone = true
+	if a.Whole() {
 		a.send()
 	}
 	for _, f := range h.features {
@@ -127,7 +129,8 @@ func (h *Hub) announce(shard uint32, user conn.UserKey) *Announcement {
 		}
 	}
 	a.next.Done = true
-	if a.send(); a.failed {
+	a.send()
+	if a.failed {
 		h.shards[shard].link = nil
 	}
 	return a

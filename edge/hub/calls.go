@@ -117,7 +117,8 @@ func (h *Hub) sendOrWait(shard uint32, id uint64, up *link.Up) {
 		c.retry = &link.Up{Body: up.Body, Trace: up.Trace} // the link keeps up
 		c.unsafe = act != nil && !act.List && len(act.Id) == 0
 	}
-	if c.waiting = false; !h.sendCall(c, up) {
+	c.waiting = false
+	if !h.sendCall(c, up) {
 		h.waitForLeader(id, c, up)
 	}
 }

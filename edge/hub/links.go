@@ -178,7 +178,8 @@ func (g *Group) EverySecond() {
 func (g *Group) checkRoutes(now int64) (overdue [link.Shards]int64) {
 	l := &g.links
 	late := now-l.lastCheck > 1500 && l.lastCheck != 0
-	if l.lastCheck = now; late {
+	l.lastCheck = now
+	if late {
 		return overdue
 	}
 	var silent, expired []SilentShard

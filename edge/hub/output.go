@@ -139,7 +139,8 @@ func (o *Output) Wake(s *conn.Socket) {
 }
 
 func (o *Output) markDirty(socket uint32, p *Pending) {
-	if p.due = 0; !p.dirty {
+	p.due = 0
+	if !p.dirty {
 		p.dirty, o.dirty = true, append(o.dirty, socket)
 		o.FlushSoon()
 	}
@@ -168,7 +169,8 @@ func (o *Output) FlushSoon() {
 
 func (o *Output) runFlushTask() {
 	defer func() { // also after a panic
-		if o.flushSent = false; len(o.corked) > 0 {
+		o.flushSent = false
+		if len(o.corked) > 0 {
 			o.FlushSoon()
 		}
 	}()
@@ -209,7 +211,8 @@ func (o *Output) flushSocket(socket uint32, p *Pending, now int64) {
 		for _, frame := range p.frames {
 			s.Deliver(frame, true)
 		}
-		if p.frames = nil; len(p.Refs) > 0 {
+		p.frames = nil
+		if len(p.Refs) > 0 {
 			return // until the socket wakes the hub
 		}
 	}

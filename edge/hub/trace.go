@@ -56,7 +56,8 @@ func (o *Output) TraceWrite(f *Fanout, s *conn.Socket) {
 	}
 	f.writes++
 	o.writes[s] = append(open, f.span.Child("write").Text("user.id", s.User.Key.ID))
-	if s.Set(conn.Traced, true); s.Closing() { // a socket that closes later sees the flag and calls AbortWrites
+	s.Set(conn.Traced, true)
+	if s.Closing() { // a socket that closes later sees the flag and calls AbortWrites
 		o.endWrites(s, SocketEnded)
 	}
 	o.hub.Send(func() { o.checkWrites(s) })

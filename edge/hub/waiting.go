@@ -52,7 +52,8 @@ func (w *waitingCalls) dropEnded(open map[uint64]*call) {
 	for len(w.calls) > 0 && open[w.calls[0].id] == nil {
 		if first := w.calls[0]; first.bytes > 0 {
 			w.bytes -= first.bytes
-			if w.byUser[first.sender] -= first.bytes; w.byUser[first.sender] == 0 {
+			w.byUser[first.sender] -= first.bytes
+			if w.byUser[first.sender] == 0 {
 				delete(w.byUser, first.sender)
 			}
 		}

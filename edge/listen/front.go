@@ -216,7 +216,8 @@ func (f *Front) upgrade(conn net.Conn, r *http.Request, early []byte) {
 		r.TLS = new(secured.ConnectionState())
 	}
 	w := &answer{conn: conn, header: http.Header{}, early: early}
-	if f.socket.ServeHTTP(w, r); !w.taken {
+	f.socket.ServeHTTP(w, r)
+	if !w.taken {
 		conn.Close()
 	}
 }

@@ -74,7 +74,8 @@ func (g *Gate) Queue(join *link.Act, send func(answered func())) {
 func (g *Gate) sendDue(key roomKey, q *joinQueue) {
 	release := func() {
 		q.inFlight--
-		if g.sendDue(key, q); q.inFlight == 0 {
+		g.sendDue(key, q)
+		if q.inFlight == 0 {
 			delete(g.queues, key)
 		}
 	}

@@ -108,7 +108,8 @@ func (j *Join) advance(next stage) {
 	case suggest:
 		transport.Offload(func() { j.err.Lobbies = j.Directory.others(j.From.App, join) }, func() { j.advance(finish) })
 	case finish:
-		if transport.Finish(j.reply, j.err); j.expelled {
+		transport.Finish(j.reply, j.err)
+		if j.expelled {
 			j.Session.Push(&wire.Push{Expelled: []string{j.room}})
 		}
 	}
@@ -149,7 +150,8 @@ func (j *Join) afterSeat(reply *wire.Reply, err *wire.Error) stage {
 	case elsewhere && join.GetOthers() != nil:
 		return suggest
 	case state.GetLobby() != nil && state.Role != "" && j.Session != nil:
-		if j.room, j.entered = state.Room, j.Session.Entered(); !j.entered {
+		j.room, j.entered = state.Room, j.Session.Entered()
+		if !j.entered {
 			return enter
 		}
 		if isDisconnected(state.Lobby, j.From.User) { // entering has changed that
@@ -169,7 +171,8 @@ func (j *Join) afterEnter(err *wire.Error) stage {
 	if j.entered = err == nil; j.entered {
 		return get
 	}
-	if j.moves++; wire.Code(err.Code) == wire.CodeMoving && j.moves == 1 {
+	j.moves++
+	if wire.Code(err.Code) == wire.CodeMoving && j.moves == 1 {
 		return get
 	}
 	return j.failSeated(err)
@@ -192,7 +195,8 @@ func (j *Join) afterGet(snapshot *wire.Reply, err *wire.Error) stage {
 // failSeated handles an error after the user got a seat. A retry completes the join after a temporary error. Any other
 // error, such as the loss of the seat, does not change that the join has succeeded.
 func (j *Join) failSeated(err *wire.Error) stage {
-	if j.expelled = !err.Retryable; err.Retryable {
+	j.expelled = !err.Retryable
+	if err.Retryable {
 		j.err = err
 	}
 	return finish

@@ -38,7 +38,8 @@ func (sv *Service) update(app string, p *wire.Profile) {
 		return
 	}
 	before := target.profile
-	if target.profile = p; before == nil || proto.Equal(before, p) { // the first one goes out in replies
+	target.profile = p
+	if before == nil || proto.Equal(before, p) { // the first one goes out in replies
 		return
 	}
 	for s := range target.sockets {

@@ -51,7 +51,8 @@ func (sv *Service) findShown(s *conn.Socket, ids, users []string, then func([]st
 		}
 		work, unlessBlocked = work+d.Work(), append(unlessBlocked, d.GetAnswer().GetShownUnlessBlocked()...)
 	}, func(err *wire.Error) {
-		if s.ChargeWork(work); err != nil {
+		s.ChargeWork(work)
+		if err != nil {
 			then(nil, err)
 			return
 		}

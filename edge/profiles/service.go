@@ -136,7 +136,8 @@ func (sv *Service) unwatch(s *conn.Socket, user string) {
 		return
 	}
 	target, key := w.users[user], conn.UserKey{App: s.User.Key.App, ID: user}
-	if delete(target.sockets, s); len(target.sockets) == 0 {
+	delete(target.sockets, s)
+	if len(target.sockets) == 0 {
 		delete(sv.watched[key.Shard()], key)
 	}
 	delete(w.users, user)
@@ -183,7 +184,8 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 			} else {
 				each(up, d)
 			}
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				then(failure)
 			}
 		}

@@ -121,7 +121,8 @@ func (s *Server) ask(ctx context.Context, question func() *link.Up) (*link.Down,
 			if code == link.Code_OK || code == link.Code_NOT_FOUND {
 				return d, nil
 			}
-			if err = errors.New(why); !publish.Unsettled(code) {
+			err = errors.New(why)
+			if !publish.Unsettled(code) {
 				return nil, refusal{http.StatusInternalServerError, why}
 			}
 		}

@@ -138,7 +138,8 @@ func (s *Server) awaitInfo(ch *channel, sub *subscription) {
 	sub.stale = m
 	time.AfterFunc(infoTimeout, func() {
 		s.inTurn(sub.shard, func(*hub.Hub) {
-			if sub.stale = (listed{}); s.channelOf(sub) != nil {
+			sub.stale = (listed{})
+			if s.channelOf(sub) != nil {
 				ch.welcome()
 			}
 		})
@@ -161,7 +162,8 @@ func (s *Server) drop(h *hub.Hub, sub *subscription, cause link.Cause) {
 	if ch == nil {
 		return
 	}
-	if s.remove(ch, sub); len(ch.subs) == 0 {
+	s.remove(ch, sub)
+	if len(ch.subs) == 0 {
 		delete(s.shards[sub.shard].channels, ch.name)
 	}
 	h.Notify(sub.shard, request.Unsubscribe(sub.caller(), sub.channel, cause))

@@ -52,7 +52,8 @@ const notUpgraded = "channels are not available until all nodes are upgraded"
 
 // Begin implements conn.Speaker.
 func (c *client) Begin(out *conn.Socket) {
-	if c.out = out; c.refusal.code != 0 {
+	c.out = out
+	if c.refusal.code != 0 {
 		out.Fail(wire.CloseNotPermitted)
 		return
 	}

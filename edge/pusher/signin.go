@@ -130,7 +130,8 @@ func (u *user) see(views []*wire.Presence) (events []object) {
 		online := slices.Contains([]wire.State{
 			wire.State_STATE_ONLINE, wire.State_STATE_AWAY, wire.State_STATE_DND,
 		}, p.State)
-		if u.watched[p.User] = (seen{online, p.Ver}); !known || online != was.online {
+		u.watched[p.User] = (seen{online, p.Ver})
+		if !known || online != was.online {
 			changed[online] = append(changed[online], p.User)
 		}
 	}

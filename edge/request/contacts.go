@@ -90,7 +90,8 @@ const Chunk = 56 << 10
 func Fitting(rows []*wire.ContactRow) int {
 	size := 0
 	for i, r := range rows {
-		if size += len(r.User) + 128; size > Chunk {
+		size += len(r.User) + 128
+		if size > Chunk {
 			return i
 		}
 	}

@@ -18,7 +18,8 @@ func Prerequisites(from Caller, c *wire.Command) (asks []*link.Up) {
 	if m := c.GetReport(); m != nil {
 		return askReportedRoom(from, m)
 	}
-	if asks = askParty(from, c); from.Backend {
+	asks = askParty(from, c)
+	if from.Backend {
 		return asks
 	}
 	var users []string

@@ -40,7 +40,8 @@ func acts[M any](of func(*wire.Command) M, translate ...func(Caller, M) *link.Ac
 			if a == nil {
 				return nil
 			}
-			if a.App, a.User = from.App, from.User; !from.Sessionless {
+			a.App, a.User = from.App, from.User
+			if !from.Sessionless {
 				a.Session, a.Conn = from.Session, from.Conn
 			}
 			return &link.Up{Body: &link.Up_Act{Act: a}}

@@ -91,7 +91,8 @@ func filterOccupants(viewer string, all []*link.Occupant,
 // is not sent to clients.
 func (sub *Subscription) resetSights(mode string, all []*link.Occupant, found sights) (seen []*link.Occupant) {
 	seen, sub.sights = filterOccupants(sub.user, all, found)
-	if sub.invisible = countInvisible(sub.sights); isLarge(mode) {
+	sub.invisible = countInvisible(sub.sights)
+	if isLarge(mode) {
 		return nil
 	}
 	return seen
@@ -140,7 +141,8 @@ func (sub *Subscription) filterChange(c *link.RoomChange, found sights) *link.Ro
 		was, had := sub.sights[o.User]
 		absent := i < len(c.Enter) || had && was.Sight == presence.SightNone // from the client's list
 		now := occupantAs(o, sub.user, found)
-		if delete(sub.sights, o.User); o.Sight != 0 {
+		delete(sub.sights, o.User)
+		if o.Sight != 0 {
 			if sub.sights == nil {
 				sub.sights = map[string]lastSight{}
 			}

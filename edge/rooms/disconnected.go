@@ -47,7 +47,8 @@ func (d *disconnected) add(h *hub.Hub, s *conn.Socket) {
 	if d.current == nil {
 		d.current = map[conn.UserKey]*disconnectedUser{}
 	}
-	if d.current[s.User.Key] = u; !d.aging {
+	d.current[s.User.Key] = u
+	if !d.aging {
 		d.age(h)
 	}
 }

@@ -123,7 +123,8 @@ func (sub *Subscription) enterReply(r *Room, room string, d *link.Down, found si
 
 // recordOccupants records the list in the reply to a successful enter, and returns what the subscriber sees of it.
 func (sub *Subscription) recordOccupants(r *Room, reply *link.RoomReply, found sights) []*link.Occupant {
-	if sub.listed = true; reply.Partial {
+	sub.listed = true
+	if reply.Partial {
 		return nil
 	}
 	r.mode = reply.Mode
@@ -176,7 +177,8 @@ func (sv *Service) unsubscribe(s *conn.Socket, shard uint32, key Key) *Subscript
 	r := sv.rooms[shard][key]
 	sub := sv.Subscription(r, s)
 	if sub != nil {
-		if r.remove(sub); len(r.subs) == 0 {
+		r.remove(sub)
+		if len(r.subs) == 0 {
 			delete(sv.rooms[shard], key)
 		}
 	}
@@ -240,7 +242,8 @@ func (sv *Service) Expel(g *hub.Gather, keepJoined bool) {
 		g.Add()
 		sv.hub.Pass(shard, func() {
 			entered := v.enterID != 0 || owner.Subscription(owner.Room(shard, key), s) != nil
-			if owner.leave(s, v.room, link.Cause_BYE, nil, nil); entered {
+			owner.leave(s, v.room, link.Cause_BYE, nil, nil)
+			if entered {
 				s.Push(&wire.Push{Expelled: []string{v.room}})
 			}
 			g.Done(owner.hub)

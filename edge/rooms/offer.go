@@ -95,7 +95,8 @@ func (sv *Service) closeOffer(s *conn.Socket, key Key) *Subscription {
 	if o == nil || o.socket != s {
 		return nil
 	}
-	if delete(sv.offers, o.offerKey()); !o.sent {
+	delete(sv.offers, o.offerKey())
+	if !o.sent {
 		return nil
 	}
 	return o.sub

@@ -94,7 +94,8 @@ func (sv *Service) publishAppearance(u *conn.User) {
 func (sv *Service) updateOccupant(shard uint32, key Key, state *link.Occupant) {
 	var last *Subscription
 	if o := sv.offers[offerKey{key, state.User}]; o != nil {
-		if o.sub.state = state; o.sent {
+		o.sub.state = state
+		if o.sent {
 			last = o.sub
 		}
 	}

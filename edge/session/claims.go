@@ -22,7 +22,8 @@ func newOwnClaim(now int64, c *link.Claim) ownClaim {
 
 // addClaim records a claim that the session has set. A durable claim belongs to the user and needs no copy.
 func (st *state) addClaim(now int64, c *link.Claim) {
-	if st.removeClaim(c.Id); !c.Durable {
+	st.removeClaim(c.Id)
+	if !c.Durable {
 		x := st.ensureExtra()
 		x.claims = append(x.claims, newOwnClaim(now, c))
 	}
@@ -65,7 +66,8 @@ func (st *state) currentClaims(now int64) (list []*link.Claim) {
 	x.claims = slices.DeleteFunc(x.claims, func(o ownClaim) bool { return o.until != 0 && o.until <= now })
 	for _, o := range x.claims {
 		c := new(link.Claim)
-		if copyCurrentClaims(c, o.claim); o.until != 0 {
+		copyCurrentClaims(c, o.claim)
+		if o.until != 0 {
 			c.TtlMs = o.until - now
 		}
 		list = append(list, c)

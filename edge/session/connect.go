@@ -71,7 +71,8 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 		return
 	}
 	if bad := d.checkConnect(c, claims); bad != nil {
-		switch s.Reject(c.Id, bad.Wire()); {
+		s.Reject(c.Id, bad.Wire())
+		switch {
 		case bad.Retry != 0:
 			s.Close(conn.CloseReason{Code: wire.CloseInternal, Retry: bad.Retry})
 		case bad.Code == wire.CodePermissionDenied:
@@ -274,7 +275,8 @@ func (sv *Service) finishConnect(o *opener) {
 			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
 			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), sv.cfg.AnyUser()
-			if r.Revision = wire.Revision; a.Self != nil {
+			r.Revision = wire.Revision
+			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)
 			}
 			if o.outbox != nil {

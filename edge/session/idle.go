@@ -121,7 +121,8 @@ func (d *Dispatcher) activityCommand(s *conn.Socket, c *wire.Command) (toHub boo
 
 func (*Dispatcher) clientStateCommand(s *conn.Socket, c *wire.Command) (toHub bool) {
 	inactive := c.GetClientState().Inactive
-	if s.Set(conn.Inactive, inactive); !inactive {
+	s.Set(conn.Inactive, inactive)
+	if !inactive {
 		s.WakeHubs()
 	}
 	return true

@@ -93,7 +93,8 @@ func entrySize(e *wire.OutboxEntry) int {
 
 // splitOutbox splits a push into a first part of at most the given size and the rest. Either may be nil.
 func splitOutbox(p *wire.OutboxPush, bytes int) (first, rest *wire.OutboxPush) {
-	if bytes -= pushOverhead; bytes < 0 {
+	bytes -= pushOverhead
+	if bytes < 0 {
 		return nil, p
 	}
 	n := 0

@@ -27,7 +27,8 @@ func (sv *Service) applySelf(u *conn.User, term uint64, v *link.SelfView) (chang
 		}
 	}
 	was := st.invisible
-	if st.invisible = v.Invisible; v.Invisible && !was {
+	st.invisible = v.Invisible
+	if v.Invisible && !was {
 		sv.hub.Out.Flush() // watchers learn of it before rooms do, as after a goodbye
 	}
 	sv.rooms.SetAppearance(u, term, v)

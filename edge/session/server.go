@@ -52,7 +52,8 @@ func (d *Dispatcher) admitServer(s *conn.Socket, id uint64, claims *auth.Claims)
 		d.watchLaunch(s, server, room)
 		return true
 	}
-	if s.Reject(id, err); err.Retryable {
+	s.Reject(id, err)
+	if err.Retryable {
 		s.Close(conn.CloseReason{Code: wire.CloseInternal, Retry: request.RetryDelay})
 	} else {
 		s.Close(conn.CloseReason{Code: wire.CloseUnauthorized})

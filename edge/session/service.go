@@ -222,7 +222,8 @@ func (d *Dispatcher) startSpan(s *conn.Socket, c *wire.Command) *tracing.Span {
 
 // takeSpan returns the span of the running command. A command that was held back gets a new one.
 func (sv *Service) takeSpan(s *conn.Socket, c *wire.Command) (span *tracing.Span) {
-	if span, sv.span = sv.span, nil; span == nil {
+	span, sv.span = sv.span, nil
+	if span == nil {
 		span = sv.all.startSpan(s, c)
 	}
 	return span

@@ -43,7 +43,8 @@ func (d *Dispatcher) RunSessionless(addr string, claims *auth.Claims, device str
 	events, ok := s.OpenPipe()
 	defer s.Lost(nil)
 	events.SetReadDeadline(time.Now().Add(sessionlessTimeout))
-	if c.Id = sessionlessID; ok && s.JoinUser(user, conn.Live) {
+	c.Id = sessionlessID
+	if ok && s.JoinUser(user, conn.Live) {
 		s.HandleCommand(c, nil)
 	}
 	r := awaitReply(events)
@@ -99,7 +100,8 @@ func awaitReply(events net.Conn) *wire.Reply {
 		if wire.Decode(bytes.TrimPrefix(lines.Bytes(), []byte("data: ")), r) != nil || r.Id != sessionlessID {
 			continue
 		}
-		if proto.Merge(all, r); r.GetQuery() == nil || r.GetQuery().Done {
+		proto.Merge(all, r)
+		if r.GetQuery() == nil || r.GetQuery().Done {
 			return all
 		}
 	}

@@ -59,7 +59,8 @@ func (d *Dispatcher) authenticateSocket(s *conn.Socket, id uint64, token string)
 	if bad == nil {
 		return claims, true
 	}
-	switch s.Reject(id, bad); wire.Code(bad.Code) {
+	s.Reject(id, bad)
+	switch wire.Code(bad.Code) {
 	case wire.CodeTokenExpired:
 		s.Fail(wire.CloseTokenExpired)
 	case wire.CodeNotReady:
@@ -73,7 +74,8 @@ func (d *Dispatcher) authenticateSocket(s *conn.Socket, id uint64, token string)
 // setToken stores the rest of a token, in the home hub unless that does not know the socket yet.
 func (d *Dispatcher) setToken(s *conn.Socket, claims *auth.Claims) {
 	st, expires := stateOf(s), int64(0)
-	if st.tokenID, st.issuedAt = claims.ID, 0; !claims.Issued.IsZero() {
+	st.tokenID, st.issuedAt = claims.ID, 0
+	if !claims.Issued.IsZero() {
 		st.issuedAt = claims.Issued.Unix()
 	}
 	if claims.Guest.Milliseconds() != st.guestMs() {

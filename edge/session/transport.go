@@ -54,7 +54,8 @@ func (x *socketCommand) forward() {
 	if x.large || x.switching {
 		x.Hold()
 	}
-	if x.span = sv.takeSpan(s, x.Command); !lobby.Handles(x.Command) {
+	x.span = sv.takeSpan(s, x.Command)
+	if !lobby.Handles(x.Command) {
 		from := sv.caller(s)
 		from.Resender = resenderOf(s, c)
 		x.Start(from, &sv.cfg.Check)
@@ -80,7 +81,8 @@ func (x *socketCommand) handOver(step func()) {
 	untilAnswered := x.large || x.switching
 	from, holding := x.at, x.holding && !untilAnswered
 	x.holding = untilAnswered
-	if step(); holding {
+	step()
+	if holding {
 		from.hub.Pass(x.s.User.Shard, func() { x.home.releaseHeld(x.s, 1) })
 	}
 }
@@ -152,10 +154,12 @@ func (x *socketCommand) sendNow(sv *Service, answered func()) {
 			}
 		}
 		receive := func(d *link.Down) {
-			if sv.joins.Observe(act, d); answered != nil {
+			sv.joins.Observe(act, d)
+			if answered != nil {
 				answered()
 			}
-			if chargeResponse(s, x.Command, d); x.Receive(d) {
+			chargeResponse(s, x.Command, d)
+			if x.Receive(d) {
 				sv.recordAct(s, act)
 			}
 		}
@@ -211,11 +215,13 @@ func (sv *Service) recordAct(s *conn.Socket, a *link.Act) {
 func (*socketCommand) Refusal(d *link.Down) *wire.Error { return request.SocketRefusal(d) }
 
 func (x *socketCommand) Finish(r *wire.Reply, err *wire.Error) {
-	if x.switching = false; x.reserved != "" {
+	x.switching = false
+	if x.reserved != "" {
 		x.at.hub.Pass(x.s.User.Shard, func() { rooms.Unreserve(x.s, x.reserved) })
 	}
 	large := x.large
-	if x.span.End(err.GetName()); large { // its owner is in the user's shard, so this is the home hub
+	x.span.End(err.GetName())
+	if large { // its owner is in the user's shard, so this is the home hub
 		x.large = false
 		userOf(x.s.User).largeReplies--
 	}
@@ -264,7 +270,8 @@ func (x *socketCommand) Push(p *wire.Push) { x.s.Push(p) }
 
 func (x *socketCommand) Enter(room string, then func(*wire.Error)) {
 	x.at.hub.Pass(x.s.User.Shard, func() {
-		if x.at = x.home; x.Ended() {
+		x.at = x.home
+		if x.Ended() {
 			x.span.End(hub.SocketEnded)
 		} else {
 			x.home.rooms.EnsureEntered(x.s, room, func(err *wire.Error) {

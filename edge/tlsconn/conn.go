@@ -104,7 +104,8 @@ func (c *Conn) WriteNow(b []byte) (n int, err error) {
 			return n, err
 		}
 		c.sealed = min(left, len(chunk))
-		if n += len(chunk) - c.sealed; left > 0 {
+		n += len(chunk) - c.sealed
+		if left > 0 {
 			break
 		}
 	}

@@ -121,7 +121,8 @@ func (r *recordCursor) advance(b []byte) (n int) {
 		r.body = r.body<<8 | uint16(b[n]) // the last two bytes remain
 	}
 	body := min(int(r.body), len(b)-n)
-	if r.body -= uint16(body); r.body == 0 {
+	r.body -= uint16(body)
+	if r.body == 0 {
 		r.header = 0
 	}
 	return n + body

@@ -68,7 +68,8 @@ func (out *output) send() (left int, err error) {
 	out.mu.Lock()
 	defer out.mu.Unlock()
 	out.collecting = false
-	if out.sendLocked(); out.unsent != nil {
+	out.sendLocked()
+	if out.unsent != nil {
 		left = len(*out.unsent)
 	}
 	return left, out.err

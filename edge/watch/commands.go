@@ -34,7 +34,8 @@ func (sv *Service) Watch(s *conn.Socket, c *wire.Command) *request.Fault {
 			})
 		}
 		s.ReleaseUpdates()
-		if sv.changing[s] -= weight; sv.changing[s] == 0 {
+		sv.changing[s] -= weight
+		if sv.changing[s] == 0 {
 			delete(sv.changing, s)
 			sv.onSettled(s)
 		}

@@ -46,7 +46,8 @@ func (c *contactRefs) addReason(ref uint32, contact, existed bool) {
 	switch {
 	case c == nil:
 	case contact && !hasRef(c.contacts, ref):
-		if c.contacts = withRef(c.contacts, ref); existed {
+		c.contacts = withRef(c.contacts, ref)
+		if existed {
 			c.named = withRef(c.named, ref)
 		}
 	case !contact && hasRef(c.contacts, ref):
@@ -60,7 +61,8 @@ func (c *contactRefs) removeReason(ref uint32, contact bool) bool {
 		return !contact
 	}
 	named := hasRef(c.named, ref)
-	if c.named = withoutRef(c.named, ref); contact {
+	c.named = withoutRef(c.named, ref)
+	if contact {
 		c.contacts = withoutRef(c.contacts, ref)
 	}
 	return contact && !named
@@ -80,7 +82,8 @@ func countNamed(s *conn.Socket) int {
 // WatchContacts makes the snapshot's socket start or stop watching its user's contacts. The snapshot waits for them.
 func (sv *Service) WatchContacts(snap *Snapshot, on bool) {
 	s := snap.Socket
-	if s.Set(watchesContacts, on); !on {
+	s.Set(watchesContacts, on)
+	if !on {
 		sv.distribute(snap, edit{replace: true, contacts: true})
 		return
 	}
@@ -150,7 +153,8 @@ func newPushSnapshot(s *conn.Socket) *Snapshot {
 	s.HoldUpdates()
 	snap := &Snapshot{onlyNew: true}
 	snap.Socket, snap.Then = s, func() {
-		if snap.pending = nil; len(snap.rows)+len(snap.unwatched) > 0 { // pending users follow when they are known
+		snap.pending = nil
+		if len(snap.rows)+len(snap.unwatched) > 0 { // pending users follow when they are known
 			snap.write(func(_ int, p []*wire.Presence, _ []string, _ bool) *wire.Reply {
 				return &wire.Reply{Body: &wire.Reply_Push{Push: &wire.Push{Presence: p}}}
 			})

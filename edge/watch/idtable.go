@@ -34,7 +34,8 @@ func (x *idTable) find(targets []Target, id string) (position uint32, ok bool) {
 // add inserts a target whose ID is not in the table. It keeps the table at most half full, since each collision has to
 // read a target.
 func (x *idTable) add(targets []Target, position uint32) {
-	if x.len++; 2*x.len > len(x.slots) {
+	x.len++
+	if 2*x.len > len(x.slots) {
 		old := x.slots
 		x.slots = make([]uint32, max(2*len(old), 8))
 		for _, n := range old {

@@ -66,7 +66,8 @@ func (r row) is(flag uint32) bool { return r.bits&flag != 0 }
 func (r *row) setMask(m uint32)   { r.bits = r.bits&^maskBits | m&maskBits }
 
 func (r *row) set(flag uint32, on bool) {
-	if r.bits &^= flag; on {
+	r.bits &^= flag
+	if on {
 		r.bits |= flag
 	}
 }
@@ -119,7 +120,8 @@ func (sv *Service) findOrAdd(shard uint32, key conn.UserKey) uint32 {
 	sh := &sv.shards[shard]
 	x := sh.apps[key.App]
 	if x == nil {
-		if x = (&appIndex{name: key.App}); sh.apps == nil {
+		x = (&appIndex{name: key.App})
+		if sh.apps == nil {
 			sh.apps = map[string]*appIndex{}
 		}
 		sh.apps[key.App] = x
@@ -204,7 +206,8 @@ func (sv *Service) removeRow(s *conn.Socket, ref uint32) {
 	sv.Count.Watches.Add(-1)
 	if n := len(t.rows); n == 0 {
 		sh := &sv.shards[ref>>refShift]
-		if t.app.byID.remove(sh.targets, t.id); t.app.byID.len == 0 {
+		t.app.byID.remove(sh.targets, t.id)
+		if t.app.byID.len == 0 {
 			delete(sh.apps, t.app.name)
 		}
 		sh.free, *t = append(sh.free, ref&refPosition), Target{}

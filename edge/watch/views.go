@@ -54,7 +54,8 @@ func (sv *Service) applyViews(shard uint32, v *link.Views) {
 		for _, s := range devices {
 			if r := t.row(s.Index); r != nil {
 				r.set(rowOwed, r.is(rowOwed) || r.mask() != lr.Mask)
-				if r.setMask(lr.Mask); !lr.Pending {
+				r.setMask(lr.Mask)
+				if !lr.Pending {
 					sv.queueIfOwed(ref, t, r, now)
 				}
 			}
@@ -79,7 +80,8 @@ func (sv *Service) applyRemask(shard uint32, m *link.Remask) {
 		for _, s := range sv.hub.Conns.Users.Get(m.App, watcher).Sockets() {
 			if r := t.row(s.Index); r != nil {
 				same := t.showSame(r.mask(), m.Masks[i])
-				if r.setMask(m.Masks[i]); !same || r.is(rowOwed) {
+				r.setMask(m.Masks[i])
+				if !same || r.is(rowOwed) {
 					sv.queue(ref, t, r, now)
 				}
 			}

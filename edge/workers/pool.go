@@ -80,7 +80,8 @@ func (p *Pool[T]) work() {
 // takeJob removes the oldest job, and wakes a worker for the others.
 func (p *Pool[T]) takeJob() T {
 	job := p.queue[p.head]
-	if p.head++; 2*p.head >= len(p.queue) {
+	p.head++
+	if 2*p.head >= len(p.queue) {
 		n := copy(p.queue, p.queue[p.head:])
 		clear(p.queue[n:])
 		p.queue, p.head = p.queue[:n], 0

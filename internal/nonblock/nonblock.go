@@ -59,7 +59,8 @@ func transfer(raw syscall.RawConn, b []byte, writes, waits bool) (n int, err err
 	} else {
 		err = raw.Read(c.run)
 	}
-	if c.b = nil; c.err == io.EOF {
+	c.b = nil
+	if c.err == io.EOF {
 		err = io.EOF
 	} else if c.err != nil {
 		err = &net.OpError{Op: op, Net: "tcp", Err: os.NewSyscallError(op, c.err)}
@@ -80,7 +81,8 @@ func (c *call) try(fd uintptr) (done bool) {
 			c.err = io.EOF
 			return true
 		default:
-			if c.n += n; c.n == len(c.b) || !c.writes || !c.waits {
+			c.n += n
+			if c.n == len(c.b) || !c.writes || !c.waits {
 				return true
 			}
 		}

@@ -87,7 +87,8 @@ func (r *runner) abuseOnce(res *Result, methods []string) error {
 	var samples []footprint
 	for i := 0; ; i++ {
 		sample, err := footprintOf(t)
-		if samples = append(samples, sample); err != nil {
+		samples = append(samples, sample)
+		if err != nil {
 			return err
 		}
 		if i == abuseSlices {

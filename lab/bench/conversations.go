@@ -72,7 +72,8 @@ func (r *runner) roomConnects() error {
 		cpu := map[int]time.Duration{}
 		for _, conversations := range []int{0, each, each, 0, 0, each, each, 0} {
 			c, err := r.connectAll(f, conversations)
-			if cpu[conversations] += c.cpu / (4 * users); err != nil {
+			cpu[conversations] += c.cpu / (4 * users)
+			if err != nil {
 				return err
 			}
 		}

@@ -109,7 +109,8 @@ func (c *audience) run(d time.Duration, say func(*member), churn func(), progres
 		for wait := due - time.Since(begin); wait > 0; wait = due - time.Since(begin) {
 			c.f.e.pollFor(wait)
 		}
-		if churn(); due%speakEvery == 0 {
+		churn()
+		if due%speakEvery == 0 {
 			say(c.f.members[said*617%c.size])
 			said++
 			progress(due.Seconds())
@@ -229,7 +230,8 @@ func (c *audience) gather(progress func(done int)) error {
 		if err != nil {
 			return err
 		}
-		if m.follows, m.line = true, c.line; i < c.size+restless/2 {
+		m.follows, m.line = true, c.line
+		if i < c.size+restless/2 {
 			m.after = func() { c.toggle(m) }
 		}
 		if users = append(users, strconv.Quote(userName(i))); len(users) < 500 && i < sessions-1 {
@@ -255,7 +257,8 @@ func (c *audience) gather(progress func(done int)) error {
 func (c *audience) countFrames(ticks int, res *Result) error {
 	frames := 0
 	for user, n := range c.changes[:c.size] {
-		if frames += n; n > ticks {
+		frames += n
+		if n > ticks {
 			return fmt.Errorf("u%d received %d occupant updates in %d ticks", user, n, ticks)
 		}
 	}

@@ -112,7 +112,8 @@ func (h *hall) table(size int, m *sdk.NewLobby) (all []*seated, err error) {
 			}
 			return err
 		})
-		if all = append(all, p); h.ctx.Err() != nil {
+		all = append(all, p)
+		if h.ctx.Err() != nil {
 			return nil, context.Cause(h.ctx)
 		}
 	}

@@ -134,7 +134,8 @@ func (r *runner) runLatencyTurn(g *messengers, perSecond float64, side *latencyS
 		sample{c, float64(len(o.latencies))}, quantileMillis(g.latency, 50), quantileMillis(g.latency, 99),
 		o.failures["BUSY"],
 	})
-	if delete(o.failures, "BUSY"); len(o.failures) > 0 {
+	delete(o.failures, "BUSY")
+	if len(o.failures) > 0 {
 		err = fmt.Errorf("messages failed: %v", o.failures)
 	} else if len(o.latencies) == 0 {
 		err = fmt.Errorf("no message arrived in %v; increase --duration", d)
@@ -148,7 +149,8 @@ func awaitIdleServer(f *fleet) {
 	const step = 50 * time.Millisecond
 	for range time.Second / step {
 		before := f.t.cpu()
-		if f.e.idle(step); f.t.cpu()-before < step/5 {
+		f.e.idle(step)
+		if f.t.cpu()-before < step/5 {
 			return
 		}
 	}

@@ -98,7 +98,8 @@ func rowsOfLobbies(dir string, res *Result) error {
 	for shard := range uint32(link.Shards) {
 		if err := store.Scan(shard, nil, nil, func(key, value []byte) bool {
 			kind := "rows_of_" + userrow.Name(key)
-			if res.set(kind, res.Values[kind]+1); bytes.Contains(key, id) || bytes.Contains(value, id) {
+			res.set(kind, res.Values[kind]+1)
+			if bytes.Contains(key, id) || bytes.Contains(value, id) {
 				left[userrow.Name(key)]++
 			}
 			return true

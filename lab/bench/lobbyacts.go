@@ -80,7 +80,8 @@ func (s *share) launch(int) {
 	}
 	owner, left := t.players[0], len(t.players)
 	got := func(*wire.Reply) {
-		if left--; left == 0 {
+		left--
+		if left == 0 {
 			end := &wire.LobbyServer{Room: t.room, ClientId: clientID(), End: true}
 			s.must(owner, &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: end}},
 				func(*wire.Reply) { t.busy = false })

@@ -254,7 +254,8 @@ func (s *share) run(d time.Duration) (cost, error) {
 		due := make([]float64, len(acts))
 		err := s.callers.run(int(math.Ceil(steps*part*d.Seconds())), d, func(i int) {
 			for n, act := range acts {
-				if due[n] -= act.perSecond / steps; due[n] < 0 {
+				due[n] -= act.perSecond / steps
+				if due[n] < 0 {
 					due[n]++
 					act.do(i)
 				}
@@ -297,7 +298,8 @@ func (s *share) duel(ctx context.Context, _ int) error {
 				return err
 			}
 			l, err := c.Match(ctx, "duel")
-			if s.matched.since(begin); err != nil {
+			s.matched.since(begin)
+			if err != nil {
 				return err
 			}
 			return l.Quit(ctx)

@@ -71,7 +71,8 @@ func (p *fastPlayers) seatAll() error {
 	}
 	seatPlayer = func(user int) {
 		p.connectAndJoin(p.members[user], func() {
-			if seated++; (user+1)%lobbySeats == 0 {
+			seated++
+			if (user+1)%lobbySeats == 0 {
 				fillNextLobby()
 			} else {
 				seatPlayer(user + 1)
@@ -130,7 +131,8 @@ func (p *fastPlayers) changeData(d time.Duration, progress func(float64)) error 
 		return err
 	}
 	want := p.changes * lobbySeats
-	if p.e.until(10*time.Second, func() bool { return p.deliveries >= want }); p.deliveries != want {
+	p.e.until(10*time.Second, func() bool { return p.deliveries >= want })
+	if p.deliveries != want {
 		return fmt.Errorf("%d changes produced %d deliveries", p.changes, p.deliveries)
 	}
 	return p.err()

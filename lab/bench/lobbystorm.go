@@ -75,7 +75,8 @@ func (c *callers) line(from *client, text []byte) {
 		c.fail(fmt.Errorf("u%d: %.300s", m.user, text))
 	default:
 		call := c.calls[r.Id]
-		if delete(c.calls, r.Id); !r.GetError().GetRetryable() {
+		delete(c.calls, r.Id)
+		if !r.GetError().GetRetryable() {
 			c.heard = time.Now()
 			call.then(&r)
 			return
@@ -154,7 +155,8 @@ func (c *callers) storm(res *Result, seats int) error {
 		begin, m := time.Now(), &wire.RoomJoin{Code: lobby.Lobby.Code, ClientId: clientID()}
 		c.call(others[i], &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}}, func(r *wire.Reply) {
 			joins.since(begin)
-			if answered++; r.GetError() == nil {
+			answered++
+			if r.GetError() == nil {
 				told[userName(others[i].user)] = true
 			} else if wire.Code(r.GetError().Code) != wire.CodeFull {
 				c.fail(fmt.Errorf("a join failed with %v", r.GetError()))

@@ -17,10 +17,12 @@ func (r *ring) saturateLossless(d time.Duration, progress func(float64)) error {
 	defer func() { r.f.view = r.view }()
 	r.f.view = func(m *member, v view) {
 		before := r.delivered
-		if r.view(m, v); r.delivered == before {
+		r.view(m, v)
+		if r.delivered == before {
 			return
 		}
-		if unseen[v.user]--; unseen[v.user] == 0 {
+		unseen[v.user]--
+		if unseen[v.user] == 0 {
 			ready = append(ready, v.user)
 		}
 	}

@@ -207,7 +207,8 @@ func (g *messengers) handleDelivery(c *messenger, offset uint64, n int) {
 	}
 	now := g.f.e.now()
 	_ = g.latency.RecordValue(now - g.operations[n].due)
-	if message.arrivals++; int(message.arrivals) == g.size-1 {
+	message.arrivals++
+	if int(message.arrivals) == g.size-1 {
 		g.complete(n, now)
 		if g.resolved != nil {
 			g.resolved()

@@ -200,7 +200,8 @@ func findCapacity(first float64, step func(perSecond, best float64) (timely floa
 			if err != nil {
 				return err
 			}
-			if flat++; timely > best*1.05 {
+			flat++
+			if timely > best*1.05 {
 				flat = 0
 			}
 			best = max(best, timely)

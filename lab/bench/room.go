@@ -163,7 +163,8 @@ func (c *talkers) line(from *client, text []byte) {
 		}
 		_, said, _ := bytes.Cut(text, body)
 		c.hear(m, number(offset), int64(number(said)))
-		if text = said; c.f.t.peer { // whose pushes hold one each
+		text = said
+		if c.f.t.peer { // whose pushes hold one each
 			return
 		}
 	}

@@ -49,7 +49,8 @@ func (r *runner) runParts(parts ...part) error {
 	}
 	var names []string
 	for _, p := range parts {
-		if names = append(names, p.name); r.opt.Part != "" && r.opt.Part != p.name {
+		names = append(names, p.name)
+		if r.opt.Part != "" && r.opt.Part != p.name {
 			continue
 		}
 		if err := p.run(); err != nil {

@@ -216,10 +216,12 @@ func (r *runner) timeSearches(t *target, res *Result, room string, queries []sea
 			r.bar.Show(q.name, float64(i), float64(repeats))
 			text, begin := q.text(random), time.Now()
 			matches, requests, err := t.search(room, text)
-			if took.since(begin); err != nil {
+			took.since(begin)
+			if err != nil {
 				return err
 			}
-			if continued += requests - 1; q.matches >= 0 && matches != q.matches {
+			continued += requests - 1
+			if q.matches >= 0 && matches != q.matches {
 				return fmt.Errorf("the query %q has %d results instead of %d", text, matches, q.matches)
 			}
 		}

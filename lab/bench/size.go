@@ -54,7 +54,8 @@ func (r *runner) manyUsers() error {
 			}
 			return r.done(res, err)
 		})
-		if tenth = res; err != nil {
+		tenth = res
+		if err != nil {
 			return err
 		}
 	}

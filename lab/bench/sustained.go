@@ -73,7 +73,8 @@ func (p *posters) checkStored(acknowledged int) error {
 		}
 		var state struct{ Count int }
 		err = json.NewDecoder(body).Decode(&state)
-		if body.Close(); err != nil {
+		body.Close()
+		if err != nil {
 			return err
 		}
 		stored += state.Count

@@ -76,7 +76,8 @@ func Watchers(in io.Reader, out io.Writer) error {
 		}
 	}()
 	for err := w.connectAll(); ; {
-		if w.report.Latency = w.latency.all.Export(); err != nil {
+		w.report.Latency = w.latency.all.Export()
+		if err != nil {
 			w.report.Error = err.Error()
 		}
 		if unsent := json.NewEncoder(out).Encode(w.report); unsent != nil || err != nil {
@@ -266,7 +267,8 @@ func (w *watchers) wrongViews() (counts map[string]int, example string) {
 		default:
 			continue
 		}
-		if counts[fault]++; example == "" {
+		counts[fault]++
+		if example == "" {
 			watcher := w.members[i/idleWatches]
 			user := watcher.watch[i%idleWatches]
 			example = fmt.Sprintf("u%d's view of u%d is %s, with status %d of %d",

@@ -66,7 +66,8 @@ func (b *seatBook) shown(to string, s *wire.RoomState) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if known, ok := b.states[at]; ok {
-		if b.alike.Examined++; known == sum {
+		b.alike.Examined++
+		if known == sum {
 			return
 		}
 		b.alike.fail("%s at offset %d is %s for %s, but differs for another player", s.Room, s.Head, text, to)
@@ -84,7 +85,8 @@ func (b *seatBook) countSeats(s *wire.RoomState) {
 	}
 	teams := map[string]int{}
 	for _, seat := range s.Lobby.Seats {
-		if teams[seat.Type]++; teams[seat.Type] == teamSeats+1 {
+		teams[seat.Type]++
+		if teams[seat.Type] == teamSeats+1 {
 			b.exact.fail("%s has more than %d seats of type %q at offset %d", s.Room, teamSeats, seat.Type, s.Head)
 		}
 	}
@@ -134,7 +136,8 @@ func (b *seatBook) told(at time.Duration, before *wire.RoomState, m *wire.RoomMe
 func (b *seatBook) askedMinority(server, lobby string, made bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.minority.Examined++; made {
+	b.minority.Examined++
+	if made {
 		b.minority.fail("%s was cut off from the majority but created %s", server, lobby)
 	}
 }
@@ -143,7 +146,8 @@ func (b *seatBook) askedMinority(server, lobby string, made bool) {
 func (b *seatBook) holds(user, lobby string, given, has uint64, why error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.kept.Examined++; has != given {
+	b.kept.Examined++
+	if has != given {
 		b.kept.fail("%s did not leave %s but lost seat %d: %v", user, lobby, given, why)
 	}
 }
@@ -152,7 +156,8 @@ func (b *seatBook) holds(user, lobby string, given, has uint64, why error) {
 func (b *seatBook) sits(user, says string, in, want []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.single.Examined++; !slices.Equal(in, want) {
+	b.single.Examined++
+	if !slices.Equal(in, want) {
 		b.single.fail("%s is seated in %v according to %s, expected %v", user, in, says, want)
 	}
 }

@@ -54,7 +54,8 @@ func (b *seatBook) quiet(faults []faultSpan, fronts []string) []verdict {
 		if promised {
 			v.Examined++
 			for user, n := range b.absences(max(f.From, excused), until(faults, i)) {
-				if entries += n; n > most {
+				entries += n
+				if n > most {
 					v.fail("%v: %s: %d entries show %s away or back, allowed %d", f.From, label(f), n, user, most)
 				}
 			}

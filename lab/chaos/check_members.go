@@ -23,7 +23,8 @@ func (l *ledger) ends(room, user string, in bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	t := l.room(room).of(user)
-	if t.in = in; !in {
+	t.in = in
+	if !in {
 		t.left++
 	}
 	t.turn++
@@ -95,7 +96,8 @@ func (e *entry) apply(in map[string]bool) {
 		return
 	}
 	for user, role := range e.members {
-		if in[user] = role != ""; role == "" {
+		in[user] = role != ""
+		if role == "" {
 			delete(in, user)
 		}
 	}

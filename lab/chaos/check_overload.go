@@ -69,11 +69,13 @@ func checkOverloadRecovery(spans []overloadSpan, probes []probe) verdict {
 			if p.back < s.calm || p.call > s.calm+overloadObserve {
 				continue
 			}
-			if all++; !p.ok || p.back-p.call > slow {
+			all++
+			if !p.ok || p.back-p.call > slow {
 				bad++
 			}
 		}
-		if v.Examined += all; bad > 0 {
+		v.Examined += all
+		if bad > 0 {
 			v.fail("%v after the overload at %v had ended, %d of %d writes still failed or took over %v",
 				inMs(s.calm-s.to), inMs(s.from), bad, all, slow)
 		}

@@ -92,7 +92,8 @@ func (b *pushBook) noneMissing() verdict {
 	v := verdict{Checker: "missing pushes", Of: "messages left unread"}
 	for k, offsets := range b.owed {
 		for _, offset := range offsets {
-			if v.Examined++; !b.has(k, offset) {
+			v.Examined++
+			if !b.has(k, offset) {
 				v.fail("%s is away but got no push for message %d of %s", k.user, offset, k.about)
 			}
 		}

@@ -50,7 +50,8 @@ func (v *verdict) answered(ops []statusOp) {
 		case op.fresh:
 			what = "linearizable read"
 		}
-		if end = max(end, op.call); !op.unknown {
+		end = max(end, op.call)
+		if !op.unknown {
 			last[what] = max(last[what], op.back)
 		}
 	}

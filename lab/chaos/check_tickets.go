@@ -43,7 +43,8 @@ func newTicketBook() *ticketBook {
 func (b *ticketBook) checkParty(t *wire.Ticket, members []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.party.Examined++; t != nil && !slices.Equal(t.Users, members) {
+	b.party.Examined++
+	if t != nil && !slices.Equal(t.Users, members) {
 		b.party.fail("ticket %d has the users %v, but its party %s has %v", t.Id, t.Users, t.Party, members)
 	}
 }
@@ -56,7 +57,8 @@ func (b *ticketBook) checkRequest(party, rival *wire.Ticket) {
 	if party == nil || rival == nil {
 		return
 	}
-	if b.request.Examined++; party.State != "matched" {
+	b.request.Examined++
+	if party.State != "matched" {
 		b.request.fail("ticket %d of %v was not matched with ticket %d, which fits its latest request",
 			party.Id, party.Users, rival.Id)
 	}
@@ -89,7 +91,8 @@ func (b *ticketBook) verdicts(faults []faultSpan) []verdict {
 		if a.cause == causePlaying {
 			v = &playing
 		}
-		if v.Examined++; a.room != "" {
+		v.Examined++
+		if a.room != "" {
 			v.fail("%v: %s was matched in %s after being %s for %v", a.to, a.user, a.room, a.cause, a.to-a.from)
 		}
 	}

@@ -69,7 +69,8 @@ func (c *campaign) play(work, ctx context.Context) (judge func() []verdict) {
 	pause(ctx, lobbyCalm)
 	return func() []verdict {
 		impatient := time.AfterFunc(c.opt.Settle, func() { g.stuck(); cancel() })
-		if playing.Wait(); impatient.Stop() {
+		playing.Wait()
+		if impatient.Stop() {
 			g.stand(ctx, c.opt.Settle)
 		}
 		impatient.Reset(c.opt.Settle + timerPatience)
@@ -207,13 +208,15 @@ func (p *player) stands(ctx context.Context, seated []string) {
 		return
 	}
 	var want, own []string
-	if p.look(); p.lobby != nil {
+	p.look()
+	if p.lobby != nil {
 		want = []string{p.lobby.ID()}
 	}
 	p.b.sits(p.name, "the backend", seated, want)
 	for asked := false; !asked || len(own) != len(want) && pause(ctx, poll); asked = true {
 		mine, err := p.client.Mine(ctx)
-		if own = nil; err != nil {
+		own = nil
+		if err != nil {
 			own = []string{err.Error()}
 		}
 		for _, seat := range mine.GetSeats() {

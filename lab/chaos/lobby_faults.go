@@ -53,7 +53,8 @@ func (g *games) readTimer(ctx context.Context, t *timer) {
 	case len(seats) == 0:
 		t.gone = g.l.now()
 	case seats[0].Until != 0:
-		if t.last = (timerReading{g.l.now(), x.Term, time.UnixMilli(int64(seats[0].Until))}); t.first.at == 0 {
+		t.last = (timerReading{g.l.now(), x.Term, time.UnixMilli(int64(seats[0].Until))})
+		if t.first.at == 0 {
 			t.first = t.last
 		}
 	}

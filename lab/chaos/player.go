@@ -84,7 +84,8 @@ func (p *player) went(err error, expected ...wire.Code) bool {
 }
 
 func (p *player) act(ctx context.Context) {
-	if p.look(); p.lobby == nil {
+	p.look()
+	if p.lobby == nil {
 		p.join(ctx, p.venue.lobbies[p.rnd.IntN(len(p.venue.lobbies))], false)
 		return
 	}
@@ -121,7 +122,8 @@ func (p *player) look() {
 	if p.lobby.Err() != nil {
 		has = 0
 	}
-	if p.b.holds(p.name, p.lobby.ID(), p.number, has, p.lobby.Err()); has != p.number {
+	p.b.holds(p.name, p.lobby.ID(), p.number, has, p.lobby.Err())
+	if has != p.number {
 		p.lobby = nil
 	}
 }
@@ -130,7 +132,8 @@ func (p *player) look() {
 func (p *player) join(ctx context.Context, id string, switches bool) {
 	call, old := p.begins("join "+id), p.lobby
 	l, err := p.client.JoinLobby(ctx, &sdk.Join{Room: id, Switch: switches})
-	switch p.went(err, wire.CodeFull, wire.CodeElsewhere); {
+	p.went(err, wire.CodeFull, wire.CodeElsewhere)
+	switch {
 	case errors.Is(err, &sdk.Error{Code: wire.CodeFull}):
 		p.did(id, findsFull, call, roster{})
 	case err != nil:
@@ -162,7 +165,8 @@ func (p *player) sit(ctx context.Context, l *sdk.Lobby, call time.Duration) {
 			if err != nil {
 				return
 			}
-			if p.b.shown(p.name, c.State.RoomState); c.Entry != nil {
+			p.b.shown(p.name, c.State.RoomState)
+			if c.Entry != nil {
 				p.b.told(p.l.now(), before, c.Entry)
 			}
 			before = c.State.RoomState
@@ -195,12 +199,14 @@ func (p *player) dropOut(ctx context.Context) {
 	k := blink{user: p.name, lobby: p.lobby.ID(), after: p.lobby.State().Head, from: p.l.now()}
 	p.client.Close()
 	pause(ctx, time.Duration(p.rnd.Int64N(int64(dropMost)>>p.rnd.IntN(4))))
-	if p.connect(ctx); p.client == nil {
+	p.connect(ctx)
+	if p.client == nil {
 		return
 	}
 	call := p.begins("rejoin")
 	l, err := p.client.JoinLobby(ctx, &sdk.Join{Room: k.lobby})
-	if p.lobby = nil; p.went(err) {
+	p.lobby = nil
+	if p.went(err) {
 		p.sit(ctx, l, max(0, call-staleReads)) // it has changed nothing
 		k.upTo, k.to = l.State().Head, p.l.now()
 		p.b.note(func() { p.b.blinks = append(p.b.blinks, k) })

@@ -110,7 +110,8 @@ func (r *receiver) visit(work, ctx context.Context) (unread uint64) {
 		}
 	})
 	unread = r.write(ctx)
-	if pause(work, time.Duration(r.rnd.Int64N(int64(2*pushStays)))); r.rnd.IntN(3) == 0 {
+	pause(work, time.Duration(r.rnd.Int64N(int64(2*pushStays))))
+	if r.rnd.IntN(3) == 0 {
 		_, _ = client.Read(ctx, r.about, unread) // whatever became of it, no push is owed
 		return 0
 	}
@@ -136,7 +137,8 @@ func (l *load) readPushes(ctx context.Context, b *pushBook) {
 			at := time.UnixMilli(e.At).Sub(l.start)
 			b.requested(e.ID, pushKey{e.User, e.Data.CollapseKey}, pushed{e.Data.Offset, at})
 		}
-		if cursor = page.Cursor; !page.More {
+		cursor = page.Cursor
+		if !page.More {
 			pause(ctx, time.Second)
 		}
 	}

@@ -66,7 +66,8 @@ func (r *round) begin(ctx context.Context) bool {
 		c, _ := r.l.dial(ctx, r.user(role), sdk.Options{}, nil) // dial records a rejection
 		return c
 	}
-	if r.owner, r.friend, r.rival = dial("owner"), dial("friend"), dial("rival"); r.owner == nil || r.friend == nil ||
+	r.owner, r.friend, r.rival = dial("owner"), dial("friend"), dial("rival")
+	if r.owner == nil || r.friend == nil ||
 		r.rival == nil {
 		return false
 	}
@@ -119,7 +120,8 @@ func (r *round) changeParty(ctx context.Context) {
 		t, _ := r.await(ctx, "owner", func(t *wire.Ticket) bool { return slices.Equal(t.Users, members) })
 		r.b.checkParty(t, members)
 	}
-	if follows(r.user("owner"), r.user("friend")); ctx.Err() == nil && r.friend.QuitRoom(ctx, r.party) == nil {
+	follows(r.user("owner"), r.user("friend"))
+	if ctx.Err() == nil && r.friend.QuitRoom(ctx, r.party) == nil {
 		follows(r.user("owner"))
 	}
 }
@@ -165,7 +167,8 @@ func (r *round) disappear(ctx context.Context) {
 func (r *round) tempt(ctx context.Context, a playerAbsence) {
 	limited, cancel := context.WithTimeout(ctx, absenceKnown)
 	_, a.confirmed = r.await(limited, "owner", func(t *wire.Ticket) bool { return t.Paused == a.cause })
-	if cancel(); r.queue(ctx, r.rival, "", "") == 0 {
+	cancel()
+	if r.queue(ctx, r.rival, "", "") == 0 {
 		return
 	}
 	limited, cancel = context.WithTimeout(ctx, matchWindow)

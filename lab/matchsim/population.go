@@ -73,7 +73,8 @@ func (g *population) newParty() *party {
 		p.members = append(p.members, seating.Companion{
 			User: "u" + strconv.Itoa(g.users), Attributes: fmt.Sprintf(`{"rating":%v}`, rating),
 		})
-		if p.rating += rating / float64(size); math.Abs(rating-meanRating) >= outlierDistance {
+		p.rating += rating / float64(size)
+		if math.Abs(rating-meanRating) >= outlierDistance {
 			p.outliers++
 		}
 	}

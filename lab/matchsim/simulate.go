@@ -78,7 +78,8 @@ func (s *simulation) giveUp(p *party) {
 	if p.matched {
 		return
 	}
-	if p.gaveUp = true; p.cancels {
+	p.gaveUp = true
+	if p.cancels {
 		s.cancel(p)
 		return
 	}
@@ -89,7 +90,8 @@ func (s *simulation) giveUp(p *party) {
 func (s *simulation) recordMatch(parties []*party, teams []string) {
 	gap, players := 0.0, 0
 	for i, p := range parties {
-		if p.matched = true; p.gaveUp {
+		p.matched = true
+		if p.gaveUp {
 			s.result.OffersAfterLeave++
 		}
 		if s.counts(p) {
@@ -110,7 +112,8 @@ func (s *simulation) recordMatch(parties []*party, teams []string) {
 type percentage struct{ hits, cases float64 }
 
 func (p *percentage) add(hit bool) {
-	if p.cases++; hit {
+	p.cases++
+	if hit {
 		p.hits++
 	}
 }
@@ -124,7 +127,8 @@ func (s *simulation) summarize() Result {
 		if !s.counts(p) {
 			continue
 		}
-		if r.Tickets++; p.gaveUp {
+		r.Tickets++
+		if p.gaveUp {
 			r.GaveUp++
 		}
 		unmatched.add(!p.matched)

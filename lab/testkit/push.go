@@ -75,7 +75,8 @@ func (tab *Tab) AwaitPush(service *pushtest.Service, want string, trigger func()
 		if polls%6 == 0 {
 			DevTools(tab, serviceworker.DeliverPushMessage, push)
 		}
-		if <-tick.C; ctx.Err() != nil {
+		<-tick.C
+		if ctx.Err() != nil {
 			tab.T.Fatalf("the browser shows %s for %s", tab.Eval("String(window.seen)"), m.Payload)
 		}
 	}

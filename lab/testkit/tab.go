@@ -141,7 +141,8 @@ func (tab *Tab) Press(keys string) {
 func (tab *Tab) TabTo(selector string) {
 	tab.T.Helper()
 	for range 60 {
-		if tab.Press("\t"); tab.Eval("String("+Focused(selector)+")") == "true" {
+		tab.Press("\t")
+		if tab.Eval("String("+Focused(selector)+")") == "true" {
 			return
 		}
 	}

@@ -75,7 +75,8 @@ func (s *source) ask(ctx context.Context, r request, response any) bool {
 	if err == nil {
 		return true
 	}
-	if err = explain(err); r.Shard != nil {
+	err = explain(err)
+	if r.Shard != nil {
 		err = fmt.Errorf("shard %d: %w", *r.Shard, err)
 	}
 	s.mu.Lock()

@@ -171,7 +171,8 @@ func (x *exporter) addMembers(from string) (next string) {
 		}
 		if m.IsMember() {
 			r.JoinedAfter, r.Cleared = x.idAtOrBefore(m.Since-1), x.idAtOrBefore(m.Cleared)
-			if r.Unlisted = m.LeftOutOfList(); m.Read < x.lastMessage() && last != 0 {
+			r.Unlisted = m.LeftOutOfList()
+			if m.Read < x.lastMessage() && last != 0 {
 				r.Read = new(x.idAtOrBefore(m.Read))
 			}
 		}
@@ -261,7 +262,8 @@ func (x *exporter) reactionsTo(e *schema.Entry) (reactions []Reaction) {
 	}
 	for _, r := range e.Message.Reactions {
 		named := users[r.Key]
-		if slices.Sort(named); r.Mine {
+		slices.Sort(named)
+		if r.Mine {
 			named = []string{x.user}
 		}
 		anonymous := r.Count - min(r.Count, uint32(len(named)))

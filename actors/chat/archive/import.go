@@ -140,7 +140,8 @@ func (im *importer) importRoom(r *Room) {
 		im.stop("%s", reply.Message)
 		return
 	}
-	if h.ClosedFinal, h.HadFinal = r.ClosedFinal, h.HadFinal || r.ClosedFinal; exists {
+	h.ClosedFinal, h.HadFinal = r.ClosedFinal, h.HadFinal || r.ClosedFinal
+	if exists {
 		im.result.Existing++
 		return
 	}
@@ -218,7 +219,8 @@ func (im *importer) appendMessage(r *Message, keepBytes uint64) {
 	}
 	if keepBytes != wire.NoEnd {
 		e := &schema.Entry{Message: m}
-		if im.bytes += e.Size() + uint64(e.MeasureExtra()) + linkBytes; im.bytes > keepBytes {
+		im.bytes += e.Size() + uint64(e.MeasureExtra()) + linkBytes
+		if im.bytes > keepBytes {
 			im.stop("the history exceeds the room's limit of %d bytes; raise settings.keep_bytes, or use "+
 				"--keep-forever", keepBytes)
 			return
@@ -317,7 +319,8 @@ func (im *importer) importMember(r *Member) {
 	m.Founder, m.BannedUntil, m.BanFinal, m.MutedUntil, m.MuteFinal = r.Creator, r.BannedUntil, r.BanFinal,
 		r.MutedUntil, r.MuteFinal
 	h.HadFinal = h.HadFinal || r.BanFinal || r.MuteFinal
-	if m.ImportedRead = 1; m.IsMember() {
+	m.ImportedRead = 1
+	if m.IsMember() {
 		m.Since, m.Read = 1, 0
 		if r.JoinedAfter != 0 {
 			m.Since = im.offsetAtOrBefore(r.JoinedAfter) + 1

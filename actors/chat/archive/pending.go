@@ -39,7 +39,8 @@ func (p *Pending) Get(at core.Row, into proto.Message) bool {
 		return p.Rows.Get(at, into)
 	}
 	value := p.writes[i].Value
-	if proto.Reset(into); value != nil {
+	proto.Reset(into)
+	if value != nil {
 		proto.Merge(into, value)
 	}
 	return value != nil

@@ -51,7 +51,8 @@ func Patch(d, patches *wire.RoomDocument, role schema.Role) kernel.Reply {
 		if err != nil {
 			return kernel.Reject(core.BadRequest, "room.set.document.%s: %v", p.name, err)
 		}
-		if *value = merged; len(merged) > p.maxBytes {
+		*value = merged
+		if len(merged) > p.maxBytes {
 			return kernel.Reject(core.Limit, "the %s part of a room's document must be at most %d bytes",
 				p.name, p.maxBytes)
 		}

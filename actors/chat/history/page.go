@@ -56,7 +56,8 @@ func (r Reader) ReadMessages(p *wire.HistoryReply, offset uint64, size PageSize,
 		case e == nil:
 			at = 0
 		case r.Hidden(e) || !e.IsMessage():
-			if scan--; scan >= 0 {
+			scan--
+			if scan >= 0 {
 				at--
 			} else {
 				at = e.SkipBack(p.First, r.Number, read)

@@ -37,7 +37,8 @@ func (r Reader) Reactors(e *schema.Entry, key string, after uint32) *wire.Reacti
 	found, scanned, last := map[uint32][]string{}, 0, after
 	from, to := schema.ReactionsRow(offset, after), schema.ReactionsRow(offset, math.MaxUint32)
 	for at, row := range core.Scan[schema.ReactionKeys](r.Rows, from, to) {
-		if scanned++; scanned > reactorScan || len(found) == reactorsPerPage {
+		scanned++
+		if scanned > reactorScan || len(found) == reactorsPerPage {
 			page.Next = last
 			break
 		}
@@ -73,7 +74,8 @@ func usersOf(rows core.Rows, numbers []uint32) map[uint32]string {
 	for at, m := range schema.ScanMembers(rows, "") { // they last reacted under an earlier release
 		if unknown[m.Number] {
 			users[m.Number] = at.ID
-			if delete(unknown, m.Number); len(unknown) == 0 {
+			delete(unknown, m.Number)
+			if len(unknown) == 0 {
 				break
 			}
 		}

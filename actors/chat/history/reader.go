@@ -49,7 +49,8 @@ func (r Reader) View(offset uint64) *schema.Entry {
 // Present returns an entry as the caller sees it now. It modifies e.
 func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 	m := e.Message
-	switch e.ApplyView(r.Number); {
+	e.ApplyView(r.Number)
+	switch {
 	case r.Hidden(e) || m.Edits != 0 && m.Edits < r.Floor:
 		return schema.Placeholder(m)
 	case m.Edits != 0:

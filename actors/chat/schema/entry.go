@@ -86,7 +86,8 @@ func Preview(m *wire.RoomMessage) *wire.RoomMessage {
 // CopyContent gives a message, or an entry that edits it, the content of src. That closes a streamed message.
 func CopyContent(dst, src *wire.RoomMessage) {
 	dst.Body, dst.Preview, dst.Deleted, dst.EditedAt = src.Body, src.Preview, src.Deleted, src.EditedAt
-	if dst.Text, dst.Open = src.Text, false; src.Deleted { // an edit keeps the files
+	dst.Text, dst.Open = src.Text, false
+	if src.Deleted { // an edit keeps the files
 		dst.Files = nil
 	}
 }

@@ -8,10 +8,12 @@ func (h *Head) UpdateSeal() { h.Seal = h.Offset*0x9E3779B97F4A7C15 + h.Bytes }
 // the indexes and the seal, but updates neither. Call it on a head that has just been read.
 func (h *Head) CheckSeal() {
 	stored := h.Seal
-	if h.UpdateSeal(); h.Seal == stored {
+	h.UpdateSeal()
+	if h.Seal == stored {
 		return
 	}
-	if h.IndexedFrom, h.ReactorsChecked = 0, 0; h.Search != nil {
+	h.IndexedFrom, h.ReactorsChecked = 0, 0
+	if h.Search != nil {
 		h.Search.Format = 0
 	}
 }

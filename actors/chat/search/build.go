@@ -146,7 +146,8 @@ func merge(from, to uint64, segments ...*segment) *segment {
 		for i := 0; i < len(readers); i++ {
 			if r, n := readers[i], len(postings); bytes.Equal(r.term, term) {
 				postings = r.appendPostings(postings)
-				if sorted = sorted && (n == 0 || postings[n-1] < postings[n]); !r.next() {
+				sorted = sorted && (n == 0 || postings[n-1] < postings[n])
+				if !r.next() {
 					readers = slices.Delete(readers, i, i+1)
 					i--
 				}

@@ -41,7 +41,8 @@ func (s *Step) removeTrimmed() {
 			return
 		}
 		seg := st.segmentAt(index.From)
-		if s.Out.Writes = st.appendDelete(s.Out.Writes, seg); seg.To >= first {
+		s.Out.Writes = st.appendDelete(s.Out.Writes, seg)
+		if seg.To >= first {
 			s.Out.Writes = st.appendPut(s.Out.Writes, st.load(seg).filter(first, seg.To, nil))
 		}
 		index.From = seg.To + 1

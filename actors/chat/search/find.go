@@ -58,7 +58,8 @@ func Find(h *schema.Head, r Request) (reply *wire.SearchReply, work int) {
 	}
 	if !f.isDone() {
 		for _, seg := range f.store.segmentsFrom(f.Before - 1) {
-			if f.searchSegment(seg); f.isDone() {
+			f.searchSegment(seg)
+			if f.isDone() {
 				break
 			}
 		}
@@ -111,7 +112,8 @@ func (f *finder) examine(offset uint64, e *schema.Entry) {
 	}
 	m := f.Reader.Present(e)
 	text := f.extractor.Text(m)
-	if f.work += max(len(text), len(m.Body)) / textPerWork; f.Query.Matches(text) {
+	f.work += max(len(text), len(m.Body)) / textPerWork
+	if f.Query.Matches(text) {
 		f.matches, f.bytes = append(f.matches, m), f.bytes+history.Weight(m)
 	}
 }
@@ -122,7 +124,8 @@ func (f *finder) scan(from uint64) {
 	var chunk [scanChunk]*schema.Entry
 	size := uint64(0)
 	for at, e := range core.Scan[schema.Entry](f.Reader.Rows, schema.EntryRow(from), schema.EntryRow(f.Before-1)) {
-		if chunk[at.Offset-from], size = e, size+e.Size(); size > scanChunkBytes {
+		chunk[at.Offset-from], size = e, size+e.Size()
+		if size > scanChunkBytes {
 			break
 		}
 	}
@@ -131,7 +134,8 @@ func (f *finder) scan(from uint64) {
 		if chunk[offset-from] == nil {
 			chunk[offset-from] = f.read(offset)
 		}
-		if f.examine(offset, chunk[offset-from]); f.isDone() {
+		f.examine(offset, chunk[offset-from])
+		if f.isDone() {
 			return
 		}
 	}
@@ -145,7 +149,8 @@ func (f *finder) searchSegment(seg *Segment) {
 			break
 		}
 		if offset < f.Before {
-			if f.examine(offset, f.read(offset)); f.isDone() {
+			f.examine(offset, f.read(offset))
+			if f.isDone() {
 				return
 			}
 		}

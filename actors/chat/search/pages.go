@@ -87,7 +87,8 @@ func (w *segmentWriter) encode(postings []posting, tagged bool) (header uint64, 
 			list = append(list, p.tag())
 		}
 	}
-	if w.list = list; len(postings) == 1 {
+	w.list = list
+	if len(postings) == 1 {
 		return (postings[0].offset()-w.From)<<1 | 1, list
 	}
 	return uint64(len(list)) << 1, list
@@ -142,7 +143,8 @@ func (r *termReader) appendPostings(postings []posting) []posting {
 		if delta >= 0x80 { // rare in the long lists, which take most of the time
 			delta, n = binary.Uvarint(list[i:])
 		}
-		if offset, i = offset+delta, i+n; tagged {
+		offset, i = offset+delta, i+n
+		if tagged {
 			tag, i = list[i], i+1
 		}
 		postings = append(postings, newPosting(offset, tag))
@@ -186,7 +188,8 @@ func (s *offsetSet) descending(yield func(uint64) bool) {
 	for i := len(s.bits) - 1; i >= 0; i-- {
 		for word := s.bits[i]; word != 0; {
 			bit := bits.Len64(word) - 1
-			if word &^= 1 << bit; !yield(s.from + uint64(64*i+bit)) {
+			word &^= 1 << bit
+			if !yield(s.from + uint64(64*i+bit)) {
 				return
 			}
 		}

@@ -67,7 +67,8 @@ func NeedsTimer(h *schema.Head, rows core.Rows, fields *query.Fields) bool {
 // Run updates the index, and reports whether the head must be stored.
 func (s *Step) Run() (headChanged bool) {
 	h, wrote := s.Head, len(s.Out.Writes) > 0
-	if s.markStale(); s.Timer {
+	s.markStale()
+	if s.Timer {
 		s.handleTimer(wrote)
 	} else {
 		s.planWake()
@@ -165,7 +166,8 @@ func (s *Step) restart() {
 	if old != nil || hasRows(s.Rows) {
 		DeleteAll(s.DeleteRows)
 	}
-	if h.Search = nil; s.Fields != nil && unindexed(h) >= sizes.minBatch {
+	h.Search = nil
+	if s.Fields != nil && unindexed(h) >= sizes.minBatch {
 		h.Search = &schema.SearchIndex{
 			Format: s.Fields.Format, Build: max(s.Now, old.GetBuild()+1), From: h.First, To: h.First - 1,
 			IndexAt: s.Now + 1,

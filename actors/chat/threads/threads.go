@@ -56,7 +56,8 @@ func (r *Reader) List(before uint64, maxBytes int) *wire.ThreadsReply {
 	cursor := before
 	for at, ref := range core.Scan[schema.ThreadRef](r.Rows, schema.ThreadRow(latest), schema.ThreadRow(r.first())) {
 		lastReply := math.MaxUint64 - at.Offset
-		if r.examined++; r.examined > 2*entriesPerPage { // the parents of many threads have expired
+		r.examined++
+		if r.examined > 2*entriesPerPage { // the parents of many threads have expired
 			page.Next = lastReply + 1
 			break
 		}
@@ -119,7 +120,8 @@ func (r *Reader) Thread(offset, read uint64) *wire.RoomThread {
 	t.Read = min(read, parent.LastReply)
 	for at, n := parent.LastReply, 0; at > t.Read && n < repliesPerThread; n++ {
 		reply := r.View(at) // retained, because it is newer than its parent
-		if r.examined++; reply.Message.From == r.User {
+		r.examined++
+		if reply.Message.From == r.User {
 			t.Read = at
 		} else if !reply.Message.Deleted {
 			t.Unread++

@@ -47,10 +47,12 @@ func MarkRead(head *schema.Head, m *schema.Member, rows core.Rows, to uint64) bo
 		m.ReadCount = e.Message.Count
 	}
 	for at := m.LastEntry; at > to && rows.Get(schema.EntryRow(at), e); {
-		if sent = e.AuthorSent; e.Counts() {
+		sent = e.AuthorSent
+		if e.Counts() {
 			sent--
 		}
-		if at = e.Previous; e.Skip > to {
+		at = e.Previous
+		if e.Skip > to {
 			at = e.Skip
 		}
 	}

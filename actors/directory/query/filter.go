@@ -45,7 +45,8 @@ func parseFilter(m *wire.LobbyFilter) (f filter, err error) {
 	}
 	if m.Op == "in" {
 		set := parseSet(m.Value)
-		if f.value = set; set == nil {
+		f.value = set
+		if set == nil {
 			return f, errors.New("value: must be an array of numbers, strings or booleans")
 		}
 		return f, nil

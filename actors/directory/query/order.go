@@ -118,7 +118,8 @@ func (q *Query) Page(all iter.Seq[*Lobby]) *wire.LobbyPage {
 	page, bytes := &wire.LobbyPage{Total: uint32(total)}, 0
 	for _, l := range top {
 		page.Lobbies = append(page.Lobbies, l.ListedLobby)
-		if bytes += len(l.Public); bytes >= pageBytes {
+		bytes += len(l.Public)
+		if bytes >= pageBytes {
 			break
 		}
 	}

@@ -155,7 +155,8 @@ func (q *Query) Matches(l *Lobby) bool {
 	}
 	for _, f := range q.filters {
 		have := f.path(l)
-		if q.Comparisons++; f.scans {
+		q.Comparisons++
+		if f.scans {
 			items, _ := have.([]any)
 			q.Comparisons += len(items)
 		}

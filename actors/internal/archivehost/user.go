@@ -35,12 +35,14 @@ func (h host) addUserData(page *archive.Page, user core.Key, cursor string) {
 			span.From = from
 		}
 		h.shard.Storage.MustScan(span, func(key, value []byte) bool {
-			if examined++; examined > rowsPerPage || len(lines) >= bytesPerPage {
+			examined++
+			if examined > rowsPerPage || len(lines) >= bytesPerPage {
 				page.Next = hex.EncodeToString(key)
 				return false
 			}
 			data, err := describe(inventory.Identify(key, value), user)
-			if h.shard.Must(err); data != nil {
+			h.shard.Must(err)
+			if data != nil {
 				lines = archive.AppendLine(lines, data)
 			}
 			return true

@@ -33,7 +33,8 @@ func (h *Host) storedRooms(app, prefix, from string) iter.Seq[string] {
 			if id == "" {
 				break
 			}
-			if length = len(id); id >= from {
+			length = len(id)
+			if id >= from {
 				push(id)
 				length++
 			}

@@ -106,7 +106,8 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 		consents, byContact := u.LetsAdd(c.By)
 		if user == c.By {
 			q.Answer.RoomsExhausted, q.Answer.LobbiesExhausted = h.quotas.Exhausted(rows)
-			if consents, byContact = true, c.Friends; c.Friends {
+			consents, byContact = true, c.Friends
+			if c.Friends {
 				q.Answer.Friends = u.Friends()
 			}
 		}
@@ -127,7 +128,8 @@ func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
 	if !h.occupancy.EraseFromChannels(q, k, now) {
 		return
 	}
-	if q.SetCode(st.Admit(shard.NeedsReserve)); q.Answer.Code != link.Code_OK {
+	q.SetCode(st.Admit(shard.NeedsReserve))
+	if q.Answer.Code != link.Code_OK {
 		return
 	}
 	p, own := st.NewProposal(nil), h.shard.Holds(k, link.KindUser)
@@ -146,7 +148,8 @@ func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
 // eraseFromIndex erases a user of another shard from this shard's ephemeral rooms.
 func (h *host) eraseFromIndex(p *shard.Proposal, k core.Key, messages bool, now time.Time) {
 	before := len(p.Writes)
-	if h.eraseFromRooms(p, k, messages, now); len(p.Writes) > before {
+	h.eraseFromRooms(p, k, messages, now)
+	if len(p.Writes) > before {
 		p.Writes = inventory.DeleteOwned(p.Writes, k)
 	}
 }

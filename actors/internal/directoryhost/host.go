@@ -170,7 +170,8 @@ var notSettled = directory.Refusal{
 
 // Find answers a query for a page of lobbies or a quick-join, once the directory has heard from all shards.
 func (h *Host) Find(q *shard.Query, now time.Time) {
-	if q.Deferred = true; h.directory == nil {
+	q.Deferred = true
+	if h.directory == nil {
 		h.directory = directory.New(now)
 		h.everySecond(now)
 	}
@@ -184,7 +185,8 @@ func (h *Host) Find(q *shard.Query, now time.Time) {
 		h.findQuick(q, find, now)
 	default:
 		page, fresh, refusal := h.directory.Page(now, q.Ask.App, find.GetList())
-		if q.Answer.Work = h.directory.TakeWork(); fresh {
+		q.Answer.Work = h.directory.TakeWork()
+		if fresh {
 			h.stats.PagesMade.Add(1)
 		}
 		answer(q, &link.Found{Page: page}, refusal)

@@ -94,7 +94,8 @@ func (h *Host) pickLobby(app string, find *link.Find, at core.Row, pin *director
 			return listing, directory.Refusal{Code: r.Code, Message: r.Message}
 		},
 	})
-	if pin.Room = room; refusal.Code != core.OK {
+	pin.Room = room
+	if refusal.Code != core.OK {
 		return refusal
 	}
 	if _, err := st.NewProposal(row.Puts(nil, pins, []core.Put{{Row: at, Value: pin}})).Propose(now); err != nil {

@@ -46,7 +46,8 @@ func (h *Host) MessageDeleted(room core.Key, offset uint64, now time.Time) {
 	if s.deleted == nil {
 		s.deleted = map[message]bool{}
 	}
-	if s.planBy(now.Add(time.Second)); len(s.deleted) < maxDeleted {
+	s.planBy(now.Add(time.Second))
+	if len(s.deleted) < maxDeleted {
 		s.deleted[message{room, offset}] = true
 	}
 }

@@ -58,7 +58,8 @@ func (h *Host) announceGuestsUntil(until, now time.Time) bool {
 		if t.Guest == nil || t.Guest.At > until.UnixMilli() {
 			continue
 		}
-		if batch[hash] = t; len(batch) == guestsPerMessage {
+		batch[hash] = t
+		if len(batch) == guestsPerMessage {
 			if !h.announce(batch, now) {
 				return false
 			}

@@ -104,7 +104,8 @@ func (h *Host) start(_ shard.Start, now time.Time) {
 // shard takes the user for an expired guest, and notifies the other shards itself.
 func (h *Host) RecordOwn(p *shard.Proposal, user core.Key, messages bool, now time.Time) {
 	t := h.extend(user, now.UnixMilli(), messages)
-	if t.Guest = nil; !messages {
+	t.Guest = nil
+	if !messages {
 		t.Guest = &erasure.Guest{App: user.App, User: user.ID, At: t.At}
 	}
 	h.store(p, erasure.HashOf(user), t)
@@ -119,7 +120,8 @@ func (h *Host) Record(p *shard.Proposal, user core.Key, messages, own bool, now 
 	}
 	t.Guest = nil
 	h.shard.Storage.Outcomes.ForgetUser(user.ID)
-	if h.store(p, erasure.HashOf(user), t); own {
+	h.store(p, erasure.HashOf(user), t)
+	if own {
 		record := h.ReadRecord(user)
 		record.At, record.MessagesAt = max(record.At, t.At), max(record.MessagesAt, t.MessagesAt)
 		p.Writes = row.Puts(p.Writes, tombstones, []core.Put{{Row: erasure.HashOf(user).RecordRow(), Value: record}})
@@ -133,7 +135,8 @@ func (h *Host) ReadRecord(user core.Key) *erasure.Tombstone {
 
 // Sweep starts a pass as soon as the pace allows. In a small shard, the pass is complete when Sweep returns.
 func (h *Host) Sweep(now time.Time) {
-	if h.sweeper.planBy(now); h.sweeper.pass == nil && !now.Before(h.sweeper.restUntil) {
+	h.sweeper.planBy(now)
+	if h.sweeper.pass == nil && !now.Before(h.sweeper.restUntil) {
 		h.sweeper.Fire(now)
 	}
 }
@@ -144,7 +147,8 @@ func (h *Host) extend(user core.Key, at int64, messages bool) *erasure.Tombstone
 	if t == nil {
 		t = &erasure.Tombstone{}
 	}
-	if t.At = max(t.At, at); messages {
+	t.At = max(t.At, at)
+	if messages {
 		t.MessagesAt = t.At
 	}
 	return t

@@ -95,7 +95,8 @@ func (s *sweeper) Fire(now time.Time) {
 		s.wanted, s.deleted = time.Time{}, nil
 	}
 	current, st := s.pass, &s.host.shard.Storage
-	if current.next = now.Add(stepEvery); !st.KeepsUp() {
+	current.next = now.Add(stepEvery)
+	if !st.KeepsUp() {
 		return
 	}
 	if s.hurried() {
@@ -139,14 +140,16 @@ func (s *sweeper) search(p *pass) (found []inventory.Row) {
 			if s.needsHandler(r) {
 				found = append(found, inventory.Identify(bytes.Clone(key), bytes.Clone(value)))
 			}
-			if p.rows += 1 + len(value)>>9; r.Owner.Kind == "" && r.Prefix == presence.OfRelation {
+			p.rows += 1 + len(value)>>9
+			if r.Owner.Kind == "" && r.Prefix == presence.OfRelation {
 				resume = row.UserRow(r.Owner.Key, presence.OfRelation+1) // most rows of users are contacts
 			} else if p.rows >= limit {
 				resume = append(bytes.Clone(key), 0)
 			}
 			return resume == nil
 		})
-		if span.From = resume; resume == nil {
+		span.From = resume
+		if resume == nil {
 			p.spans = p.spans[1:]
 		}
 	}

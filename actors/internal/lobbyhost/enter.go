@@ -66,7 +66,8 @@ func (j *enteringJoin) refreshState(reply *link.Down, now time.Time) {
 		}
 		j.enterAndSend(reply)
 	}
-	if j.host.rooms.Deliver(j.room, get, now); get.Actor == nil { // the shard has dropped it
+	j.host.rooms.Deliver(j.room, get, now)
+	if get.Actor == nil { // the shard has dropped it
 		j.sendWithoutEntering(reply)
 	}
 }

@@ -82,7 +82,8 @@ func Register(s *shard.Shard, cfg *Config, neighbors Neighbors) {
 func (h *host) peek(k core.Key) *lobby.Room { return h.Chat.Peek(k).(*lobby.Room) }
 
 func (h *host) start(start shard.Start, now time.Time) {
-	if h.attempts = map[core.Key][]time.Time{}; start.NewTerm {
+	h.attempts = map[core.Key][]time.Time{}
+	if start.NewTerm {
 		h.marked = 0
 	}
 	for _, k := range h.shard.Storage.ScanIndex(row.AllAwake(), row.ParseAwake) {

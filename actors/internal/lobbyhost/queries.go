@@ -43,7 +43,8 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 
 func (h *host) explain(q *shard.Query, k core.Key, now time.Time) {
 	x, r := h.peek(k).Explain(now, h.rooms.Rows(k))
-	if q.SetCode(link.Code(r.Code), r.Message); x == nil {
+	q.SetCode(link.Code(r.Code), r.Message)
+	if x == nil {
 		return
 	}
 	q.SetJSON(struct {
@@ -76,7 +77,8 @@ func (h *host) findLobby(q *shard.Query, find *link.Find, now time.Time) {
 func (h *host) pinResult(q *shard.Query, find *link.Find, now time.Time) {
 	outcomes, code := &h.shard.Storage.Outcomes, q.Answer.Code
 	request := shard.Request{To: core.Actor{Key: q.Key("")}, Caller: find.User, Content: find}
-	if copy(request.ID[:], find.Id); request.ID.IsZero() || code != link.Code_OK && code != link.Code_NOT_FOUND {
+	copy(request.ID[:], find.Id)
+	if request.ID.IsZero() || code != link.Code_OK && code != link.Code_NOT_FOUND {
 		return
 	}
 	var writes []row.Write

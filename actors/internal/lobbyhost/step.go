@@ -95,7 +95,8 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	if in.Command.GetThreads() != nil && !in.Resumed && room.LacksIndexes() && !s.Storage.Status().Full {
 		step.RunFirst(kernel.Input{Timer: true}, now)
 	}
-	if in.Env = env; !room.IsLobby() && in.Command.GetSend() != nil {
+	in.Env = env
+	if !room.IsLobby() && in.Command.GetSend() != nil {
 		return // a message cannot make it a lobby
 	}
 	if room.IsLobby() && !in.Timer && room.NeedsTimer(now) && !s.Storage.Status().Full {

@@ -61,7 +61,8 @@ func (h *host) trackAttendee(step *shard.DurableStep) {
 		a = &attendee{}
 		h.attendees[step.Key] = a
 	}
-	if a.seen, a.upToDate = kernel.EnvOf[match.SeatsEnv](&step.In).Connection, true; a.seen == match.Connected {
+	a.seen, a.upToDate = kernel.EnvOf[match.SeatsEnv](&step.In).Connection, true
+	if a.seen == match.Connected {
 		a.presumed = time.Time{}
 	}
 }

@@ -147,7 +147,8 @@ func (h *host) forwardBlocks(p *shard.Proposal, k core.Key, r presence.Record, n
 	if _, ok := r.(presence.RelationSet); !ok || len(h.cfg.Pools) == 0 || h.lastRelation == (relationChange{p, k}) {
 		return
 	}
-	if h.lastRelation = (relationChange{p, k}); len(match.TicketPools(h.seats.Rows(k))) > 0 {
+	h.lastRelation = (relationChange{p, k})
+	if len(match.TicketPools(h.seats.Rows(k))) > 0 {
 		changed := &seating.Message{What: &seating.Message_BlocksChanged{BlocksChanged: true}}
 		p.AddMessage(conversationshost.List(k), h.seats.Actor(k), changed, now)
 	}

@@ -113,7 +113,8 @@ func (h *Host) summarizeOutbox(k core.Key, o presence.Unacked) (u *notify.Unread
 		return u, true
 	}
 	stored, found, err := h.shard.Storage.Get(userrow.EntryKey(k, o.Lobby.Offset))
-	if h.shard.Must(err); !found {
+	h.shard.Must(err)
+	if !found {
 		return u, false
 	}
 	_, body, err := userrow.DecodeEntry(o.Lobby.Offset, stored)

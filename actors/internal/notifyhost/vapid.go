@@ -34,7 +34,8 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 		}
 		q.Send()
 	}
-	if q.Deferred = true; err == nil && h.shard.Storage.Changing(row.VAPIDKey()) {
+	q.Deferred = true
+	if err == nil && h.shard.Storage.Changing(row.VAPIDKey()) {
 		h.shard.Storage.WhenDurable(reply) // nobody may subscribe with a key that can still be lost
 	} else {
 		reply(err)

@@ -79,7 +79,8 @@ func (h *Host) describeChannel(k core.Key, withMembers bool) *link.Channel {
 	c := &link.Channel{Room: k.ID}
 	if r := h.Room(k); r != nil {
 		users, subscriptions := r.Counts()
-		if c.Users, c.Subscriptions = uint32(users), uint32(subscriptions); withMembers && users > 0 {
+		c.Users, c.Subscriptions = uint32(users), uint32(subscriptions)
+		if withMembers && users > 0 {
 			c.Members = r.Users()
 		}
 	}
@@ -104,7 +105,8 @@ func (h *Host) trigger(q *shard.Query, m *link.ChannelEvent, now time.Time) {
 		r.broadcast(m)
 	}
 	q.Answer.Channels = []*link.Channel{h.describeChannel(k, false)}
-	if q.Deferred = byClient; byClient {
+	q.Deferred = byClient
+	if byClient {
 		h.storeWebhook(k, webhook{
 			Name: "client_event", Event: m.GetName(), Data: m.GetData(), Socket: m.GetExcept(), User: m.GetUser()}, now)
 	} else if cached && accepted {
@@ -172,7 +174,8 @@ func containsWord(text, word string) bool {
 	continues := func(r rune, _ int) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	for from := 0; word != ""; from++ {
 		i := strings.Index(text[from:], word)
-		if from += i; i < 0 {
+		from += i
+		if i < 0 {
 			break
 		}
 		if !continues(utf8.DecodeLastRuneInString(text[:from])) &&

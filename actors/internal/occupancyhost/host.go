@@ -85,7 +85,8 @@ func (h *Host) Room(k core.Key) *occupancy.Room {
 
 func (h *Host) start(_ shard.Start, now time.Time) {
 	h.offers = map[offerKey]offer{}
-	if h.settling = h.users.State().Settling(); h.cfg.Channels {
+	h.settling = h.users.State().Settling()
+	if h.cfg.Channels {
 		h.restoreChannels(now)
 	}
 }

@@ -67,7 +67,8 @@ func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) *occupanc
 	if r.channel != nil {
 		r.storeChannel(now)
 	}
-	if r.UpdateDeadline(); r.state.Empty() {
+	r.UpdateDeadline()
+	if r.state.Empty() {
 		r.Emit(&emptied{room: r, handled: r.handled})
 	}
 	if out.ConnectedChanged {

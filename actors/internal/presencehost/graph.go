@@ -103,7 +103,8 @@ func (g *graph) applyAnswer(term uint64, app string, users []string, all map[str
 			continue
 		}
 		was := c.users
-		if c.requested = false; err == nil {
+		c.requested = false
+		if err == nil {
 			c.users, c.at = all[u], now
 		}
 		if c.users == nil {

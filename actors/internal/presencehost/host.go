@@ -217,7 +217,8 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 
 // recoverUser asks the edge nodes to announce a user whose activation was discarded.
 func (h *Host) recoverUser(k core.Key, now time.Time) {
-	if h.step(presence.ActivationLost{Key: k}, nil, now); h.storage.Waiting(core.Actor{Key: k}) > 0 {
+	h.step(presence.ActivationLost{Key: k}, nil, now)
+	if h.storage.Waiting(core.Actor{Key: k}) > 0 {
 		h.wakeIfInactive(k, now) // to publish the effect of the steps that are still in flight
 	}
 }

@@ -63,7 +63,8 @@ func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, er
 		return nil, false, err
 	}
 	for r := range h.uncommittedRecords(k) {
-		if p.Note(r); is[presence.Erased](r) || is[presence.Vacated](r) {
+		p.Note(r)
+		if is[presence.Erased](r) || is[presence.Vacated](r) {
 			records = nil
 		} else {
 			records = append(records, r)
@@ -83,7 +84,8 @@ func (h *Host) scanRecords(k core.Key, records []presence.Record) ([]presence.Re
 	var fault error
 	err := h.storage.Scan(row.AllButProfile(k), func(key, v []byte) bool {
 		r, err := userrow.Decode(key, v)
-		if fault = err; err == nil {
+		fault = err
+		if err == nil {
 			records = append(records, r)
 		}
 		return err == nil
@@ -151,7 +153,8 @@ func (h *Host) loadView(k core.Key, now time.Time) {
 		stored, contacts := presence.StoredUser{Key: k}, h.graph.contactsOf(k)
 		if len(records) > 0 || contacts != nil {
 			u := h.restore(records, time.Time{})
-			if stored.Publish = u.Step(now, presence.Tick{}).Publish; contacts != nil {
+			stored.Publish = u.Step(now, presence.Tick{}).Publish
+			if contacts != nil {
 				stored.Publish = cmp.Or(u.Step(now, *contacts).Publish, stored.Publish)
 			}
 		}

@@ -148,7 +148,8 @@ func (h *Host) explain(q *shard.Query, k core.Key, watcher string, now time.Time
 	if s.Parked(name, now) {
 		x.ParkedTill, _ = s.Failed(name)
 	}
-	if h.loadView(k, now); watcher != "" {
+	h.loadView(k, now)
+	if watcher != "" {
 		x.Sees = h.state.Verdicts(k, presence.Watcher{User: watcher})
 	}
 	for _, span := range append(inventory.Owned(k), row.User(k)) {

@@ -101,7 +101,8 @@ func (rs *records) store(
 	}
 	if len(lazy) > 0 {
 		q := u.pending()
-		if rs.foldLazy(q, lazy); len(q.lazy) > flushLazyAt {
+		rs.foldLazy(q, lazy)
+		if len(q.lazy) > flushLazyAt {
 			h.storage.Flush(now)
 		}
 	}
@@ -183,7 +184,8 @@ func (rs *records) propose(p *shard.Proposal, b *batch, now time.Time) {
 			p.AddEvent(k, r.Type, r.At, r.JSON)
 		}
 	}
-	if p.Writes = profile.Append(p.Writes, k, userrow.Salted(b.records, h.shard.Generation())); u != nil {
+	p.Writes = profile.Append(p.Writes, k, userrow.Salted(b.records, h.shard.Generation()))
+	if u != nil {
 		u.moreRows = profile.More
 	}
 	b.of.proposed = append(b.of.proposed, b)

@@ -27,7 +27,8 @@ func (h *Host) queryReferences(q *shard.Query, m *link.Naming) {
 		skipped = false
 		h.storage.MustScan(span, func(key, v []byte) bool {
 			holder, refers, last := userrow.Names(key, v, m.GetUser())
-			if left--; string(holder) != answer.After {
+			left--
+			if string(holder) != answer.After {
 				if answer.More = left < 0; answer.More {
 					return false
 				}

@@ -119,7 +119,8 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	_, ticked := in.(presence.Tick)
 	r := &result{user: u, publish: out.Publish, effects: effectsOf(&out, cause), seen: u.state.Seen(),
 		silent: ticked && out.Publish == nil, idle: u.state.Idle()}
-	if r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply); p != nil {
+	r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply)
+	if p != nil {
 		r.Seq = h.storage.Status().Seq
 		if acted := r.Reply.GetResult(); acted != nil {
 			acted.Work = uint32(p.TransferWork())

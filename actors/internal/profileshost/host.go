@@ -67,7 +67,8 @@ func (h *Host) finish(step *shard.DurableStep, _ *link.Result) func() {
 func (h *Host) committed(k core.Key) *wire.Profile {
 	stored := &profiles.Stored{}
 	value, ok, err := h.shard.Storage.GetCommitted(row.DurableKey(h.profiles.Actor(k), kernel.HeadRow()))
-	if h.shard.Must(err); ok {
+	h.shard.Must(err)
+	if ok {
 		h.shard.Must(row.DecodeDurable(value, stored))
 	}
 	return stored.Of(k.ID)

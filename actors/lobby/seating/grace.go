@@ -91,7 +91,8 @@ func (s *Step) graceEnd(seat *Seat, from int64) int64 {
 // setInGame records whether a party's member has a seat in a game. When they lose it, their grace period restarts.
 func (s *Step) setInGame(user string, on bool) {
 	seat := s.seats[user]
-	if seat.Reservation.Plays = on; seat.Shown.State != Disconnected {
+	seat.Reservation.Plays = on
+	if seat.Shown.State != Disconnected {
 		s.unloggedWrites = append(s.unloggedWrites, core.Put{Row: seatRow(user), Value: seat})
 		return
 	}

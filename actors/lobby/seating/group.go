@@ -214,7 +214,8 @@ func (s *Step) grantSeats(users []string) Decided {
 	d := Decided{Users: users, Taken: true}
 	for _, user := range users {
 		seat := s.seats[user]
-		if d.Party = seat.Reservation.Party; seat.Reservation.Creator {
+		d.Party = seat.Reservation.Party
+		if seat.Reservation.Creator {
 			d.Creator = user
 		}
 		if isTentative(seat) {
@@ -257,7 +258,8 @@ func (s *Step) abandonPending(user, reason string) {
 	seat := s.seats[user]
 	reserved := seat.Reservation.Reserved
 	s.Abandons = append(s.Abandons, user)
-	if s.releaseReservation(user); reserved != nil {
+	s.releaseReservation(user)
+	if reserved != nil {
 		reserved.Type = seat.Shown.Type // the seat may have been moved, and its old type given away
 		seat.Shown, seat.Self = reserved, ""
 		s.markChanged(user, "")

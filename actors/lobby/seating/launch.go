@@ -63,7 +63,8 @@ type LaunchChange struct {
 func (s *Step) LaunchChange() LaunchChange { return s.launchChange }
 
 func (s *Step) startGame(cause string) {
-	if s.launchChange.Started = true; s.head.Rules != nil {
+	s.launchChange.Started = true
+	if s.head.Rules != nil {
 		s.head.Rules.Played, s.headDirty = true, true
 	}
 	s.enterPhase(wire.PhaseInGame, cause, wire.NoEnd)

@@ -118,7 +118,8 @@ func (s *Step) Settle(owner string) string {
 		s.trackPresence(user)
 	}
 	for _, user := range s.moved {
-		if s.unready(user); s.head.Rules.GetFixedTeams() { // otherwise players could postpone it themselves
+		s.unready(user)
+		if s.head.Rules.GetFixedTeams() { // otherwise players could postpone it themselves
 			s.restartReadyDeadline(user)
 		}
 	}

@@ -98,7 +98,8 @@ func (ps *Probes) resume(p *probe, in *kernel.Input, out *kernel.Output) *kernel
 	if out.Wait = len(p.awaited) > 0; out.Wait {
 		return nil
 	}
-	if p.waiters--; p.waiters == 0 {
+	p.waiters--
+	if p.waiters == 0 {
 		delete(ps.byCaller, in.User)
 	}
 	if p.repeats > maxRepeats {
@@ -122,7 +123,8 @@ func (ps *Probes) Apply(user string, v *Verdict, out *kernel.Output) {
 			continue
 		}
 		if v.What != Verdict_BUSY {
-			if p.repeats++; p.repeats <= maxRepeats {
+			p.repeats++
+			if p.repeats <= maxRepeats {
 				p.send(out, user)
 				return
 			}

@@ -108,10 +108,12 @@ func (s *Step) ResetReady(by string, offset uint64) {
 	if change.By == last.GetBy() {
 		change.Earlier = last.GetEarlier()
 	}
-	if s.life().RulesChange, s.headDirty = change, true; s.Running() {
+	s.life().RulesChange, s.headDirty = change, true
+	if s.Running() {
 		return
 	}
-	if s.unreadyAll(); s.phase() == wire.PhaseCountdown {
+	s.unreadyAll()
+	if s.phase() == wire.PhaseCountdown {
 		s.enterPhase(wire.PhaseOpen, changed, wire.NoEnd)
 	}
 }

@@ -36,7 +36,8 @@ func balanceTeams(tickets []*entry, teams int, plan []int) ([]int, float64) {
 		tickets: tickets, teams: make([]int, len(tickets)), players: make([]int, teams), sums: make([]float64, teams),
 		teamSize: players(tickets) / teams, steps: balanceSteps, bestGap: math.Inf(1),
 	}
-	if b.assign(0); b.best == nil {
+	b.assign(0)
+	if b.best == nil {
 		b.followPlan(plan)
 	}
 	if b.steps <= 0 {
@@ -50,7 +51,8 @@ func weight(e *entry) float64 { return e.Rating * float64(e.size) }
 // assign tries the teams for ticket i and all later ones. It starts with the emptiest team, so that among equally fair
 // splits it finds one that spreads the parties.
 func (b *balancer) assign(i int) {
-	if b.steps--; i == len(b.tickets) {
+	b.steps--
+	if i == len(b.tickets) {
 		if gap := slices.Max(b.sums) - slices.Min(b.sums); gap < b.bestGap {
 			b.best, b.bestGap = append(b.best[:0], b.teams...), gap
 		}
@@ -109,7 +111,8 @@ func (b *balancer) exchange(x, y, pass int) {
 	for n := uint(1); n < 1<<len(sample); n++ { // a Gray code, so each subset differs from the last by one ticket
 		bit := bits.TrailingZeros(n)
 		e, sign := b.tickets[sample[bit]], 1
-		if moved ^= 1 << bit; (b.best[sample[bit]] == x) == (moved>>bit&1 == 1) {
+		moved ^= 1 << bit
+		if (b.best[sample[bit]] == x) == (moved>>bit&1 == 1) {
 			sign = -1
 		}
 		gap, surplus = gap+2*float64(sign)*weight(e), surplus+sign*e.size

@@ -47,7 +47,8 @@ func (b *builder) build(anchor *entry, neighbors []*entry) []*entry {
 		b.packer.reset(size, baseBudget+loan)
 		b.chosen, b.missing = b.chosen[:0], size*b.Teams
 		found := b.extend(anchor, candidates)
-		if b.reserve -= loan - min(loan, max(0, b.packer.budget)); found {
+		b.reserve -= loan - min(loan, max(0, b.packer.budget))
+		if found {
 			return b.chosen
 		}
 	}
@@ -82,7 +83,8 @@ func (b *builder) extend(e *entry, candidates []*entry) bool {
 	top, promising := len(b.stack), false
 	rest := b.compatible(candidates, e, min(b.missing, b.packer.teamSize))
 	for b.packer.budget > 0 && b.canComplete(rest) {
-		if promising = true; b.missing == 0 {
+		promising = true
+		if b.missing == 0 {
 			return true
 		}
 		oldest := slices.MinFunc(rest, byAge)

@@ -93,7 +93,8 @@ func (p *packer) place(size, teams, free, largest int) bool {
 	from[size]--
 	p.plan = append(p.plan, size)
 	ok := p.fillSeats(teams, free-size, largest)
-	if from[size]++; !ok {
+	from[size]++
+	if !ok {
 		p.plan = p.plan[:len(p.plan)-1]
 	}
 	p.slack = slack

@@ -78,7 +78,8 @@ func (r *run) fillVacancy(v *Vacancy) Match {
 	slices.SortStableFunc(r.near, func(a, b *entry) int { return b.size - a.size }) // small tickets fill the gaps
 	for next := level + 1; next <= r.TeamSize && f.isLevel(level); next++ {
 		larger := f.clone()
-		if r.fillTo(larger, next); larger.isLevel(next) {
+		r.fillTo(larger, next)
+		if larger.isLevel(next) {
 			f, level = larger, next
 		}
 	}

@@ -45,7 +45,8 @@ func (k call) target(user *string, clientID string) (target string, err error) {
 			return name
 		}
 		arg := fmt.Sprint(args[0])
-		if args = args[1:]; arg == "" || arg == "." || arg == ".." { // it would be the path of another operation
+		args = args[1:]
+		if arg == "" || arg == "." || arg == ".." { // it would be the path of another operation
 			err = ErrBadRequest.because("%s: %s cannot be %q", k.path, name, arg)
 		}
 		return url.PathEscape(arg)

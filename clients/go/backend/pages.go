@@ -175,7 +175,8 @@ const pollEvery = 200 * time.Millisecond
 func (c *Client) Follow(ctx context.Context, r EventsRequest) iter.Seq2[EventsReply, error] {
 	return pages(r, func(r *EventsRequest) ([]EventsReply, bool, error) {
 		page, err := c.Events(ctx, *r)
-		if r.Cursor = page.Cursor; len(page.Events) > 0 || page.Missed {
+		r.Cursor = page.Cursor
+		if len(page.Events) > 0 || page.Missed {
 			return []EventsReply{page}, true, err
 		}
 		if err == nil && !page.More && !sleep(ctx, pollEvery) {

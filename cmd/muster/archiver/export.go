@@ -67,7 +67,8 @@ func (e Export) eachRoom(ctx context.Context, visit func(room string, messages i
 				return err
 			}
 		}
-		if query.Set("after", page.Next); page.Next == "" {
+		query.Set("after", page.Next)
+		if page.Next == "" {
 			return nil
 		}
 	}
@@ -98,7 +99,8 @@ func (e Export) copyPages(ctx context.Context, room string) error {
 				return err
 			}
 		}
-		if query.Set("after", page.Next); page.Next == "" {
+		query.Set("after", page.Next)
+		if page.Next == "" {
 			return nil
 		}
 	}

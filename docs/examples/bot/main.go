@@ -71,7 +71,8 @@ func answer(ctx context.Context, client *backend.Client, to message, pieces iter
 func think(question string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for word := range strings.SplitAfterSeq("Why do you ask: "+question, " ") {
-			if time.Sleep(50 * time.Millisecond); !yield(word) {
+			time.Sleep(50 * time.Millisecond)
+			if !yield(word) {
 				return
 			}
 		}

@@ -125,13 +125,15 @@ func (r *Run) Receive(response *link.Down) bool {
 		return false
 	}
 	if err := cmp.Or(r.Transport.Refusal(response), checkSettingsApplied(r.Command, response)); err != nil {
-		if r.pending = 0; r.vetoed != nil && !err.Retryable { // an older core node rejects a veto as unknown
+		r.pending = 0
+		if r.vetoed != nil && !err.Retryable { // an older core node rejects a veto as unknown
 			err = r.vetoed
 		}
 		r.conclude(nil, err)
 		return false
 	}
-	if r.pending--; r.pending == 0 {
+	r.pending--
+	if r.pending == 0 {
 		r.conclude(r.entry.Reply(r.Command, response), nil)
 	}
 	return true

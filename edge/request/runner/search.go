@@ -162,7 +162,8 @@ func (s *search) runRound() {
 		}
 		sharing[shardOf(r)]++
 		step := &wire.Search{Query: s.request.Query, Room: r.id, Limit: uint32(wanted), After: r.next.String()}
-		if asked, steps = append(asked, r), append(steps, step); len(asked) == roomsPerRound {
+		asked, steps = append(asked, r), append(steps, step)
+		if len(asked) == roomsPerRound {
 			break
 		}
 	}

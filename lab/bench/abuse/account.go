@@ -103,7 +103,8 @@ func (a *Account) Attack(ctx context.Context, methods []string) error {
 		case <-tick.C:
 		}
 		method, params := a.command(methods[a.turn%len(methods)])
-		if a.turn++; method == "connect" || method == "bye" {
+		a.turn++
+		if method == "connect" || method == "bye" {
 			a.reconnect(method == "bye")
 		} else if a.send(a.sockets[a.turn%sockets], a.turn, &request{method: method}, params) != nil {
 			if err := a.replaceSocket(ctx, a.turn%sockets); err != nil && ctx.Err() == nil {
@@ -211,7 +212,8 @@ func (a *Account) read(ws *websocket.Conn) {
 	var frame bytes.Buffer
 	for ctx := context.Background(); ; {
 		_, r, err := ws.Reader(ctx)
-		if frame.Reset(); err == nil {
+		frame.Reset()
+		if err == nil {
 			_, err = frame.ReadFrom(r)
 		}
 		if err != nil {
@@ -233,7 +235,8 @@ func (a *Account) record(id int, errorName, createdRoom string, line []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	r := a.pending[id]
-	if delete(a.pending, id); r == nil { // a further part of a reply
+	delete(a.pending, id)
+	if r == nil { // a further part of a reply
 		return
 	}
 	switch errorName {
@@ -244,7 +247,8 @@ func (a *Account) record(id int, errorName, createdRoom string, line []byte) {
 			a.invalid = errors.New("the benchmark sends an invalid " + r.method + ": " + string(line))
 		}
 	}
-	if a.outcomes[errorName]++; createdRoom != "" {
+	a.outcomes[errorName]++
+	if createdRoom != "" {
 		a.spare = append(a.spare, createdRoom)
 	}
 	if r.reply != nil {

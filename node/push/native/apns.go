@@ -196,7 +196,8 @@ func classifyApple(resp *queue.Response, r *queue.Result) (reason string) {
 	}
 	_ = json.Unmarshal(resp.Body, &body) // a success has no body, and a proxy may not answer with JSON
 	reason = body.Reason
-	if r.Answer += " " + reason; appleHints[reason] != "" {
+	r.Answer += " " + reason
+	if appleHints[reason] != "" {
 		r.Answer += ": " + appleHints[reason]
 	}
 	switch status := resp.Status; {

@@ -193,7 +193,8 @@ func classifyGoogle(resp *queue.Response, r *queue.Result) (code string) {
 	_ = json.Unmarshal(resp.Body, &body) // a proxy may not answer with JSON
 	code, field := body.Error.Status, ""
 	for _, d := range body.Error.Details {
-		if code = cmp.Or(d.ErrorCode, code); len(d.FieldViolations) > 0 {
+		code = cmp.Or(d.ErrorCode, code)
+		if len(d.FieldViolations) > 0 {
 			field = d.FieldViolations[0].Field
 		}
 	}

@@ -130,7 +130,8 @@ func (l *lane) attempt(ctx context.Context, shard uint32, d device, e entry, slo
 	if r.Outcome == Retrying && !e.since.IsZero() && time.Since(e.since) >= l.Family.Patience {
 		r.Outcome = Failed
 	}
-	if l.count(r.Outcome); p != nil {
+	l.count(r.Outcome)
+	if p != nil {
 		l.record(p, r)
 	}
 	return r
@@ -166,7 +167,8 @@ func (l *lane) reviewAndSend(ctx context.Context, shard uint32, d device, seq ui
 	case withdrawn != "":
 		return p, Result{Outcome: Withdrawn, Answer: withdrawn}
 	}
-	if p.PushEvent = event; l.cfg.HidePreviews {
+	p.PushEvent = event
+	if l.cfg.HidePreviews {
 		p.Preview = ""
 	}
 	return p, l.request(ctx, p)

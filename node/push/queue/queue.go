@@ -147,14 +147,16 @@ func (q *queues) startQueue(d device, seq uint64, result func() Result) {
 func (q *queues) drain(d device, r Result) {
 	for failures := 0; q.ctx.Err() == nil; r = q.retry(d) { // otherwise the next leader sends it
 		var wait time.Duration
-		if failures++; r.Outcome == Retrying || r.Outcome == Failed {
+		failures++
+		if r.Outcome == Retrying || r.Outcome == Failed {
 			wait = backOff(failures, r)
 		} else {
 			failures = 0
 		}
 		if r.Outcome != Retrying {
 			more := q.removeFirst(d)
-			if q.save(); !more {
+			q.save()
+			if !more {
 				return
 			}
 		}

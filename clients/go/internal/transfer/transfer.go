@@ -82,12 +82,14 @@ func (b *bodyReader) Read(buffer []byte) (int, error) {
 	}
 	buffer = buffer[:min(int64(len(buffer)), b.put.Size-b.sent)]
 	if n, err := b.put.Data.ReadAt(buffer, b.sent); n < len(buffer) {
-		if b.err = err; err == io.EOF {
+		b.err = err
+		if err == io.EOF {
 			b.err = fmt.Errorf("it is shorter than %d bytes", b.put.Size)
 		}
 		return 0, b.err
 	}
-	if b.sent += int64(len(buffer)); b.put.OnProgress != nil {
+	b.sent += int64(len(buffer))
+	if b.put.OnProgress != nil {
 		b.put.OnProgress(b.sent, b.put.Size)
 	}
 	return len(buffer), nil

@@ -26,7 +26,8 @@ func writeSchemas(p *protogen.Plugin, f *protogen.File) error {
 	for _, m := range f.Messages {
 		s := &schema{Type: "object", Description: prose(m.Comments.Leading), Properties: map[string]*schema{}}
 		for _, f := range m.Fields {
-			if s.Properties[jsonName(f)] = schemaOf(f); optionsOf(f).Required {
+			s.Properties[jsonName(f)] = schemaOf(f)
+			if optionsOf(f).Required {
 				s.Required = append(s.Required, jsonName(f))
 			}
 		}

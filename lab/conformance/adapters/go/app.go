@@ -82,7 +82,8 @@ func (a *app) dial(token string) {
 func (a *app) setReason(err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.reason = ""; err != nil {
+	a.reason = ""
+	if err != nil {
 		a.reason = err.Error()
 	}
 }
@@ -116,7 +117,8 @@ func (a *app) crash() {
 func (a *app) show(watch, rooms []string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.watch, a.rooms = watch, rooms; a.client == nil {
+	a.watch, a.rooms = watch, rooms
+	if a.client == nil {
 		return nil
 	}
 	return a.applyShown()

@@ -82,14 +82,16 @@ func (s *Server) checkGoogle(r *http.Request, body []byte) (p Push, invalid Answ
 	}
 	p.Data, p.Priority, p.Headers, p.Size = m.Data, m.Android.Priority, m.APNs.Headers, len(m.APNs.Payload)
 	for key, value := range m.Data {
-		if p.Size += len(key) + len(value); reservedKey.MatchString(key) {
+		p.Size += len(key) + len(value)
+		if reservedKey.MatchString(key) {
 			return p, badField("message.data")
 		}
 	}
 	var payload struct{ APS APS }
 	badPayload := json.Unmarshal(m.APNs.Payload, &payload)
 	ttl, badTTL := time.ParseDuration(m.Android.TTL)
-	switch p.APS, p.TTL = payload.APS, ttl; {
+	p.APS, p.TTL = payload.APS, ttl
+	switch {
 	case (m.Token == "") == (m.FID == ""):
 		return p, badField("message.token")
 	case p.Size > maxPayload:
