@@ -12,73 +12,74 @@ import (
 )
 
 const (
-	announcedTo  = 1000 // users in one request
-	announcers   = 4    // requests at a time
-	announceTime = 10 * time.Minute
-	sampled      = 10 // one request of so many is sent again, to look whether its users have the message
-	announceSize = 4 << 10
+	announceBatch = 1000 // users per request
+	announcers    = 4    // concurrent requests
+	announceTime  = 10 * time.Minute
+	verifyEvery   = 10 // one in this many requests is repeated, to verify that its message was stored
+	announceSize  = 4 << 10
 )
 
-// announcing is one message to many users.
-type announcing struct {
+// announcer publishes one message to many users and collects statistics.
+type announcer struct {
 	id   string
 	body string
 
 	mu      sync.Mutex
-	slowest time.Duration // answer that was not BUSY for anybody
-	busy    int           // refusals
-	missing int           // of those who had it, when it is told again
+	slowest time.Duration // slowest reply without a BUSY error
+	busy    int           // BUSY errors
+	missing int           // users for whom the repeated message was not a duplicate, so it had been lost
 }
 
-// announce sends one message to as many users as the injection says, and then again: who has it must still have it. No
-// shard may lose its leader over it.
+// announce publishes one message to i.amount users. It then repeats a sample of the requests, which the cluster must
+// recognize as duplicates. No shard may lose its leader because of the load.
 func (c *campaign) announce(ctx context.Context, i injection) error {
 	ctx, cancel := context.WithTimeout(ctx, announceTime)
 	defer cancel()
-	c.atRest(ctx)
-	before, begin := c.failovers(ctx, nil), time.Now()
-	a := &announcing{id: newID(), body: strings.Repeat("x", announceSize)}
+	c.awaitStableLeaders(ctx)
+	before, begin := c.countFailovers(ctx, nil), time.Now()
+	a := &announcer{id: newID(), body: strings.Repeat("x", announceSize)}
 	c.announced = append(c.announced, a.id)
 	users := int(i.amount)
-	err := c.tellAll(ctx, users, 1, func(front place, to []string) []string {
-		return a.tell(ctx, c.load, front, to, false)
+	err := c.publishBatches(ctx, users, 1, func(front nodeSpec, to []string) []string {
+		return a.publishBatch(ctx, c.load, front, to, false)
 	})
-	took, failed := time.Since(begin), c.failovers(ctx, nil)-before
-	c.tell(fmt.Sprintf("sent to %d users in %v; slowest reply %v; %d BUSY replies; %.0f failovers",
+	took, failed := time.Since(begin), c.countFailovers(ctx, nil)-before
+	c.log(fmt.Sprintf("sent to %d users in %v; slowest reply %v; %d BUSY replies; %.0f failovers",
 		users, took.Round(time.Millisecond), a.slowest.Round(time.Millisecond), a.busy, failed))
 	if failed > 0 {
-		c.wrong("%.0f shards lost their leader during an announcement", failed)
+		c.failf("%.0f shards lost their leader during an announcement", failed)
 	}
 	if err != nil {
 		return err
 	}
-	err = c.tellAll(ctx, users, sampled, func(front place, to []string) []string {
-		return a.tell(ctx, c.load, front, to, true)
+	err = c.publishBatches(ctx, users, verifyEvery, func(front nodeSpec, to []string) []string {
+		return a.publishBatch(ctx, c.load, front, to, true)
 	})
 	if a.missing > 0 {
-		c.wrong("%d users lost an acknowledged announcement", a.missing)
+		c.failf("%d users lost an acknowledged announcement", a.missing)
 	}
 	return err
 }
 
-// tellAll has tell try until nobody is left over, for one request of every so many.
-func (c *campaign) tellAll(ctx context.Context, users, every int, tell func(place, []string) (left []string)) error {
+// publishBatches splits the users into batches and calls publish for one in every so many batches. It retries the users
+// that publish returns until none are left.
+func (c *campaign) publishBatches(ctx context.Context, users, every int, publish func(nodeSpec, []string) (left []string)) error {
 	parts := make(chan []string)
 	var all sync.WaitGroup
 	for w := range announcers {
 		all.Go(func() {
 			for part := range parts {
 				for n := w; len(part) > 0 && ctx.Err() == nil; n++ {
-					if part = tell(c.load.fronts[n%len(c.load.fronts)], part); len(part) > 0 {
-						pause(ctx, backoffMin)
+					if part = publish(c.load.frontends[n%len(c.load.frontends)], part); len(part) > 0 {
+						sleep(ctx, backoffMin)
 					}
 				}
 			}
 		})
 	}
-	for from := 0; from < users; from += every * announcedTo {
+	for from := 0; from < users; from += every * announceBatch {
 		var part []string
-		for n := from; n < min(users, from+announcedTo); n++ {
+		for n := from; n < min(users, from+announceBatch); n++ {
 			part = append(part, fmt.Sprint("all", n))
 		}
 		parts <- part
@@ -91,9 +92,9 @@ func (c *campaign) tellAll(ctx context.Context, users, every int, tell func(plac
 	return nil
 }
 
-// tell returns those who have to be told again.
-func (a *announcing) tell(ctx context.Context, l *load, front place, users []string, again bool) (left []string) {
-	var said struct {
+// publishBatch sends one request and returns the users for whom it must be retried.
+func (a *announcer) publishBatch(ctx context.Context, l *workload, front nodeSpec, users []string, repeated bool) (left []string) {
+	var reply struct {
 		Results []struct {
 			User      string `json:"user"`
 			Duplicate bool   `json:"duplicate"`
@@ -105,18 +106,18 @@ func (a *announcing) tell(ctx context.Context, l *load, front place, users []str
 	begin := time.Now()
 	if l.call(ctx, front, announceTime, http.MethodPost, "/v1/publish",
 		fmt.Sprintf(`{"users":["%s"],"client_id":%q,"body":%q}`, strings.Join(users, `","`), a.id, a.body),
-		&said) != nil {
+		&reply) != nil {
 		return users
 	}
 	took, busy, missing := time.Since(begin), 0, 0
-	for _, r := range said.Results {
+	for _, r := range reply.Results {
 		switch {
 		case r.Error != nil:
 			left = append(left, r.User)
 			if r.Error.Name == "BUSY" {
 				busy++
 			}
-		case again && !r.Duplicate:
+		case repeated && !r.Duplicate:
 			missing++
 		}
 	}

@@ -9,27 +9,28 @@ import (
 	"strings"
 )
 
-// uneven is by how much of the mean a core may hold more or fewer shards than others.
-const uneven = 0.2
+// balanceTolerance is the fraction by which a core node's number of shards may differ from the mean.
+const balanceTolerance = 0.2
 
-// balance waits until the shards are spread evenly over the cores, replicas and leaders.
-func (c *campaign) balance(ctx context.Context) verdict {
+// awaitBalance waits until replicas and leaders are spread evenly over the core nodes, and returns the last verdict.
+func (c *campaign) awaitBalance(ctx context.Context) verdict {
 	limited, cancel := context.WithTimeout(ctx, c.opt.Settle)
 	defer cancel()
 	for {
-		s, err := c.clusterState(limited)
-		v := even(s)
+		s, err := c.fetchClusterState(limited)
+		v := checkBalance(s)
 		if err != nil {
 			v = verdict{Checker: v.Checker, Violations: []string{err.Error()}}
 		}
-		if len(v.Violations) == 0 || !pause(limited, poll) {
+		if len(v.Violations) == 0 || !sleep(limited, pollInterval) {
 			return v
 		}
 	}
 }
 
-// even: each active core has its share of replicas and of leaders, give or take a fifth, rounded away from it.
-func even(s clusterState) verdict {
+// checkBalance requires that each active core node has the mean number of replicas and of leaders, within
+// balanceTolerance. The limits are rounded outward.
+func checkBalance(s clusterState) verdict {
 	v := verdict{Checker: "balance", Of: "cores"}
 	leads, holds, all := map[string]int{}, map[string]int{}, 0
 	for _, shard := range s.Shards {
@@ -39,10 +40,10 @@ func even(s clusterState) verdict {
 			all++
 		}
 	}
-	cores := s.active()
+	cores := s.activeCores()
 	check := func(name, what string, n, all int) {
 		mean := float64(all) / float64(len(cores))
-		low, high := int(math.Floor(mean*(1-uneven))), int(math.Ceil(mean*(1+uneven)))
+		low, high := int(math.Floor(mean*(1-balanceTolerance))), int(math.Ceil(mean*(1+balanceTolerance)))
 		if n < low || n > high {
 			v.fail("%s %s %d shards, expected %d to %d", name, what, n, low, high)
 		}
@@ -57,5 +58,5 @@ func even(s clusterState) verdict {
 		notes = append(notes, fmt.Sprintf("%s leads %d of %d", name, leads[name], holds[name]))
 	}
 	v.Note = strings.Join(notes, ", ")
-	return v.done()
+	return v.finish()
 }

@@ -20,10 +20,10 @@ func TestEven(t *testing.T) {
 		mustDecode(t, `{"nodes":[{"name":"c0","state":"active"},{"name":"c1","state":"active"},{"name":"c2","state":"active"},{"name":"e1","role":"edge","state":"active"},{"name":"c9","state":"lost"}],"shards":`+shards+`}`, &s)
 		return s
 	}
-	if v := even(spread(22, 17, 25)); len(v.Violations) > 0 || v.Examined != 3 {
+	if v := checkBalance(spread(22, 17, 25)); len(v.Violations) > 0 || v.Examined != 3 {
 		t.Errorf("%+v", v)
 	}
-	if v := even(spread(32, 32, 0)); len(v.Violations) != 3 {
+	if v := checkBalance(spread(32, 32, 0)); len(v.Violations) != 3 {
 		t.Errorf("%+v", v)
 	}
 }

@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	dialPatience = time.Second // for one server, before another one is tried
-	downFor      = time.Second // that a server which did not answer is tried last
-	healthEvery  = 500 * time.Millisecond
+	dialTimeout = time.Second // per server, before the next one is tried
+	downFor     = time.Second // how long a server is the last choice after a failed dial
+	healthEvery = 500 * time.Millisecond
 )
 
-// balancer gives a connection to the server that has the fewest of those that are ready, as load balancers for WebSockets do.
+// balancer is a least-connections load balancer that prefers ready servers, as WebSocket load balancers do.
 type balancer struct {
 	mu      sync.Mutex
 	servers []*backend
 }
 
 type backend struct {
-	addr   string
-	conns  int
-	failed time.Time
-	unfit  bool // it says that it is not ready
+	addr    string
+	conns   int
+	failed  time.Time
+	unready bool // its /readyz reported that it is not ready
 }
 
-func newBalancer(fronts []place) *balancer {
+func newBalancer(frontends []nodeSpec) *balancer {
 	b := &balancer{}
-	for _, p := range fronts {
+	for _, p := range frontends {
 		b.servers = append(b.servers, &backend{addr: p.listen()})
 	}
 	return b
@@ -41,25 +41,26 @@ func newBalancer(fronts []place) *balancer {
 
 // dial connects to the first server that answers.
 func (b *balancer) dial(ctx context.Context) (net.Conn, error) {
-	dialer := net.Dialer{Timeout: dialPatience}
+	dialer := net.Dialer{Timeout: dialTimeout}
 	last := errors.New("no server accepts clients")
 	for tried := []*backend(nil); len(tried) < len(b.servers); {
-		s := b.take(tried)
+		s := b.acquire(tried)
 		conn, err := dialer.DialContext(ctx, "tcp4", s.addr)
 		if err == nil {
-			return &balanced{Conn: conn, closed: sync.OnceFunc(func() { b.give(s, nil) })}, nil
+			return &countedConn{Conn: conn, closed: sync.OnceFunc(func() { b.release(s, nil) })}, nil
 		}
-		b.give(s, err)
+		b.release(s, err)
 		tried, last = append(tried, s), err
 	}
 	return nil, last
 }
 
-// check asks all servers whether they are ready, again and again, until ctx ends. One that drains has the fewest connections, and takes none.
-func (b *balancer) check(ctx context.Context) {
-	client := &http.Client{Timeout: dialPatience, Transport: &http.Transport{}}
+// pollReadiness polls every server's /readyz until ctx ends. Without it, the balancer would prefer a draining server,
+// which has the fewest connections but accepts no new ones.
+func (b *balancer) pollReadiness(ctx context.Context) {
+	client := &http.Client{Timeout: dialTimeout, Transport: &http.Transport{}}
 	defer client.CloseIdleConnections()
-	for pause(ctx, healthEvery) {
+	for sleep(ctx, healthEvery) {
 		var all sync.WaitGroup
 		for _, s := range b.all() {
 			all.Go(func() {
@@ -69,7 +70,7 @@ func (b *balancer) check(ctx context.Context) {
 				}
 				b.mu.Lock()
 				defer b.mu.Unlock()
-				s.unfit = err == nil && resp.StatusCode != http.StatusOK // who does not answer at all is found out by dialling
+				s.unready = err == nil && resp.StatusCode != http.StatusOK // dial detects unreachable servers
 			})
 		}
 		all.Wait()
@@ -82,8 +83,8 @@ func (b *balancer) all() []*backend {
 	return slices.Clone(b.servers)
 }
 
-// take counts a connection to the best server that was not tried yet; among equals to any.
-func (b *balancer) take(tried []*backend) *backend {
+// acquire picks the best server that has not been tried, and counts a connection to it. Ties are broken at random.
+func (b *balancer) acquire(tried []*backend) *backend {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	rand.Shuffle(len(b.servers), func(i, j int) { b.servers[i], b.servers[j] = b.servers[j], b.servers[i] })
@@ -91,7 +92,7 @@ func (b *balancer) take(tried []*backend) *backend {
 		switch {
 		case slices.Contains(tried, s):
 			return 2 << 30
-		case s.unfit || time.Since(s.failed) < downFor:
+		case s.unready || time.Since(s.failed) < downFor:
 			return 1<<30 + s.conns
 		}
 		return s.conns
@@ -101,8 +102,8 @@ func (b *balancer) take(tried []*backend) *backend {
 	return s
 }
 
-// give takes the connection off again, which has ended or did not come about.
-func (b *balancer) give(s *backend, err error) {
+// release undoes acquire, after the connection has closed or the dial has failed with err.
+func (b *balancer) release(s *backend, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s.conns--
@@ -111,19 +112,19 @@ func (b *balancer) give(s *backend, err error) {
 	}
 }
 
-// balanced is a connection that is counted until it is closed.
-type balanced struct {
+// countedConn is a connection that counts toward its server's load until it is closed.
+type countedConn struct {
 	net.Conn
 	closed func()
 }
 
-func (c *balanced) Close() error {
+func (c *countedConn) Close() error {
 	c.closed()
 	return c.Conn.Close()
 }
 
-// pause waits; false when ctx has ended.
-func pause(ctx context.Context, d time.Duration) bool {
+// sleep waits for d. It returns false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {

@@ -60,7 +60,7 @@ func TestBalancer(t *testing.T) {
 	b.servers = []*backend{{addr: drains.Listener.Addr().String()}, {addr: ready.Listener.Addr().String(), conns: 5}}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	go b.check(ctx)
+	go b.pollReadiness(ctx)
 	for at := ""; at != ready.Listener.Addr().String(); { // until it has asked
 		c := dial()
 		at = c.RemoteAddr().String()

@@ -12,52 +12,53 @@ import (
 )
 
 const (
-	birthSpread   = 3 * time.Second // over which servers that are not late start
-	birthPatience = time.Minute     // from the end of the fault until the cluster is whole
+	startSpread      = 3 * time.Second // servers start at random times within this period
+	formationTimeout = time.Minute     // from the end of the fault until the cluster is healthy
 )
 
-// births has empty servers become a cluster, again and again.
-func (c *campaign) births(ctx context.Context) error {
-	c.born = verdict{Checker: "one cluster", Of: "cluster formations"}
-	c.load = newLoad(ctx, c.record, nil, c.opt)
+// runFormations repeatedly forms a cluster from empty servers, with one fault each time.
+func (c *campaign) runFormations(ctx context.Context) error {
+	c.formations = verdict{Checker: "one cluster", Of: "cluster formations"}
+	c.load = newWorkload(ctx, c.history, nil, c.opt)
 	defer c.load.http.CloseIdleConnections()
-	say, stop := c.progress()
+	setStatus, stop := c.startProgress()
 	defer stop()
-	over, cancel := c.over(ctx)
+	over, cancel := c.faultPhase(ctx)
 	defer cancel()
 	var took []time.Duration
-	c.each(ctx, over, say, func(p *planner, i injection) {
+	c.forEachFault(ctx, over, setStatus, func(p *planner, i injection) {
 		span := faultSpan{Fault: i.fault, Nodes: i.nodes, From: c.now()}
-		if err := c.birth(ctx, p, i); err != nil && ctx.Err() == nil {
-			c.born.fail("cluster formation %d at %v, %v: %v", c.born.Examined+1, span.From.Round(time.Millisecond), i, err)
+		if err := c.formCluster(ctx, p, i); err != nil && ctx.Err() == nil {
+			c.formations.fail("cluster formation %d at %v, %v: %v", c.formations.Examined+1, span.From.Round(time.Millisecond), i, err)
 		}
-		c.born.Examined++
+		c.formations.Examined++
 		span.To = c.now()
 		span.Whole = span.To
 		took = append(took, span.To-span.From)
-		c.note(func() { c.faults = append(c.faults, span) })
-		c.unmake()
+		c.withLock(func() { c.faults = append(c.faults, span) })
+		c.destroyCluster()
 	})
-	c.born.Note = "complete after " + measure("", 0, took).say()
+	c.formations.Note = "complete after " + newMeasure("", 0, took).summary()
 	return context.Cause(ctx)
 }
 
-// birth starts all servers in an order and with delays that the plan chooses, disturbs one of them, and waits for the cluster.
-func (c *campaign) birth(ctx context.Context, p *planner, i injection) error {
+// formCluster starts all servers in a planned order and with planned delays, injects the fault into one of them, and
+// waits until the cluster is healthy.
+func (c *campaign) formCluster(ctx context.Context, p *planner, i injection) error {
 	var starting sync.WaitGroup
-	failed := make(chan error, len(c.top.places)+1+len(i.cuts))
-	for _, name := range p.some(p.all, len(p.all)) {
-		n, delay := c.nodes[name], p.between(0, birthSpread)
+	failed := make(chan error, len(c.top.specs)+1+len(i.cuts))
+	for _, name := range p.pickNames(p.all, len(p.all)) {
+		n, delay := c.nodes[name], p.between(0, startSpread)
 		disturbed := name == i.nodes[0]
 		if disturbed && i.fault == lateStart {
 			delay = i.hold
 		}
 		c.joined[name] = true
 		starting.Go(func() {
-			pause(ctx, delay)
+			sleep(ctx, delay)
 			failed <- n.start()
 			if disturbed && i.fault == killStarting {
-				pause(ctx, i.hold)
+				sleep(ctx, i.hold)
 				n.kill()
 				failed <- n.start()
 			}
@@ -65,9 +66,9 @@ func (c *campaign) birth(ctx context.Context, p *planner, i injection) error {
 	}
 	if i.fault == cutStarting {
 		for _, k := range i.cuts {
-			failed <- c.net.cut(cut{from: c.top.place(k[0]), to: c.top.place(k[1])})
+			failed <- c.net.dropPackets(cut{from: c.top.spec(k[0]), to: c.top.spec(k[1])})
 		}
-		pause(ctx, i.hold)
+		sleep(ctx, i.hold)
 		c.net.heal()
 	}
 	starting.Wait()
@@ -77,23 +78,23 @@ func (c *campaign) birth(ctx context.Context, p *planner, i injection) error {
 			return err
 		}
 	}
-	if err := c.whole(ctx, birthPatience); err != nil {
+	if err := c.awaitHealthy(ctx, formationTimeout); err != nil {
 		return err
 	}
-	return c.oneBorn(ctx)
+	return c.verifyOneCluster(ctx)
 }
 
-// oneBorn asks every core which cluster it is in.
-func (c *campaign) oneBorn(ctx context.Context) error {
+// verifyOneCluster checks that all core nodes report the same cluster ID and list every core node as active.
+func (c *campaign) verifyOneCluster(ctx context.Context) error {
 	var ids []string
 	for _, name := range c.top.cores() {
 		var s clusterState
-		if err := c.load.call(ctx, c.top.place(name), callPatience, "GET", "/v1/cluster", "", &s); err != nil {
+		if err := c.load.call(ctx, c.top.spec(name), callTimeout, "GET", "/v1/cluster", "", &s); err != nil {
 			return err
 		}
-		c.nodes[name].belongs(s.Cluster)
-		ids = append(ids, c.nodes[name].belonged()...)
-		if active := s.active(); len(active) != len(c.top.cores()) {
+		c.nodes[name].recordClusterID(s.Cluster)
+		ids = append(ids, c.nodes[name].clusterIDs()...)
+		if active := s.activeCores(); len(active) != len(c.top.cores()) {
 			return fmt.Errorf("%s lists the core nodes %v, expected %v", name, active, c.top.cores())
 		}
 	}
@@ -104,13 +105,13 @@ func (c *campaign) oneBorn(ctx context.Context) error {
 	return nil
 }
 
-// unmake ends all servers and empties their directories.
-func (c *campaign) unmake() {
+// destroyCluster kills all servers and deletes their data directories.
+func (c *campaign) destroyCluster() {
 	for _, n := range c.nodes {
 		n.kill()
-		n.forget()
+		n.resetClusterIDs()
 		if err := os.RemoveAll(n.data); err != nil {
-			c.wrong("%v", err)
+			c.failf("%v", err)
 		}
 	}
 }

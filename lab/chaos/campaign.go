@@ -18,51 +18,51 @@ import (
 )
 
 const (
-	startPatience = 2 * time.Minute // until all servers of a new cluster are ready
-	growPatience  = 3 * time.Minute // until replicas that were lost are whole again
-	stopPatience  = time.Minute
-	growEach      = 5 * time.Second
-	poll          = 200 * time.Millisecond
-	fewRooms      = 4   // that last, where nothing is about them
-	drains        = 200 // sessions a second that a drained edge sends away, if it has all
+	startTimeout   = 2 * time.Minute // until all servers of a new cluster are ready
+	rebuildTimeout = 3 * time.Minute // until lost replicas have been rebuilt
+	stopTimeout    = time.Minute
+	joinInterval   = 5 * time.Second
+	pollInterval   = 200 * time.Millisecond
+	defaultRooms   = 4   // persistent rooms, in scenarios that are not about chat
+	drainRate      = 200 // sessions per second that a draining edge node closes, if it holds all sessions
 )
 
-// campaign is one scenario with a cluster of its own.
+// campaign is one run of a scenario, on its own cluster.
 type campaign struct {
-	*record
-	opt      Options
-	scenario Scenario
-	faultsOf []fault
-	dir      string
-	net      *network
-	top      topology
-	nodes    map[string]*node
-	starter  *starter
-	load     *load
-	writers  *writers
-	people   []*person
-	games    *games                          // nil: the scenario has no lobbies
-	flood    *flood                          // nil: the scenario has no overload
-	bound    bounds                          // of those who stay away after an edge was killed
-	tell     func(string)                    // one line about what happens
-	show     func(part float64, what string) // progress
+	*history
+	opt           Options
+	scenario      Scenario
+	enabledFaults []fault
+	dir           string
+	net           *network
+	top           topology
+	nodes         map[string]*node
+	starter       *starter
+	load          *workload
+	writers       *writerProcess
+	people        []*person
+	games         *lobbyWorkload                  // nil if the scenario has no lobbies
+	flood         *flood                          // nil if the scenario has no overload
+	offline       offlineWindow                   // when users of a killed edge node must appear offline
+	log           func(string)                    // prints a line about the campaign's progress
+	showProgress  func(part float64, what string) // updates the progress bar
 
-	joined    map[string]bool // nodes that have been started
-	announced []string        // ids that many users got, and that no history has
-	verdicts  []verdict
-	born      verdict // of a scenario that is about births
-	cycles    int
+	joined     map[string]bool // nodes that have been started
+	announced  []string        // client IDs of announcements, which the history does not record
+	verdicts   []verdict
+	formations verdict // the verdict of a scenario that forms clusters
+	injected   int
 }
 
-// prepare makes namespaces and directories; nothing runs yet.
+// prepare creates the namespaces, directories and nodes. It starts no process.
 func (c *campaign) prepare() error {
-	for i := range c.top.places {
-		p := &c.top.places[i]
+	for i := range c.top.specs {
+		p := &c.top.specs[i]
 		p.data = filepath.Join(c.dir, "data", p.name)
-		if err := c.net.place(p, i+1); err != nil {
+		if err := c.net.attachNode(p, i+1); err != nil {
 			return err
 		}
-		if p.stores() && c.diskFaults() {
+		if p.isCore() && c.diskFaults() {
 			if err := c.net.mount(p.data); err != nil {
 				return err
 			}
@@ -74,20 +74,20 @@ func (c *campaign) prepare() error {
 		}
 	}
 	c.nodes = map[string]*node{}
-	for _, p := range c.top.places {
+	for _, p := range c.top.specs {
 		c.nodes[p.name] = &node{
-			place: p, starter: c.starter, crashed: c.crashed, logFile: filepath.Join(c.dir, "logs", p.name+".log"),
+			nodeSpec: p, starter: c.starter, crashed: c.crashed, logFile: filepath.Join(c.dir, "logs", p.name+".log"),
 			program: c.opt.Server, args: c.arguments(p),
 		}
 	}
 	return nil
 }
 
-// arguments of the process of a node.
-func (c *campaign) arguments(p place) []string {
-	window := max(time.Second, time.Duration(c.opt.Sessions)*time.Second/drains)
+// arguments returns the command line of a node's process.
+func (c *campaign) arguments(p nodeSpec) []string {
+	window := max(time.Second, time.Duration(c.opt.Sessions)*time.Second/drainRate)
 	more := []string{"--drain-window", window.String()}
-	if slices.Contains(c.faultsOf, slowDisks) || slices.Contains(c.faultsOf, slowDisk) {
+	if slices.Contains(c.enabledFaults, slowDisks) || slices.Contains(c.enabledFaults, slowDisk) {
 		more = append(more, "--sync-file", c.syncFile(p.name))
 	}
 	if c.scenario.push {
@@ -100,19 +100,20 @@ func (c *campaign) arguments(p place) []string {
 }
 
 func (c *campaign) diskFaults() bool {
-	return slices.Contains(c.faultsOf, diskLow) || slices.Contains(c.faultsOf, diskFull)
+	return slices.Contains(c.enabledFaults, diskLow) || slices.Contains(c.enabledFaults, diskFull)
 }
 
 func (c *campaign) auditFile(name string) string { return filepath.Join(c.dir, "audit", name+".jsonl") }
 
-// wrong notes a violation that no history shows.
-func (c *campaign) wrong(format string, args ...any) {
+// failf records a violation that the campaign detected directly, without a checker.
+func (c *campaign) failf(format string, args ...any) {
 	text := fmt.Sprintf("%v: ", c.now().Round(time.Millisecond)) + fmt.Sprintf(format, args...)
-	c.note(func() { c.crashes = append(c.crashes, text) })
-	c.tell("WRONG " + text)
+	c.withLock(func() { c.violations = append(c.violations, text) })
+	c.log("WRONG " + text)
 }
 
-// run goes from the start of the servers to their end. An error is the campaign's own.
+// run starts the servers, runs the workload and the nemesis, and stops the servers. An error means that the campaign
+// itself failed; violations are recorded instead.
 func (c *campaign) run(ctx context.Context) error {
 	defer func() {
 		for _, n := range c.nodes {
@@ -122,55 +123,55 @@ func (c *campaign) run(ctx context.Context) error {
 	if err := c.prepare(); err != nil {
 		return err
 	}
-	var fronts []place
-	for _, name := range c.top.fronts() {
-		fronts = append(fronts, c.top.place(name))
+	var frontends []nodeSpec
+	for _, name := range c.top.frontends() {
+		frontends = append(frontends, c.top.spec(name))
 	}
-	if c.scenario.birth {
-		return c.births(ctx)
+	if c.scenario.formation {
+		return c.runFormations(ctx)
 	}
-	c.load = newLoad(ctx, c.record, fronts, c.opt)
+	c.load = newWorkload(ctx, c.history, frontends, c.opt)
 	defer c.load.http.CloseIdleConnections()
-	first := c.top.places
+	first := c.top.specs
 	if c.top.grow {
-		first = slices.DeleteFunc(slices.Clone(first), func(p place) bool { return p.stores() && p.name != c.top.cores()[0] })
+		first = slices.DeleteFunc(slices.Clone(first), func(p nodeSpec) bool { return p.isCore() && p.name != c.top.cores()[0] })
 	}
 	if err := c.launch(ctx, first); err != nil {
 		return err
 	}
-	soft, cancel := context.WithCancel(ctx)
+	clientCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	work, stop := context.WithCancel(soft)
+	work, stop := context.WithCancel(clientCtx)
 	defer stop()
-	c.people = c.load.people(c.opt)
-	c.bound = c.absentBounds()
+	c.people = c.load.newPeople(c.opt)
+	c.offline = c.offlineBounds()
 	if c.scenario.flood {
-		if err := c.startFlood(soft); err != nil {
+		if err := c.startFlood(clientCtx); err != nil {
 			return err
 		}
 	}
 	var err error
-	c.writers, err = c.write(soft, fronts)
+	c.writers, err = c.startWriters(clientCtx, frontends)
 	if err != nil {
 		return err
 	}
-	end, pushed, played := c.work(work, soft), c.pushes(work, soft), c.play(work, soft)
-	c.breakThings(ctx)
-	pause(ctx, aftermath) // what comes next is a load of its own, which nothing measured may meet
+	awaitWorkload, checkPushes, checkLobbies := c.startWorkload(work, clientCtx), c.startPushes(work, clientCtx), c.startLobbies(work, clientCtx)
+	c.runNemesis(ctx)
+	sleep(ctx, aftermath) // the next steps add load, which must not affect the measurements of the last fault
 	stop()
-	end()
-	c.verdicts = slices.Concat(c.verdicts, []verdict{c.settle(ctx)}, pushed(), played())
+	awaitWorkload()
+	c.verdicts = slices.Concat(c.verdicts, []verdict{c.settle(ctx)}, checkPushes(), checkLobbies())
 	if n := len(c.joined); n > 1 {
-		c.verdicts = append(c.verdicts, c.balance(ctx))
+		c.verdicts = append(c.verdicts, c.awaitBalance(ctx))
 	}
-	if err := c.writers.end(); err != nil && ctx.Err() == nil { // else they were killed because the campaign ends
+	if err := c.writers.stop(); err != nil && ctx.Err() == nil { // otherwise the cancellation killed them
 		return err
 	}
 	c.load.probeAll(ctx, c.opt.Settle)
 	if len(c.top.cores()) > 1 {
-		c.verdicts = append(c.verdicts, c.replicas(ctx))
+		c.verdicts = append(c.verdicts, c.compareReplicas(ctx))
 	}
-	c.measure(ctx)
+	c.sampleProcesses(ctx)
 	cancel()
 	for _, p := range c.people {
 		p.leave(false)
@@ -181,31 +182,32 @@ func (c *campaign) run(ctx context.Context) error {
 }
 
 // launch starts nodes and waits until they are ready.
-func (c *campaign) launch(ctx context.Context, places []place) error {
+func (c *campaign) launch(ctx context.Context, places []nodeSpec) error {
 	for _, p := range places {
 		if err := c.nodes[p.name].start(); err != nil {
 			return err
 		}
 		c.joined[p.name] = true
 	}
-	ctx, cancel := context.WithTimeout(ctx, startPatience)
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	for _, p := range places {
 		if err := c.nodes[p.name].awaitReady(ctx); err != nil {
-			c.noteStuckStarts(ctx)
+			c.recordStuckStarts(ctx)
 			return fmt.Errorf("the cluster did not start: %w", err)
 		}
 	}
-	return c.whole(ctx, startPatience)
+	return c.awaitHealthy(ctx, startTimeout)
 }
 
-// work starts the workload and waits until everybody is there; end waits for what stops with work.
-func (c *campaign) work(work, soft context.Context) (end func()) {
-	c.load.running.Go(func() { c.load.balancer.check(soft) })
-	c.load.readers(soft)
-	c.load.statuses(work, soft)
-	c.load.running.Go(func() { c.load.lookUp(work) })
-	c.load.talk(work, soft, c.roomsThatLast())
+// startWorkload starts the workload and waits until all presence users are connected. Activity stops when work ends,
+// and clients stay connected until clientCtx ends. The returned function waits for the activity to stop.
+func (c *campaign) startWorkload(work, clientCtx context.Context) (end func()) {
+	c.load.running.Go(func() { c.load.balancer.pollReadiness(clientCtx) })
+	c.load.startReaders(clientCtx)
+	c.load.startStatusOps(work, clientCtx)
+	c.load.running.Go(func() { c.load.pollOutboxes(work) })
+	c.load.startChat(work, clientCtx, c.persistentRooms())
 	n := 0
 	for some := range slices.Chunk(c.people, maxObserved) {
 		var names []string
@@ -213,24 +215,24 @@ func (c *campaign) work(work, soft context.Context) (end func()) {
 			names = append(names, p.name)
 		}
 		for range observersEach {
-			c.load.observe(soft, fmt.Sprint("o", n), names)
+			c.load.startObserver(clientCtx, fmt.Sprint("o", n), names)
 			n++
 		}
 	}
 	var living, arriving sync.WaitGroup
 	for _, p := range c.people {
 		arriving.Add(1)
-		living.Go(func() { p.live(work, arriving.Done) })
+		living.Go(func() { p.run(work, arriving.Done) })
 	}
 	arriving.Wait()
 	return func() {
-		c.writers.rest()
+		c.writers.stopSends()
 		living.Wait()
 	}
 }
 
-// progress shows how far the faults are, until stop is called; say names what happens now.
-func (c *campaign) progress() (say func(string), stop func()) {
+// startProgress updates the progress bar until stop is called. setStatus sets the text beside the bar.
+func (c *campaign) startProgress() (setStatus func(string), stop func()) {
 	begin, what := time.Now(), "warming up"
 	stopping := make(chan struct{})
 	var bar sync.WaitGroup
@@ -239,206 +241,208 @@ func (c *campaign) progress() (say func(string), stop func()) {
 			select {
 			case <-stopping:
 				return
-			case <-time.After(poll):
-				c.note(func() {
+			case <-time.After(pollInterval):
+				c.withLock(func() {
 					part := float64(time.Since(begin)) / float64(c.opt.Length)
 					if c.opt.Faults > 0 {
-						part = float64(c.cycles) / float64(c.opt.Faults)
+						part = float64(c.injected) / float64(c.opt.Faults)
 					}
-					c.show(part, fmt.Sprintf("%s  %d faults  %s", c.scenario.Name, c.cycles, what))
+					c.showProgress(part, fmt.Sprintf("%s  %d faults  %s", c.scenario.Name, c.injected, what))
 				})
 			}
 		}
 	})
-	return func(s string) { c.note(func() { what = s }) }, func() {
+	return func(s string) { c.withLock(func() { what = s }) }, func() {
 		close(stopping)
 		bar.Wait()
 	}
 }
 
-// over ends when no new fault is to begin.
-func (c *campaign) over(ctx context.Context) (context.Context, context.CancelFunc) {
+// faultPhase returns a context that ends when no new fault should start.
+func (c *campaign) faultPhase(ctx context.Context) (context.Context, context.CancelFunc) {
 	if c.opt.Faults > 0 {
 		return context.WithCancel(ctx)
 	}
 	return context.WithTimeout(ctx, c.opt.Length)
 }
 
-// each has do inject one fault after the other until the time is over, or their number; one at least.
-func (c *campaign) each(ctx, over context.Context, say func(string), do func(*planner, injection)) {
-	plan := newPlanner(c.opt.Seed, c.faultsOf, c.top, c.opt.Length/3)
-	for wait := ctx; wait.Err() == nil && (c.opt.Faults == 0 || c.cycles < c.opt.Faults); wait = over {
+// forEachFault calls inject for each fault of the plan, until over ends or Options.Faults is reached. It injects at
+// least one fault.
+func (c *campaign) forEachFault(ctx, over context.Context, setStatus func(string), inject func(*planner, injection)) {
+	plan := newPlanner(c.opt.Seed, c.enabledFaults, c.top, c.opt.Length/3)
+	for wait := ctx; wait.Err() == nil && (c.opt.Faults == 0 || c.injected < c.opt.Faults); wait = over {
 		after, i := plan.next()
-		if hold := cmp.Or(c.opt.Hold, min(c.scenario.holds[i.fault], plan.longest)); hold > 0 && i.hold > 0 {
+		if hold := cmp.Or(c.opt.Hold, min(c.scenario.holds[i.fault], plan.maxHold)); hold > 0 && i.hold > 0 {
 			i.hold = hold
 		}
-		say("")
-		if !pause(wait, after) {
+		setStatus("")
+		if !sleep(wait, after) {
 			break
 		}
-		say(i.String())
-		c.tell(i.String())
-		do(plan, i)
-		c.note(func() { c.cycles++ })
+		setStatus(i.String())
+		c.log(i.String())
+		inject(plan, i)
+		c.withLock(func() { c.injected++ })
 	}
 }
 
-// breakThings injects faults under load.
-func (c *campaign) breakThings(ctx context.Context) {
-	say, stop := c.progress()
+// runNemesis injects the plan's faults, one at a time, while the workload runs.
+func (c *campaign) runNemesis(ctx context.Context) {
+	setStatus, stop := c.startProgress()
 	defer stop()
-	over, cancel := c.over(ctx)
+	over, cancel := c.faultPhase(ctx)
 	defer cancel()
-	c.growUp(over)
-	c.each(ctx, over, say, func(_ *planner, i injection) {
+	c.growCluster(over)
+	c.forEachFault(ctx, over, setStatus, func(_ *planner, i injection) {
 		c.inject(ctx, i)
-		c.measure(ctx)
+		c.sampleProcesses(ctx)
 	})
 	if c.top.grow {
-		c.shrink(ctx)
+		c.shrinkCluster(ctx)
 	}
 }
 
-func (c *campaign) roomsThatLast() int { return cmp.Or(c.scenario.rooms, fewRooms) }
+func (c *campaign) persistentRooms() int { return cmp.Or(c.scenario.rooms, defaultRooms) }
 
-// growUp starts the cores that a growing cluster does not begin with. From then on the first one joins like the others: if it
-// came back without its data and without --join, it would be a cluster of its own.
-func (c *campaign) growUp(ctx context.Context) {
-	for _, p := range c.top.places {
-		if c.joined[p.name] || !pause(ctx, growEach) {
+// growCluster starts the remaining core nodes of a growing cluster. It then gives the first node --join like the
+// others, because that node would otherwise form a new cluster if it restarted without its data.
+func (c *campaign) growCluster(ctx context.Context) {
+	for _, p := range c.top.specs {
+		if c.joined[p.name] || !sleep(ctx, joinInterval) {
 			continue
 		}
-		c.tell("join " + p.name)
+		c.log("join " + p.name)
 		from := c.now()
-		if err := c.launch(ctx, []place{p}); err != nil {
-			c.wrong("%s failed to join: %v", p.name, err)
+		if err := c.launch(ctx, []nodeSpec{p}); err != nil {
+			c.failf("%s failed to join: %v", p.name, err)
 		}
-		c.note(func() {
+		c.withLock(func() {
 			c.faults = append(c.faults, faultSpan{Fault: join, Nodes: []string{p.name}, From: from, To: c.now()})
 		})
 	}
 	if c.top.grow {
 		c.top.grown = true
 		first := c.nodes[c.top.cores()[0]]
-		first.args = c.arguments(first.place)
+		first.args = c.arguments(first.nodeSpec)
 	}
 }
 
-// shrink takes cores away for good until as many are left as hold each shard.
-func (c *campaign) shrink(ctx context.Context) {
+// shrinkCluster permanently removes core nodes until their number equals the replication factor.
+func (c *campaign) shrinkCluster(ctx context.Context) {
 	cores := c.top.cores()
 	for len(cores) > replicas && ctx.Err() == nil {
 		name := cores[len(cores)-1]
 		cores = cores[:len(cores)-1]
-		c.tell("leave " + name)
+		c.log("leave " + name)
 		span := faultSpan{Fault: leave, Nodes: []string{name}, From: c.now()}
-		err := c.empty(ctx, c.nodes[name])
+		err := c.drainAndStop(ctx, c.nodes[name])
 		delete(c.joined, name)
 		span.To = c.now()
-		if err = cmp.Or(err, c.whole(ctx, c.opt.Settle)); err != nil && ctx.Err() == nil {
-			c.wrong("%s failed to leave: %v", name, err)
+		if err = cmp.Or(err, c.awaitHealthy(ctx, c.opt.Settle)); err != nil && ctx.Err() == nil {
+			c.failf("%s failed to leave: %v", name, err)
 		}
 		span.Whole = c.now()
-		c.note(func() { c.faults = append(c.faults, span) })
+		c.withLock(func() { c.faults = append(c.faults, span) })
 	}
 }
 
-// recover waits until every server is ready again and has its replicas.
-func (c *campaign) recover(ctx context.Context, i injection) {
+// awaitRecovery waits until the cluster is healthy again after a fault, and records a violation if it times out.
+func (c *campaign) awaitRecovery(ctx context.Context, i injection) {
 	limit := c.opt.Settle
 	if i.fault == wipe || i.fault == drainCore {
-		limit = growPatience
+		limit = rebuildTimeout
 	}
-	if err := c.whole(ctx, limit); err != nil && ctx.Err() == nil {
-		c.wrong("the cluster has not recovered %v after %v: %v", limit, i, err)
+	if err := c.awaitHealthy(ctx, limit); err != nil && ctx.Err() == nil {
+		c.failf("the cluster has not recovered %v after %v: %v", limit, i, err)
 	}
 }
 
-// settle waits, after the load has ended, until presence is right everywhere and all that was
-// acknowledged has arrived.
+// settle runs after the workload has stopped. It waits until presence has converged and all acknowledged messages have
+// been delivered, and returns the verdict on presence.
 func (c *campaign) settle(ctx context.Context) verdict {
-	c.show(1, c.scenario.Name+"  settling")
-	unseen := c.unseen(ctx)
-	allowed := c.allowed()
+	c.showProgress(1, c.scenario.Name+"  settling")
+	unseen := c.awaitStatuses(ctx)
+	allowed := c.convergenceLimit()
 	limited, cancel := context.WithTimeout(ctx, allowed)
 	defer cancel()
 	begin := time.Now()
-	final(limited, c.people)
-	want, have := judge(c.people)
-	v := converged(want, have)
-	for len(v.Violations) > 0 && pause(limited, poll) {
-		v = converged(want, have)
+	setFinalStates(limited, c.people)
+	want, have := finalViews(c.people)
+	v := checkConvergence(want, have)
+	for len(v.Violations) > 0 && sleep(limited, pollInterval) {
+		v = checkConvergence(want, have)
 	}
-	c.explain(ctx, want, have)
+	c.saveExplanations(ctx, want, have)
 	for _, text := range unseen {
 		v.fail("%s", text)
 	}
 	v.Note = fmt.Sprintf("after %v; allowed %v", time.Since(begin).Round(time.Millisecond), allowed)
-	patience, cancel := context.WithTimeout(ctx, c.opt.Settle)
+	deliveryCtx, cancel := context.WithTimeout(ctx, c.opt.Settle)
 	defer cancel()
-	for c.load.missing()+c.load.ledger.behind() > 0 && pause(patience, poll) {
+	for c.load.countUndelivered()+c.load.chat.countBehind() > 0 && sleep(deliveryCtx, pollInterval) {
 	}
-	c.load.standing(ctx, c.roomsThatLast(), c.opt.Settle)
+	c.load.checkFinalChat(ctx, c.persistentRooms(), c.opt.Settle)
 	return v
 }
 
-// unseen waits until all that was set under load has been seen, before other changes hide what was lost. It returns what has not.
-func (c *campaign) unseen(ctx context.Context) []string {
+// awaitStatuses waits until watchers have received every status that was set under load, because later changes would
+// hide a lost one. It returns a description of each status that is still missing.
+func (c *campaign) awaitStatuses(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, c.opt.Settle)
 	defer cancel()
-	for len(c.load.exact.unseen()) > 0 && pause(ctx, poll) {
+	for len(c.load.delays.undelivered()) > 0 && sleep(ctx, pollInterval) {
 	}
-	return c.load.exact.unseen()
+	return c.load.delays.undelivered()
 }
 
-// allowed is the time until presence must be right: where servers with clients were broken, the storm guard may hold
-// back that some of these have left.
-func (c *campaign) allowed() time.Duration {
-	fronts := c.top.fronts()
+// convergenceLimit returns how long presence may take to converge. It can be longer after a fault on a frontend,
+// because the storm guard may delay showing that frontend's users as offline.
+func (c *campaign) convergenceLimit() time.Duration {
+	frontends := c.top.frontends()
 	for _, f := range c.faults {
-		if slices.ContainsFunc(f.Nodes, func(name string) bool { return slices.Contains(fronts, name) }) {
-			return max(c.opt.Settle, c.bound.latest)
+		if slices.ContainsFunc(f.Nodes, func(name string) bool { return slices.Contains(frontends, name) }) {
+			return max(c.opt.Settle, c.offline.latest)
 		}
 	}
 	return c.opt.Settle
 }
 
-// explained is how many wrong views are explained.
-const explained = 5
+// maxExplained limits how many wrong views saveExplanations looks up.
+const maxExplained = 5
 
-// explain keeps what the servers know of the first views that are wrong beside the report.
-func (c *campaign) explain(ctx context.Context, want []expected, have func(expected) viewed) {
+// saveExplanations saves the servers' /v1/explain output for the first wrong views next to the report.
+func (c *campaign) saveExplanations(ctx context.Context, want []expectedView, have func(expectedView) actualView) {
 	n := 0
 	for _, w := range want {
-		if n == explained {
+		if n == maxExplained {
 			return
 		}
-		if w.unlike(have(w)) == "" {
+		if w.diff(have(w)) == "" {
 			continue
 		}
 		n++
-		for _, front := range c.load.fronts {
-			var said json.RawMessage
-			if err := c.load.call(ctx, front, callPatience, http.MethodGet, "/v1/explain/"+w.user+"?watcher="+w.watcher, "", &said); err != nil {
-				said = []byte(err.Error())
+		for _, front := range c.load.frontends {
+			var reply json.RawMessage
+			if err := c.load.call(ctx, front, callTimeout, http.MethodGet, "/v1/explain/"+w.user+"?watcher="+w.watcher, "", &reply); err != nil {
+				reply = []byte(err.Error())
 			}
 			name := fmt.Sprintf("explain-%s-%s-%s.json", w.user, w.watcher, front.name)
-			if err := os.WriteFile(filepath.Join(c.dir, name), said, 0o644); err != nil {
-				c.tell(err.Error())
+			if err := os.WriteFile(filepath.Join(c.dir, name), reply, 0o644); err != nil {
+				c.log(err.Error())
 			}
 		}
 	}
 }
 
-// shutdown stops all servers in good order.
+// shutdown stops all servers gracefully.
 func (c *campaign) shutdown() {
 	for _, kind := range []bool{false, true} { // edges first
 		var all sync.WaitGroup
 		for _, n := range c.nodes {
-			if n.stores() == kind {
+			if n.isCore() == kind {
 				all.Go(func() {
-					if err := n.stop(stopPatience); err != nil {
-						c.wrong("%v", err)
+					if err := n.stop(stopTimeout); err != nil {
+						c.failf("%v", err)
 					}
 				})
 			}
@@ -447,9 +451,9 @@ func (c *campaign) shutdown() {
 	}
 }
 
-// audits reads all audit files. The last line may be torn by a kill.
-func (c *campaign) audits() ([]acknowledged, error) {
-	var list []acknowledged
+// readAudits reads the audit files of all core nodes. It skips invalid lines, because a kill can truncate one.
+func (c *campaign) readAudits() ([]auditEntry, error) {
+	var list []auditEntry
 	for _, name := range c.top.cores() {
 		f, err := os.Open(c.auditFile(name))
 		if errors.Is(err, os.ErrNotExist) {
@@ -460,7 +464,7 @@ func (c *campaign) audits() ([]acknowledged, error) {
 		}
 		lines := bufio.NewScanner(f)
 		for lines.Scan() {
-			var a acknowledged
+			var a auditEntry
 			if json.Unmarshal(lines.Bytes(), &a) == nil && !slices.Contains(c.announced, a.ClientID) {
 				list = append(list, a)
 			}

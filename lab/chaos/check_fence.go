@@ -6,16 +6,16 @@ import (
 	"slices"
 )
 
-// fence: of each shard, an index was acknowledged by one node in one term, a later index never in
-// an earlier term, and a message was stored once.
-func fence(acks []acknowledged, sends []send) verdict {
+// checkFencing requires that each log index of a shard was acknowledged by one node in one term, that terms never
+// decrease as the index grows, and that each message was stored only once.
+func checkFencing(acks []auditEntry, sends []send) verdict {
 	v := verdict{Checker: "fence", Of: "audited acknowledgements"}
 	sent := map[string]bool{}
 	for _, s := range sends {
 		sent[s.id] = true
 	}
-	shards := map[uint32][]acknowledged{}
-	stored := map[string]acknowledged{}
+	shards := map[uint32][]auditEntry{}
+	stored := map[string]auditEntry{}
 	for _, a := range acks {
 		v.Examined++
 		shards[a.Shard] = append(shards[a.Shard], a)
@@ -28,7 +28,7 @@ func fence(acks []acknowledged, sends []send) verdict {
 		stored[a.ClientID] = a
 	}
 	for _, list := range shards {
-		slices.SortStableFunc(list, func(a, b acknowledged) int { return cmp.Compare(a.Index, b.Index) })
+		slices.SortStableFunc(list, func(a, b auditEntry) int { return cmp.Compare(a.Index, b.Index) })
 		for i, a := range list[1:] {
 			switch b := list[i]; {
 			case a.Index == b.Index && (a.Term != b.Term || a.Node != b.Node):
@@ -38,9 +38,9 @@ func fence(acks []acknowledged, sends []send) verdict {
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-func (a acknowledged) String() string {
+func (a auditEntry) String() string {
 	return fmt.Sprintf("shard %d index %d term %d by %s (%s)", a.Shard, a.Index, a.Term, a.Node, a.ClientID)
 }

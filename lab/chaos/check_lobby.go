@@ -11,47 +11,48 @@ import (
 	"muster/lab/metrics"
 )
 
-// seatBook is what is known of lobbies: what players did, and what they were shown.
-type seatBook struct {
-	mu     sync.Mutex
-	ops    []seatOp
-	blinks []blink
-	states map[lobbyAt]uint64 // a checksum of what was shown at an offset
-	owners map[lobbyAt]string // of a term
-	lost   map[lobbyAt]absentEntry
-	timers []timer
+// lobbyHistory records what players did in lobbies and what they observed, and holds the lobby checkers' verdicts.
+type lobbyHistory struct {
+	mu             sync.Mutex
+	ops            []seatOp
+	dropouts       []dropout
+	states         map[lobbyAt]uint64 // checksum of the state that players saw at each offset
+	owners         map[lobbyAt]string // the owner in each term
+	absenceEntries map[lobbyAt]absenceEntry
+	timers         []graceTimer
 
-	alike, exact, owner, kept, single, list, broken, minority verdict
+	sameState, capacity, owner, kept, oneSeat, list, invariants, minority verdict
 }
 
+// lobbyAt identifies an offset or a term of a lobby.
 type lobbyAt struct {
 	lobby string
 	n     uint64
 }
 
-// blink is a short absence of a player, between two offsets of its lobby's log.
-type blink struct {
+// dropout is a player's short disconnect, between two offsets of their lobby's log.
+type dropout struct {
 	user, lobby string
 	after, upTo uint64
 	from, to    time.Duration
 }
 
-func newSeatBook() *seatBook {
-	return &seatBook{
-		states: map[lobbyAt]uint64{}, owners: map[lobbyAt]string{}, lost: map[lobbyAt]absentEntry{},
-		alike:  verdict{Checker: "lobbies alike", Of: "states seen by several players"},
-		exact:  verdict{Checker: "exact seats", Of: "states"},
-		owner:  verdict{Checker: "one owner", Of: "states"},
-		kept:   verdict{Checker: "kept seats", Of: "seat checks"},
-		single: verdict{Checker: "one seat", Of: "second joins and final seats"},
-		list:   verdict{Checker: "true list", Of: "rows"},
-		broken: verdict{Checker: "invariants", Of: "counter readings"},
+func newLobbyHistory() *lobbyHistory {
+	return &lobbyHistory{
+		states: map[lobbyAt]uint64{}, owners: map[lobbyAt]string{}, absenceEntries: map[lobbyAt]absenceEntry{},
+		sameState:  verdict{Checker: "lobbies alike", Of: "states seen by several players"},
+		capacity:   verdict{Checker: "exact seats", Of: "states"},
+		owner:      verdict{Checker: "one owner", Of: "states"},
+		kept:       verdict{Checker: "kept seats", Of: "seat checks"},
+		oneSeat:    verdict{Checker: "one seat", Of: "second joins and final seats"},
+		list:       verdict{Checker: "true list", Of: "rows"},
+		invariants: verdict{Checker: "invariants", Of: "counter readings"},
 
 		minority: verdict{Checker: "silent minority", Of: "calls"},
 	}
 }
 
-func (b *seatBook) note(f func()) {
+func (b *lobbyHistory) withLock(f func()) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	f()
@@ -59,41 +60,43 @@ func (b *seatBook) note(f func()) {
 
 var checksums = crc64.MakeTable(crc64.ISO)
 
-// shown takes a lobby as somebody has it: by a snapshot, or by the entries after one.
-func (b *seatBook) shown(to string, s *wire.RoomState) {
+// checkState checks a lobby state that a player received as a snapshot, or built from later entries. All players must
+// see the same state at the same offset.
+func (b *lobbyHistory) checkState(to string, s *wire.RoomState) {
 	text := append(s.Lobby.AppendJSON(nil), s.Document.GetPublic()...)
 	at, sum := lobbyAt{s.Room, s.Head}, crc64.Checksum(text, checksums)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if known, ok := b.states[at]; ok {
-		b.alike.Examined++
+		b.sameState.Examined++
 		if known == sum {
 			return
 		}
-		b.alike.fail("%s at offset %d is %s for %s, but differs for another player", s.Room, s.Head, text, to)
+		b.sameState.fail("%s at offset %d is %s for %s, but differs for another player", s.Room, s.Head, text, to)
 	}
 	b.states[at] = sum
-	b.countSeats(s)
-	b.countOwners(s)
+	b.checkCapacity(s)
+	b.checkOwner(s)
 }
 
-// countSeats: whatever their state, there are no more than the lobby and each of its types has.
-func (b *seatBook) countSeats(s *wire.RoomState) {
-	b.exact.Examined++
+// checkCapacity requires that the seats, in any state, exceed neither the lobby's capacity nor a seat type's.
+func (b *lobbyHistory) checkCapacity(s *wire.RoomState) {
+	b.capacity.Examined++
 	if n := len(s.Lobby.Seats); n > lobbySeats {
-		b.exact.fail("%s has %d seats taken of %d at offset %d", s.Room, n, lobbySeats, s.Head)
+		b.capacity.fail("%s has %d seats taken of %d at offset %d", s.Room, n, lobbySeats, s.Head)
 	}
 	teams := map[string]int{}
 	for _, seat := range s.Lobby.Seats {
 		teams[seat.Type]++
 		if teams[seat.Type] == teamSeats+1 {
-			b.exact.fail("%s has more than %d seats of type %q at offset %d", s.Room, teamSeats, seat.Type, s.Head)
+			b.capacity.fail("%s has more than %d seats of type %q at offset %d", s.Room, teamSeats, seat.Type, s.Head)
 		}
 	}
 }
 
-// countOwners: a lobby in which somebody is connected has one, and a term has the same all along.
-func (b *seatBook) countOwners(s *wire.RoomState) {
+// checkOwner requires that a lobby with a connected player has exactly one owner, and that the owner does not change
+// within a term.
+func (b *lobbyHistory) checkOwner(s *wire.RoomState) {
 	b.owner.Examined++
 	var owners []string
 	for _, seat := range s.Lobby.Seats {
@@ -101,10 +104,10 @@ func (b *seatBook) countOwners(s *wire.RoomState) {
 			owners = append(owners, seat.User)
 		}
 	}
-	there := slices.ContainsFunc(s.Lobby.Seats, func(seat *wire.Seat) bool { return seat.State == "taken" })
+	connected := slices.ContainsFunc(s.Lobby.Seats, func(seat *wire.Seat) bool { return seat.State == "taken" })
 	term := lobbyAt{s.Room, s.Lobby.Term}
 	switch before := b.owners[term]; {
-	case len(owners) > 1 || len(owners) == 0 && there:
+	case len(owners) > 1 || len(owners) == 0 && connected:
 		b.owner.fail("%s has owners %v at offset %d", s.Room, owners, s.Head)
 	case len(owners) == 0:
 	case before != "" && before != owners[0]:
@@ -114,9 +117,10 @@ func (b *seatBook) countOwners(s *wire.RoomState) {
 	}
 }
 
-// told takes an entry of a lobby's log, and the lobby before it.
-func (b *seatBook) told(at time.Duration, before *wire.RoomState, m *wire.RoomMessage) {
-	e := absentEntry{at: at}
+// recordEntry records which members a log entry shows as disconnected or reconnected. before is the lobby's state
+// before the entry.
+func (b *lobbyHistory) recordEntry(at time.Duration, before *wire.RoomState, m *wire.RoomMessage) {
+	e := absenceEntry{at: at}
 	for _, c := range m.GetMembers() {
 		was := func(s *wire.Seat) bool { return s.User == c.User && s.State == "disconnected" }
 		if c.Seat.GetState() == "disconnected" {
@@ -127,23 +131,24 @@ func (b *seatBook) told(at time.Duration, before *wire.RoomState, m *wire.RoomMe
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if _, known := b.lost[lobbyAt{before.Room, m.GetOffset()}]; !known && len(e.away)+len(e.back) > 0 {
-		b.lost[lobbyAt{before.Room, m.Offset}] = e
+	if _, known := b.absenceEntries[lobbyAt{before.Room, m.GetOffset()}]; !known && len(e.away)+len(e.back) > 0 {
+		b.absenceEntries[lobbyAt{before.Room, m.Offset}] = e
 	}
 }
 
-// askedMinority takes what became of a lobby that a server was to make while it was cut off.
-func (b *seatBook) askedMinority(server, lobby string, made bool) {
+// checkMinorityCreate requires that a server which was cut off from the majority did not create a lobby.
+func (b *lobbyHistory) checkMinorityCreate(server, lobby string, created bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.minority.Examined++
-	if made {
+	if created {
 		b.minority.fail("%s was cut off from the majority but created %s", server, lobby)
 	}
 }
 
-// holds takes the number of the seat that a player has who was given one and has not left; 0: none.
-func (b *seatBook) holds(user, lobby string, given, has uint64, why error) {
+// checkSeatKept requires that a player who has not left still has the seat number that they were given. has is 0 if
+// they have no seat.
+func (b *lobbyHistory) checkSeatKept(user, lobby string, given, has uint64, why error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.kept.Examined++
@@ -152,24 +157,25 @@ func (b *seatBook) holds(user, lobby string, given, has uint64, why error) {
 	}
 }
 
-// sits takes the lobbies in which somebody says that a user has a seat.
-func (b *seatBook) sits(user, says string, in, want []string) {
+// checkSeatedIn compares the lobbies in which a user is seated, according to source, with the expected ones.
+func (b *lobbyHistory) checkSeatedIn(user, source string, in, want []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.single.Examined++
+	b.oneSeat.Examined++
 	if !slices.Equal(in, want) {
-		b.single.fail("%s is seated in %v according to %s, expected %v", user, in, says, want)
+		b.oneSeat.fail("%s is seated in %v according to %s, expected %v", user, in, source, want)
 	}
 }
 
-// listing is what the list says of a lobby.
+// listing is a lobby's row in the lobby list.
 type listing struct {
 	taken  int
 	public string
 }
 
-// listed takes a whole list, which has all lobbies at any time. Those in want have stopped changing.
-func (b *seatBook) listed(at time.Duration, rows map[string]listing, all []string, want map[string]listing) {
+// checkList requires that the lobby list contains all lobbies. The lobbies in want have stopped changing, so their rows
+// must also match.
+func (b *lobbyHistory) checkList(at time.Duration, rows map[string]listing, all []string, want map[string]listing) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.list.Examined += len(rows)
@@ -186,52 +192,53 @@ func (b *seatBook) listed(at time.Duration, rows map[string]listing, all []strin
 	}
 }
 
-// counted takes a server's metrics.
-func (b *seatBook) counted(server string, m map[string]float64) {
+// checkInvariants requires that a server's metrics report no violated invariant.
+func (b *lobbyHistory) checkInvariants(server string, m map[string]float64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, knows := m["muster_lobbies_made_total"]; knows {
-		b.broken.Examined++
+		b.invariants.Examined++
 	}
 	if n := metrics.Broken(m); n > 0 {
-		b.broken.fail("%s reports %v violated invariants", server, n)
+		b.invariants.fail("%s reports %v violated invariants", server, n)
 	}
 }
 
-// unshown is a loss of which nothing may be seen: the promised 2 s, less what the clocks may differ.
-const unshown = 1900 * time.Millisecond
+// hiddenDropout is the longest disconnect that other players must not see: the guaranteed 2 s, minus a margin for clock
+// differences.
+const hiddenDropout = 1900 * time.Millisecond
 
-// unseenBlinks: nothing is seen of a short loss, unless a fault has had a part in it.
-func (b *seatBook) unseenBlinks(faults []faultSpan) {
+// checkDropouts requires that no log entry shows a short disconnect, unless it overlapped a fault.
+func (b *lobbyHistory) checkDropouts(faults []faultSpan) {
 	calm := 0
-	for _, k := range b.blinks {
+	for _, k := range b.dropouts {
 		near := func(f faultSpan) bool { return f.From <= k.to && k.from <= f.Whole+aftermath }
-		if k.to-k.from > unshown || slices.ContainsFunc(faults, near) {
+		if k.to-k.from > hiddenDropout || slices.ContainsFunc(faults, near) {
 			continue
 		}
 		calm++
 		for n := k.after + 1; n <= k.upTo; n++ {
-			if slices.Contains(b.lost[lobbyAt{k.lobby, n}].away, k.user) {
+			if slices.Contains(b.absenceEntries[lobbyAt{k.lobby, n}].away, k.user) {
 				b.kept.fail("%s was disconnected for only %v, but entry %d of %s shows it",
 					k.user, k.to-k.from, n, k.lobby)
 			}
 		}
 	}
-	b.kept.Note = fmt.Sprintf("%d disconnects, %d of them short and unrelated to a fault", len(b.blinks), calm)
+	b.kept.Note = fmt.Sprintf("%d disconnects, %d of them short and unrelated to a fault", len(b.dropouts), calm)
 }
 
-// verdicts judge in the end, all but linearSeats.
-func (b *seatBook) verdicts(faults []faultSpan, fronts []string) []verdict {
+// verdicts returns the final verdicts of all lobby checkers except checkLinearSeats.
+func (b *lobbyHistory) verdicts(faults []faultSpan, frontends []string) []verdict {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.unseenBlinks(faults)
+	b.checkDropouts(faults)
 	return slices.Concat([]verdict{
-		b.alike.done(), b.exact.done(), b.owner.done(), b.kept.done(), b.single.done(), b.list.done(), b.broken.done(),
-		timersSurvive(b.timers, faults),
-	}, b.quiet(faults, fronts), ifAny(b.minority))
+		b.sameState.finish(), b.capacity.finish(), b.owner.finish(), b.kept.finish(), b.oneSeat.finish(), b.list.finish(), b.invariants.finish(),
+		checkTimers(b.timers, faults),
+	}, b.checkQuietLobbies(faults, frontends), ifExamined(b.minority))
 }
 
-// A lobby of the campaign has two teams, and one seat less than they would fill.
+// A test lobby has two teams, and one seat fewer than two full teams would need.
 const (
 	lobbySeats = 5
 	teamSeats  = 3

@@ -9,9 +9,9 @@ import (
 )
 
 // ranOut is a grace that nothing has disturbed.
-func ranOut() timer {
+func ranOut() graceTimer {
 	r := timerReading{at: 2 * time.Second, term: 1, until: time.Unix(15, 0)}
-	return timer{lobby: "wait:1", first: r, last: r, gone: timerGrace}
+	return graceTimer{lobby: "wait:1", first: r, last: r, gone: timerGrace}
 }
 
 func TestLobbyTimers(t *testing.T) {
@@ -19,7 +19,7 @@ func TestLobbyTimers(t *testing.T) {
 	for gone, good := range map[time.Duration]bool{46 * time.Second: false, 55 * time.Second: true} {
 		grace := ranOut()
 		grace.gone, grace.last = gone, timerReading{term: 2, until: grace.first.until.Add(gone - timerGrace)}
-		if v := timersSurvive([]timer{grace}, outage); (len(v.Violations) == 0) != good {
+		if v := checkTimers([]graceTimer{grace}, outage); (len(v.Violations) == 0) != good {
 			t.Errorf("a grace of 15 s with an outage of 40 s ends after %v: %v", gone, v.Violations)
 		}
 	}
@@ -46,16 +46,16 @@ func TestLobbyQuiet(t *testing.T) {
 		"long after one":      {[]faultSpan{at(pauseEdge, s), at(killCore, 19*s)}, []string{away}, false, true},
 		"by the next fault":   {[]faultSpan{at(killCore, s), at(partition, 19*s)}, []string{away}, false, false},
 	} {
-		b, lobby := newSeatBook(), lobbyOf(1, 1, "ann")
+		b, lobby := newLobbyHistory(), lobbyOf(1, 1, "ann")
 		for n, state := range test.states {
 			change := &wire.MemberChange{User: "ann", Seat: &wire.Seat{State: state}}
-			b.told(20*s, lobby, &wire.RoomMessage{Offset: uint64(2 + n), Members: []*wire.MemberChange{change}})
+			b.recordEntry(20*s, lobby, &wire.RoomMessage{Offset: uint64(2 + n), Members: []*wire.MemberChange{change}})
 			lobby.Lobby.Seats[0].State = state
 		}
 		if test.drops {
-			b.blinks = []blink{{user: "ann", from: 17 * s, to: 21 * s}}
+			b.dropouts = []dropout{{user: "ann", from: 17 * s, to: 21 * s}}
 		}
-		if all := b.quiet(test.faults, []string{"e1", "e2"}); len(all) != 1 || (redOf(all) != nil) != test.red {
+		if all := b.checkQuietLobbies(test.faults, []string{"e1", "e2"}); len(all) != 1 || (redOf(all) != nil) != test.red {
 			t.Errorf("%s: %v", name, all)
 		}
 	}
@@ -66,8 +66,8 @@ func TestLobbyMeasures(t *testing.T) {
 	faults := []faultSpan{{Fault: partition, From: 10 * s, To: 70 * s, Whole: 72 * s}}
 	var got []string
 	for _, m := range lobbyMeasures(faults, []seatOp{
-		{lobby: "a", verb: joins, call: 9 * s, back: 76 * s}, {lobby: "a", verb: reads, call: 20 * s, back: 21 * s},
-		{lobby: "b", verb: reads, call: 80 * s, back: 200 * s},
+		{lobby: "a", kind: opJoin, call: 9 * s, ret: 76 * s}, {lobby: "a", kind: opRead, call: 20 * s, ret: 21 * s},
+		{lobby: "b", kind: opRead, call: 80 * s, ret: 200 * s},
 	}) {
 		got = append(got, m.Longest.String()+" "+m.target())
 	}

@@ -6,44 +6,44 @@ import (
 	"strings"
 )
 
-// Who belongs to rooms that last, and what that means for what they are told.
+// This file checks the membership of persistent rooms, and that only members can read and write.
 
-// begins says that somebody is about to become a member, or to be none any more, and returns what it was. Whether it is
-// one is not known until ends.
-func (l *ledger) begins(room, user string) (in bool) {
+// beginMembershipChange records that a user is about to join or leave a room, and returns whether they were a member.
+// Their membership is unknown until endMembershipChange.
+func (l *chatHistory) beginMembershipChange(room, user string) (in bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	t := l.room(room).of(user)
-	t.turn++
+	t := l.room(room).member(user)
+	t.version++
 	return t.in
 }
 
-// ends says that the change was acknowledged.
-func (l *ledger) ends(room, user string, in bool) {
+// endMembershipChange records that the change was acknowledged.
+func (l *chatHistory) endMembershipChange(room, user string, in bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	t := l.room(room).of(user)
+	t := l.room(room).member(user)
 	t.in = in
 	if !in {
-		t.left++
+		t.removals++
 	}
-	t.turn++
+	t.version++
 }
 
-// turn is what answered compares.
-func (l *ledger) turn(room, user string) int {
+// membershipVersion returns the version to pass to checkAccess. Call it before sending the request.
+func (l *chatHistory) membershipVersion(room, user string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.room(room).of(user).turn
+	return l.room(room).member(user).version
 }
 
-// answered takes whether somebody could read a room, who had asked at that turn. While its membership changes both are
-// right.
-func (l *ledger) answered(room, user string, turn int, what string, read bool) {
+// checkAccess requires that a user could read a room if and only if they were a member. version is the membership
+// version before the request. If the membership was changing during the request, either result is valid.
+func (l *chatHistory) checkAccess(room, user string, version int, what string, read bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	switch t := l.room(room).of(user); {
-	case t.turn != turn || turn%2 == 1:
+	switch t := l.room(room).member(user); {
+	case t.version != version || version%2 == 1:
 	case read && !t.in:
 		l.members.fail("%v: %s could read %s of %s after being removed", l.now(), user, what, room)
 	case !read && t.in:
@@ -51,47 +51,47 @@ func (l *ledger) answered(room, user string, turn int, what string, read bool) {
 	}
 }
 
-// listed takes who a room says its members are, in the end: those that its log leaves, and those that were
-// acknowledged.
-func (l *ledger) listed(room string, users []string) {
+// checkMembers compares a room's final member list with its log and with the acknowledged changes.
+func (l *chatHistory) checkMembers(room string, users []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := l.room(room)
 	l.members.Examined += len(r.people)
 	in := map[string]bool{}
 	for _, e := range r.entries {
-		e.apply(in)
+		e.applyMembers(in)
 	}
 	have, want := strings.Join(users, " "), strings.Join(slices.Sorted(maps.Keys(in)), " ")
 	if have != want {
 		l.members.fail("%s has members %s, but its log implies %s", room, have, want)
 	}
 	for user, t := range r.people {
-		if is := slices.Contains(users, user); t.turn%2 == 0 && is != t.in {
+		if is := slices.Contains(users, user); t.version%2 == 0 && is != t.in {
 			l.members.fail("membership of %s in %s is %v, but was acknowledged as %v", user, room, is, t.in)
 		}
 	}
 }
 
-// belongs reports whether somebody is a member, as acknowledged last.
-func (l *ledger) belongs(room, user string) bool {
+// isMember reports whether a user is a member, according to the last acknowledged change.
+func (l *chatHistory) isMember(room, user string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.room(room).of(user).in
+	return l.room(room).member(user).in
 }
 
-// unlisted takes that somebody does not have exactly the conversation of its room in its list, in the end.
-func (l *ledger) unlisted(room, user string) {
+// checkUnlisted handles a user whose final conversation list does not consist of exactly their room. That is a
+// violation if they are a member.
+func (l *chatHistory) checkUnlisted(room, user string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.unread.Examined++
-	if t := l.room(room).of(user); t.in && t.turn%2 == 0 {
+	if t := l.room(room).member(user); t.in && t.version%2 == 0 {
 		l.unread.fail("%s is a member of %s, which is missing from their conversations", user, room)
 	}
 }
 
-// apply has members come and go.
-func (e *entry) apply(in map[string]bool) {
+// applyMembers applies the entry's membership changes to the set in.
+func (e *entry) applyMembers(in map[string]bool) {
 	if e == nil {
 		return
 	}
@@ -103,9 +103,10 @@ func (e *entry) apply(in map[string]bool) {
 	}
 }
 
-// outsiders: who was removed writes nothing, and is told of no entry behind the one that says so. All before that one
-// it could read while it belonged, also what was said in an earlier absence, and such a page may come late.
-func (l *ledger) outsiders(id string, r *roomLog) {
+// checkRemovedUsers requires that a removed user writes nothing, and receives no entry after the one that removed them.
+// Earlier entries are allowed, even those from a previous absence: the user could request them as a member, and the
+// page can arrive late.
+func (l *chatHistory) checkRemovedUsers(id string, r *roomLog) {
 	in, removed := map[string]bool{}, map[string][]uint64{}
 	for i, e := range r.entries {
 		if e == nil {
@@ -119,12 +120,12 @@ func (l *ledger) outsiders(id string, r *roomLog) {
 				removed[user] = append(removed[user], uint64(i+1))
 			}
 		}
-		e.apply(in)
+		e.applyMembers(in)
 	}
 	for user, t := range r.people {
-		for _, told := range t.after {
-			if at := removed[user]; told.removal > len(at) || told.offset > at[told.removal-1] {
-				l.members.fail("%s received entry %d of %s after being removed", user, told.offset, id)
+		for _, got := range t.afterRemoval {
+			if at := removed[user]; got.removal > len(at) || got.offset > at[got.removal-1] {
+				l.members.fail("%s received entry %d of %s after being removed", user, got.offset, id)
 			}
 		}
 	}

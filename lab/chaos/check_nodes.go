@@ -7,20 +7,20 @@ import (
 	"time"
 )
 
-// Gap is a time during which a shard could not be written to.
+// Gap is a period during which a shard accepted no writes.
 type Gap struct {
 	Shard uint32        `json:"shard"`
 	From  time.Duration `json:"from"`
 	To    time.Duration `json:"to"`
-	Open  bool          `json:"open,omitempty"` // it had not ended when the campaign did
+	Open  bool          `json:"open,omitempty"` // it lasted until the end of the campaign
 }
 
-// slow is how long an attempt may take before the shard counts as unavailable since it began.
-const slow = time.Second
+// slowProbe is how long a probe may take. A slower one marks the shard as unavailable since the probe began.
+const slowProbe = time.Second
 
-// gaps lists when each shard could not be written to, from the start of the first attempt that failed
-// or was slow to the end of the next success.
-func gaps(probes []probe) []Gap {
+// findGaps returns the periods in which shards accepted no writes. A gap lasts from the start of the first failed or
+// slow probe to the end of the next successful one.
+func findGaps(probes []probe) []Gap {
 	shards := map[uint32][]probe{}
 	for _, p := range probes {
 		shards[p.shard] = append(shards[p.shard], p)
@@ -31,23 +31,23 @@ func gaps(probes []probe) []Gap {
 		open := false
 		var from time.Duration
 		for _, p := range ps {
-			if !open && (!p.ok || p.back-p.call > slow) {
+			if !open && (!p.ok || p.ret-p.call > slowProbe) {
 				open, from = true, p.call
 			}
 			if open && p.ok {
-				list, open = append(list, Gap{Shard: shard, From: from, To: p.back}), false
+				list, open = append(list, Gap{Shard: shard, From: from, To: p.ret}), false
 			}
 		}
 		if open {
-			list = append(list, Gap{Shard: shard, From: from, To: ps[len(ps)-1].back, Open: true})
+			list = append(list, Gap{Shard: shard, From: from, To: ps[len(ps)-1].ret, Open: true})
 		}
 	}
 	slices.SortFunc(list, func(a, b Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Shard, b.Shard)) })
 	return list
 }
 
-// available: every shard could be written to, and can be again.
-func available(probes []probe, shards int) verdict {
+// checkAvailability requires that every shard accepted a write, and that no shard is unavailable at the end.
+func checkAvailability(probes []probe, shards int) verdict {
 	v := verdict{Checker: "availability", Examined: len(probes), Of: "probes"}
 	ok := map[uint32]bool{}
 	for _, p := range probes {
@@ -58,27 +58,27 @@ func available(probes []probe, shards int) verdict {
 			v.fail("shard %d never accepted a write", shard)
 		}
 	}
-	list := gaps(probes)
+	list := findGaps(probes)
 	for _, g := range list {
 		if g.Open {
 			v.fail("shard %d has accepted no write since %v", g.Shard, g.From)
 		}
 	}
-	v.Note = fmt.Sprintf("%d gaps: %s", len(list), lengths(list).say())
-	return v.done()
+	v.Note = fmt.Sprintf("%d gaps: %s", len(list), measureGaps(list).summary())
+	return v.finish()
 }
 
-// lengths is how long the gaps were.
-func lengths(list []Gap) Measure {
+// measureGaps returns the distribution of the gaps' lengths.
+func measureGaps(list []Gap) Measure {
 	all := make([]time.Duration, len(list))
 	for i, g := range list {
 		all[i] = g.To - g.From
 	}
-	return measure("unavailable", 0, all)
+	return newMeasure("unavailable", 0, all)
 }
 
-// oneCluster: all nodes, at all their starts, belonged to one cluster.
-func oneCluster(ids map[string][]string) verdict {
+// checkOneCluster requires that all nodes reported the same cluster ID at every start.
+func checkOneCluster(ids map[string][]string) verdict {
 	v := verdict{Checker: "one cluster", Of: "cluster IDs"}
 	id, of := "", ""
 	for node, list := range ids {
@@ -92,12 +92,12 @@ func oneCluster(ids map[string][]string) verdict {
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-// Growth of one process that is no leak: caches fill and the garbage collector paces itself.
+// A process may grow this much without counting as a leak, because caches fill and garbage accumulates.
 const (
-	leakSamples    = 6 // of one process, before anything is said
+	leakSamples    = 6 // minimum number of samples of a process
 	leakFactor     = 1.5
 	leakRSS        = 64 << 20
 	leakGarbage    = 96 << 20 // by default, a core node lets this much garbage accumulate between collections
@@ -105,9 +105,10 @@ const (
 	leakGoroutines = 300
 )
 
-// leaks: what a process uses at quiet moments, and comes back to after bursts, does not grow from one fault to the next; and no server panicked or found
-// a device that knew more than it did.
-func leaks(samples []sample) verdict {
+// checkLeaks requires that the resources which a process uses between faults do not keep growing. It compares minimums,
+// so that bursts do not count. It also requires that no server panicked or saw a device resume beyond the end of its
+// outbox.
+func checkLeaks(samples []sample) verdict {
 	v := verdict{Checker: "leaks", Of: "samples of processes"}
 	processes := map[int][]sample{}
 	for _, s := range samples {
@@ -135,16 +136,16 @@ func leaks(samples []sample) verdict {
 			{"open files beside sockets of clients", func(s sample) float64 { return s.Files }, leakFiles},
 			{"goroutines", func(s sample) float64 { return s.Goroutines }, leakGoroutines},
 		} {
-			first, last := least(list[:third], m.of), least(list[len(list)-third:], m.of)
+			first, last := minOf(list[:third], m.of), minOf(list[len(list)-third:], m.of)
 			if last > first*leakFactor+m.slack {
 				v.fail("%s (process %d): %s grew from %.0f to %.0f", list[0].Node, pid, m.name, first, last)
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-func least(list []sample, of func(sample) float64) float64 {
+func minOf(list []sample, of func(sample) float64) float64 {
 	values := make([]float64, len(list))
 	for i, s := range list {
 		values[i] = of(s)

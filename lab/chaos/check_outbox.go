@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// ackedSet: what was acknowledged arrived on every device of its user; nothing arrived that was not sent, and nothing twice. A device may
-// be told that entries will not come only if it is new: another one had acked them. Messages for users without a device are not examined.
-func ackedSet(sends []send, devices []device, steps []step) verdict {
+// checkAckedSet requires that every acknowledged message reached all devices of its user exactly once, and that nothing
+// else arrived. A gap is allowed only at the start of a device's stream, where another device may already have
+// acknowledged the entries. Messages to users without a device are not examined.
+func checkAckedSet(sends []send, devices []device, steps []delivery) verdict {
 	v := verdict{Checker: "acked set", Of: "acknowledged messages"}
 	sent := map[string]send{}
 	offsets := map[string]uint64{}
@@ -22,18 +23,18 @@ func ackedSet(sends []send, devices []device, steps []step) verdict {
 		reads[d.user] = true
 	}
 	got := map[device]map[string]bool{}
-	gaps := map[device][]step{}
+	gaps := map[device][]delivery{}
 	for _, st := range steps {
 		switch {
 		case st.reset:
 			v.fail("%s/%s: the outbox was reset (epoch %s): history was lost", st.user, st.name, st.epoch)
-		case !st.entry():
+		case !st.isEntry():
 			if st.from != 1 {
 				v.fail("%s/%s received a gap for offsets %d to %d (%s)", st.user, st.name, st.from, st.to, st.reason)
 			}
 			gaps[st.device] = append(gaps[st.device], st)
 		default:
-			v.take(sent, got, st)
+			v.checkDelivery(sent, got, st)
 			offsets[st.id] = st.from
 		}
 	}
@@ -44,14 +45,14 @@ func ackedSet(sends []send, devices []device, steps []step) verdict {
 		v.Examined++
 		for _, d := range devices {
 			if d.user == s.user && !got[d][s.id] && !inGap(gaps[d], offsets[s.id]) {
-				v.fail("lost: %s for %s was acknowledged (offset %d) at %v and never reached device %s", s.id, s.user, offsets[s.id], s.back, d.name)
+				v.fail("lost: %s for %s was acknowledged (offset %d) at %v and never reached device %s", s.id, s.user, offsets[s.id], s.ret, d.name)
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-func (v *verdict) take(sent map[string]send, got map[device]map[string]bool, st step) {
+func (v *verdict) checkDelivery(sent map[string]send, got map[device]map[string]bool, st delivery) {
 	if got[st.device] == nil {
 		got[st.device] = map[string]bool{}
 	}
@@ -67,18 +68,18 @@ func (v *verdict) take(sent map[string]send, got map[device]map[string]bool, st 
 	got[st.device][st.id] = true
 }
 
-func inGap(gaps []step, offset uint64) bool {
-	return offset > 0 && slices.ContainsFunc(gaps, func(g step) bool { return g.from <= offset && offset <= g.to })
+func inGap(gaps []delivery, offset uint64) bool {
+	return offset > 0 && slices.ContainsFunc(gaps, func(g delivery) bool { return g.from <= offset && offset <= g.to })
 }
 
-// streamOrder: the offsets of each device are dense in one epoch, an offset is the same message for
-// all devices and for its sender, and a message sent after another was acknowledged comes after it.
-func streamOrder(sends []send, steps []step) verdict {
+// checkStreamOrder requires that each device receives consecutive offsets in a single epoch, and that an offset is the
+// same message for all devices and for its sender. Offsets must also respect real-time order.
+func checkStreamOrder(sends []send, steps []delivery) verdict {
 	v := verdict{Checker: "stream order", Of: "deliveries"}
-	last := map[device]step{}
+	last := map[device]delivery{}
 	at := map[string]map[uint64]string{} // user → offset → id
 	epochs := map[string]string{}
-	name := func(user string, offset uint64, id, who string) {
+	assign := func(user string, offset uint64, id, who string) {
 		if at[user] == nil {
 			at[user] = map[uint64]string{}
 		}
@@ -101,22 +102,22 @@ func streamOrder(sends []send, steps []step) verdict {
 			v.fail("%s/%s: offset %d after %d", st.user, st.name, st.from, before)
 		}
 		last[st.device] = st
-		if st.entry() {
-			name(st.user, st.from, st.id, st.name)
+		if st.isEntry() {
+			assign(st.user, st.from, st.id, st.name)
 		}
 	}
 	for _, s := range sends {
 		if s.acked && s.offset > 0 {
-			name(s.user, s.offset, s.id, "its sender")
+			assign(s.user, s.offset, s.id, "its sender")
 		}
 	}
-	v.realTime(sends, at)
-	return v.done()
+	v.checkRealTimeOrder(sends, at)
+	return v.finish()
 }
 
-// realTime walks a user's stream backwards: no send may have been acknowledged before one
-// with a lower offset was begun.
-func (v *verdict) realTime(sends []send, at map[string]map[uint64]string) {
+// checkRealTimeOrder requires that a message which was sent after another was acknowledged has a higher offset. It
+// walks each user's stream backward.
+func (v *verdict) checkRealTimeOrder(sends []send, at map[string]map[uint64]string) {
 	sent := map[string]send{}
 	for _, s := range sends {
 		sent[s.id] = s
@@ -127,16 +128,16 @@ func (v *verdict) realTime(sends []send, at map[string]map[uint64]string) {
 			offsets = append(offsets, o)
 		}
 		slices.SortFunc(offsets, func(a, b uint64) int { return cmp.Compare(b, a) })
-		var first send // of those with higher offsets, the one acknowledged first
+		var first send // the earliest acknowledged send among those with higher offsets
 		for _, o := range offsets {
 			s, ok := sent[ids[o]]
 			if !ok || s.user != user {
 				continue
 			}
-			if first.acked && first.back < s.call {
-				v.fail("%s: %s was sent at %v, after %s was acknowledged at %v, but has the lower offset %d", user, s.id, s.call, first.id, first.back, o)
+			if first.acked && first.ret < s.call {
+				v.fail("%s: %s was sent at %v, after %s was acknowledged at %v, but has the lower offset %d", user, s.id, s.call, first.id, first.ret, o)
 			}
-			if s.acked && (!first.acked || s.back < first.back) {
+			if s.acked && (!first.acked || s.ret < first.ret) {
 				first = s
 			}
 		}

@@ -57,7 +57,7 @@ func checkOverloadHarmless(spans []overloadSpan, lost []lostConnection) verdict 
 		v.Note = fmt.Sprintf("per second: %.0f offered, %.0f stored, %.0f BUSY",
 			offered/seconds, stored/seconds, busy/seconds)
 	}
-	return v.done()
+	return v.finish()
 }
 
 // checkOverloadRecovery requires that writes succeed at the first attempt, and quickly, soon after each overload.
@@ -66,19 +66,19 @@ func checkOverloadRecovery(spans []overloadSpan, probes []probe) verdict {
 	for _, s := range spans {
 		all, bad := 0, 0
 		for _, p := range probes {
-			if p.back < s.calm || p.call > s.calm+overloadObserve {
+			if p.ret < s.calm || p.call > s.calm+overloadObserve {
 				continue
 			}
 			all++
-			if !p.ok || p.back-p.call > slow {
+			if !p.ok || p.ret-p.call > slowProbe {
 				bad++
 			}
 		}
 		v.Examined += all
 		if bad > 0 {
 			v.fail("%v after the overload at %v had ended, %d of %d writes still failed or took over %v",
-				inMs(s.calm-s.to), inMs(s.from), bad, all, slow)
+				inMs(s.calm-s.to), inMs(s.from), bad, all, slowProbe)
 		}
 	}
-	return v.done()
+	return v.finish()
 }

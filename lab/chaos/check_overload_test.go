@@ -42,15 +42,15 @@ func TestOverloadMustBeHarmless(t *testing.T) {
 
 func TestClusterMustRecoverFromOverload(t *testing.T) {
 	const s = time.Second
-	quick := probe{call: 25 * s, back: 25*s + s/10, ok: true}
+	quick := probe{call: 25 * s, ret: 25*s + s/10, ok: true}
 	for name, c := range map[string]struct {
 		probes []probe
 		want   string
 	}{
-		"a failure before the deadline": {[]probe{{call: 21 * s, back: 23 * s}, quick}, ""},
-		"a failure in the next fault":   {[]probe{quick, {call: 30 * s, back: 31 * s}}, ""},
-		"a rejection":                   {[]probe{quick, {call: 26 * s, back: 26 * s}}, "1 of 2 writes"},
-		"a write that still waits":      {[]probe{{call: 22 * s, back: 25 * s, ok: true}}, "1 of 1 writes"},
+		"a failure before the deadline": {[]probe{{call: 21 * s, ret: 23 * s}, quick}, ""},
+		"a failure in the next fault":   {[]probe{quick, {call: 30 * s, ret: 31 * s}}, ""},
+		"a rejection":                   {[]probe{quick, {call: 26 * s, ret: 26 * s}}, "1 of 2 writes"},
+		"a write that still waits":      {[]probe{{call: 22 * s, ret: 25 * s, ok: true}}, "1 of 1 writes"},
 		"no probes":                     {nil, "nothing was examined"},
 	} {
 		expectViolation(t, name, checkOverloadRecovery([]overloadSpan{goodOverload}, c.probes), c.want)

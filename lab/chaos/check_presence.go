@@ -7,48 +7,48 @@ import (
 	"time"
 )
 
-// converged: every watcher sees every user as the campaign knows it to be.
-func converged(want []expected, have func(expected) viewed) verdict {
+// checkConvergence requires that every watcher sees every user in the expected state.
+func checkConvergence(want []expectedView, have func(expectedView) actualView) verdict {
 	v := verdict{Checker: "presence convergence", Of: "views"}
 	for _, w := range want {
 		v.Examined++
-		if text := w.unlike(have(w)); text != "" {
+		if text := w.diff(have(w)); text != "" {
 			v.fail("%s sees %s %s%s", w.watcher, w.user, w.where(), text)
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-func (w expected) where() string {
+func (w expectedView) where() string {
 	if w.room == "" {
 		return ""
 	}
 	return "in " + w.room + " "
 }
 
-// unlike says how a view differs from what is expected; empty: not at all.
-func (w expected) unlike(h viewed) string {
+// diff describes how a view differs from the expected one, or returns "" if it matches.
+func (w expectedView) diff(h actualView) string {
 	switch {
 	case h.stale:
-		return fmt.Sprintf("as stale (%s), %s", h.state, h.over)
+		return fmt.Sprintf("as stale (%s), %s", h.state, h.source)
 	case h.present != w.present && w.present:
-		return fmt.Sprintf("as %s, %s, but the user is connected", h.state, h.over)
+		return fmt.Sprintf("as %s, %s, but the user is connected", h.state, h.source)
 	case h.present != w.present:
-		return fmt.Sprintf("as %s, %s, but the user is disconnected", h.state, h.over)
+		return fmt.Sprintf("as %s, %s, but the user is disconnected", h.state, h.source)
 	case w.present && h.text != w.text:
 		return fmt.Sprintf("with status %q instead of %q", h.text, w.text)
 	}
 	return ""
 }
 
-// monotone: over one socket, the version of a user never goes back.
-func monotone(views []seen) verdict {
+// checkMonotonic requires that a user's version never decreases on one socket.
+func checkMonotonic(views []observedView) verdict {
 	v := verdict{Checker: "monotone presence", Of: "views"}
 	type key struct {
 		watcher, user string
 		socket        int
 	}
-	last := map[key]seen{}
+	last := map[key]observedView{}
 	for _, s := range views {
 		if s.term == 0 {
 			continue
@@ -60,66 +60,67 @@ func monotone(views []seen) verdict {
 		}
 		last[k] = s
 	}
-	return v.done()
+	return v.finish()
 }
 
-// edgeMargin is how long before and after a view a client must have been connected.
-const edgeMargin = 2 * time.Second
+// spanMargin is how long before and after an event a client must have been connected to count as connected during it.
+const spanMargin = 2 * time.Second
 
-// wake is how long a server that stood still, or was cut off, may go on to tell what had reached it before.
-const wake = 5 * time.Second
+// backlogTime is how long a server may still deliver outdated updates after it was frozen or partitioned.
+const backlogTime = 5 * time.Second
 
-// falseOffline: nobody was shown as offline, or as having left a room, while connected to a server that was not itself under a fault. faults are the times
-// at which servers were cut off or stood still; after one the server of the user is excused for settle, and what came over such a server
-// for wake. What the next view over the same socket corrects within the margin was held up on its way: that excuses it while
-// a server is under a fault, or if the user has only just come.
-func falseOffline(checker string, views []seen, spans, faults []presentSpan, settle time.Duration) verdict {
+// checkFalseOffline requires that no user was shown as offline, or as having left a room, while connected. faults are
+// the periods in which servers were frozen or partitioned. A view is excused if the user's server had a fault within
+// settle, or the watcher's server within backlogTime. A view that is corrected within spanMargin was merely delayed; it
+// is excused if any server had a fault, or if the user had just connected.
+func checkFalseOffline(checker string, views []observedView, spans, faults []nodeSpan, settle time.Duration) verdict {
 	v := verdict{Checker: checker, Of: "views"}
-	of := map[string][]presentSpan{}
+	of := map[string][]nodeSpan{}
 	for _, s := range spans {
 		of[s.user] = append(of[s.user], s)
 	}
 	for i, s := range views {
 		v.Examined++
 		broken := func(node string, after time.Duration) bool {
-			return slices.ContainsFunc(faults, func(f presentSpan) bool {
+			return slices.ContainsFunc(faults, func(f nodeSpan) bool {
 				return (node == "" || f.node == node) && f.from <= s.at && s.at <= f.to+after
 			})
 		}
-		if s.state != "offline" || s.stale || s.over != "" && broken(s.over, wake) {
+		if s.state != "offline" || s.stale || s.via != "" && broken(s.via, backlogTime) {
 			continue
 		}
-		late := corrected(s, views[i+1:])
+		late := isCorrected(s, views[i+1:])
 		for _, p := range of[s.user] {
-			if late && (s.at < p.from+wake || broken("", wake)) || broken(p.node, settle) {
+			if late && (s.at < p.from+backlogTime || broken("", backlogTime)) || broken(p.node, settle) {
 				continue
 			}
-			if p.from+edgeMargin <= s.at && s.at <= p.to-edgeMargin {
+			if p.from+spanMargin <= s.at && s.at <= p.to-spanMargin {
 				v.fail("%s was notified at %v that %s left, but the user was connected to %s from %v to %v", s.watcher, s.at, s.user, p.node, p.from, p.to)
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-// standstills are the times at which servers stood still or were badly connected. One that ended is not excused: who is connected to
-// it now came later.
-func standstills(faults []faultSpan) (list []presentSpan) {
+// isolationSpans returns the periods in which servers were frozen or had a network fault. Kills are not included,
+// because any client of a restarted server connected after the fault.
+func isolationSpans(faults []faultSpan) (list []nodeSpan) {
 	for _, f := range faults {
 		switch f.Fault {
 		case pauseCore, pauseEdge, partition, oneWay, bridge, gossipOnly, raftOnly, slowLine, thinLine:
 			for _, n := range f.Nodes {
-				list = append(list, presentSpan{node: n, from: f.From, to: f.To})
+				list = append(list, nodeSpan{node: n, from: f.From, to: f.To})
 			}
 		}
 	}
 	return list
 }
 
-// corrected reports whether the next view of the same user over the same socket follows within the margin and differs.
-func corrected(s seen, later []seen) bool {
+// isCorrected reports whether the next view of the same user on the same socket arrives within spanMargin and has a
+// different state.
+func isCorrected(s observedView, later []observedView) bool {
 	for _, l := range later {
-		if l.at > s.at+edgeMargin {
+		if l.at > s.at+spanMargin {
 			return false
 		}
 		if l.watcher == s.watcher && l.socket == s.socket && l.user == s.user {
@@ -129,23 +130,23 @@ func corrected(s seen, later []seen) bool {
 	return false
 }
 
-// absence is somebody whose edge was killed and who stayed away.
+// absence is a user who did not reconnect after their edge node was killed.
 type absence struct {
 	user      string
-	from, due time.Duration // the kill; when it must have been shown as offline
+	from, due time.Duration // time of the kill; deadline for showing the user as offline
 }
 
-// bounds is when those who stay away are to be shown as offline, after their edge was killed.
-type bounds struct{ earliest, latest time.Duration }
+// offlineWindow is the period after the kill of an edge node in which its absent users must become offline.
+type offlineWindow struct{ earliest, latest time.Duration }
 
-// offlineInTime: who stays away after the death of its edge is shown as offline, not before its grace is over and not
-// later than promised. wanted says that somebody must have stayed away.
-func offlineInTime(views []seen, absences []absence, grace time.Duration, wanted bool) verdict {
+// checkOfflineInTime requires that each absent user is shown as offline after the grace period and before the deadline.
+// If required is set, there must be at least one absence.
+func checkOfflineInTime(views []observedView, absences []absence, grace time.Duration, required bool) verdict {
 	v := verdict{Checker: "offline in time", Of: "users who did not reconnect"}
 	var took []time.Duration
 	for _, a := range absences {
 		v.Examined++
-		i := slices.IndexFunc(views, func(s seen) bool {
+		i := slices.IndexFunc(views, func(s observedView) bool {
 			return s.user == a.user && s.at >= a.from && s.state == "offline" && !s.stale
 		})
 		if i < 0 || views[i].at > a.due {
@@ -158,9 +159,9 @@ func offlineInTime(views []seen, absences []absence, grace time.Duration, wanted
 		}
 		took = append(took, after)
 	}
-	v.Note = "after " + measure("", 0, took).say()
-	if wanted {
-		return v.done()
+	v.Note = "after " + newMeasure("", 0, took).summary()
+	if required {
+		return v.finish()
 	}
 	return v
 }

@@ -5,42 +5,43 @@ import (
 	"time"
 )
 
-// How far members have read, and what that leaves.
+// This file checks the read positions and unread counts of room members.
 
-// position is a read position: one that a member has said, from then until it was acknowledged, or one that it was
-// shown.
-type position struct {
+// readPosition is a read position that a member set or was shown. from is when the request began. For a position that
+// was set, to is when it was acknowledged.
+type readPosition struct {
 	offset   uint64
 	from, to time.Duration
 }
 
-// counted is a conversation as a server shows it to a member.
-type counted struct{ Head, Read, Unread, Mentions uint64 }
+// unreadCounts is the state of a conversation as a server reports it to a member.
+type unreadCounts struct{ Head, Read, Unread, Mentions uint64 }
 
-// says takes a position that was acknowledged.
-func (l *ledger) says(room, user string, m position) {
+// recordReadAcked records a read position that the server acknowledged.
+func (l *chatHistory) recordReadAcked(room, user string, m readPosition) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	t := l.room(room).of(user)
-	t.marks = append(t.marks, m)
+	t := l.room(room).member(user)
+	t.ackedReads = append(t.ackedReads, m)
 }
 
-// shows takes a position that a server told, to a device or to the application.
-func (l *ledger) shows(room, user string, m position) {
+// recordReadShown records a read position that a server returned to a client or to the backend.
+func (l *chatHistory) recordReadShown(room, user string, m readPosition) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	t := l.room(room).of(user)
-	t.shown = append(t.shown, m)
+	t := l.room(room).member(user)
+	t.shownReads = append(t.shownReads, m)
 }
 
-// positions: none that is shown is behind one that was acknowledged before, whatever broke.
-func (l *ledger) positions() verdict {
+// checkReadPositions requires that a server never returns a read position below one that was acknowledged earlier,
+// regardless of faults.
+func (l *chatHistory) checkReadPositions() verdict {
 	v := verdict{Checker: "read positions", Of: "positions shown"}
 	for id, r := range l.rooms {
 		for user, t := range r.people {
-			v.Examined += len(t.shown)
-			for _, s := range t.shown {
-				for _, m := range t.marks {
+			v.Examined += len(t.shownReads)
+			for _, s := range t.shownReads {
+				for _, m := range t.ackedReads {
 					if m.to <= s.from && s.offset < m.offset {
 						v.fail("%s had read up to %d in %s at %v, but only up to %d at %v",
 							user, m.offset, id, m.to, s.offset, s.from)
@@ -50,11 +51,11 @@ func (l *ledger) positions() verdict {
 			}
 		}
 	}
-	return v.done()
+	return v.finish()
 }
 
-// left is what a member has not read behind an entry, by what the readers were told.
-func (r *roomLog) left(user string, read uint64) (c counted) {
+// expectedCounts computes a member's unread counts after the offset read, from the log that the readers received.
+func (r *roomLog) expectedCounts(user string, read uint64) (c unreadCounts) {
 	c.Head, c.Read = uint64(len(r.entries)), read
 	for _, e := range r.entries[min(read, c.Head):] {
 		if e == nil || e.body == "" || e.from == user {
@@ -68,12 +69,12 @@ func (r *roomLog) left(user string, read uint64) (c counted) {
 	return c
 }
 
-// stands takes how a conversation stands in the end.
-func (l *ledger) stands(room, user string, have counted) {
+// checkUnread compares a member's final unread counts with those that the log implies.
+func (l *chatHistory) checkUnread(room, user string, have unreadCounts) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.unread.Examined++
-	if want := l.room(room).left(user, have.Read); have != want {
+	if want := l.room(room).expectedCounts(user, have.Read); have != want {
 		l.unread.fail("%s sees conversation %s as %+v, expected %+v", user, room, have, want)
 	}
 }

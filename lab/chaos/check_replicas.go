@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// replica is what a node said of a replica that it holds.
+// replica is a node's report about one of its Raft replicas.
 type replica struct {
 	node       string
 	Group      uint32   `json:"group"`
@@ -16,33 +16,33 @@ type replica struct {
 	Hash       string   `json:"hash"`
 }
 
-// moment is a state of a group: equal on all replicas that are in it.
-type moment struct {
+// logPosition identifies a state of a Raft group. Replicas at the same position must have equal rows.
+type logPosition struct {
 	group               uint32
 	generation, applied uint64
 }
 
-// moments sorts what was said by moment.
-func moments(said []replica) map[moment][]replica {
-	all := map[moment][]replica{}
-	for _, r := range said {
-		m := moment{r.Group, r.Generation, r.Applied}
+// groupByPosition groups replica reports by log position.
+func groupByPosition(reports []replica) map[logPosition][]replica {
+	all := map[logPosition][]replica{}
+	for _, r := range reports {
+		m := logPosition{r.Group, r.Generation, r.Applied}
 		all[m] = append(all[m], r)
 	}
 	return all
 }
 
-// uncompared lists the groups of which not all voters were heard in one moment.
-func uncompared(said []replica) []uint32 {
+// uncomparedGroups returns the Raft groups for which there is no position that all voters have reported.
+func uncomparedGroups(reports []replica) []uint32 {
 	done, groups := map[uint32]bool{}, map[uint32]bool{}
-	for m, at := range moments(said) {
+	for m, at := range groupByPosition(reports) {
 		groups[m.group] = true
-		heard := func(voter uint64) bool {
+		reported := func(voter uint64) bool {
 			return slices.ContainsFunc(at, func(r replica) bool { return r.Replica == voter })
 		}
 		all := len(at[0].Voters) > 0
 		for _, v := range at[0].Voters {
-			all = all && heard(v)
+			all = all && reported(v)
 		}
 		done[m.group] = done[m.group] || all
 	}
@@ -56,12 +56,12 @@ func uncompared(said []replica) []uint32 {
 	return list
 }
 
-// equalReplicas: at an equal applied index the rows of a group are equal wherever they are. Each of groups must have been
-// compared over all its voters.
-func equalReplicas(said []replica, groups int) verdict {
+// checkReplicas requires that a group's replicas have equal rows at equal applied indexes. The given number of groups
+// must have reported, and all voters of each must have been compared.
+func checkReplicas(reports []replica, groups int) verdict {
 	v := verdict{Checker: "replica equality", Of: "replicas"}
 	seen := map[uint32]bool{}
-	for m, at := range moments(said) {
+	for m, at := range groupByPosition(reports) {
 		seen[m.group] = true
 		slices.SortFunc(at, func(a, b replica) int { return int(int64(a.Replica) - int64(b.Replica)) })
 		v.Examined += len(at)
@@ -75,9 +75,9 @@ func equalReplicas(said []replica, groups int) verdict {
 	if len(seen) < groups {
 		v.fail("%d groups reported, expected %d", len(seen), groups)
 	}
-	for _, g := range uncompared(said) {
+	for _, g := range uncomparedGroups(reports) {
 		v.fail("group %d: its voters never reported the same applied index", g)
 	}
 	v.Note = fmt.Sprintf("%d groups", len(seen))
-	return v.done()
+	return v.finish()
 }

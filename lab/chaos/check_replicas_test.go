@@ -35,6 +35,6 @@ func TestEqualReplicas(t *testing.T) {
 		"a group is mute": {func(l []replica) []replica { return l[:3] }, "1 groups reported"},
 		"nothing":         {func([]replica) []replica { return nil }, "nothing was examined"},
 	} {
-		red(t, name, equalReplicas(c.change(said()), 2), c.want)
+		red(t, name, checkReplicas(c.change(said()), 2), c.want)
 	}
 }

@@ -13,7 +13,7 @@ func TestRetriedWrites(t *testing.T) {
 		"a message failed":    {[]send{acknowledged, failed}, 1},
 		"nothing was sent":    {[]send{probe}, 1},
 	} {
-		if v := retriedWrites(c.sends, devices); len(v.Violations) != c.violations {
+		if v := checkRetriedWrites(c.sends, devices); len(v.Violations) != c.violations {
 			t.Errorf("%s: got %q, want %d violations", name, v.Violations, c.violations)
 		}
 	}

@@ -9,89 +9,89 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// crew is a set of the players who may come to one lobby, a bit for each.
-type crew uint64
+// playerSet is a set of a venue's players, with one bit per player.
+type playerSet uint64
 
-func (c crew) size() int { return bits.OnesCount64(uint64(c)) }
+func (c playerSet) size() int { return bits.OnesCount64(uint64(c)) }
 
-// roster is what is linearizable of a lobby: its members, and a text in its document.
-type roster struct {
-	members crew
+// lobbyValue is the part of a lobby that must be linearizable: its members, and a text in its document.
+type lobbyValue struct {
+	members playerSet
 	text    string
 }
 
-type seatVerb string
+type seatOpKind string
 
 const (
-	joins     seatVerb = "join"
-	findsFull seatVerb = "full"
-	strays    seatVerb = "elsewhere" // a join that was refused for a seat in another lobby
-	quits     seatVerb = "quit"
-	writes    seatVerb = "write"
-	reads     seatVerb = "read"
-	isShown   seatVerb = "snapshot" // in the answer to a change
+	opJoin      seatOpKind = "join"
+	opFull      seatOpKind = "full"
+	opElsewhere seatOpKind = "elsewhere" // a join that was rejected because the player has a seat in another lobby
+	opQuit      seatOpKind = "quit"
+	opWrite     seatOpKind = "write"
+	opRead      seatOpKind = "read"
+	opSnapshot  seatOpKind = "snapshot" // the state in the reply to a change
 )
 
-// seatOp is one thing that a player did with a lobby, and its answer.
+// seatOp is one operation of a player on a lobby, with its result.
 type seatOp struct {
 	lobby      string
-	verb       seatVerb
-	who        crew
-	roster          // that was read; the text that was written
-	rivals     crew // whose joins were under way meanwhile: their seats may have been pending
-	call, back time.Duration
+	kind       seatOpKind
+	who        playerSet
+	lobbyValue           // the value that was read, or the text that was written
+	rivals     playerSet // players with concurrent joins, whose seats may have been pending
+	call, ret  time.Duration
 }
 
-// lobbyModel is a lobby with so many seats.
+// lobbyModel is the sequential specification of a lobby with the given capacity.
 func lobbyModel(capacity int) porcupine.Model {
 	return porcupine.Model{
-		Init: func() any { return roster{} },
+		Init: func() any { return lobbyValue{} },
 		Step: func(state, input, _ any) (bool, any) {
-			r, op := state.(roster), input.(seatOp)
+			r, op := state.(lobbyValue), input.(seatOp)
 			in := r.members&op.who != 0
-			switch op.verb {
-			case joins:
-				return !in && r.members.size() < capacity, roster{r.members | op.who, r.text}
-			case findsFull:
+			switch op.kind {
+			case opJoin:
+				return !in && r.members.size() < capacity, lobbyValue{r.members | op.who, r.text}
+			case opFull:
 				return (r.members | op.rivals).size() >= capacity, r
-			case quits:
-				return in, roster{r.members &^ op.who, r.text}
-			case writes:
-				return in, roster{r.members, op.text}
-			case strays:
+			case opQuit:
+				return in, lobbyValue{r.members &^ op.who, r.text}
+			case opWrite:
+				return in, lobbyValue{r.members, op.text}
+			case opElsewhere:
 				return true, r
 			}
-			return r == op.roster, r
+			return r == op.lobbyValue, r
 		},
 		DescribeOperation: func(input, _ any) string {
 			op := input.(seatOp)
-			return fmt.Sprintf("%d: %s %b %s", bits.TrailingZeros64(uint64(op.who)), op.verb, op.members, op.text)
+			return fmt.Sprintf("%d: %s %b %s", bits.TrailingZeros64(uint64(op.who)), op.kind, op.members, op.text)
 		},
 	}
 }
 
-// linearSeats: members and document of each lobby behave like one variable. What changes nothing may be stale by so
-// much: see linearizable. show, if not nil, gets a picture of each bad history.
-func linearSeats(ops []seatOp, capacity int, stale time.Duration, show func(string, func(io.Writer) error)) verdict {
+// checkLinearSeats requires that the members and document of each lobby are linearizable. Reads and FULL rejections may
+// lag by stale; see checkLinearizable. If show is not nil, it receives a diagram of each illegal history.
+func checkLinearSeats(ops []seatOp, capacity int, stale time.Duration, show func(string, func(io.Writer) error)) verdict {
 	v := verdict{Checker: "lobbies linearizable", Of: "operations", Examined: len(ops)}
-	lobbies, verbs := map[string][]seatOp{}, map[seatVerb]int{}
+	lobbies, kinds := map[string][]seatOp{}, map[seatOpKind]int{}
 	for _, op := range ops {
 		lobbies[op.lobby] = append(lobbies[op.lobby], op)
-		verbs[op.verb]++
+		kinds[op.kind]++
 	}
 	model := lobbyModel(capacity)
 	for id, ops := range lobbies {
-		history := make([]porcupine.Operation, len(ops))
+		operations := make([]porcupine.Operation, len(ops))
 		for i, op := range ops {
-			if op.verb == reads || op.verb == findsFull {
+			if op.kind == opRead || op.kind == opFull {
 				op.call = max(0, op.call-stale)
 			}
-			if op.verb == findsFull {
-				op.rivals = rivals(op, ops)
+			if op.kind == opFull {
+				op.rivals = findRivals(op, ops)
 			}
-			history[i] = porcupine.Operation{Input: op, Call: int64(op.call), Return: int64(op.back)}
+			operations[i] = porcupine.Operation{Input: op, Call: int64(op.call), Return: int64(op.ret)}
 		}
-		result, info := porcupine.CheckOperationsVerbose(model, history, porcupinePatience)
+		result, info := porcupine.CheckOperationsVerbose(model, operations, porcupineTimeout)
 		if result == porcupine.Illegal && show != nil {
 			show(id, func(w io.Writer) error { return porcupine.Visualize(model, info, w) })
 		}
@@ -99,18 +99,19 @@ func linearSeats(ops []seatOp, capacity int, stale time.Duration, show func(stri
 			v.fail("linearizability check of %s: %s (%d operations)", id, result, len(ops))
 		}
 	}
-	v.Note = fmt.Sprintf("%d joins, %d rejected as FULL, %d writes", verbs[joins], verbs[findsFull], verbs[writes])
-	return v.done()
+	v.Note = fmt.Sprintf("%d joins, %d rejected as FULL, %d writes", kinds[opJoin], kinds[opFull], kinds[opWrite])
+	return v.finish()
 }
 
-// firstTry is less than a join takes whose pending seat is given up, and that finds the lobby full when it is repeated.
-const firstTry = 200 * time.Millisecond
+// singleAttempt is the duration above which a join that returned FULL may have held a pending seat, lost it and been
+// retried.
+const singleAttempt = 200 * time.Millisecond
 
-// rivals are the others who may have had a pending seat while op was under way.
-func rivals(op seatOp, all []seatOp) (others crew) {
+// findRivals returns the other players who may have had a pending seat during op.
+func findRivals(op seatOp, all []seatOp) (others playerSet) {
 	for _, o := range all {
-		pending := o.verb == joins || o.verb == strays || o.verb == findsFull && o.back-o.call > firstTry
-		if pending && o.call <= op.back && op.call <= o.back {
+		pending := o.kind == opJoin || o.kind == opElsewhere || o.kind == opFull && o.ret-o.call > singleAttempt
+		if pending && o.call <= op.ret && op.call <= o.ret {
 			others |= o.who
 		}
 	}

@@ -8,30 +8,29 @@ import (
 	"time"
 )
 
-// ledger is what is known of rooms that last: what each reader was told, what each writer was promised, and who was
-// made a member or is none any more. It finds a contradiction as soon as there is one, so that it need not keep every
-// message for every reader.
-type ledger struct {
+// chatHistory records what the readers of persistent rooms received, which writes were acknowledged, and who joined or
+// left. It checks each entry on arrival, so that it stores one copy of a log and not one per reader.
+type chatHistory struct {
 	mu       sync.Mutex
 	now      func() time.Duration
 	rooms    map[string]*roomLog
-	promised []said
-	out      verdict
+	acked    []ackedMessage
+	delivery verdict
 	members  verdict
 	unread   verdict
 }
 
-// roomLog is the log of a room as its readers were told it.
+// roomLog is a room's log as its readers received it.
 type roomLog struct {
-	entries []*entry // by offset - 1; nil: nobody was told
-	people  map[string]*talking
+	entries []*entry // indexed by offset - 1; nil if no reader received the entry
+	people  map[string]*memberState
 }
 
-// entry of a log. One without a body says what has become of members.
+// entry is an entry of a room's log. One without a body is a membership change.
 type entry struct {
 	from, body string
 	mentions   []string
-	members    map[string]string // the role of each from then on; "": none
+	members    map[string]string // each user's new role; "" for a removal
 }
 
 func (e *entry) equal(o *entry) bool {
@@ -46,73 +45,74 @@ func (e *entry) String() string {
 	return e.body
 }
 
-// talking is what is known of somebody who belongs to a room, or did.
-type talking struct {
-	heard uint64 // how far it was told the log
-	in    bool   // whether it belongs to the room, as acknowledged last
-	turn  int    // odd while that changes
-	left  int    // how often it was removed
-	after []late
-	marks []position
-	shown []position
+// memberState is the state of a current or former member of a room.
+type memberState struct {
+	received     uint64 // highest offset received
+	in           bool   // whether the user is a member, by the last acknowledged change
+	version      int    // increases when a membership change begins or ends, so it is odd during one
+	removals     int    // how often the user was removed
+	afterRemoval []lateEntry
+	ackedReads   []readPosition
+	shownReads   []readPosition
 }
 
-// late is an entry that somebody was told while it was no member, after its removal of that number.
-type late struct {
+// lateEntry is an entry that a user received while not a member. removal counts the user's removals until then.
+type lateEntry struct {
 	offset  uint64
 	removal int
 }
 
-// said is a message that was acknowledged.
-type said struct {
+// ackedMessage is a chat message that the server acknowledged.
+type ackedMessage struct {
 	room, body string
 	offset     uint64
 }
 
-func newLedger(now func() time.Duration) *ledger {
-	return &ledger{
-		now: now, rooms: map[string]*roomLog{}, out: verdict{Checker: "rooms", Of: "messages read"},
+func newChatHistory(now func() time.Duration) *chatHistory {
+	return &chatHistory{
+		now: now, rooms: map[string]*roomLog{}, delivery: verdict{Checker: "rooms", Of: "messages read"},
 		members: verdict{Checker: "members", Of: "users"}, unread: verdict{Checker: "unread", Of: "conversations"},
 	}
 }
 
-func (l *ledger) room(id string) *roomLog {
+func (l *chatHistory) room(id string) *roomLog {
 	r := l.rooms[id]
 	if r == nil {
-		r = &roomLog{people: map[string]*talking{}}
+		r = &roomLog{people: map[string]*memberState{}}
 		l.rooms[id] = r
 	}
 	return r
 }
 
-func (r *roomLog) of(user string) *talking {
+func (r *roomLog) member(user string) *memberState {
 	t := r.people[user]
 	if t == nil {
-		t = &talking{}
+		t = &memberState{}
 		r.people[user] = t
 	}
 	return t
 }
 
-// out reports that somebody was removed, and that it is known.
-func (t *talking) out() bool { return !t.in && t.turn > 0 && t.turn%2 == 0 }
+// isRemoved reports whether the user's removal was acknowledged and no other change is in progress.
+func (t *memberState) isRemoved() bool { return !t.in && t.version > 0 && t.version%2 == 0 }
 
-// heard takes what a reader was told: each entry once, in order, without a hole, and the same to all.
-func (l *ledger) heard(reader, room string, offset uint64, e *entry) {
+// checkEntry records an entry that a reader received. Entries must arrive once, in order and without gaps, and be the
+// same for all readers.
+func (l *chatHistory) checkEntry(reader, room string, offset uint64, e *entry) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r := l.room(room)
-	t := r.of(reader)
-	l.out.Examined++
-	switch last := t.heard; {
+	t := r.member(reader)
+	l.delivery.Examined++
+	switch last := t.received; {
 	case offset <= last:
-		l.out.fail("%s received entry %d of %s after entry %d", reader, offset, room, last)
+		l.delivery.fail("%s received entry %d of %s after entry %d", reader, offset, room, last)
 	case offset > last+1:
-		l.out.fail("%s received entry %d of %s after entry %d, skipping those between", reader, offset, room, last)
+		l.delivery.fail("%s received entry %d of %s after entry %d, skipping those between", reader, offset, room, last)
 	}
-	t.heard = max(offset, t.heard)
-	if t.out() {
-		t.after = append(t.after, late{offset, t.left})
+	t.received = max(offset, t.received)
+	if t.isRemoved() {
+		t.afterRemoval = append(t.afterRemoval, lateEntry{offset, t.removals})
 	}
 	for uint64(len(r.entries)) < offset {
 		r.entries = append(r.entries, nil)
@@ -120,25 +120,24 @@ func (l *ledger) heard(reader, room string, offset uint64, e *entry) {
 	if known := r.entries[offset-1]; known == nil {
 		r.entries[offset-1] = e
 	} else if !known.equal(e) {
-		l.out.fail("entry %d of %s is %q for %s, but %q for another", offset, room, e, reader, known)
+		l.delivery.fail("entry %d of %s is %q for %s, but %q for another", offset, room, e, reader, known)
 	}
 }
 
-// acked takes what a writer was promised.
-func (l *ledger) acked(room, body string, offset uint64) {
+// recordAck records an acknowledged message.
+func (l *chatHistory) recordAck(room, body string, offset uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.promised = append(l.promised, said{room, body, offset})
+	l.acked = append(l.acked, ackedMessage{room, body, offset})
 }
 
-// behind counts the members who have not been told everything yet, and those of whom nobody knows yet whether they are
-// any.
-func (l *ledger) behind() (n int) {
+// countBehind counts the members who have not received the whole log, and the users whose membership is changing.
+func (l *chatHistory) countBehind() (n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, r := range l.rooms {
 		for _, t := range r.people {
-			if t.turn%2 == 1 || t.in && t.heard < uint64(len(r.entries)) {
+			if t.version%2 == 1 || t.in && t.received < uint64(len(r.entries)) {
 				n++
 			}
 		}
@@ -146,39 +145,39 @@ func (l *ledger) behind() (n int) {
 	return n
 }
 
-// verdicts judge in the end.
-func (l *ledger) verdicts() []verdict {
+// verdicts runs the final checks of persistent rooms and returns all their verdicts.
+func (l *chatHistory) verdicts() []verdict {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id, r := range l.rooms {
 		for reader, t := range r.people {
-			if t.in && t.heard < uint64(len(r.entries)) {
-				l.out.fail("%s received %d of %d entries of %s", reader, t.heard, len(r.entries), id)
+			if t.in && t.received < uint64(len(r.entries)) {
+				l.delivery.fail("%s received %d of %d entries of %s", reader, t.received, len(r.entries), id)
 			}
 		}
-		l.once(id, r)
-		l.outsiders(id, r)
+		l.checkDuplicates(id, r)
+		l.checkRemovedUsers(id, r)
 	}
-	for _, s := range l.promised {
+	for _, s := range l.acked {
 		r := l.room(s.room)
 		if s.offset == 0 || s.offset > uint64(len(r.entries)) || r.entries[s.offset-1] == nil ||
 			r.entries[s.offset-1].body != s.body {
-			l.out.fail("%q was acknowledged as entry %d of %s but is missing", s.body, s.offset, s.room)
+			l.delivery.fail("%q was acknowledged as entry %d of %s but is missing", s.body, s.offset, s.room)
 		}
 	}
-	l.out.Note = fmt.Sprintf("%d acknowledged, in %d rooms", len(l.promised), len(l.rooms))
-	return []verdict{l.out.done(), l.members.done(), l.positions(), l.unread.done()}
+	l.delivery.Note = fmt.Sprintf("%d acknowledged, in %d rooms", len(l.acked), len(l.rooms))
+	return []verdict{l.delivery.finish(), l.members.finish(), l.checkReadPositions(), l.unread.finish()}
 }
 
-// once: no message is in a log twice.
-func (l *ledger) once(id string, r *roomLog) {
+// checkDuplicates requires that no message appears twice in a room's log.
+func (l *chatHistory) checkDuplicates(id string, r *roomLog) {
 	at := map[string]int{}
 	for i, e := range r.entries {
 		if e == nil || e.body == "" {
 			continue
 		}
 		if before, twice := at[e.body]; twice {
-			l.out.fail("%s has %q at %d and at %d", id, e.body, before+1, i+1)
+			l.delivery.fail("%s has %q at %d and at %d", id, e.body, before+1, i+1)
 		}
 		at[e.body] = i
 	}

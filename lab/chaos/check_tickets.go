@@ -8,8 +8,8 @@ import (
 	"muster/clients/wire"
 )
 
-// ticketBook checks what the rounds of matchmaking have observed.
-type ticketBook struct {
+// ticketHistory checks what the rounds of matchmaking have observed.
+type ticketHistory struct {
 	mu             sync.Mutex
 	party, request verdict
 	absences       []playerAbsence
@@ -21,8 +21,8 @@ const (
 	causeDisconnected = "disconnected"
 )
 
-// absenceKnown is how long a queue may take to learn of an absence if there is no fault.
-const absenceKnown = 5 * time.Second
+// absenceDelay is how long a queue may take to learn of an absence if there is no fault.
+const absenceDelay = 5 * time.Second
 
 // playerAbsence is a time in which a waiting player could not play, although there were enough players for a match.
 type playerAbsence struct {
@@ -32,15 +32,16 @@ type playerAbsence struct {
 	room        string // the match, if there was one
 }
 
-func newTicketBook() *ticketBook {
-	return &ticketBook{
+func newTicketHistory() *ticketHistory {
+	return &ticketHistory{
 		party:   verdict{Checker: "tickets follow parties", Of: "party changes"},
 		request: verdict{Checker: "tickets follow requests", Of: "repeated requests"},
 	}
 }
 
-// checkParty takes a ticket that has had time to follow a change of its party. It is nil if it has ended.
-func (b *ticketBook) checkParty(t *wire.Ticket, members []string) {
+// checkParty requires that a ticket lists the members of its party, once it has had time to follow a change. t is nil
+// if the ticket has ended.
+func (b *ticketHistory) checkParty(t *wire.Ticket, members []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.party.Examined++
@@ -49,9 +50,9 @@ func (b *ticketBook) checkParty(t *wire.Ticket, members []string) {
 	}
 }
 
-// checkRequest takes two tickets whose latest requests fit each other, and that have had time to be matched. If a fault
-// has ended one of them, there is nothing to examine.
-func (b *ticketBook) checkRequest(party, rival *wire.Ticket) {
+// checkRequest requires that two tickets whose latest requests fit each other were matched, once they have had time. If
+// a fault has ended one of them, there is nothing to examine.
+func (b *ticketHistory) checkRequest(party, rival *wire.Ticket) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if party == nil || rival == nil {
@@ -64,7 +65,7 @@ func (b *ticketBook) checkRequest(party, rival *wire.Ticket) {
 	}
 }
 
-func (b *ticketBook) noteAbsence(a playerAbsence) {
+func (b *ticketHistory) recordAbsence(a playerAbsence) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.absences = append(b.absences, a)
@@ -78,7 +79,7 @@ func (a playerAbsence) excusedBy(f faultSpan) bool {
 		(!a.confirmed || a.cause == causeDisconnected && hidesSessions)
 }
 
-func (b *ticketBook) verdicts(faults []faultSpan) []verdict {
+func (b *ticketHistory) verdicts(faults []faultSpan) []verdict {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	playing := verdict{Checker: "no match while playing", Of: "games"}
@@ -96,5 +97,5 @@ func (b *ticketBook) verdicts(faults []faultSpan) []verdict {
 			v.fail("%v: %s was matched in %s after being %s for %v", a.to, a.user, a.room, a.cause, a.to-a.from)
 		}
 	}
-	return []verdict{b.party.done(), b.request.done(), playing.done(), gone.done()}
+	return []verdict{b.party.finish(), b.request.finish(), playing.finish(), gone.finish()}
 }

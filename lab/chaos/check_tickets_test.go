@@ -9,7 +9,7 @@ import (
 )
 
 func TestTicketCheckers(t *testing.T) {
-	if all := newTicketBook().verdicts(nil); len(redOf(all)) != len(all) {
+	if all := newTicketHistory().verdicts(nil); len(redOf(all)) != len(all) {
 		t.Errorf("with nothing to examine, only %v fail", redOf(all))
 	}
 	ann := []string{"ann"}
@@ -18,19 +18,19 @@ func TestTicketCheckers(t *testing.T) {
 		{Fault: killCore, From: time.Minute, Whole: time.Minute},
 		{Fault: pauseEdge, From: 2 * time.Minute, Whole: 2 * time.Minute},
 	}
-	matchedWhile := func(cause string, confirmed bool, at time.Duration) func(*ticketBook) {
-		return func(b *ticketBook) {
-			b.noteAbsence(playerAbsence{cause: cause, from: at, to: at, confirmed: confirmed, room: "trio:1"})
+	matchedWhile := func(cause string, confirmed bool, at time.Duration) func(*ticketHistory) {
+		return func(b *ticketHistory) {
+			b.recordAbsence(playerAbsence{cause: cause, from: at, to: at, confirmed: confirmed, room: "trio:1"})
 		}
 	}
 	for i, test := range []struct {
 		checker string // empty if the observation is allowed
-		observe func(*ticketBook)
+		observe func(*ticketHistory)
 	}{
-		{"", func(b *ticketBook) { b.checkParty(nil, ann) }},
-		{"tickets follow parties", func(b *ticketBook) { b.checkParty(waiting, []string{"ann", "bob"}) }},
-		{"", func(b *ticketBook) { b.checkRequest(waiting, nil) }},
-		{"tickets follow requests", func(b *ticketBook) { b.checkRequest(waiting, waiting) }},
+		{"", func(b *ticketHistory) { b.checkParty(nil, ann) }},
+		{"tickets follow parties", func(b *ticketHistory) { b.checkParty(waiting, []string{"ann", "bob"}) }},
+		{"", func(b *ticketHistory) { b.checkRequest(waiting, nil) }},
+		{"tickets follow requests", func(b *ticketHistory) { b.checkRequest(waiting, waiting) }},
 		{"no match while playing", matchedWhile(causePlaying, false, 0)},
 		{"", matchedWhile(causePlaying, false, time.Minute)},
 		{"no match while playing", matchedWhile(causePlaying, true, 2*time.Minute)},
@@ -38,11 +38,11 @@ func TestTicketCheckers(t *testing.T) {
 		{"no match while gone", matchedWhile(causeDisconnected, true, time.Minute)},
 		{"", matchedWhile(causeDisconnected, true, 2*time.Minute)},
 	} {
-		b := newTicketBook()
+		b := newTicketHistory()
 		b.checkParty(waiting, ann)
 		b.checkRequest(matched, waiting)
-		b.noteAbsence(playerAbsence{cause: causePlaying})
-		b.noteAbsence(playerAbsence{cause: causeDisconnected})
+		b.recordAbsence(playerAbsence{cause: causePlaying})
+		b.recordAbsence(playerAbsence{cause: causeDisconnected})
 		test.observe(b)
 		if red := strings.Join(redOf(b.verdicts(faults)), ", "); red != test.checker {
 			t.Errorf("observation %d: %q fail, want %q", i, red, test.checker)

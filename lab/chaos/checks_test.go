@@ -15,7 +15,7 @@ const (
 )
 
 // history is a small good one: r1 reads on two devices, r2 on one.
-func history() (sends []send, devices []device, steps []step) {
+func validHistory() (sends []send, devices []device, steps []delivery) {
 	devices = []device{{"r1", d1}, {"r1", "d2"}, {"r2", d1}}
 	for i := range 6 {
 		user := "r1"
@@ -23,7 +23,7 @@ func history() (sends []send, devices []device, steps []step) {
 			user = "r2"
 		}
 		n := time.Duration(i) * 10 * ms
-		sends = append(sends, send{id: fmt.Sprint("m", i), user: user, body: fmt.Sprint(i), call: n, back: n + 5*ms, acked: true})
+		sends = append(sends, send{id: fmt.Sprint("m", i), user: user, body: fmt.Sprint(i), call: n, ret: n + 5*ms, acked: true})
 	}
 	sends[1].acked = false // its sender gave up; it was stored all the same
 	sends[5].acked = false // it was not
@@ -32,16 +32,16 @@ func history() (sends []send, devices []device, steps []step) {
 		for _, s := range sends[:5] {
 			if s.user == d.user {
 				offset++
-				steps = append(steps, step{device: d, epoch: "e", at: s.back, from: offset, to: offset, id: s.id, body: s.body})
+				steps = append(steps, delivery{device: d, epoch: "e", at: s.ret, from: offset, to: offset, id: s.id, body: s.body})
 			}
 		}
 	}
 	return sends, devices, steps
 }
 
-// find is the index of the step with which a device got a message.
-func find(steps []step, d device, id string) int {
-	return slices.IndexFunc(steps, func(s step) bool { return s.device == d && s.id == id })
+// find is the index of the delivery with which a device got a message.
+func find(steps []delivery, d device, id string) int {
+	return slices.IndexFunc(steps, func(s delivery) bool { return s.device == d && s.id == id })
 }
 
 func red(t *testing.T, name string, v verdict, want string) {
@@ -55,60 +55,60 @@ func red(t *testing.T, name string, v verdict, want string) {
 func TestAckedSetAndStreamOrder(t *testing.T) {
 	r1, r1b := device{"r1", d1}, device{"r1", "d2"}
 	for name, c := range map[string]struct {
-		change     func(sends []send, steps []step) []step
+		change     func(sends []send, steps []delivery) []delivery
 		set, order string
 	}{
-		"good": {change: func(_ []send, steps []step) []step { return steps }},
-		"lost for all": {func(_ []send, steps []step) []step {
-			return slices.DeleteFunc(steps, func(s step) bool { return s.id == "m4" })
+		"good": {change: func(_ []send, steps []delivery) []delivery { return steps }},
+		"lost for all": {func(_ []send, steps []delivery) []delivery {
+			return slices.DeleteFunc(steps, func(s delivery) bool { return s.id == "m4" })
 		}, "lost: m4", ""},
-		"lost on one device": {func(_ []send, steps []step) []step {
+		"lost on one device": {func(_ []send, steps []delivery) []delivery {
 			i := find(steps, r1b, "m3")
 			return slices.Delete(steps, i, i+1)
 		}, "lost: m3", "offset 4 after 2"},
-		"never sent": {func(_ []send, steps []step) []step {
-			return append(steps, step{device: r1, epoch: "e", from: 5, to: 5, id: "x"})
+		"never sent": {func(_ []send, steps []delivery) []delivery {
+			return append(steps, delivery{device: r1, epoch: "e", from: 5, to: 5, id: "x"})
 		}, "which nobody sent", ""},
-		"to somebody else": {func(_ []send, steps []step) []step {
-			return append(steps, step{device: r1, epoch: "e", from: 5, to: 5, id: "m2", body: "2"})
+		"to somebody else": {func(_ []send, steps []delivery) []delivery {
+			return append(steps, delivery{device: r1, epoch: "e", from: 5, to: 5, id: "m2", body: "2"})
 		}, "reached r1", ""},
-		"another body": {func(_ []send, steps []step) []step {
+		"another body": {func(_ []send, steps []delivery) []delivery {
 			steps[find(steps, r1, "m0")].body = "x"
 			return steps
 		}, "as x", ""},
-		"twice": {func(_ []send, steps []step) []step {
-			return append(steps, step{device: r1, epoch: "e", from: 5, to: 5, id: "m0", body: "0"})
+		"twice": {func(_ []send, steps []delivery) []delivery {
+			return append(steps, delivery{device: r1, epoch: "e", from: 5, to: 5, id: "m0", body: "0"})
 		}, "duplicate: m0", "has the lower offset"},
-		"a gap that was told": {func(_ []send, steps []step) []step {
+		"a gap that was told": {func(_ []send, steps []delivery) []delivery {
 			i := find(steps, r1b, "m0")
-			steps[i] = step{device: r1b, epoch: "e", from: 1, to: 1, reason: "gap: acked"}
+			steps[i] = delivery{device: r1b, epoch: "e", from: 1, to: 1, reason: "gap: acked"}
 			return steps
 		}, "", ""},
-		"a gap in the middle": {func(_ []send, steps []step) []step {
+		"a gap in the middle": {func(_ []send, steps []delivery) []delivery {
 			i := find(steps, r1b, "m1")
-			steps[i] = step{device: r1b, epoch: "e", from: 2, to: 2, reason: "gap: acked"}
+			steps[i] = delivery{device: r1b, epoch: "e", from: 2, to: 2, reason: "gap: acked"}
 			return steps
 		}, "gap for offsets 2 to 2", ""},
-		"reset": {func(_ []send, steps []step) []step {
-			return append(steps, step{device: r1, epoch: "e2", reset: true})
+		"reset": {func(_ []send, steps []delivery) []delivery {
+			return append(steps, delivery{device: r1, epoch: "e2", reset: true})
 		}, "history was lost", ""},
-		"back": {func(_ []send, steps []step) []step {
+		"back": {func(_ []send, steps []delivery) []delivery {
 			return append(steps, steps[find(steps, r1, "m1")])
 		}, "duplicate", "offset 2 after 4"},
-		"another epoch": {func(_ []send, steps []step) []step {
+		"another epoch": {func(_ []send, steps []delivery) []delivery {
 			steps[find(steps, r1b, "m4")].epoch = "e2"
 			return steps
 		}, "", "epoch e2 after e"},
-		"one offset, two messages": {func(_ []send, steps []step) []step {
+		"one offset, two messages": {func(_ []send, steps []delivery) []delivery {
 			i, k := find(steps, r1b, "m0"), find(steps, r1b, "m1")
 			steps[i].id, steps[k].id, steps[i].body, steps[k].body = "m1", "m0", "1", "0"
 			return steps
 		}, "", "for another"},
-		"told otherwise": {func(sends []send, steps []step) []step {
+		"told otherwise": {func(sends []send, steps []delivery) []delivery {
 			sends[0].offset = 3
 			return steps
 		}, "", "its sender"},
-		"against real time": {func(_ []send, steps []step) []step {
+		"against real time": {func(_ []send, steps []delivery) []delivery {
 			for _, d := range []device{r1, r1b} {
 				i, k := find(steps, d, "m3"), find(steps, d, "m4")
 				steps[i].id, steps[k].id, steps[i].body, steps[k].body = "m4", "m3", "4", "3"
@@ -116,22 +116,22 @@ func TestAckedSetAndStreamOrder(t *testing.T) {
 			return steps
 		}, "", "has the lower offset"},
 	} {
-		sends, devices, steps := history()
+		sends, devices, steps := validHistory()
 		steps = c.change(sends, steps)
-		red(t, name, ackedSet(sends, devices, steps), c.set)
-		red(t, name, streamOrder(sends, steps), c.order)
+		red(t, name, checkAckedSet(sends, devices, steps), c.set)
+		red(t, name, checkStreamOrder(sends, steps), c.order)
 	}
-	red(t, "empty", ackedSet(nil, nil, nil), "nothing was examined")
-	red(t, "nobody reads", ackedSet([]send{{id: "a", user: "q", acked: true}}, nil, nil), "nothing was examined")
-	red(t, "empty", streamOrder(nil, nil), "nothing was examined")
+	red(t, "empty", checkAckedSet(nil, nil, nil), "nothing was examined")
+	red(t, "nobody reads", checkAckedSet([]send{{id: "a", user: "q", acked: true}}, nil, nil), "nothing was examined")
+	red(t, "empty", checkStreamOrder(nil, nil), "nothing was examined")
 }
 
 func op(write bool, value string, call, back int, unknown ...bool) statusOp {
-	return statusOp{user: "u", write: write, value: value, call: time.Duration(call) * ms, back: time.Duration(back) * ms, unknown: len(unknown) > 0}
+	return statusOp{user: "u", write: write, value: value, call: time.Duration(call) * ms, ret: time.Duration(back) * ms, unknown: len(unknown) > 0}
 }
 
 func asked(o statusOp) statusOp {
-	o.fresh = true
+	o.linearizable = true
 	return o
 }
 
@@ -156,19 +156,19 @@ func TestLinearizable(t *testing.T) {
 		"no answers later": {[]statusOp{op(true, "a", 0, 1), op(false, "a", 2, 3), op(true, "b", 20000, 20003, true)}, 0, "was answered after"},
 		"empty":            {nil, 0, "nothing was examined"},
 	} {
-		red(t, name, linearizable(c.ops, c.stale, nil), c.want)
+		red(t, name, checkLinearizable(c.ops, c.stale, nil), c.want)
 	}
 }
 
 // Forty writes at once, of which a read after them shows none: nobody can try all orders.
 func TestUndecidedIsCounted(t *testing.T) {
-	defer func(d time.Duration) { porcupinePatience = d }(porcupinePatience)
-	porcupinePatience = time.Millisecond
-	ops := []statusOp{{user: "u", value: "never written", call: 200, back: 300}}
+	defer func(d time.Duration) { porcupineTimeout = d }(porcupineTimeout)
+	porcupineTimeout = time.Millisecond
+	ops := []statusOp{{user: "u", value: "never written", call: 200, ret: 300}}
 	for i := range 40 {
-		ops = append(ops, statusOp{user: "u", write: true, value: fmt.Sprint(i), call: 0, back: 100})
+		ops = append(ops, statusOp{user: "u", write: true, value: fmt.Sprint(i), call: 0, ret: 100})
 	}
-	v := linearizable(ops, 0, nil)
+	v := checkLinearizable(ops, 0, nil)
 	red(t, "all", v, "no user's history could be decided")
 	if !strings.Contains(v.Note, "0 of them linearizable reads; 1 of 1 users undecided") {
 		t.Error(v.Note)
@@ -191,100 +191,102 @@ func TestLinearizableRandom(t *testing.T) {
 			o.value = value
 			ops = append(ops, o)
 		}
-		red(t, fmt.Sprint("seed ", seed), linearizable(ops, 0, nil), "")
+		red(t, fmt.Sprint("seed ", seed), checkLinearizable(ops, 0, nil), "")
 		last := slices.IndexFunc(ops[100:], func(o statusOp) bool { return !o.write }) + 100
 		first := slices.IndexFunc(ops, func(o statusOp) bool { return o.write })
 		ops[last].value = ops[first].value
-		red(t, fmt.Sprint("seed ", seed), linearizable(ops, 0, nil), "not linearizable")
+		red(t, fmt.Sprint("seed ", seed), checkLinearizable(ops, 0, nil), "not linearizable")
 	}
 }
 
 func TestFence(t *testing.T) {
-	ack := func(shard uint32, term, index uint64, id, node string) acknowledged {
-		return acknowledged{Shard: shard, Term: term, Index: index, ClientID: id, Node: node}
+	ack := func(shard uint32, term, index uint64, id, node string) auditEntry {
+		return auditEntry{Shard: shard, Term: term, Index: index, ClientID: id, Node: node}
 	}
 	sends := []send{{id: "a"}, {id: "b"}, {id: "c"}, {id: "d"}}
 	for name, c := range map[string]struct {
-		acks []acknowledged
+		acks []auditEntry
 		want string
 	}{
-		"good":         {[]acknowledged{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n1"), ack(1, 3, 8, "c", "n2"), ack(2, 1, 6, "d", "n1")}, ""},
-		"two nodes":    {[]acknowledged{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n2")}, "two activations"},
-		"two terms":    {[]acknowledged{ack(1, 2, 5, "a", "n1"), ack(1, 3, 5, "b", "n1")}, "two activations"},
-		"a term back":  {[]acknowledged{ack(1, 3, 5, "a", "n1"), ack(1, 2, 9, "b", "n2")}, "an outdated term"},
-		"stored twice": {[]acknowledged{ack(1, 2, 5, "a", "n1"), ack(1, 2, 6, "a", "n1")}, "stored twice"},
-		"never sent":   {[]acknowledged{ack(1, 2, 5, "z", "n1")}, "nobody sent"},
+		"good":         {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n1"), ack(1, 3, 8, "c", "n2"), ack(2, 1, 6, "d", "n1")}, ""},
+		"two nodes":    {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n2")}, "two activations"},
+		"two terms":    {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 3, 5, "b", "n1")}, "two activations"},
+		"a term back":  {[]auditEntry{ack(1, 3, 5, "a", "n1"), ack(1, 2, 9, "b", "n2")}, "an outdated term"},
+		"stored twice": {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 6, "a", "n1")}, "stored twice"},
+		"never sent":   {[]auditEntry{ack(1, 2, 5, "z", "n1")}, "nobody sent"},
 		"empty":        {nil, "nothing was examined"},
 	} {
-		red(t, name, fence(c.acks, sends), c.want)
+		red(t, name, checkFencing(c.acks, sends), c.want)
 	}
 }
 
 func TestPresenceChecks(t *testing.T) {
-	want := []expected{{"w", "u", true, "x", ""}, {"w", "v", false, "", "room1"}}
+	want := []expectedView{{"w", "u", true, "x", ""}, {"w", "v", false, "", "room1"}}
 	for name, c := range map[string]struct {
-		u, v viewed
+		u, v actualView
 		want string
 	}{
-		"good":      {viewed{present: true, state: "away", text: "x"}, viewed{state: "offline"}, ""},
-		"missing":   {viewed{state: "offline"}, viewed{state: "offline"}, "the user is connected"},
-		"ghost":     {viewed{present: true, text: "x"}, viewed{present: true, state: "online"}, "v in room1 as online, , but the user is disconnected"},
-		"old text":  {viewed{present: true, text: "y"}, viewed{state: "offline"}, `instead of "x"`},
-		"still old": {viewed{present: true, text: "x", stale: true}, viewed{state: "offline"}, "stale"},
+		"good":      {actualView{present: true, state: "away", text: "x"}, actualView{state: "offline"}, ""},
+		"missing":   {actualView{state: "offline"}, actualView{state: "offline"}, "the user is connected"},
+		"ghost":     {actualView{present: true, text: "x"}, actualView{present: true, state: "online"}, "v in room1 as online, , but the user is disconnected"},
+		"old text":  {actualView{present: true, text: "y"}, actualView{state: "offline"}, `instead of "x"`},
+		"still old": {actualView{present: true, text: "x", stale: true}, actualView{state: "offline"}, "stale"},
 	} {
-		red(t, name, converged(want, func(w expected) viewed {
+		red(t, name, checkConvergence(want, func(w expectedView) actualView {
 			if w.user == "u" {
 				return c.u
 			}
 			return c.v
 		}), c.want)
 	}
-	red(t, "empty", converged(nil, nil), "nothing was examined")
+	red(t, "empty", checkConvergence(nil, nil), "nothing was examined")
 
-	view := func(socket int, term, number uint64) seen {
-		return seen{watcher: "w", user: "u", socket: socket, term: term, number: number}
+	view := func(socket int, term, number uint64) observedView {
+		return observedView{watcher: "w", user: "u", socket: socket, term: term, number: number}
 	}
-	red(t, "good", monotone([]seen{view(1, 1, 1), view(1, 1, 1), view(1, 2, 1), view(2, 1, 9)}), "")
-	red(t, "number", monotone([]seen{view(1, 1, 2), view(1, 1, 1)}), "go back")
-	red(t, "term", monotone([]seen{view(1, 2, 1), view(1, 1, 9)}), "go back")
-	red(t, "empty", monotone(nil), "nothing was examined")
+	red(t, "good", checkMonotonic([]observedView{view(1, 1, 1), view(1, 1, 1), view(1, 2, 1), view(2, 1, 9)}), "")
+	red(t, "number", checkMonotonic([]observedView{view(1, 1, 2), view(1, 1, 1)}), "go back")
+	red(t, "term", checkMonotonic([]observedView{view(1, 2, 1), view(1, 1, 9)}), "go back")
+	red(t, "empty", checkMonotonic(nil), "nothing was examined")
 }
 
 func TestFalseOffline(t *testing.T) {
-	spans := []presentSpan{{"u", "e1", 10 * time.Second, 60 * time.Second}}
-	offline := func(at time.Duration, stale bool) []seen {
-		return []seen{{watcher: "w", user: "u", at: at, state: "offline", stale: stale}}
+	spans := []nodeSpan{{"u", "e1", 10 * time.Second, 60 * time.Second}}
+	offline := func(at time.Duration, stale bool) []observedView {
+		return []observedView{{watcher: "w", user: "u", at: at, state: "offline", stale: stale}}
 	}
-	paused := []presentSpan{{node: "e1", from: 20 * time.Second, to: 25 * time.Second}}
-	red(t, "before", falseOffline("", offline(9*time.Second, false), spans, nil, 0), "")
-	red(t, "just connected", falseOffline("", offline(11*time.Second, false), spans, nil, 0), "")
-	red(t, "stale", falseOffline("", offline(30*time.Second, true), spans, nil, 0), "")
-	red(t, "connected", falseOffline("", offline(30*time.Second, false), spans, nil, 0), "the user was connected")
-	red(t, "its edge stood still", falseOffline("", offline(30*time.Second, false), spans, paused, 10*time.Second), "")
-	red(t, "long after", falseOffline("", offline(40*time.Second, false), spans, paused, 10*time.Second), "the user was connected")
-	over := func(node string, at time.Duration) []seen {
-		return []seen{{watcher: "w", user: "u", over: node, at: at, state: "offline"}}
+	paused := []nodeSpan{{node: "e1", from: 20 * time.Second, to: 25 * time.Second}}
+	red(t, "before", checkFalseOffline("", offline(9*time.Second, false), spans, nil, 0), "")
+	red(t, "just connected", checkFalseOffline("", offline(11*time.Second, false), spans, nil, 0), "")
+	red(t, "stale", checkFalseOffline("", offline(30*time.Second, true), spans, nil, 0), "")
+	red(t, "connected", checkFalseOffline("", offline(30*time.Second, false), spans, nil, 0), "the user was connected")
+	red(t, "its edge stood still", checkFalseOffline("", offline(30*time.Second, false), spans, paused, 10*time.Second), "")
+	red(t, "long after", checkFalseOffline("", offline(40*time.Second, false), spans, paused, 10*time.Second), "the user was connected")
+	over := func(node string, at time.Duration) []observedView {
+		return []observedView{{watcher: "w", user: "u", via: node, at: at, state: "offline"}}
 	}
-	still := []presentSpan{{node: "e2", from: 20 * time.Second, to: 25 * time.Second}}
-	red(t, "over an edge that stood still", falseOffline("", over("e2", 26*time.Second), spans, still, 0), "")
-	red(t, "long after that", falseOffline("", over("e2", 31*time.Second), spans, still, 0), "the user was connected")
-	red(t, "over an edge that did not", falseOffline("", over("e3", 26*time.Second), spans, still, 0), "the user was connected")
-	red(t, "another edge", falseOffline("", offline(22*time.Second, false), spans, []presentSpan{{node: "e2", to: time.Hour}}, 0), "the user was connected")
-	online := func(at time.Duration) seen { return seen{watcher: "w", user: "u", at: at, state: "online"} }
-	red(t, "held up", falseOffline("", append(offline(13*time.Second, false), online(14*time.Second)), spans, nil, 0), "")
-	red(t, "for long", falseOffline("", append(offline(13*time.Second, false), online(16*time.Second)), spans, nil, 0), "the user was connected")
-	red(t, "a blink", falseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, nil, 0), "the user was connected")
-	red(t, "a blink in a fault", falseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, []presentSpan{{"", "c1", 20 * time.Second, 30 * time.Second}}, 0), "")
+	still := []nodeSpan{{node: "e2", from: 20 * time.Second, to: 25 * time.Second}}
+	red(t, "over an edge that stood still", checkFalseOffline("", over("e2", 26*time.Second), spans, still, 0), "")
+	red(t, "long after that", checkFalseOffline("", over("e2", 31*time.Second), spans, still, 0), "the user was connected")
+	red(t, "over an edge that did not", checkFalseOffline("", over("e3", 26*time.Second), spans, still, 0), "the user was connected")
+	red(t, "another edge", checkFalseOffline("", offline(22*time.Second, false), spans, []nodeSpan{{node: "e2", to: time.Hour}}, 0), "the user was connected")
+	online := func(at time.Duration) observedView {
+		return observedView{watcher: "w", user: "u", at: at, state: "online"}
+	}
+	red(t, "held up", checkFalseOffline("", append(offline(13*time.Second, false), online(14*time.Second)), spans, nil, 0), "")
+	red(t, "for long", checkFalseOffline("", append(offline(13*time.Second, false), online(16*time.Second)), spans, nil, 0), "the user was connected")
+	red(t, "a blink", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, nil, 0), "the user was connected")
+	red(t, "a blink in a fault", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, []nodeSpan{{"", "c1", 20 * time.Second, 30 * time.Second}}, 0), "")
 	for f, want := range map[fault]string{rolling: "the user was connected", killEdge: "the user was connected", pauseEdge: ""} {
-		still := standstills([]faultSpan{{Fault: f, Nodes: []string{"e1"}, From: 20 * time.Second, To: 25 * time.Second}})
-		red(t, string(f), falseOffline("", offline(30*time.Second, false), spans, still, 10*time.Second), want)
+		still := isolationSpans([]faultSpan{{Fault: f, Nodes: []string{"e1"}, From: 20 * time.Second, To: 25 * time.Second}})
+		red(t, string(f), checkFalseOffline("", offline(30*time.Second, false), spans, still, 10*time.Second), want)
 	}
-	red(t, "empty", falseOffline("", nil, spans, nil, 0), "nothing was examined")
+	red(t, "empty", checkFalseOffline("", nil, spans, nil, 0), "nothing was examined")
 }
 
 func TestAvailable(t *testing.T) {
 	at := func(call, back int, ok bool) probe {
-		return probe{shard: 0, call: time.Duration(call) * ms, back: time.Duration(back) * ms, ok: ok}
+		return probe{shard: 0, call: time.Duration(call) * ms, ret: time.Duration(back) * ms, ok: ok}
 	}
 	for name, c := range map[string]struct {
 		probes []probe
@@ -298,18 +300,18 @@ func TestAvailable(t *testing.T) {
 		"never":     {[]probe{at(0, 10, false)}, []Gap{{From: 0, To: 10 * ms, Open: true}}, "never accepted a write"},
 		"empty":     {nil, nil, "nothing was examined"},
 	} {
-		if got := gaps(c.probes); !slices.Equal(got, c.gaps) {
+		if got := findGaps(c.probes); !slices.Equal(got, c.gaps) {
 			t.Errorf("%s: gaps %v, want %v", name, got, c.gaps)
 		}
-		red(t, name, available(c.probes, 1), c.want)
+		red(t, name, checkAvailability(c.probes, 1), c.want)
 	}
 }
 
 func TestOneCluster(t *testing.T) {
-	red(t, "good", oneCluster(map[string][]string{"a": {"x", "x"}, "b": {"x"}}), "")
-	red(t, "two", oneCluster(map[string][]string{"a": {"x"}, "b": {"y"}}), "belonged to")
-	red(t, "another one later", oneCluster(map[string][]string{"a": {"x", "y"}}), "belonged to")
-	red(t, "empty", oneCluster(nil), "nothing was examined")
+	red(t, "good", checkOneCluster(map[string][]string{"a": {"x", "x"}, "b": {"x"}}), "")
+	red(t, "two", checkOneCluster(map[string][]string{"a": {"x"}, "b": {"y"}}), "belonged to")
+	red(t, "another one later", checkOneCluster(map[string][]string{"a": {"x", "y"}}), "belonged to")
+	red(t, "empty", checkOneCluster(nil), "nothing was examined")
 }
 
 func TestLeaks(t *testing.T) {
@@ -321,34 +323,34 @@ func TestLeaks(t *testing.T) {
 		}
 		return list
 	}
-	red(t, "flat", leaks(grow(1<<20, func(s *sample, x float64) { s.RSS += x })), "")
-	red(t, "memory", leaks(grow(40<<20, func(s *sample, x float64) { s.RSS += x })), "resident bytes grew")
-	red(t, "garbage", leaks(grow(1, func(s *sample, x float64) {
+	red(t, "flat", checkLeaks(grow(1<<20, func(s *sample, x float64) { s.RSS += x })), "")
+	red(t, "memory", checkLeaks(grow(40<<20, func(s *sample, x float64) { s.RSS += x })), "resident bytes grew")
+	red(t, "garbage", checkLeaks(grow(1, func(s *sample, x float64) {
 		s.Garbage = min(x*20, 130) * (1 << 20)
 		s.RSS += s.Garbage
 	})), "")
-	red(t, "unbounded garbage", leaks(grow(40<<20, func(s *sample, x float64) { s.RSS += x; s.Garbage = x })),
+	red(t, "unbounded garbage", checkLeaks(grow(40<<20, func(s *sample, x float64) { s.RSS += x; s.Garbage = x })),
 		"resident bytes grew")
-	red(t, "a leak hidden by garbage", leaks(grow(20<<20, func(s *sample, x float64) {
+	red(t, "a leak hidden by garbage", checkLeaks(grow(20<<20, func(s *sample, x float64) {
 		*s = sampleOf(map[string]float64{
 			"process_resident_memory_bytes": 260 << 20, "go_memstats_heap_sys_bytes": 210 << 20,
 			"go_memstats_heap_released_bytes": 10 << 20, "go_gc_heap_live_bytes": 20<<20 + x,
 		})
 	})), "resident bytes without garbage grew")
-	red(t, "files", leaks(grow(40, func(s *sample, x float64) { s.Files += x })), "open files beside sockets of clients grew")
-	red(t, "goroutines", leaks(grow(200, func(s *sample, x float64) { s.Goroutines += x })), "goroutines grew")
-	red(t, "bursts", leaks(grow(1, func(s *sample, x float64) {
+	red(t, "files", checkLeaks(grow(40, func(s *sample, x float64) { s.Files += x })), "open files beside sockets of clients grew")
+	red(t, "goroutines", checkLeaks(grow(200, func(s *sample, x float64) { s.Goroutines += x })), "goroutines grew")
+	red(t, "bursts", checkLeaks(grow(1, func(s *sample, x float64) {
 		if int(x)%3 != 0 {
 			s.Files += 40 * x
 		}
 	})), "")
-	red(t, "restarts", leaks(grow(1, func(s *sample, x float64) { s.RSS += x * (40 << 20); s.PID = int(x) })), "")
-	red(t, "ahead", leaks([]sample{{Node: "n", Ahead: 1}}), "acknowledged data was lost")
-	red(t, "panics", leaks([]sample{{Node: "n", Panics: 1}}), "panics")
+	red(t, "restarts", checkLeaks(grow(1, func(s *sample, x float64) { s.RSS += x * (40 << 20); s.PID = int(x) })), "")
+	red(t, "ahead", checkLeaks([]sample{{Node: "n", Ahead: 1}}), "acknowledged data was lost")
+	red(t, "panics", checkLeaks([]sample{{Node: "n", Panics: 1}}), "panics")
 	for _, part := range []string{"core", "edge", "api"} {
-		red(t, part, leaks([]sample{sampleOf(map[string]float64{"muster_" + part + "_panics_total": 1})}), "1 panics")
+		red(t, part, checkLeaks([]sample{sampleOf(map[string]float64{"muster_" + part + "_panics_total": 1})}), "1 panics")
 	}
-	red(t, "empty", leaks(nil), "nothing was examined")
+	red(t, "empty", checkLeaks(nil), "nothing was examined")
 }
 
 func TestVerdictIsBounded(t *testing.T) {

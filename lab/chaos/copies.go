@@ -13,24 +13,24 @@ import (
 	"time"
 )
 
-const refusal = 15 * time.Second // within which a server must refuse an older disk
+const refusalTimeout = 15 * time.Second // for a server to refuse to start on an outdated disk
 
-// copied is a copy of the data directory of a node that does not run.
-func (c *campaign) copied(n *node, name string) (dir string, err error) {
+// copyData copies the data directory of a stopped node and returns the copy's path.
+func (c *campaign) copyData(n *node, name string) (dir string, err error) {
 	dir = filepath.Join(c.dir, name)
 	return dir, errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(n.data)))
 }
 
-// replace puts a copy in the place of a node's data.
-func (n *node) replace(from string) error {
-	if err := n.clear(); err != nil {
+// restoreData replaces the node's data with a copy.
+func (n *node) restoreData(from string) error {
+	if err := n.clearData(); err != nil {
 		return err
 	}
 	return os.CopyFS(n.data, os.DirFS(from))
 }
 
-// clear empties the node's directory, which may be a disk of its own.
-func (n *node) clear() error {
+// clearData empties the node's data directory. It keeps the directory itself, which may be a mount point.
+func (n *node) clearData() error {
 	entries, err := os.ReadDir(n.data)
 	if err != nil {
 		return err
@@ -43,69 +43,70 @@ func (n *node) clear() error {
 	return nil
 }
 
-// snapshot copies a node's disk as it is when the node has stopped, and lets it go on.
-func (c *campaign) snapshot(ctx context.Context, n *node) (dir string, err error) {
-	if err := n.stop(stopPatience); err != nil {
+// snapshotDisk stops a node, copies its data directory, restarts it and waits until the cluster is healthy.
+func (c *campaign) snapshotDisk(ctx context.Context, n *node) (dir string, err error) {
+	if err := n.stop(stopTimeout); err != nil {
 		return "", err
 	}
-	if dir, err = c.copied(n, "older"); err != nil {
+	if dir, err = c.copyData(n, "older"); err != nil {
 		return dir, err
 	}
 	if err := n.start(); err != nil {
 		return dir, err
 	}
-	return dir, c.whole(ctx, c.opt.Settle)
+	return dir, c.awaitHealthy(ctx, c.opt.Settle)
 }
 
-// olderDisk puts an older copy under the first node, when the second was down for a while and the others have failed.
-// If these two served, they would have forgotten what was acknowledged meanwhile.
-func (c *campaign) olderDisk(ctx context.Context, nodes []*node, hold time.Duration) error {
+// startOnOlderDisk starts the first node on an outdated copy of its disk, while only the second node runs, which has
+// also missed writes. The first node must refuse to start, because the two would form a majority that lacks
+// acknowledged writes.
+func (c *campaign) startOnOlderDisk(ctx context.Context, nodes []*node, hold time.Duration) error {
 	first, second := nodes[0], nodes[1]
-	older, err := c.snapshot(ctx, first)
+	older, err := c.snapshotDisk(ctx, first)
 	defer os.RemoveAll(older)
 	if err != nil {
 		return err
 	}
-	pause(ctx, hold)
-	if err := second.stop(stopPatience); err != nil {
+	sleep(ctx, hold)
+	if err := second.stop(stopTimeout); err != nil {
 		return err
 	}
-	pause(ctx, hold)
-	each(nodes, (*node).kill)
-	newest, err := c.copied(first, "newest")
+	sleep(ctx, hold)
+	inParallel(nodes, (*node).kill)
+	newest, err := c.copyData(first, "newest")
 	defer os.RemoveAll(newest)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(first.replace(older), second.start()); err != nil {
+	if err := errors.Join(first.restoreData(older), second.start()); err != nil {
 		return err
 	}
-	if err := first.refuses(ctx, "STORE_OLD"); err != nil {
-		c.wrong("with an outdated disk: %v", err)
-	} else if err := first.replace(newest); err != nil {
+	if err := first.expectRefusal(ctx, "STORE_OLD"); err != nil {
+		c.failf("with an outdated disk: %v", err)
+	} else if err := first.restoreData(newest); err != nil {
 		return err
 	}
 	return c.restart(nodes)
 }
 
-// clonedDisk starts a second process on a copy of a node's disk.
-func (c *campaign) clonedDisk(ctx context.Context, n *node) error {
-	clone, err := c.snapshot(ctx, n)
+// startOnClonedDisk starts a second process on a copy of a node's disk. The process must be rejected.
+func (c *campaign) startOnClonedDisk(ctx context.Context, n *node) error {
+	clone, err := c.snapshotDisk(ctx, n)
 	defer os.RemoveAll(clone)
 	if err != nil {
 		return err
 	}
-	return n.double(ctx, "STORE_COPIED", "--data", clone)
+	return n.startDuplicate(ctx, "STORE_COPIED", "--data", clone)
 }
 
-// refuses starts a server that must end by itself and say why.
-func (n *node) refuses(ctx context.Context, why string) error {
-	n.allow(true)
-	defer n.allow(false)
+// expectRefusal starts the server, and returns an error unless it exits with why in its last log line.
+func (n *node) expectRefusal(ctx context.Context, why string) error {
+	n.allowExit(true)
+	defer n.allowExit(false)
 	if err := n.start(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, refusal)
+	ctx, cancel := context.WithTimeout(ctx, refusalTimeout)
 	defer cancel()
 	err := n.awaitReady(ctx)
 	if err != nil && !n.running() && strings.Contains(err.Error(), why) {

@@ -1,32 +1,52 @@
-// Package chaos breaks a cluster of real server processes on purpose, and judges what its
-// clients saw meanwhile.
+// Package chaos injects faults into a cluster of real server processes and checks what its clients observed, in the
+// style of Jepsen.
 //
-// A campaign starts `muster serve` processes (this binary), each in a network namespace of its own behind a
-// router when it runs as root, else on loopback ports; runs a workload through the Go client
-// and the HTTP API; injects faults by a plan that its seed decides; heals; and
-// hands what was recorded to checkers. They are pure functions over a history: what was
-// sent, acknowledged and delivered, what the servers wrote to their audit files, what
-// watchers saw against what the campaign itself knows about its sockets. Each of them
-// has tests that show it red on a bad history, and each is red on a history in which there
-// was nothing to see.
+// A campaign is one run of a scenario. It starts `muster serve` processes: as root, each in its own network namespace
+// behind a router, and otherwise on loopback ports. A campaign has four parts:
 //
-// To read it:
+//   - The workload uses the cluster through the Go client and the HTTP API. It connects to the frontends, which are the
+//     nodes that accept clients. Its probes are small writes that measure when each shard is available.
+//   - The nemesis injects one fault at a time and heals it, following a plan that depends only on the seed.
+//   - The history records what was sent, acknowledged and delivered, who was connected, and what watchers saw.
+//   - The checkers examine the history and the servers' audit files, and each returns a verdict. The chat and lobby
+//     checkers also examine events as they arrive. Every checker has tests in which it rejects a bad history.
 //
-//	run.go, options.go, campaign.go                     a call, its scenarios, and one of them from start to end
-//	plan.go, inject.go                                  which faults come when; each of them done and healed
-//	network.go, topology.go, process.go, slow.go        namespaces, ports, servers, bad lines
-//	birth.go, announce.go, absent.go, copies.go         births, many messages, who stays away, copied disks
-//	disks.go, strangers.go, unread.go                   slow disks, silent connections, a log that nobody reads
-//	overload.go, flood.go                               an overload, and the clients that cause it
-//	replace.go, failures.go                             all disks replaced in turn; servers that crash or do not start
-//	load.go, people.go, rooms.go, outbox.go, status.go  what uses the cluster
-//	talk.go, push.go                                    people in rooms that last; those who are sent pushes
-//	lobby.go, player.go, tickets.go                     lobbies, those who play in them, and matchmaking
-//	writers.go, balancer.go, observe.go                 the process that sends; clients' way in; bare sockets
-//	history.go, judgement.go                            what is recorded, and handed to the files check_*
-//	promise.go, exact.go, waits.go, measure.go          times, and what servers use
-//	report.go, page.go                                  what is written in the end
+// A checker fails if it had nothing to examine, unless it needs a fault that did not occur.
 //
-// Times in a history are durations since the campaign's start, on the clock of this
-// process. The plan is replayable by its seed; the interleaving of processes is not.
+// Times in a history are durations since the campaign's start, on the clock of this process. An operation lasts from
+// call to ret. The seed reproduces the plan, but not the interleaving of the processes.
+//
+// Workload functions often take two contexts. When work ends, they start no new operations. When ctx ends, they close
+// their clients.
+//
+// # Files
+//
+// Setup:
+//
+//	run.go, options.go, campaign.go       Run, the scenarios, and one campaign from start to end
+//	topology.go, process.go, failures.go  nodes, their processes, and unexpected exits
+//	network.go, slow_network.go           namespaces, partitions, tmpfs disks and degraded links
+//
+// Nemesis:
+//
+//	plan.go, nemesis.go                         choosing faults; injecting and healing them
+//	formation.go, kill_edge.go                  faults during cluster formation; killed edge nodes
+//	copied_disks.go, slow_disks.go, replace.go  outdated, cloned, slow and replaced disks
+//	announce.go, overload.go, flood.go          large announcements; overloads and their clients
+//	idle_conns.go, unread_log.go                exhausted file descriptors; blocked log output
+//
+// Workload:
+//
+//	workload.go, balancer.go                          shared state and HTTP calls; the load balancer
+//	presence.go, rooms.go, observe.go                 presence users, their rooms, and raw-socket observers
+//	outbox.go, status.go, writers.go                  durable messages; statuses and probes; the writer process
+//	chat.go, push.go                                  persistent rooms; push notifications
+//	lobby.go, lobby_faults.go, player.go, tickets.go  lobbies, players and matchmaking
+//
+// Results:
+//
+//	history.go, check.go, check_*.go              the history's types; running the checkers; the checkers
+//	balance.go, replicas.go, sample.go            shard balance, replica hashes and resource usage
+//	targets.go, status_delay.go, write_pauses.go  measurements and their design targets
+//	report.go, page.go                            the report as JSON, text and HTML
 package chaos

@@ -6,35 +6,35 @@ import (
 	"time"
 )
 
-// lapse is a time during which one watcher did not see the latest status of one user: from the moment at
-// which the user began to set it until the watcher was told.
-type lapse struct{ from, took time.Duration }
+// statusDelay is a period in which a watcher did not see a user's latest status. It lasts from the start of the user's
+// request until the watcher received the status.
+type statusDelay struct{ from, took time.Duration }
 
-// exactness follows how long watchers are behind the users whom they watch. A watcher counts while it is
-// connected; a user while its last set was not refused. Safe for concurrent use.
-type exactness struct {
+// delayTracker measures how long status changes take to reach watchers. It tracks a watcher only while they are
+// connected, and a user only while their status is known. It is safe for concurrent use.
+type delayTracker struct {
 	now func() time.Duration
 
-	mu     sync.Mutex
-	latest map[string]string                   // user → status it set last; none: not known
-	behind map[string]map[string]time.Duration // watcher that is connected → user → since when
-	who    map[string][]string                 // user → who watches it
-	lapses []lapse
+	mu       sync.Mutex
+	latest   map[string]string                   // user → last status set; missing if unknown
+	behind   map[string]map[string]time.Duration // connected watcher → user → start of the delay
+	watchers map[string][]string                 // user → their watchers
+	delays   []statusDelay
 }
 
-func newExactness(now func() time.Duration) *exactness {
-	return &exactness{now: now, latest: map[string]string{}, behind: map[string]map[string]time.Duration{}, who: map[string][]string{}}
+func newDelayTracker(now func() time.Duration) *delayTracker {
+	return &delayTracker{now: now, latest: map[string]string{}, behind: map[string]map[string]time.Duration{}, watchers: map[string][]string{}}
 }
 
-// watch declares, before all else, whom a watcher watches.
-func (e *exactness) watch(watcher string, users []string) {
+// addWatcher registers a watcher and the users they watch. Call it before any other method; it does not lock.
+func (e *delayTracker) addWatcher(watcher string, users []string) {
 	for _, u := range users {
-		e.who[u] = append(e.who[u], watcher)
+		e.watchers[u] = append(e.watchers[u], watcher)
 	}
 }
 
-// connected says that a watcher has a connection, or lost it.
-func (e *exactness) connected(watcher string, up bool) {
+// setConnected records that a watcher connected or disconnected.
+func (e *delayTracker) setConnected(watcher string, up bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if up {
@@ -44,12 +44,12 @@ func (e *exactness) connected(watcher string, up bool) {
 	}
 }
 
-// sets says that a user begins to set a status.
-func (e *exactness) sets(user, status string) {
+// beginSet records that a user has started to set a status.
+func (e *delayTracker) beginSet(user, status string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.latest[user] = status
-	for _, w := range e.who[user] {
+	for _, w := range e.watchers[user] {
 		users := e.behind[w]
 		if users == nil {
 			continue
@@ -60,30 +60,30 @@ func (e *exactness) sets(user, status string) {
 	}
 }
 
-// forget says that nobody knows which status a user has: it left, lost its connection, or gave up a set.
-func (e *exactness) forget(user string) {
+// forgetUser marks a user's status as unknown, because they left, lost their connection or abandoned a request.
+func (e *delayTracker) forgetUser(user string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	delete(e.latest, user)
-	for _, w := range e.who[user] {
+	for _, w := range e.watchers[user] {
 		delete(e.behind[w], user)
 	}
 }
 
-// failed says that a set was given up: its watchers have waited for so long at least.
-func (e *exactness) failed(user string) {
+// failSet records that a request to set a status failed. The time that watchers have waited so far counts as a delay.
+func (e *delayTracker) failSet(user string) {
 	e.mu.Lock()
-	for _, w := range e.who[user] {
+	for _, w := range e.watchers[user] {
 		if since, ok := e.behind[w][user]; ok {
-			e.lapses = append(e.lapses, lapse{from: since, took: e.now() - since})
+			e.delays = append(e.delays, statusDelay{from: since, took: e.now() - since})
 		}
 	}
 	e.mu.Unlock()
-	e.forget(user)
+	e.forgetUser(user)
 }
 
-// unseen are the changes that a watcher who is connected has still not been told.
-func (e *exactness) unseen() (list []string) {
+// undelivered describes the status changes that connected watchers have not received yet.
+func (e *delayTracker) undelivered() (list []string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for w, users := range e.behind {
@@ -94,25 +94,25 @@ func (e *exactness) unseen() (list []string) {
 	return list
 }
 
-// saw says that a watcher was told a status of a user.
-func (e *exactness) saw(watcher, user, status string) {
+// recordReceived records that a watcher received a user's status.
+func (e *delayTracker) recordReceived(watcher, user, status string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	since, behind := e.behind[watcher][user]
 	if behind && e.latest[user] == status {
-		e.lapses = append(e.lapses, lapse{from: since, took: e.now() - since})
+		e.delays = append(e.delays, statusDelay{from: since, took: e.now() - since})
 		delete(e.behind[watcher], user)
 	}
 }
 
-// all is every lapse that ended, and those that have not yet, as if they ended now.
-func (e *exactness) all() []lapse {
+// allDelays returns all delays, treating the unfinished ones as if they ended now.
+func (e *delayTracker) allDelays() []statusDelay {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	list := append([]lapse(nil), e.lapses...)
+	list := append([]statusDelay(nil), e.delays...)
 	for _, users := range e.behind {
 		for _, since := range users {
-			list = append(list, lapse{from: since, took: e.now() - since})
+			list = append(list, statusDelay{from: since, took: e.now() - since})
 		}
 	}
 	return list

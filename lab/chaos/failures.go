@@ -35,23 +35,23 @@ func isClosed(c <-chan struct{}) bool {
 // crashed records a process that exited although the campaign did not stop it.
 func (c *campaign) crashed(f Failure) {
 	f.At = c.now()
-	c.note(func() { c.failures = append(c.failures, f) })
-	c.wrong("%s: %s", f.Summary(), f.lastLine())
+	c.withLock(func() { c.failures = append(c.failures, f) })
+	c.failf("%s: %s", f.Summary(), f.lastLine())
 }
 
-// noteStuckStarts records the processes that still run but have never been ready, if the wait for them timed out.
-func (c *campaign) noteStuckStarts(wait context.Context) {
+// recordStuckStarts records the processes that still run but have never been ready, if the wait for them timed out.
+func (c *campaign) recordStuckStarts(wait context.Context) {
 	if !errors.Is(wait.Err(), context.DeadlineExceeded) {
 		return
 	}
-	for _, p := range c.top.places {
+	for _, p := range c.top.specs {
 		n := c.nodes[p.name]
 		if !n.running() || n.pid() == n.reportedPID {
 			continue
 		}
 		if f := n.failure(nil); f.Starting {
 			f.At, n.reportedPID = c.now(), n.pid()
-			c.note(func() { c.failures = append(c.failures, f) })
+			c.withLock(func() { c.failures = append(c.failures, f) })
 		}
 	}
 }

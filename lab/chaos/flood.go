@@ -30,17 +30,17 @@ const (
 	floodBodyLength = 100
 )
 
-// flood is the clients that overload a cluster. They sit in persistent rooms of two and use bare sockets, because an
-// SDK would wait for replies and back off.
+// flood is the set of clients that overload a cluster. They are paired in persistent rooms and use raw sockets, because
+// an SDK would wait for replies and back off.
 type flood struct {
-	l     *load
+	l     *workload
 	users []string
 
 	sending               atomic.Bool
-	offered, stored, busy atomic.Int64 // since begin
+	offered, stored, busy atomic.Int64 // messages since the call to begin
 }
 
-func newFlood(l *load) *flood {
+func newFlood(l *workload) *flood {
 	f := &flood{l: l}
 	for i := range min(floodersPerCPU*runtime.NumCPU(), maxFlooders) {
 		f.users = append(f.users, fmt.Sprint("f", i))
@@ -62,7 +62,7 @@ func (f *flood) end() (offered, stored, busy int64) {
 
 // connectAll creates the rooms and waits until all flooders are connected. They reconnect until ctx ends.
 func (f *flood) connectAll(ctx context.Context) error {
-	setup, cancel := context.WithTimeout(ctx, startPatience)
+	setup, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	var all errgroup.Group
 	all.SetLimit(32)
@@ -70,7 +70,7 @@ func (f *flood) connectAll(ctx context.Context) error {
 		all.Go(func() error {
 			room := fmt.Sprint("flood:", i/2)
 			body := fmt.Sprintf(`{"room":%q,"members":[%q,%q]}`, room, f.users[i], f.users[i+1])
-			if !f.l.ask(setup, http.MethodPost, "/v1/rooms", body, &struct{}{}) {
+			if !f.l.retryCall(setup, http.MethodPost, "/v1/rooms", body, &struct{}{}) {
 				return fmt.Errorf("create %s: %w", room, setup.Err())
 			}
 			for _, user := range f.users[i : i+2] {
@@ -101,16 +101,16 @@ type flooder struct {
 
 func (c *flooder) stayConnected(ctx context.Context) {
 	for attempt := 1; ctx.Err() == nil; attempt++ {
-		span := presentSpan{user: c.user}
+		span := nodeSpan{user: c.user}
 		err := c.runSocket(ctx, attempt, &span)
 		if span.from > 0 {
 			span.to = c.l.now()
-			c.l.note(func() { c.l.spans = append(c.l.spans, span) })
+			c.l.withLock(func() { c.l.spans = append(c.l.spans, span) })
 			if ctx.Err() == nil {
-				c.l.noteLostConnection(c.user, err)
+				c.l.recordLostConnection(c.user, err)
 			}
 		}
-		pause(ctx, backoffMax+rand.N(backoffMax))
+		sleep(ctx, backoffMax+rand.N(backoffMax))
 	}
 }
 
@@ -120,10 +120,10 @@ var (
 )
 
 // runSocket reads one socket until it ends. Once it is connected, it sets the span's start and node.
-func (c *flooder) runSocket(ctx context.Context, attempt int, span *presentSpan) error {
+func (c *flooder) runSocket(ctx context.Context, attempt int, span *nodeSpan) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: c.l.balanced(nil)})
+	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: c.l.balancedClient(nil)})
 	if err != nil {
 		return err
 	}
@@ -151,14 +151,14 @@ func (c *flooder) runSocket(ctx context.Context, attempt int, span *presentSpan)
 }
 
 // handleReply records a reply, and reports whether it completes the connect.
-func (c *flooder) handleReply(line []byte, span *presentSpan) bool {
+func (c *flooder) handleReply(line []byte, span *nodeSpan) bool {
 	var r wire.Reply
 	err := wire.Decode(line, &r)
 	switch {
 	case err != nil || r.GetError() != nil && !r.GetError().GetRetryable():
-		c.l.note(func() {
-			if len(c.l.crashes) < maxDetails {
-				c.l.crashes = append(c.l.crashes, fmt.Sprintf("%v: %s received %.200s", c.l.now(), c.user, line))
+		c.l.withLock(func() {
+			if len(c.l.violations) < maxDetails {
+				c.l.violations = append(c.l.violations, fmt.Sprintf("%v: %s received %.200s", c.l.now(), c.user, line))
 			}
 		})
 	case r.GetSend() != nil:
@@ -176,7 +176,7 @@ func (c *flooder) handleReply(line []byte, span *presentSpan) bool {
 
 // sendMessages sends on a fixed schedule during each overload, whatever the server answers.
 func (c *flooder) sendMessages(ctx context.Context, conn *websocket.Conn) {
-	pause(ctx, rand.N(floodInterval))
+	sleep(ctx, rand.N(floodInterval))
 	tick := time.NewTicker(floodInterval)
 	defer tick.Stop()
 	body := strings.Repeat("x", floodBodyLength)

@@ -8,48 +8,48 @@ import (
 // send is one durable message to a user.
 type send struct {
 	id, user, body string
-	call, back     time.Duration // back: of the answer
+	call, ret      time.Duration // when the send began and returned
 	acked          bool
-	offset         uint64 // that the sender was told; 0: none
+	offset         uint64 // offset in the acknowledgement; 0 if it had none
 }
 
-// device reads a user's outbox from its first entry on.
+// device is a client that reads a user's outbox from the beginning.
 type device struct{ user, name string }
 
-// step is what a device was given: an entry, a gap or a reset.
-type step struct {
+// delivery is what a device received from its outbox: an entry, a gap or a reset.
+type delivery struct {
 	device
 	epoch    string
 	at       time.Duration
 	from, to uint64 // offsets; equal for an entry
-	id, body string // of an entry
-	reason   string // of a gap
+	id, body string // set for an entry
+	reason   string // set for a gap
 	reset    bool
 }
 
-func (s step) entry() bool { return !s.reset && s.reason == "" }
+func (s delivery) isEntry() bool { return !s.reset && s.reason == "" }
 
 // statusOp is one write or read of a user's status text.
 type statusOp struct {
-	user       string
-	write      bool
-	value      string
-	call, back time.Duration
-	unknown    bool // a write without an answer
-	fresh      bool // a read that was asked to be linearizable
+	user         string
+	write        bool
+	value        string
+	call, ret    time.Duration
+	unknown      bool // a write without a reply, which may or may not have taken effect
+	linearizable bool // a read with ?linearizable=true
 }
 
-// lookup is one read of the state of a user's outbox.
-type lookup struct {
-	user       string
-	call, back time.Duration
-	fresh      bool              // it was asked to be linearizable
-	head       uint64            // the last offset
-	devices    map[string]uint64 // up to where each of them has read
+// outboxRead is one read of the state of a user's outbox.
+type outboxRead struct {
+	user         string
+	call, ret    time.Duration
+	linearizable bool              // the read had ?linearizable=true
+	head         uint64            // the last offset
+	devices      map[string]uint64 // each device's read offset
 }
 
-// acknowledged is one line of a server's audit file.
-type acknowledged struct {
+// auditEntry is one line of a server's audit file: a write that the server acknowledged.
+type auditEntry struct {
 	Shard    uint32 `json:"shard"`
 	Term     uint64 `json:"term"`
 	Index    uint64 `json:"index"`
@@ -58,46 +58,47 @@ type acknowledged struct {
 	At       int64  `json:"at"` // Unix ns
 }
 
-// seen is one view of a user that came over one socket of a watcher.
-type seen struct {
+// observedView is a view of a user that a watcher received on one socket.
+type observedView struct {
 	watcher, user string
 	socket        int
-	over          string // the server that it came over
+	via           string // the server that delivered it
 	at            time.Duration
 	term, number  uint64
 	state, reason string
 	stale         bool
 }
 
-// presentSpan is a time during which a user's only client was connected.
-type presentSpan struct {
-	user, node string // node: the server it was connected to
+// nodeSpan is a period during which a user's only client was connected to a node. Without a user, it is a period during
+// which the node had a fault.
+type nodeSpan struct {
+	user, node string
 	from, to   time.Duration
 }
 
-// expected is how a watcher must see a user in the end.
-type expected struct {
+// expectedView is how a watcher must see a user at the end of the campaign.
+type expectedView struct {
 	watcher, user string
 	present       bool
 	text          string
-	room          string // in which it is looked for; empty: among those who are watched
+	room          string // the room whose occupants are checked; "" for the watch list
 }
 
-// viewed is how a watcher does see a user.
-type viewed struct {
+// actualView is how a watcher sees a user at the end of the campaign.
+type actualView struct {
 	present, stale bool
 	state, text    string
-	over           string // which version, over which server
+	source         string // the view's version and server, for violation messages
 }
 
 // probe is one attempt to write to a shard.
 type probe struct {
-	shard      uint32
-	call, back time.Duration
-	ok         bool
+	shard     uint32
+	call, ret time.Duration
+	ok        bool
 }
 
-// sample is what one process used at one quiet moment.
+// sample is the resource usage of one process between faults.
 type sample struct {
 	Node       string        `json:"node"`
 	PID        int           `json:"pid"`
@@ -106,11 +107,11 @@ type sample struct {
 	Garbage    float64       `json:"garbage"` // the part of RSS that is heap but was not live at the last collection
 	Files      float64       `json:"files"`   // without clients' sockets
 	Goroutines float64       `json:"goroutines"`
-	Ahead      float64       `json:"resume_ahead"` // devices that had read what is lost
+	Ahead      float64       `json:"resume_ahead"` // devices that resumed beyond the end of their outbox
 	Panics     float64       `json:"panics"`
 }
 
-// sampleOf takes a sample from the metrics of a process.
+// sampleOf builds a sample from the metrics of a process.
 func sampleOf(m map[string]float64) sample {
 	heap := m["go_memstats_heap_sys_bytes"] - m["go_memstats_heap_released_bytes"]
 	return sample{
@@ -120,16 +121,16 @@ func sampleOf(m map[string]float64) sample {
 	}
 }
 
-// maxDetails bounds how many violations of one kind are told in full.
+// maxDetails limits how many violations of one checker the report lists.
 const maxDetails = 20
 
-// verdict is what one checker says.
+// verdict is the result of one checker.
 type verdict struct {
 	Checker    string   `json:"checker"`
 	Examined   int      `json:"examined"`
 	Of         string   `json:"of"` // what was examined
 	Violations []string `json:"violations,omitempty"`
-	More       int      `json:"more,omitempty"` // violations not told in full
+	More       int      `json:"more,omitempty"` // number of violations beyond maxDetails
 	Note       string   `json:"note,omitempty"`
 }
 
@@ -141,8 +142,8 @@ func (v *verdict) fail(format string, args ...any) {
 	v.Violations = append(v.Violations, fmt.Sprintf(format, args...))
 }
 
-// done is red when there was nothing to examine.
-func (v *verdict) done() verdict {
+// finish returns the final verdict. A checker that examined nothing fails.
+func (v *verdict) finish() verdict {
 	if v.Examined == 0 {
 		v.fail("nothing was examined: there were no %s", v.Of)
 	}
@@ -154,6 +155,6 @@ type faultSpan struct {
 	Fault fault         `json:"fault"`
 	Nodes []string      `json:"nodes"`
 	From  time.Duration `json:"from"`
-	To    time.Duration `json:"to"`    // healed
-	Whole time.Duration `json:"whole"` // all servers ready, all replicas there
+	To    time.Duration `json:"to"`    // when the fault was healed
+	Whole time.Duration `json:"whole"` // when the cluster was healthy again
 }

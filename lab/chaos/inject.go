@@ -16,88 +16,88 @@ import (
 	"muster/actors/link"
 )
 
-// inject breaks things, holds, and heals.
+// inject injects one fault, heals it, waits for the cluster to recover, and records the fault in the history.
 func (c *campaign) inject(ctx context.Context, i injection) {
 	span := faultSpan{Fault: i.fault, Nodes: i.nodes, From: c.now()}
 	var nodes []*node
 	for _, name := range i.nodes {
 		nodes = append(nodes, c.nodes[name])
 	}
-	if err := c.apply(ctx, i, nodes); err != nil && ctx.Err() == nil {
-		c.wrong("%v: %v", i, err)
+	if err := c.runFault(ctx, i, nodes); err != nil && ctx.Err() == nil {
+		c.failf("%v: %v", i, err)
 	}
 	span.To = c.now()
-	c.recover(ctx, i)
+	c.awaitRecovery(ctx, i)
 	span.Whole = c.now()
-	c.note(func() { c.faults = append(c.faults, span) })
+	c.withLock(func() { c.faults = append(c.faults, span) })
 }
 
-// apply does what the fault is, for as long as it lasts.
-func (c *campaign) apply(ctx context.Context, i injection, nodes []*node) (err error) {
+// runFault starts a fault, holds it and heals it.
+func (c *campaign) runFault(ctx context.Context, i injection, nodes []*node) (err error) {
 	switch i.fault {
 	case killEdge:
 		err = c.killEdge(ctx, nodes[0], i.hold)
 	case killCore, killMajority, killAll, blackout:
-		each(nodes, (*node).kill)
-		pause(ctx, i.hold)
+		inParallel(nodes, (*node).kill)
+		sleep(ctx, i.hold)
 		err = c.restart(nodes)
 	case pauseCore, pauseEdge:
-		each(nodes, func(n *node) { n.signal(syscall.SIGSTOP) })
-		pause(ctx, i.hold)
-		each(nodes, func(n *node) { n.signal(syscall.SIGCONT) })
+		inParallel(nodes, func(n *node) { n.signal(syscall.SIGSTOP) })
+		sleep(ctx, i.hold)
+		inParallel(nodes, func(n *node) { n.signal(syscall.SIGCONT) })
 	case partition, oneWay, bridge, gossipOnly, raftOnly:
 		for _, k := range i.cuts {
 			if err == nil {
-				err = c.net.cut(cut{from: c.top.place(k[0]), to: c.top.place(k[1]), only: i.only})
+				err = c.net.dropPackets(cut{from: c.top.spec(k[0]), to: c.top.spec(k[1]), only: i.only})
 			}
 		}
 		c.holdPartition(ctx, i)
 		c.net.heal()
 	case slowLine, thinLine:
-		var others []place
-		for _, name := range rest(c.top.where(func(place) bool { return true }), i.nodes) {
-			others = append(others, c.top.place(name))
+		var others []nodeSpec
+		for _, name := range without(c.top.where(func(nodeSpec) bool { return true }), i.nodes) {
+			others = append(others, c.top.spec(name))
 		}
-		err = c.net.slow(nodes[0].place, others, i.line)
-		pause(ctx, i.hold)
+		err = c.net.degradeLink(nodes[0].nodeSpec, others, i.link)
+		sleep(ctx, i.hold)
 		c.net.heal()
 	case rolling:
-		err = c.roll(ctx, nodes)
+		err = c.rollingRestart(ctx, nodes)
 	case wipe:
-		each(nodes, (*node).kill)
-		pause(ctx, i.hold)
-		err = c.wipe(nodes[0])
+		inParallel(nodes, (*node).kill)
+		sleep(ctx, i.hold)
+		err = c.wipeAndRestart(nodes[0])
 	case replaceDisks:
 		err = c.replaceDisks(ctx, nodes)
 	case diskLow, diskFull:
-		err = c.fill(ctx, nodes[0], i)
+		err = c.fillDisk(ctx, nodes[0], i)
 	case announcement:
 		err = c.announce(ctx, i)
 	case overload, overloadKill:
 		err = c.overload(ctx, nodes, i.hold)
 	case slowDisks, slowDisk:
-		err = c.slowDisks(ctx, i)
+		err = c.slowDownDisks(ctx, i)
 	case doubleStart:
-		err = nodes[0].double(ctx, "is in use by another process")
+		err = nodes[0].startDuplicate(ctx, "is in use by another process")
 	case logUnread, logClosed:
-		err = c.unread(ctx, nodes[0], i)
+		err = c.blockLog(ctx, nodes[0], i)
 	case crowded:
-		err = c.crowd(ctx, nodes[0], i.hold)
+		err = c.exhaustDescriptors(ctx, nodes[0], i.hold)
 	case olderDisk:
-		err = c.olderDisk(ctx, nodes, i.hold)
+		err = c.startOnOlderDisk(ctx, nodes, i.hold)
 	case clonedDisk:
-		err = c.clonedDisk(ctx, nodes[0])
+		err = c.startOnClonedDisk(ctx, nodes[0])
 	case drainCore:
-		err = c.drain(ctx, nodes[0])
+		err = c.drainAndRejoin(ctx, nodes[0])
 	case wrongClock, skewedClock:
-		err = os.WriteFile(nodes[0].clockFile(), []byte(i.off.String()), 0o644)
-		pause(ctx, i.hold)
+		err = os.WriteFile(nodes[0].clockFile(), []byte(i.clockOffset.String()), 0o644)
+		sleep(ctx, i.hold)
 		err = errors.Join(err, os.Remove(nodes[0].clockFile()))
 	}
 	return err
 }
 
-func each(nodes []*node, f func(*node)) {
+func inParallel(nodes []*node, f func(*node)) {
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		all.Go(func() { f(n) })
@@ -117,78 +117,78 @@ func (c *campaign) restart(nodes []*node) error {
 	return nil
 }
 
-// roll restarts one node after the other, each when the one before is well again.
-func (c *campaign) roll(ctx context.Context, nodes []*node) error {
+// rollingRestart restarts the nodes one at a time, and waits after each until the cluster is healthy.
+func (c *campaign) rollingRestart(ctx context.Context, nodes []*node) error {
 	for _, n := range nodes {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if err := n.stop(stopPatience); err != nil {
-			c.wrong("%v", err)
+		if err := n.stop(stopTimeout); err != nil {
+			c.failf("%v", err)
 		}
 		if err := n.start(); err != nil {
 			return err
 		}
-		if err := c.whole(ctx, c.opt.Settle); err != nil && ctx.Err() == nil {
-			c.wrong("after the restart of %s: %v", n.name, err)
+		if err := c.awaitHealthy(ctx, c.opt.Settle); err != nil && ctx.Err() == nil {
+			c.failf("after the restart of %s: %v", n.name, err)
 		}
 	}
 	return nil
 }
 
-// wipe empties the node's directory and lets it join again.
-func (c *campaign) wipe(n *node) error {
-	if err := n.clear(); err != nil {
+// wipeAndRestart erases a stopped node's data and starts it, so that it joins as a new node.
+func (c *campaign) wipeAndRestart(n *node) error {
+	if err := n.clearData(); err != nil {
 		return err
 	}
 	return n.start()
 }
 
-// fill leaves little of a node's disk free. The server may end by itself when a write fails.
-func (c *campaign) fill(ctx context.Context, n *node, i injection) error {
-	n.allow(true)
-	if err := c.net.shrink(n.data, i.amount); err != nil {
+// fillDisk leaves only i.amount bytes free on a node's disk. The server may exit when a write fails.
+func (c *campaign) fillDisk(ctx context.Context, n *node, i injection) error {
+	n.allowExit(true)
+	if err := c.net.setFreeSpace(n.data, i.amount); err != nil {
 		return err
 	}
-	pause(ctx, i.hold)
-	if err := c.net.shrink(n.data, -1); err != nil {
+	sleep(ctx, i.hold)
+	if err := c.net.setFreeSpace(n.data, -1); err != nil {
 		return err
 	}
-	pause(ctx, poll) // one that is about to end
-	n.allow(false)
+	sleep(ctx, pollInterval) // let a failing server finish exiting
+	n.allowExit(false)
 	return c.restart([]*node{n})
 }
 
-// drain moves everything away from a node, stops it, and lets it come back as a new one.
-func (c *campaign) drain(ctx context.Context, n *node) error {
-	if err := c.empty(ctx, n); err != nil {
+// drainAndRejoin drains and stops a node, and then lets it join as a new node.
+func (c *campaign) drainAndRejoin(ctx context.Context, n *node) error {
+	if err := c.drainAndStop(ctx, n); err != nil {
 		return err
 	}
-	return c.wipe(n)
+	return c.wipeAndRestart(n)
 }
 
-// empty moves everything away from a node and stops it.
-func (c *campaign) empty(ctx context.Context, n *node) error {
+// drainAndStop moves all replicas off a node and stops it.
+func (c *campaign) drainAndStop(ctx context.Context, n *node) error {
 	var asked struct{}
-	other := c.top.place(rest(c.top.cores(), []string{n.name})[0])
-	if err := c.load.call(ctx, other, 4*callPatience, http.MethodPost, "/v1/nodes/"+n.name+"/drain", "{}", &asked); err != nil {
+	other := c.top.spec(without(c.top.cores(), []string{n.name})[0])
+	if err := c.load.call(ctx, other, 4*callTimeout, http.MethodPost, "/v1/nodes/"+n.name+"/drain", "{}", &asked); err != nil {
 		return fmt.Errorf("drain: %w", err)
 	}
-	limited, cancel := context.WithTimeout(ctx, growPatience)
+	limited, cancel := context.WithTimeout(ctx, rebuildTimeout)
 	defer cancel()
 	for {
-		state, err := c.clusterState(limited)
-		if err == nil && state.replicas(n.name) == 0 {
+		state, err := c.fetchClusterState(limited)
+		if err == nil && state.countReplicas(n.name) == 0 {
 			break
 		}
-		if !pause(limited, poll) {
-			return fmt.Errorf("drain: %s still holds %d replicas after %v", n.name, state.replicas(n.name), growPatience)
+		if !sleep(limited, pollInterval) {
+			return fmt.Errorf("drain: %s still holds %d replicas after %v", n.name, state.countReplicas(n.name), rebuildTimeout)
 		}
 	}
-	return n.stop(stopPatience)
+	return n.stop(stopTimeout)
 }
 
-// clusterState is the answer of /v1/cluster.
+// clusterState is the response of /v1/cluster.
 type clusterState struct {
 	Cluster string `json:"cluster"`
 	Nodes   []struct {
@@ -206,8 +206,8 @@ type clusterState struct {
 	} `json:"shards"`
 }
 
-// active lists the cores that are there and in use.
-func (s clusterState) active() (names []string) {
+// activeCores returns the names of the core nodes in the state "active".
+func (s clusterState) activeCores() (names []string) {
 	for _, n := range s.Nodes {
 		if n.State == "active" && n.Role != string(edge) {
 			names = append(names, n.Name)
@@ -216,7 +216,7 @@ func (s clusterState) active() (names []string) {
 	return names
 }
 
-func (s clusterState) replicas(name string) (n int) {
+func (s clusterState) countReplicas(name string) (n int) {
 	for _, shard := range s.Shards {
 		for _, r := range append(append([]string(nil), shard.Voters...), shard.Learners...) {
 			if r == name {
@@ -227,14 +227,15 @@ func (s clusterState) replicas(name string) (n int) {
 	return n
 }
 
-// lacks says what is missing until each shard has a leader and its voters, and nobody that is gone votes.
-func (s clusterState) lacks(cores int) string {
+// describeProblems returns "" if every shard has a leader and enough voters, and no inactive node still votes.
+// Otherwise it describes what is wrong.
+func (s clusterState) describeProblems(cores int) string {
 	voters := 1
 	if cores >= replicas {
 		voters = replicas
 	}
 	var list []string
-	for _, n := range s.Nodes { // a name is no proof: a node that lost its disk comes back as another one
+	for _, n := range s.Nodes { // voter names are not enough: a wiped node rejoins under its old name
 		if n.State != "active" && (n.Holds > 0 || n.Meta) {
 			list = append(list, fmt.Sprintf("%s, which is %s, still votes in %d shards (metadata group: %v)", n.Name, n.State, n.Holds, n.Meta))
 		}
@@ -250,36 +251,37 @@ func (s clusterState) lacks(cores int) string {
 	return strings.Join(list, "; ")
 }
 
-// clusterState asks one core after the other; an edge does not know.
-func (c *campaign) clusterState(ctx context.Context) (s clusterState, err error) {
+// fetchClusterState asks the core nodes in turn until one responds. Edge nodes do not have the state.
+func (c *campaign) fetchClusterState(ctx context.Context) (s clusterState, err error) {
 	for _, name := range c.top.cores() {
 		if !c.joined[name] {
 			continue
 		}
-		if err = c.load.call(ctx, c.top.place(name), callPatience, http.MethodGet, "/v1/cluster", "", &s); err == nil {
+		if err = c.load.call(ctx, c.top.spec(name), callTimeout, http.MethodGet, "/v1/cluster", "", &s); err == nil {
 			return s, nil
 		}
 	}
 	return s, err
 }
 
-// whole waits until every server that was started is ready and, in a cluster, every shard has a leader and its voters.
-func (c *campaign) whole(ctx context.Context, limit time.Duration) error {
+// awaitHealthy waits until every started server is ready and, in a cluster, every shard has a leader and its voters.
+func (c *campaign) awaitHealthy(ctx context.Context, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	for {
-		why := c.lacking(ctx)
+		why := c.unhealthyReason(ctx)
 		if why == "" {
 			return nil
 		}
-		if !pause(ctx, poll) {
-			c.noteStuckStarts(ctx)
+		if !sleep(ctx, pollInterval) {
+			c.recordStuckStarts(ctx)
 			return fmt.Errorf("%s", why)
 		}
 	}
 }
 
-func (c *campaign) lacking(ctx context.Context) string {
+// unhealthyReason returns why the cluster is not healthy, or "" if it is.
+func (c *campaign) unhealthyReason(ctx context.Context) string {
 	cores := 0
 	for name := range c.joined {
 		n := c.nodes[name]
@@ -289,20 +291,20 @@ func (c *campaign) lacking(ctx context.Context) string {
 		if err := c.askReady(ctx, n); err != nil {
 			return fmt.Sprintf("%s: %v", name, err)
 		}
-		if n.stores() {
+		if n.isCore() {
 			cores++
 		}
 	}
-	if c.top.places[0].role == single {
+	if c.top.specs[0].role == single {
 		return ""
 	}
-	s, err := c.clusterState(ctx)
+	s, err := c.fetchClusterState(ctx)
 	if err != nil {
 		return fmt.Sprintf("/v1/cluster: %v", err)
 	}
-	c.nodes[c.top.cores()[0]].belongs(s.Cluster)
+	c.nodes[c.top.cores()[0]].recordClusterID(s.Cluster)
 	if len(s.Shards) < link.Shards {
 		return fmt.Sprintf("/v1/cluster lists %d shards", len(s.Shards))
 	}
-	return s.lacks(cores)
+	return s.describeProblems(cores)
 }

@@ -15,10 +15,10 @@ import (
 	"muster/actors/link"
 )
 
-// judgement runs all checkers over what was recorded.
-func (c *campaign) judgement(acks []acknowledged) []verdict {
-	if c.scenario.birth {
-		return []verdict{c.born.done(), c.orderly()}
+// runCheckers runs all checkers on the history.
+func (c *campaign) runCheckers(acks []auditEntry) []verdict {
+	if c.scenario.formation {
+		return []verdict{c.formations.finish(), c.processVerdict()}
 	}
 	stale := time.Duration(0)
 	if len(c.top.cores()) > 1 {
@@ -26,63 +26,62 @@ func (c *campaign) judgement(acks []acknowledged) []verdict {
 	}
 	ids := map[string][]string{}
 	for name, n := range c.nodes {
-		ids[name] = n.belonged()
+		ids[name] = n.clusterIDs()
 	}
-	still := standstills(c.faults)
-	falsely := falseOffline("false offline", c.views, c.spans, still, c.opt.Settle)
-	left := falseOffline("false leave", c.places, c.spans, still, c.opt.Settle)
-	if len(falsely.Violations)+len(left.Violations) > 0 {
-		c.keepViews()
+	isolated := isolationSpans(c.faults)
+	falseOffline := checkFalseOffline("false offline", c.views, c.spans, isolated, c.opt.Settle)
+	falseLeave := checkFalseOffline("false leave", c.roomViews, c.spans, isolated, c.opt.Settle)
+	if len(falseOffline.Violations)+len(falseLeave.Violations) > 0 {
+		c.saveViews()
 	}
 	killed := slices.ContainsFunc(c.faults, func(f faultSpan) bool { return f.Fault == killEdge })
-	all := append(c.verdicts, c.load.ledger.verdicts()...)
+	all := append(c.verdicts, c.load.chat.verdicts()...)
 	if c.scenario.retries {
-		all = append(all, retriedWrites(c.sends, c.devices))
+		all = append(all, checkRetriedWrites(c.sends, c.devices))
 	}
 	if c.scenario.flood {
 		all = append(all, checkOverloadHarmless(c.overloads, c.lost), checkOverloadRecovery(c.overloads, c.probes))
 	}
 	return append(all,
-		ackedSet(c.sends, c.devices, c.steps), streamOrder(c.sends, c.steps), linearizable(c.ops, stale, c.picture("status")),
-		outboxReads(c.sends, c.steps, c.lookups, stale), fence(acks, c.sends),
-		monotone(c.views), falsely, left, offlineInTime(c.views, c.absences, c.bound.earliest, killed),
-		available(c.probes, link.Shards),
-		oneCluster(ids), leaks(c.samples), c.orderly())
+		checkAckedSet(c.sends, c.devices, c.deliveries), checkStreamOrder(c.sends, c.deliveries), checkLinearizable(c.ops, stale, c.diagramSaver("status")),
+		checkOutboxReads(c.sends, c.deliveries, c.outboxReads, stale), checkFencing(acks, c.sends),
+		checkMonotonic(c.views), falseOffline, falseLeave, checkOfflineInTime(c.views, c.absences, c.offline.earliest, killed),
+		checkAvailability(c.probes, link.Shards),
+		checkOneCluster(ids), checkLeaks(c.samples), c.processVerdict())
 }
 
-// orderly is what no history shows.
-func (c *campaign) orderly() verdict {
-	v := verdict{Checker: "processes", Examined: len(c.joined), Of: "servers", Violations: c.crashes}
-	return v.done()
+// processVerdict returns the violations that were recorded directly, such as crashes and permanent rejections.
+func (c *campaign) processVerdict() verdict {
+	v := verdict{Checker: "processes", Examined: len(c.joined), Of: "servers", Violations: c.violations}
+	return v.finish()
 }
 
-// keepViews writes who was connected when, and what the observers were told, beside the report.
-func (c *campaign) keepViews() {
+// saveViews writes the users' connection periods and the watchers' views to a file next to the report.
+func (c *campaign) saveViews() {
 	var b strings.Builder
 	for _, s := range c.spans {
 		fmt.Fprintf(&b, "%s connected to %s from %v to %v\n", s.user, s.node, s.from, s.to)
 	}
-	for _, v := range slices.Concat(c.views, c.places) {
-		fmt.Fprintf(&b, "%s %s at %v: %s %s (%d, %d) stale %v, over %s, socket %d\n", v.user, v.watcher, v.at, v.state, v.reason, v.term, v.number, v.stale, v.over, v.socket)
+	for _, v := range slices.Concat(c.views, c.roomViews) {
+		fmt.Fprintf(&b, "%s %s at %v: %s %s (%d, %d) stale %v, over %s, socket %d\n", v.user, v.watcher, v.at, v.state, v.reason, v.term, v.number, v.stale, v.via, v.socket)
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "views.txt"), []byte(b.String()), 0o644); err != nil {
-		c.tell(err.Error())
+		c.log(err.Error())
 	}
 }
 
-// picture keeps the history of a user's status, or of a lobby, beside the report.
-func (c *campaign) picture(of string) func(string, func(io.Writer) error) {
+// diagramSaver returns a function that saves the diagram of a status or lobby history next to the report.
+func (c *campaign) diagramSaver(of string) func(string, func(io.Writer) error) {
 	return func(name string, draw func(io.Writer) error) {
 		f, err := os.Create(filepath.Join(c.dir, of+"-"+name+".html"))
 		if err == nil {
 			err = errors.Join(draw(f), f.Close())
 		}
 		if err != nil {
-			c.tell(fmt.Sprintf("cannot write the diagram of the %s of %s: %v", of, name, err))
+			c.log(fmt.Sprintf("cannot write the diagram of the %s of %s: %v", of, name, err))
 		}
 	}
 }
 
-// staleReads is by how much a read may be behind while a leader has not noticed that it is cut off: the
-// hard bound that the project promises.
+// staleReads is the guaranteed limit on how far a read can lag while a leader has not noticed that it is partitioned.
 const staleReads = 2500 * time.Millisecond

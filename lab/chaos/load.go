@@ -23,30 +23,30 @@ import (
 )
 
 const (
-	callPatience = 3 * time.Second // for one HTTP request
-	sendPatience = time.Minute     // for one message, over all attempts
-	backoffMin   = 50 * time.Millisecond
-	backoffMax   = time.Second
-	arrivals     = 300 // people a second, at the start
+	callTimeout = 3 * time.Second // for one HTTP request
+	sendTimeout = time.Minute     // for one message, over all attempts
+	backoffMin  = 50 * time.Millisecond
+	backoffMax  = time.Second
+	arrivalRate = 300 // users who connect per second at the start
 )
 
-// record is what a campaign remembers.
-type record struct {
+// history is everything that a campaign records for its checkers. Use withLock to access it.
+type history struct {
 	start time.Time
 
-	mu      sync.Mutex
-	sends   []send
-	devices []device
-	steps   []step
-	ops     []statusOp
-	lookups []lookup
-	views   []seen
-	places  []seen // who is in rooms
-	spans   []presentSpan
-	probes  []probe
-	samples []sample
-	faults  []faultSpan
-	crashes []string
+	mu          sync.Mutex
+	sends       []send
+	devices     []device
+	deliveries  []delivery
+	ops         []statusOp
+	outboxReads []outboxRead
+	views       []observedView
+	roomViews   []observedView // occupants entering and leaving rooms
+	spans       []nodeSpan
+	probes      []probe
+	samples     []sample
+	faults      []faultSpan
+	violations  []string
 
 	absences  []absence
 	failures  []Failure
@@ -54,55 +54,62 @@ type record struct {
 	lost      []lostConnection
 }
 
-func (r *record) now() time.Duration { return time.Since(r.start) }
+func (r *history) now() time.Duration { return time.Since(r.start) }
 
-func (r *record) note(f func()) {
+func (r *history) withLock(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f()
 }
 
-func (r *record) noteLostConnection(user string, cause error) {
-	r.note(func() { r.lost = append(r.lost, lostConnection{user, r.now(), fmt.Sprint(cause)}) })
+func (r *history) recordLostConnection(user string, cause error) {
+	r.withLock(func() { r.lost = append(r.lost, lostConnection{user, r.now(), fmt.Sprint(cause)}) })
 }
 
-// load is what uses the cluster: the fronts are the servers that take clients.
-type load struct {
-	*record
-	fronts   []place
-	balancer *balancer
-	seed     uint64
-	http     *http.Client
-	running  sync.WaitGroup
-	hard     context.Context // ends everything
-	exact    *exactness
-	ledger   *ledger
-	lists    sync.Map      // by user: the *sdk.ConversationList of its present visit, or a nil one
-	turns    atomic.Uint64 // of the fronts
+// workload is the state shared by all clients that use the cluster.
+type workload struct {
+	*history
+	frontends    []nodeSpec
+	balancer     *balancer
+	seed         uint64
+	http         *http.Client
+	running      sync.WaitGroup
+	ctx          context.Context // the campaign's context, which outlasts all clients
+	delays       *delayTracker
+	chat         *chatHistory
+	lists        sync.Map      // user → *sdk.ConversationList of their current client, which may be nil
+	nextFrontend atomic.Uint64 // round-robin counter
 
 	receivers int           // users whose outboxes are read
-	arrival   time.Duration // over which all people come
+	arrival   time.Duration // period over which the users first connect
 }
 
-func newLoad(hard context.Context, r *record, fronts []place, o Options) *load {
-	arrival := max(3*time.Second, time.Duration(o.Sessions)*time.Second/arrivals)
-	return &load{record: r, receivers: max(receivers, o.Sends/perReceiver), fronts: fronts, balancer: newBalancer(fronts), seed: o.Seed, hard: hard, exact: newExactness(r.now), ledger: newLedger(r.now), arrival: arrival, http: &http.Client{Transport: &http.Transport{
-		DialContext: (&net.Dialer{Timeout: dialPatience}).DialContext, MaxIdleConnsPerHost: 100, IdleConnTimeout: 3 * time.Second, // idle ones would look like a leak of the server
-	}}}
+func newWorkload(ctx context.Context, r *history, frontends []nodeSpec, o Options) *workload {
+	arrival := max(3*time.Second, time.Duration(o.Sessions)*time.Second/arrivalRate)
+	return &workload{
+		history: r, receivers: max(minReceivers, o.Sends/sendsPerReceiver),
+		frontends: frontends, balancer: newBalancer(frontends), seed: o.Seed, ctx: ctx,
+		delays: newDelayTracker(r.now), chat: newChatHistory(r.now), arrival: arrival,
+		http: &http.Client{Transport: &http.Transport{
+			DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext, MaxIdleConnsPerHost: 100,
+			IdleConnTimeout: 3 * time.Second, // idle connections would look like a leak in the server
+		}},
+	}
 }
 
-// random is a source for one part of the workload; the same at each replay.
-func (l *load) random(part uint64) *rand.Rand { return rand.New(rand.NewPCG(l.seed, part)) }
+// newRand returns a random source for one part of the workload. It depends only on the seed and part.
+func (l *workload) newRand(part uint64) *rand.Rand { return rand.New(rand.NewPCG(l.seed, part)) }
 
-// errGrounded is what somebody gets who is to stay away.
-var errGrounded = errors.New("stays away")
+// errKeptOffline is the dial error of a user who is not allowed to reconnect.
+var errKeptOffline = errors.New("stays away")
 
-// balanced dials what the balancer chooses. It dials nothing while grounded says so; that may be nil.
-func (l *load) balanced(grounded *atomic.Bool) *http.Client {
+// balancedClient returns an HTTP client that dials through the balancer. Dials fail while keptOffline, which may be
+// nil, is true.
+func (l *workload) balancedClient(keptOffline *atomic.Bool) *http.Client {
 	return &http.Client{Transport: &http.Transport{
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			if grounded != nil && grounded.Load() {
-				return nil, errGrounded
+			if keptOffline != nil && keptOffline.Load() {
+				return nil, errKeptOffline
 			}
 			return l.balancer.dial(ctx)
 		},
@@ -110,7 +117,7 @@ func (l *load) balanced(grounded *atomic.Bool) *http.Client {
 	}}
 }
 
-// clientURL goes to whom the balancer chooses.
+// clientURL has a placeholder host, because the balancer chooses the server.
 const clientURL = "ws://muster.invalid/v1/ws"
 
 func token(user string) string {
@@ -123,44 +130,44 @@ func token(user string) string {
 	return t
 }
 
-// dial connects a user until ctx ends. It waits while grounded says so; that may be nil.
-func (l *load) dial(ctx context.Context, user string, o sdk.Options, grounded *atomic.Bool) (*sdk.Client, error) {
-	o.Token, o.Wait, o.HTTPClient = token(user), true, l.balanced(grounded)
-	o.Backoff.Max = backoffMax // so that a cluster that has healed is seen to; all else is what the SDK does by itself
+// dial connects a user, retrying until ctx ends. It cannot connect while keptOffline, which may be nil, is true.
+func (l *workload) dial(ctx context.Context, user string, o sdk.Options, keptOffline *atomic.Bool) (*sdk.Client, error) {
+	o.Token, o.Wait, o.HTTPClient = token(user), true, l.balancedClient(keptOffline)
+	o.Backoff.Max = backoffMax // notice recovery quickly; the SDK's other defaults stay
 	if o.DeviceID == "" {
 		o.DeviceID = "d1"
 	}
 	client, err := sdk.Dial(ctx, clientURL, o)
 	if err != nil && ctx.Err() == nil {
-		l.note(func() {
-			l.crashes = append(l.crashes, fmt.Sprintf("%v: %s was permanently rejected: %v", l.now(), user, err))
+		l.withLock(func() {
+			l.violations = append(l.violations, fmt.Sprintf("%v: %s was permanently rejected: %v", l.now(), user, err))
 		})
-		pause(ctx, backoffMax)
+		sleep(ctx, backoffMax)
 	}
 	if err == nil {
-		l.running.Go(func() { l.outlive(user, client) })
+		l.running.Go(func() { l.monitorClient(user, client) })
 	}
 	return client, err
 }
 
-// outlive notes a client that a server sent away for good.
-func (l *load) outlive(user string, client *sdk.Client) {
+// monitorClient waits for a client to end, and records a violation if a server rejected it permanently.
+func (l *workload) monitorClient(user string, client *sdk.Client) {
 	select {
 	case <-client.Done():
-	case <-l.hard.Done():
+	case <-l.ctx.Done():
 	}
 	if err := client.Err(); err != nil && !errors.Is(err, sdk.ErrClosed) {
-		l.note(func() {
-			l.crashes = append(l.crashes, fmt.Sprintf("%v: the client of %s gave up: %v", l.now(), user, err))
+		l.withLock(func() {
+			l.violations = append(l.violations, fmt.Sprintf("%v: the client of %s gave up: %v", l.now(), user, err))
 		})
 	}
 }
 
-// errRefused is an answer that trying again does not change.
+// errRefused marks a response that is not retryable.
 var errRefused = errors.New("refused")
 
-// call makes one request to a front.
-func (l *load) call(ctx context.Context, front place, limit time.Duration, method, path, body string, answer any) error {
+// call sends one HTTP API request to a server and decodes the response into answer.
+func (l *workload) call(ctx context.Context, front nodeSpec, limit time.Duration, method, path, body string, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, front.api()+path, strings.NewReader(body))
@@ -188,8 +195,8 @@ func (l *load) call(ctx context.Context, front place, limit time.Duration, metho
 	return json.Unmarshal(data, answer)
 }
 
-// published is the answer to a publish to one user.
-type published struct {
+// publishReply is the response to a publish to one user.
+type publishReply struct {
 	Results []struct {
 		Offset uint64 `json:"offset"`
 		Error  *struct {
@@ -200,8 +207,8 @@ type published struct {
 }
 
 // publish makes one attempt over HTTP.
-func (l *load) publish(ctx context.Context, front place, limit time.Duration, user, id, body, more string) (offset uint64, err error) {
-	var a published
+func (l *workload) publish(ctx context.Context, front nodeSpec, limit time.Duration, user, id, body, more string) (offset uint64, err error) {
+	var a publishReply
 	err = l.call(ctx, front, limit, http.MethodPost, "/v1/publish", fmt.Sprintf(`{"users":[%q],"client_id":%q,"body":%s%s}`, user, id, body, more), &a)
 	switch {
 	case err != nil:

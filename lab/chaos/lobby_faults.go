@@ -13,40 +13,40 @@ import (
 	"muster/clients/wire"
 )
 
-// The application's part in lobbies: it keeps timers running, and asks who is cut off.
+// This file has the backend's part of the lobby workload: grace timers, and requests to partitioned servers.
 
 const (
-	timersAtOnce = 8
-	timerLook    = 500 * time.Millisecond
-	// Each new leader makes a grace longer, and a rolling restart has many.
-	timerPatience = 3 * time.Minute
+	timersAtOnce      = 8
+	timerPollInterval = 500 * time.Millisecond
+	// Each new leader extends a grace period, and a rolling restart causes many leader changes.
+	timerTimeout = 3 * time.Minute
 )
 
-// runTimers begins one grace after the other until work ends, and sees each to its end.
-func (g *games) runTimers(work, ctx context.Context, i int) {
-	pause(work, timerGrace*time.Duration(i)/timersAtOnce)
+// runTimers starts one grace period after another until work ends, and follows each one until it expires.
+func (g *lobbyWorkload) runTimers(work, ctx context.Context, i int) {
+	sleep(work, timerGrace*time.Duration(i)/timersAtOnce)
 	for n := 0; work.Err() == nil; n++ {
-		t := timer{lobby: fmt.Sprintf("wait:%d-%d", i, n), made: g.l.now()}
+		t := graceTimer{lobby: fmt.Sprintf("wait:%d-%d", i, n), created: g.l.now()}
 		m := &wire.RoomCreate{
 			Room: t.lobby, ClientId: newID(), Members: []string{"absent"},
 			Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{GraceMs: new(uint64(timerGrace.Milliseconds()))}},
 		}
-		if g.l.ask(work, http.MethodPost, "/v1/rooms", string(m.AppendJSON(nil)), new(struct{})) {
-			for t.gone == 0 && pause(ctx, timerLook) {
+		if g.l.retryCall(work, http.MethodPost, "/v1/rooms", string(m.AppendJSON(nil)), new(struct{})) {
+			for t.gone == 0 && sleep(ctx, timerPollInterval) {
 				g.readTimer(ctx, &t)
 			}
-			g.b.note(func() { g.b.timers = append(g.b.timers, t) })
+			g.b.withLock(func() { g.b.timers = append(g.b.timers, t) })
 		}
 	}
 }
 
-func (g *games) readTimer(ctx context.Context, t *timer) {
+func (g *lobbyWorkload) readTimer(ctx context.Context, t *graceTimer) {
 	var x struct {
 		Term  uint64
 		State json.RawMessage
 	}
 	var s wire.RoomState
-	if !g.l.ask(ctx, http.MethodGet, "/v1/rooms/"+t.lobby+"/explain", "", &x) || wire.Decode(x.State, &s) != nil {
+	if !g.l.retryCall(ctx, http.MethodGet, "/v1/rooms/"+t.lobby+"/explain", "", &x) || wire.Decode(x.State, &s) != nil {
 		return
 	}
 	switch seats := s.Lobby.GetSeats(); {
@@ -60,21 +60,21 @@ func (g *games) readTimer(ctx context.Context, t *timer) {
 	}
 }
 
-// holdPartition waits while servers are cut off. If they hold no shard's majority, those of them that take clients are
-// asked for lobbies meanwhile: none may be made.
+// holdPartition waits for the duration of a partition. If the isolated nodes have no majority in any shard, it asks the
+// frontends among them to create lobbies, which must fail.
 func (c *campaign) holdPartition(ctx context.Context, i injection) {
 	ctx, cancel := context.WithTimeout(ctx, i.hold)
 	defer cancel()
-	fronts := slices.DeleteFunc(c.top.fronts(), func(name string) bool { return !slices.Contains(i.nodes, name) })
-	minority := i.fault == partition && len(c.top.cores())-len(rest(c.top.cores(), i.nodes)) <= replicas/2
-	for n := 0; pause(ctx, poll); n++ {
-		if c.games == nil || !minority || len(fronts) == 0 {
+	frontends := slices.DeleteFunc(c.top.frontends(), func(name string) bool { return !slices.Contains(i.nodes, name) })
+	minority := i.fault == partition && len(c.top.cores())-len(without(c.top.cores(), i.nodes)) <= replicas/2
+	for n := 0; sleep(ctx, pollInterval); n++ {
+		if c.games == nil || !minority || len(frontends) == 0 {
 			continue
 		}
-		front := c.top.place(fronts[n%len(fronts)])
+		front := c.top.spec(frontends[n%len(frontends)])
 		m := &wire.RoomCreate{Room: "cut:" + newID(), Settings: &wire.RoomSettings{Lobby: &wire.LobbySettings{}}}
 		body := string(m.AppendJSON(nil))
 		err := c.load.call(ctx, front, time.Second, http.MethodPost, "/v1/rooms", body, new(struct{}))
-		c.games.b.askedMinority(front.name, m.Room, err == nil)
+		c.games.b.checkMinorityCreate(front.name, m.Room, err == nil)
 	}
 }

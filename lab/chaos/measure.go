@@ -9,26 +9,26 @@ import (
 	"muster/lab/metrics"
 )
 
-// measure samples what each server uses.
-func (c *campaign) measure(ctx context.Context) {
+// sampleProcesses records the resource usage of each running server.
+func (c *campaign) sampleProcesses(ctx context.Context) {
 	for name := range c.joined {
 		n := c.nodes[name]
 		if !n.running() {
 			continue
 		}
-		m, err := c.metrics(ctx, n.place)
+		m, err := c.fetchMetrics(ctx, n.nodeSpec)
 		if err != nil {
-			continue // it may be gone by now; other checks say so
+			continue // it may have exited, which other checks report
 		}
 		s := sampleOf(m)
 		s.Node, s.PID, s.At = name, n.pid(), c.now()
-		c.note(func() { c.samples = append(c.samples, s) })
+		c.withLock(func() { c.samples = append(c.samples, s) })
 	}
 }
 
-// metrics reads /metrics; labelled series are summed under their name.
-func (c *campaign) metrics(ctx context.Context, p place) (map[string]float64, error) {
-	ctx, cancel := context.WithTimeout(ctx, 10*callPatience)
+// fetchMetrics reads a server's /metrics. Series with labels are summed under their name.
+func (c *campaign) fetchMetrics(ctx context.Context, p nodeSpec) (map[string]float64, error) {
+	ctx, cancel := context.WithTimeout(ctx, 10*callTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, p.api()+"/metrics", nil)
 	if err != nil {

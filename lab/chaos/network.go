@@ -18,53 +18,53 @@ import (
 )
 
 const (
-	mark      = "muster-chaos" // name of the host's link and of mounts, prefix of namespaces
-	router    = mark + "-router"
-	subnet    = "198.18." // reserved for tests of networks (RFC 2544)
-	hostNet   = 250
-	firstRule = 1000 // preference of the first rule
+	resourceName = "muster-chaos" // names the host's link and the mounts, and prefixes namespaces
+	router       = resourceName + "-router"
+	subnet       = "198.18." // reserved for network tests (RFC 2544)
+	hostNet      = 250
+	firstRule    = 1000 // priority of the first routing rule
 )
 
-// network joins the nodes: namespaces behind a router, or loopback ports.
+// network connects the nodes, through namespaces behind a router or through loopback ports.
 type network struct {
-	namespaces bool
-	able       map[need]bool
-	lacks      []string // what cannot be done here, for people
-	rules      int      // that the router holds
-	late       *lateness
-	mounts     []string
-	lock       *os.File
+	namespaces  bool
+	supports    map[capability]bool
+	unsupported []string // faults that this machine does not support, for the report
+	rules       int      // number of rules installed in the router
+	shaper      *shaper
+	mounts      []string
+	lock        *os.File
 }
 
-// openNetwork finds out what this machine lets us do and removes what an earlier campaign that crashed left.
+// openNetwork detects which faults this machine supports, and removes the leftovers of a crashed campaign.
 func openNetwork(loopbackOnly bool) (*network, error) {
-	n := &network{able: map[need]bool{processes: true}}
+	n := &network{supports: map[capability]bool{canSignal: true}}
 	switch {
 	case loopbackOnly:
-		n.lack("network and disk faults: disabled by --loopback")
+		n.addUnsupported("network and disk faults: disabled by --loopback")
 	case os.Geteuid() != 0:
-		n.lack("network and disk faults: require root")
+		n.addUnsupported("network and disk faults: require root")
 	default:
-		if err := n.claim(); err != nil {
+		if err := n.acquireLock(); err != nil {
 			return nil, err
 		}
-		n.sweep()
-		if err := n.route(); err != nil {
-			n.sweep()
-			n.lack("network faults: " + err.Error())
+		n.removeResources()
+		if err := n.createRouter(); err != nil {
+			n.removeResources()
+			n.addUnsupported("network faults: " + err.Error())
 		} else {
 			n.namespaces = true
 		}
-		n.able[disks] = n.tryMount()
+		n.supports[canMount] = n.tryMount()
 	}
 	return n, nil
 }
 
-func (n *network) lack(what string) { n.lacks = append(n.lacks, what) }
+func (n *network) addUnsupported(what string) { n.unsupported = append(n.unsupported, what) }
 
-// claim makes this the only campaign that uses namespaces, so that what is left over is nobody's.
-func (n *network) claim() error {
-	f, err := os.OpenFile(filepath.Join(os.TempDir(), mark+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
+// acquireLock ensures that no other campaign uses namespaces, so that leftovers are safe to remove.
+func (n *network) acquireLock() error {
+	f, err := os.OpenFile(filepath.Join(os.TempDir(), resourceName+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func ip(args ...string) error {
 	return nil
 }
 
-func all(steps ...[]string) error {
+func ipSteps(steps ...[]string) error {
 	for _, s := range steps {
 		if err := ip(s...); err != nil {
 			return err
@@ -93,16 +93,16 @@ func all(steps ...[]string) error {
 	return nil
 }
 
-// route makes the router and the host's link to it.
-func (n *network) route() error {
+// createRouter creates the router's namespace and the host's link to it.
+func (n *network) createRouter() error {
 	host := fmt.Sprint(subnet, hostNet)
-	err := all(
+	err := ipSteps(
 		[]string{"netns", "add", router},
 		[]string{"-n", router, "link", "set", "lo", "up"},
-		[]string{"link", "add", mark, "type", "veth", "peer", "name", "to-host", "netns", router},
-		[]string{"addr", "add", host + ".2/24", "dev", mark},
+		[]string{"link", "add", resourceName, "type", "veth", "peer", "name", "to-host", "netns", router},
+		[]string{"addr", "add", host + ".2/24", "dev", resourceName},
 		[]string{"-n", router, "addr", "add", host + ".1/24", "dev", "to-host"},
-		[]string{"link", "set", mark, "up"},
+		[]string{"link", "set", resourceName, "up"},
 		[]string{"-n", router, "link", "set", "to-host", "up"},
 		[]string{"route", "add", subnet + "0.0/16", "via", host + ".1"},
 	)
@@ -112,15 +112,15 @@ func (n *network) route() error {
 	return exec.Command("ip", "netns", "exec", router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward").Run()
 }
 
-// place gives a node its address and ports; i is unique, from 1.
-func (n *network) place(p *place, i int) error {
+// attachNode assigns a node its address and ports. i is a unique number, starting at 1.
+func (n *network) attachNode(p *nodeSpec, i int) error {
 	if !n.namespaces {
-		return loopbackPorts(p)
+		return reserveLoopbackPorts(p)
 	}
-	p.ns, p.ports = mark+"-"+p.name, fixedPorts
+	p.ns, p.ports = resourceName+"-"+p.name, fixedPorts
 	link, net24 := "to-"+p.name, fmt.Sprint(subnet, i)
 	p.ip = net24 + ".2"
-	return all(
+	return ipSteps(
 		[]string{"netns", "add", p.ns},
 		[]string{"-n", p.ns, "link", "set", "lo", "up"},
 		[]string{"-n", router, "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", p.ns},
@@ -132,8 +132,8 @@ func (n *network) place(p *place, i int) error {
 	)
 }
 
-// loopbackPorts reserves ports that nothing else takes while the node is down.
-func loopbackPorts(p *place) (err error) {
+// reserveLoopbackPorts reserves a node's ports, so that nothing else takes them while the node is down.
+func reserveLoopbackPorts(p *nodeSpec) (err error) {
 	p.ip = "127.0.0.1"
 	for _, port := range []*int{&p.ports.listen, &p.ports.api, &p.ports.gossip, &p.ports.actor, &p.ports.raft} {
 		if *port, err = loopback.ReservePort(); err != nil {
@@ -143,39 +143,40 @@ func loopbackPorts(p *place) (err error) {
 	return nil
 }
 
-// tryRules finds out, with two nodes placed, whether the router can drop packets by address and by port.
-func (n *network) tryRules(a, b place) {
+// detectRouterSupport uses two attached nodes to test whether the router can drop packets by address and by port, and
+// delay them.
+func (n *network) detectRouterSupport(a, b nodeSpec) {
 	if !n.namespaces {
 		return
 	}
 	passes := func(port int) bool {
 		return ip("-n", router, "route", "get", b.ip, "from", a.ip, "iif", "to-"+a.name, "ipproto", "tcp", "dport", strconv.Itoa(port)) == nil
 	}
-	try := func(needed need, what string, c cut) {
-		if err := n.cut(c); err == nil {
-			n.able[needed] = !passes(c.port()) && (c.only == "" || passes(fixedPorts.listen))
+	try := func(needed capability, what string, c cut) {
+		if err := n.dropPackets(c); err == nil {
+			n.supports[needed] = !passes(c.port()) && (c.only == "" || passes(fixedPorts.listen))
 		}
 		n.heal()
-		if !n.able[needed] {
-			n.lack(what)
+		if !n.supports[needed] {
+			n.addUnsupported(what)
 		}
 	}
 	if !passes(fixedPorts.raft) {
-		n.lack("partitions: the router does not forward")
+		n.addUnsupported("partitions: the router does not forward")
 		return
 	}
-	try(addresses, "partitions: `ip rule … blackhole` has no effect here", cut{from: a, to: b})
-	try(portsOnly, "partitions of single ports: `ip rule … dport` has no effect here", cut{from: a, to: b, only: "raft"})
-	if late, err := openLateness(); err != nil {
-		n.lack("slow networks: " + err.Error())
+	try(canDropByAddress, "partitions: `ip rule … blackhole` has no effect here", cut{from: a, to: b})
+	try(canDropByPort, "partitions of single ports: `ip rule … dport` has no effect here", cut{from: a, to: b, only: "raft"})
+	if late, err := openShaper(); err != nil {
+		n.addUnsupported("slow networks: " + err.Error())
 	} else {
-		n.late, n.able[delays] = late, true
+		n.shaper, n.supports[canDelay] = late, true
 	}
 }
 
-// cut is one direction between two nodes that drops packets: all, or those of the gossip or raft port.
+// cut describes the packets to drop from one node to another: all, or only those of the "gossip" or "raft" port.
 type cut struct {
-	from, to place
+	from, to nodeSpec
 	only     string
 }
 
@@ -187,8 +188,8 @@ func (c cut) port() int {
 	return c.to.ports.raft
 }
 
-// cut drops packets until heal.
-func (n *network) cut(c cut) error {
+// dropPackets drops the cut's packets until heal is called.
+func (n *network) dropPackets(c cut) error {
 	matches := [][]string{nil}
 	if c.only != "" {
 		matches = nil
@@ -199,15 +200,15 @@ func (n *network) cut(c cut) error {
 		}
 	}
 	for _, m := range matches {
-		if err := n.rule(append(append([]string{"from", c.from.ip, "to", c.to.ip}, m...), "blackhole")...); err != nil {
+		if err := n.addRule(append(append([]string{"from", c.from.ip, "to", c.to.ip}, m...), "blackhole")...); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// rule tells the router what to do with some packets, until heal.
-func (n *network) rule(what ...string) error {
+// addRule adds a routing rule to the router, until heal is called.
+func (n *network) addRule(what ...string) error {
 	err := ip(append([]string{"-n", router, "rule", "add", "pref", strconv.Itoa(firstRule + n.rules)}, what...)...)
 	if err == nil {
 		n.rules++
@@ -223,24 +224,24 @@ func (n *network) heal() {
 	}
 }
 
-// wholeDisk is the size of a node's disk; it uses as much memory as is stored.
-const wholeDisk = 8 << 30
+// diskSize is the size of a node's tmpfs, which uses memory only for the data in it.
+const diskSize = 8 << 30
 
-// mount gives a directory a disk of its own whose size can be changed.
+// mount mounts a resizable tmpfs on a directory.
 func (n *network) mount(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := unix.Mount(mark, dir, "tmpfs", 0, fmt.Sprintf("size=%d", int64(wholeDisk))); err != nil {
+	if err := unix.Mount(resourceName, dir, "tmpfs", 0, fmt.Sprintf("size=%d", int64(diskSize))); err != nil {
 		return fmt.Errorf("mount a disk at %s: %w", dir, err)
 	}
 	n.mounts = append(n.mounts, dir)
 	return nil
 }
 
-// shrink leaves so many bytes free; negative: all of the disk.
-func (n *network) shrink(dir string, free int64) error {
-	size := int64(wholeDisk)
+// setFreeSpace resizes a disk so that the given number of bytes is free. A negative number restores the full size.
+func (n *network) setFreeSpace(dir string, free int64) error {
+	size := int64(diskSize)
 	if free >= 0 {
 		var st unix.Statfs_t
 		if err := unix.Statfs(dir, &st); err != nil {
@@ -248,7 +249,7 @@ func (n *network) shrink(dir string, free int64) error {
 		}
 		size = int64(st.Blocks-st.Bfree)*st.Bsize + free
 	}
-	return unix.Mount(mark, dir, "tmpfs", unix.MS_REMOUNT, fmt.Sprintf("size=%d", size))
+	return unix.Mount(resourceName, dir, "tmpfs", unix.MS_REMOUNT, fmt.Sprintf("size=%d", size))
 }
 
 func (n *network) unmount() {
@@ -259,21 +260,21 @@ func (n *network) unmount() {
 }
 
 func (n *network) tryMount() bool {
-	dir, err := os.MkdirTemp("", mark+"-*")
+	dir, err := os.MkdirTemp("", resourceName+"-*")
 	if err != nil {
 		return false
 	}
 	defer os.Remove(dir)
 	if err := n.mount(dir); err != nil {
-		n.lack("full disks: " + err.Error())
+		n.addUnsupported("full disks: " + err.Error())
 		return false
 	}
 	n.unmount()
 	return true
 }
 
-// clear takes the nodes' namespaces and disks away; the router stays.
-func (n *network) clear(places []place) {
+// detachNodes removes the nodes' namespaces and disks, but keeps the router.
+func (n *network) detachNodes(places []nodeSpec) {
 	n.heal()
 	n.unmount()
 	for _, p := range places {
@@ -287,23 +288,24 @@ func (n *network) clear(places []place) {
 // close removes everything.
 func (n *network) close() {
 	n.unmount()
-	if n.late != nil {
-		n.late.close()
-		n.late = nil
+	if n.shaper != nil {
+		n.shaper.close()
+		n.shaper = nil
 	}
 	if n.lock != nil {
-		n.sweep()
+		n.removeResources()
 		n.lock.Close()
 		n.lock = nil
 	}
 }
 
-// sweep removes namespaces, links, mounts and processes by their names. Only the holder of the lock may.
-func (n *network) sweep() {
+// removeResources removes the namespaces, links and mounts that are named after resourceName, and kills the processes
+// in those namespaces. The caller must hold the lock.
+func (n *network) removeResources() {
 	out, _ := exec.Command("ip", "netns", "list").Output()
 	for line := range strings.SplitSeq(string(out), "\n") {
 		name, _, _ := strings.Cut(line, " ")
-		if !strings.HasPrefix(name, mark+"-") {
+		if !strings.HasPrefix(name, resourceName+"-") {
 			continue
 		}
 		pids, _ := exec.Command("ip", "netns", "pids", name).Output()
@@ -314,10 +316,10 @@ func (n *network) sweep() {
 		}
 		_ = ip("netns", "del", name)
 	}
-	_ = ip("link", "del", mark)
+	_ = ip("link", "del", resourceName)
 	mounts, _ := procfs.GetMounts()
 	for _, m := range mounts {
-		if m.Source == mark {
+		if m.Source == resourceName {
 			_ = unix.Unmount(m.MountPoint, unix.MNT_DETACH)
 		}
 	}

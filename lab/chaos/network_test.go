@@ -47,17 +47,17 @@ func TestNetwork(t *testing.T) {
 	}
 	defer n.close()
 	if !n.namespaces {
-		t.Skip(n.lacks)
+		t.Skip(n.unsupported)
 	}
-	a, b := place{name: "ta"}, place{name: "tb"}
-	for i, p := range []*place{&a, &b} {
-		if err := n.place(p, 101+i); err != nil {
+	a, b := nodeSpec{name: "ta"}, nodeSpec{name: "tb"}
+	for i, p := range []*nodeSpec{&a, &b} {
+		if err := n.attachNode(p, 101+i); err != nil {
 			t.Fatal(err)
 		}
 	}
-	n.tryRules(a, b)
-	if !n.able[addresses] || !n.able[portsOnly] {
-		t.Skip(n.lacks)
+	n.detectRouterSupport(a, b)
+	if !n.supports[canDropByAddress] || !n.supports[canDropByPort] {
+		t.Skip(n.unsupported)
 	}
 	var heard net.PacketConn
 	within(t, b.ns, func() error {
@@ -113,7 +113,7 @@ func TestNetwork(t *testing.T) {
 	} {
 		n.heal()
 		if c.cut != nil {
-			if err := n.cut(*c.cut); err != nil {
+			if err := n.dropPackets(*c.cut); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -122,25 +122,25 @@ func TestNetwork(t *testing.T) {
 		}
 	}
 	n.heal()
-	if !n.able[delays] {
-		t.Log("not tried: ", n.lacks)
+	if !n.supports[canDelay] {
+		t.Log("not tried: ", n.unsupported)
 	} else {
-		slow := func(q quality) {
+		slow := func(q linkQuality) {
 			n.heal()
-			if err := n.slow(b, []place{a}, q); err != nil {
+			if err := n.degradeLink(b, []nodeSpec{a}, q); err != nil {
 				t.Fatal(err)
 			}
 		}
 		const late = 100 * time.Millisecond
-		slow(quality{delay: late})
+		slow(linkQuality{delay: late})
 		if begin := time.Now(); !arrives(heard, b.ports.gossip) || time.Since(begin) < late {
 			t.Errorf("a packet that is to be %v late was there after %v, or lost", late, time.Since(begin))
 		}
-		slow(quality{loss: 1})
+		slow(linkQuality{loss: 1})
 		if arrives(heard, b.ports.gossip) {
 			t.Error("a packet that was to be lost arrived")
 		}
-		slow(quality{rate: 100}) // a packet has some 30 bytes
+		slow(linkQuality{rate: 100}) // a packet has some 30 bytes
 		if begin := time.Now(); !arrives(heard, b.ports.gossip) || time.Since(begin) < late {
 			t.Errorf("over a thin line a packet was there after %v, or lost", time.Since(begin))
 		}
@@ -151,7 +151,7 @@ func TestNetwork(t *testing.T) {
 	}
 	n.close()
 	left, _ := exec.Command("ip", "netns", "list").Output()
-	if strings.Contains(string(left), mark) || ip("link", "show", mark) == nil {
+	if strings.Contains(string(left), resourceName) || ip("link", "show", resourceName) == nil {
 		t.Errorf("left over: %s", left)
 	}
 }
@@ -162,21 +162,21 @@ func TestADiskOfItsOwn(t *testing.T) {
 		t.Skip(err)
 	}
 	defer n.close()
-	if !n.able[disks] {
-		t.Skip(n.lacks)
+	if !n.supports[canMount] {
+		t.Skip(n.unsupported)
 	}
 	dir := t.TempDir()
 	if err := n.mount(dir); err != nil {
 		t.Fatal(err)
 	}
 	write := func() error { return os.WriteFile(dir+"/x", make([]byte, 1<<20), 0o600) }
-	if err := n.shrink(dir, 100<<10); err != nil {
+	if err := n.setFreeSpace(dir, 100<<10); err != nil {
 		t.Fatal(err)
 	}
 	if err := write(); err == nil {
 		t.Error("a full disk took a MiB")
 	}
-	if err := n.shrink(dir, -1); err != nil {
+	if err := n.setFreeSpace(dir, -1); err != nil {
 		t.Fatal(err)
 	}
 	if err := write(); err != nil {

@@ -11,58 +11,58 @@ import (
 	"github.com/coder/websocket"
 )
 
-// Bare sockets watch everybody. The Go client drops views that go back; these record them.
+// Observers watch all presence users over raw sockets, because the Go client would hide views whose version decreases.
 const (
-	observersEach = 2    // of each user
-	maxObserved   = 1000 // users that one of them watches
+	observersEach = 2    // observers per user
+	maxObserved   = 1000 // users per observer
 )
 
 type frame struct {
 	Connect *reply `json:"connect"`
 	Push    *struct {
-		Presence []shown `json:"presence"`
+		Presence []wirePresence `json:"presence"`
 	} `json:"push"`
 }
 
 type reply struct {
-	Node      string   `json:"node"`
-	Presences []shown  `json:"presences"`
-	Pending   []string `json:"pending"`
-	Done      bool     `json:"done"`
+	Node      string         `json:"node"`
+	Presences []wirePresence `json:"presences"`
+	Pending   []string       `json:"pending"`
+	Done      bool           `json:"done"`
 }
 
-type shown struct {
+type wirePresence struct {
 	User  string    `json:"user"`
 	State string    `json:"state"`
 	Ver   [2]uint64 `json:"ver"`
 	Stale bool      `json:"stale"`
 
-	Reason string `json:"reason"` // of offline
+	Reason string `json:"reason"` // why the user is offline
 }
 
-// observe watches users from one socket after the other until ctx ends.
-func (l *load) observe(ctx context.Context, name string, watch []string) {
+// startObserver watches users until ctx ends, and reconnects whenever its socket closes.
+func (l *workload) startObserver(ctx context.Context, name string, watch []string) {
 	l.running.Go(func() {
 		for socket := 0; ctx.Err() == nil; socket++ {
 			o := observer{l: l, name: name, socket: socket, watch: watch}
 			o.run(ctx)
-			pause(ctx, backoffMax/2)
+			sleep(ctx, backoffMax/2)
 		}
 	})
 }
 
-// observer is one socket.
+// observer records the views that arrive on one socket.
 type observer struct {
-	l      *load
+	l      *workload
 	name   string
 	socket int
 	watch  []string
 	node   string          // the server
-	known  map[string]bool // told of since connect
+	known  map[string]bool // users for whom the server has sent something on this socket
 }
 
 func (o *observer) run(ctx context.Context) {
-	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: o.l.balanced(nil)})
+	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: o.l.balancedClient(nil)})
 	if err != nil {
 		return
 	}
@@ -76,12 +76,12 @@ func (o *observer) run(ctx context.Context) {
 		return
 	}
 	for {
-		wait, cancel := context.WithTimeout(ctx, 35*time.Second) // ping and pong of the server
+		wait, cancel := context.WithTimeout(ctx, 35*time.Second) // longer than the server's ping interval
 		_, data, err := conn.Read(wait)
 		cancel()
 		if err != nil {
 			if ctx.Err() == nil && o.node != "" {
-				o.l.noteLostConnection(o.name, err)
+				o.l.recordLostConnection(o.name, err)
 			}
 			return
 		}
@@ -92,7 +92,7 @@ func (o *observer) run(ctx context.Context) {
 				}
 				continue
 			}
-			o.take(line)
+			o.handleFrame(line)
 		}
 	}
 }
@@ -110,14 +110,14 @@ func splitLines(data []byte) (lines [][]byte) {
 	return lines
 }
 
-func (o *observer) take(line []byte) {
+func (o *observer) handleFrame(line []byte) {
 	var f frame
 	if json.Unmarshal(line, &f) != nil {
 		return
 	}
 	if f.Push != nil {
-		o.saw(f.Push.Presence)
-		for _, p := range f.Push.Presence { // the last part of the answer may come seconds later
+		o.recordViews(f.Push.Presence)
+		for _, p := range f.Push.Presence { // the last part of the connect reply may come seconds later
 			o.known[p.User] = true
 		}
 	}
@@ -127,7 +127,7 @@ func (o *observer) take(line []byte) {
 	if f.Connect.Node != "" {
 		o.node = f.Connect.Node
 	}
-	o.saw(f.Connect.Presences)
+	o.recordViews(f.Connect.Presences)
 	for _, p := range f.Connect.Presences {
 		o.known[p.User] = true
 	}
@@ -135,23 +135,23 @@ func (o *observer) take(line []byte) {
 		o.known[user] = true
 	}
 	if f.Connect.Done {
-		var offline []shown
+		var offline []wirePresence
 		for _, user := range o.watch {
 			if !o.known[user] {
-				offline = append(offline, shown{User: user, State: "offline", Reason: "missing from the reply"})
+				offline = append(offline, wirePresence{User: user, State: "offline", Reason: "missing from the reply"})
 			}
 		}
-		o.saw(offline)
+		o.recordViews(offline)
 	}
 }
 
-// saw records views.
-func (o *observer) saw(list []shown) {
+// recordViews adds views to the history.
+func (o *observer) recordViews(list []wirePresence) {
 	now := o.l.now()
-	o.l.note(func() {
+	o.l.withLock(func() {
 		for _, p := range list {
-			o.l.views = append(o.l.views, seen{
-				watcher: o.name, user: p.User, socket: o.socket, over: o.node, at: now, term: p.Ver[0], number: p.Ver[1], state: p.State, reason: p.Reason, stale: p.Stale,
+			o.l.views = append(o.l.views, observedView{
+				watcher: o.name, user: p.User, socket: o.socket, via: o.node, at: now, term: p.Ver[0], number: p.Ver[1], state: p.State, reason: p.Reason, stale: p.Stale,
 			})
 		}
 	})

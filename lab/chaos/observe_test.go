@@ -10,14 +10,14 @@ import (
 
 // Who comes while the answer to connect is on its way is pushed, and not in it.
 func TestObserver(t *testing.T) {
-	l := &load{record: &record{start: time.Now()}}
+	l := &workload{history: &history{start: time.Now()}}
 	o := observer{l: l, watch: []string{"ann", "bob"}, known: map[string]bool{}}
 	for _, line := range []string{
 		`{"id":1,"connect":{"node":"e1"}}`,
 		`{"push":{"presence":[{"user":"ann","state":"online","ver":[1,2]}]}}`,
 		`{"id":1,"connect":{"done":true}}`,
 	} {
-		o.take([]byte(line))
+		o.handleFrame([]byte(line))
 	}
 	var saw []string
 	for _, v := range l.views {

@@ -9,47 +9,47 @@ import (
 	"time"
 )
 
-// Options of one call.
+// Options configures Run.
 type Options struct {
-	Scenarios []string      // none: all that can run here
-	Seed      uint64        // of plan and workload; 0: a random one
-	Length    time.Duration // of the faults of each scenario; 0: 2 min
-	Faults    int           // end after so many instead, whatever the length; 0: by the length
-	Hold      time.Duration // how long each fault lasts; 0: chosen by the seed
-	Cores     int           // nodes with the role core; 1 without edges: one plain server
-	Edges     int           // nodes with the role edge
+	Scenarios []string      // empty means all that this machine supports
+	Seed      uint64        // seeds the plan and the workload; 0 means random
+	Length    time.Duration // how long each scenario injects faults; 0 means 2 min
+	Faults    int           // if not 0, end after this many faults instead of after Length
+	Hold      time.Duration // how long each fault lasts; 0 lets the seed choose
+	Cores     int           // core nodes; 1 without edge nodes means a single server
+	Edges     int           // edge nodes
 	Both      int           // nodes with both roles
-	Sessions  int           // users who come, go and watch each other
-	Watches   int           // users whom each of them watches
-	Changes   int           // of status, coming and going: a second, by all of them together
-	Sends     int           // durable sends a second, with those that probe the shards
-	Settle    time.Duration // within which all must be well after the last fault; 0: 45 s
+	Sessions  int           // users who connect, leave and watch each other
+	Watches   int           // users that each user watches
+	Changes   int           // total status changes and disconnects per second
+	Sends     int           // durable messages per second, including the probes
+	Settle    time.Duration // time allowed for recovery after a fault; 0 means 45 s
 	Loopback  bool          // no network namespaces, even as root
-	JSON      bool          // the report on Out, instead of a table
+	JSON      bool          // write the report to Out as JSON instead of a table
 	Report    string        // directory of the report, the servers' logs and audit files
-	Server    string        // path of the muster binary that the servers run; "": this one
-	Serve     []string      // more flags for each server
+	Server    string        // path of the muster binary that the servers run; "" means this one
+	Serve     []string      // extra flags for every server
 	Out       io.Writer     // results
 	Progress  io.Writer     // progress and notes
 	Terminal  bool          // Progress is a terminal
 }
 
-// Scenario is a named choice of faults.
+// Scenario is a named set of faults, with the workload that they need.
 type Scenario struct {
 	Name, Help string
-	faults     []fault // one of them at a time, chosen by the seed
-	grow       bool    // begins with one core; the others join under load
-	birth      bool    // a new cluster for each fault, and no load
-	rooms      int     // that last, in which people talk; 0: a few
-	push       bool    // is switched on, and checked
-	lobbies    bool    // have players, and are checked
-	flood      bool    // has clients that overload the cluster
+	faults     []fault // injected one at a time, in an order chosen by the seed
+	grow       bool    // start with one core node, and add the others under load
+	formation  bool    // form a new cluster for each fault, without a workload
+	rooms      int     // number of persistent rooms; 0 means defaultRooms
+	push       bool    // enable and check push notifications
+	lobbies    bool    // run and check the lobby workload
+	flood      bool    // run clients that overload the cluster
 	retries    bool    // every write must succeed when it is retried
 
-	holds map[fault]time.Duration // of faults whose length the seed does not choose
+	holds map[fault]time.Duration // fixed durations for some faults, instead of random ones
 }
 
-// Scenarios in the order in which they are documented and run.
+// Scenarios lists all scenarios, in the order in which they are documented and run.
 var Scenarios = []Scenario{
 	{Name: "kill-core", Help: "kill one core node with SIGKILL", faults: []fault{killCore}},
 	{Name: "kill-majority", Help: "kill a majority of the core nodes at once", faults: []fault{killMajority}},
@@ -90,7 +90,7 @@ var Scenarios = []Scenario{
 	{Name: "growth", Help: "grow from one core node to --cores, then drain, re-add and kill nodes",
 		faults: []fault{drainCore, killCore}, grow: true},
 	{Name: "birth", Help: "form a new cluster while one server is late, killed or isolated",
-		faults: []fault{lateStart, killStarting, cutStarting}, birth: true},
+		faults: []fault{lateStart, killStarting, cutStarting}, formation: true},
 	{Name: "talk", Help: "kill, freeze and isolate nodes while 1,000 users chat in 200 rooms",
 		faults: []fault{killCore, killEdge, pauseCore, pauseEdge, partition}, rooms: 200, push: true},
 	{Name: "lobby", Help: "kill, freeze, isolate and restart nodes and skew clocks under lobby load",
@@ -105,7 +105,7 @@ var Scenarios = []Scenario{
 func everyFault() (list []fault) {
 	for _, s := range Scenarios {
 		for _, f := range s.faults {
-			if !s.birth && !s.flood && f != announcement && !slices.Contains(list, f) {
+			if !s.formation && !s.flood && f != announcement && !slices.Contains(list, f) {
 				list = append(list, f)
 			}
 		}
@@ -113,7 +113,7 @@ func everyFault() (list []fault) {
 	return list
 }
 
-// Names of all scenarios.
+// Names returns the names of all scenarios.
 func Names() []string {
 	names := make([]string, len(Scenarios))
 	for i, s := range Scenarios {
@@ -125,10 +125,10 @@ func Names() []string {
 const (
 	defaultLength = 2 * time.Minute
 	defaultSettle = 45 * time.Second
-	maxNodes      = 60 // each is a subnet
+	maxNodes      = 60 // each node needs its own subnet
 )
 
-// Check completes o; its errors are bad usage.
+// Check fills in defaults and validates o. Its errors are usage errors.
 func (o *Options) Check() error {
 	for _, name := range o.Scenarios {
 		if !slices.Contains(Names(), name) {

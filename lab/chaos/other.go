@@ -10,8 +10,8 @@ import (
 
 var errLinux = errors.New("muster chaos requires Linux, to freeze processes, partition networks and fill disks")
 
-// Run is there on Linux only.
+// Run returns an error, because it requires Linux.
 func Run(context.Context, Options) error { return errLinux }
 
-// Writers is there on Linux only.
+// Writers returns an error, because it requires Linux.
 func Writers(context.Context, io.Reader, io.Writer) error { return errLinux }

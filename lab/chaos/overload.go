@@ -14,33 +14,33 @@ func (c *campaign) startFlood(ctx context.Context) error {
 	if err := c.flood.connectAll(ctx); err != nil {
 		return fmt.Errorf("prepare the overload: %w", err)
 	}
-	c.load.observe(ctx, "flood-observer", c.flood.users[:min(len(c.flood.users), maxObserved)])
+	c.load.startObserver(ctx, "flood-observer", c.flood.users[:min(len(c.flood.users), maxObserved)])
 	return nil
 }
 
-// overload has the flooders send for a time, and then leaves the cluster alone while its recovery is checked. The given
-// nodes are down for the middle third of that time.
+// overload makes the flooders send for the duration hold, and then waits while the probes test the cluster's recovery.
+// The victims are down for the middle third of hold.
 func (c *campaign) overload(ctx context.Context, victims []*node, hold time.Duration) (err error) {
-	if c.top.places[0].role != single {
-		c.atRest(ctx)
+	if c.top.specs[0].role != single {
+		c.awaitStableLeaders(ctx)
 	}
-	before := c.failovers(ctx, nil)
+	before := c.countFailovers(ctx, nil)
 	s := overloadSpan{from: c.now(), killed: len(victims) > 0}
 	c.flood.begin()
-	pause(ctx, hold/3)
-	each(victims, (*node).kill)
-	pause(ctx, hold/3)
+	sleep(ctx, hold/3)
+	inParallel(victims, (*node).kill)
+	sleep(ctx, hold/3)
 	err = c.restart(victims)
-	pause(ctx, hold/3)
+	sleep(ctx, hold/3)
 	s.offered, s.stored, s.busy = c.flood.end()
 	s.to = c.now()
-	c.tell(fmt.Sprintf("%d messages offered, %d stored, %d BUSY", s.offered, s.stored, s.busy))
+	c.log(fmt.Sprintf("%d messages offered, %d stored, %d BUSY", s.offered, s.stored, s.busy))
 	if s.killed && err == nil {
-		err = c.whole(ctx, c.opt.Settle)
+		err = c.awaitHealthy(ctx, c.opt.Settle)
 	}
 	s.calm = c.now() + overloadRecover
-	pause(ctx, overloadRecover+overloadObserve)
-	s.failovers = int(c.failovers(ctx, nil) - before)
-	c.note(func() { c.overloads = append(c.overloads, s) })
+	sleep(ctx, overloadRecover+overloadObserve)
+	s.failovers = int(c.countFailovers(ctx, nil) - before)
+	c.withLock(func() { c.overloads = append(c.overloads, s) })
 	return err
 }

@@ -16,31 +16,31 @@ var pageText string
 
 var pageTemplate = template.Must(template.New("page").Funcs(template.FuncMap{
 	"timeline": timeline,
-	"bad":      func(r Result) bool { return r.bad() },
+	"bad":      func(r Result) bool { return r.failed() },
 	"red":      func(v verdict) int { return len(v.Violations) + v.More },
 	"quantile": func(r Result) string {
-		return fmt.Sprintf("%d shard outages, %s", len(r.Gaps), lengths(r.Gaps).say())
+		return fmt.Sprintf("%d shard outages, %s", len(r.Gaps), measureGaps(r.Gaps).summary())
 	},
 	"ms":     func(d time.Duration) string { return inMs(d).String() },
 	"target": Measure.target,
 	"round":  func(d time.Duration) string { return d.Round(100 * time.Millisecond).String() },
 }).Parse(pageText))
 
-// page is the report as one HTML page that needs nothing else.
-func (r Report) page() ([]byte, error) {
+// renderPage renders the report as a self-contained HTML page.
+func (r Report) renderPage() ([]byte, error) {
 	var b bytes.Buffer
 	err := pageTemplate.Execute(&b, r)
 	return b.Bytes(), err
 }
 
-// Measures of a timeline, in units of its view box.
+// Dimensions of a timeline, in units of its view box.
 const (
 	chartWidth = 1100.0
 	chartLeft  = 120.0
 	chartRight = 20.0
 )
 
-// chart draws lanes over one axis of time.
+// chart draws lanes that share a time axis.
 type chart struct {
 	b    strings.Builder
 	span time.Duration
@@ -58,7 +58,7 @@ func (c *chart) text(x, y float64, class, s string) {
 	c.add(`<text x="%.1f" y="%.1f" class="%s">%s</text>`, x, y, class, template.HTMLEscapeString(s))
 }
 
-// lane begins a lane of a height and returns its top and bottom.
+// lane starts a new lane of the given height and returns its top and bottom.
 func (c *chart) lane(name string, height float64, marks ...string) (top, bottom float64) {
 	top, bottom = c.y, c.y+height
 	c.text(0, top+height/2+4, "lane", name)
@@ -74,21 +74,21 @@ func (c *chart) lane(name string, height float64, marks ...string) (top, bottom 
 	return top, bottom
 }
 
-// timeline draws faults, unavailable shards, changes of leaders and latency of one scenario.
+// timeline draws a scenario's faults, unavailable shards, leader changes and latency.
 func timeline(r Result) template.HTML {
 	c := &chart{span: max(r.Length, time.Second), y: 16}
-	c.faults(r.Faults)
-	c.unavailable(r.Gaps)
-	c.leaders(r.Leaders)
-	c.latency(r.Latency)
-	c.axis()
+	c.drawFaults(r.Faults)
+	c.drawUnavailable(r.Gaps)
+	c.drawLeaders(r.Leaders)
+	c.drawLatency(r.Latency)
+	c.drawAxis()
 	return template.HTML(fmt.Sprintf(`<svg viewBox="0 0 %.0f %.0f" role="img" aria-label="timeline">%s</svg>`, chartWidth, c.y, c.b.String()))
 }
 
-// faults are bars; the paler part is until all servers were ready and had their replicas.
-func (c *chart) faults(list []faultSpan) {
+// drawFaults draws each fault as a bar, followed by a paler bar until the cluster was healthy.
+func (c *chart) drawFaults(list []faultSpan) {
 	const row = 20.0
-	var ends []float64 // of the labels of each row
+	var ends []float64 // where the last label of each row ends
 	rows := make([]int, len(list))
 	for i, f := range list {
 		from, to := c.x(f.From), c.x(f.From)+7*float64(len(label(f)))
@@ -113,8 +113,8 @@ func (c *chart) faults(list []faultSpan) {
 
 func label(f faultSpan) string { return string(f.Fault) + " " + strings.Join(f.Nodes, " ") }
 
-// unavailable is how many shards could not be written to.
-func (c *chart) unavailable(list []Gap) {
+// drawUnavailable plots the number of shards that accepted no writes.
+func (c *chart) drawUnavailable(list []Gap) {
 	type edge struct {
 		at time.Duration
 		by int
@@ -141,8 +141,8 @@ func (c *chart) unavailable(list []Gap) {
 	c.add(`<path class="out" d="%sL%.1f %.1fL%.1f %.1fZ"/>`, path, c.x(c.span), y(out), c.x(c.span), bottom)
 }
 
-// leaders is how many shards acknowledged in a new term for the first time, per second.
-func (c *chart) leaders(list []leader) {
+// drawLeaders plots the number of leader changes per second.
+func (c *chart) drawLeaders(list []leaderChange) {
 	counts := map[int]int{}
 	most := 1
 	for _, l := range list {
@@ -159,8 +159,8 @@ func (c *chart) leaders(list []leader) {
 	}
 }
 
-// latency is of the sends that were acknowledged in each second: 1 ms to 100 s, by decades.
-func (c *chart) latency(list []second) {
+// drawLatency plots the latency of acknowledged sends per second, on a logarithmic scale from 1 ms to 100 s.
+func (c *chart) drawLatency(list []latencyBucket) {
 	const decades = 5
 	top, bottom := c.lane("latency", 120, "1 ms", "10 ms", "100 ms", "1 s", "10 s", "100 s")
 	y := func(d time.Duration) float64 {
@@ -169,8 +169,8 @@ func (c *chart) latency(list []second) {
 	}
 	for _, line := range []struct {
 		class string
-		of    func(second) time.Duration
-	}{{"p99", func(s second) time.Duration { return s.P99 }}, {"p50", func(s second) time.Duration { return s.P50 }}} {
+		of    func(latencyBucket) time.Duration
+	}{{"p99", func(s latencyBucket) time.Duration { return s.P99 }}, {"p50", func(s latencyBucket) time.Duration { return s.P50 }}} {
 		path, last := "", -2
 		for _, s := range list {
 			op := "L"
@@ -185,8 +185,8 @@ func (c *chart) latency(list []second) {
 	}
 }
 
-// axis writes the time below the lanes.
-func (c *chart) axis() {
+// drawAxis draws the time axis below the lanes.
+func (c *chart) drawAxis() {
 	step := time.Second
 	for _, s := range []time.Duration{5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 5 * time.Minute, 30 * time.Minute, time.Hour} {
 		if c.span/step > 20 {

@@ -15,150 +15,151 @@ import (
 	sdk "muster/clients/go"
 )
 
-const actPatience = 20 * time.Second // for one act, over reconnects
+const actionTimeout = 20 * time.Second // for one action, including reconnects
 
-// person is a user who comes, goes, changes status and watches others.
+// person is a user of the presence workload, who connects, leaves, changes status and watches others.
 type person struct {
-	l     *load
-	name  string
-	watch []string
-	room  string
-	rnd   *rand.Rand
-	every time.Duration // between two acts, on average
+	l        *workload
+	name     string
+	watch    []string
+	room     string
+	rnd      *rand.Rand
+	interval time.Duration // average time between two actions
 
-	client *sdk.Client // nil: away; the person's own goroutine uses it
-	text   string      // status set last
+	client *sdk.Client // nil while away; used only by the person's own goroutine
+	text   string      // the last status set
 
-	visiting sync.Mutex // held while a client tells about its connection
-	visit    int        // which of the clients counts
+	visitMu sync.Mutex // guards visit, and is held during a connection callback
+	visit   int        // identifies the current client; callbacks of older ones are ignored
 
-	acting   sync.Mutex
-	grounded atomic.Bool // no connection can be made
+	acting      sync.Mutex
+	keptOffline atomic.Bool // makes every dial fail
 
 	mu   sync.Mutex
-	span *presentSpan // while connected
+	span *nodeSpan // the current connection; nil while disconnected
 }
 
-// people makes as many persons as asked for; each watches some of the others.
-func (l *load) people(o Options) []*person {
+// newPeople creates o.Sessions users, each of whom watches o.Watches random others.
+func (l *workload) newPeople(o Options) []*person {
 	n := o.Sessions
 	list := make([]*person, n)
 	for i := range list {
 		p := &person{
-			l: l, name: fmt.Sprintf("p%d", i), room: fmt.Sprintf("room%d", i/roomSize), rnd: l.random(2000 + uint64(i)),
-			every: time.Duration(n) * time.Second / time.Duration(o.Changes),
+			l: l, name: fmt.Sprintf("p%d", i), room: fmt.Sprintf("room%d", i/roomSize), rnd: l.newRand(2000 + uint64(i)),
+			interval: time.Duration(n) * time.Second / time.Duration(o.Changes),
 		}
 		for len(p.watch) < min(n-1, o.Watches) {
 			if name := fmt.Sprint("p", p.rnd.IntN(n)); name != p.name && !slices.Contains(p.watch, name) {
 				p.watch = append(p.watch, name)
 			}
 		}
-		l.exact.watch(p.name, p.watch)
+		l.delays.addWatcher(p.name, p.watch)
 		list[i] = p
 	}
 	return list
 }
 
-// live comes and goes until work ends. arrived is told once that the person is there.
-func (p *person) live(work context.Context, arrived func()) {
+// run performs random actions until work ends. It calls arrived once, after the first connect or when it returns.
+func (p *person) run(work context.Context, arrived func()) {
 	arrived = sync.OnceFunc(arrived)
 	defer arrived()
-	if !pause(work, time.Duration(p.rnd.Int64N(int64(p.l.arrival)))) {
+	if !sleep(work, time.Duration(p.rnd.Int64N(int64(p.l.arrival)))) {
 		return
 	}
 	for n := 0; work.Err() == nil; n++ {
 		if p.client == nil {
-			p.come(work)
+			p.connect(work)
 			arrived()
 		}
-		if !pause(work, p.every/5+time.Duration(p.rnd.Int64N(int64(p.every*8/5)))) {
+		if !sleep(work, p.interval/5+time.Duration(p.rnd.Int64N(int64(p.interval*8/5)))) {
 			return
 		}
-		p.act(work, n)
+		p.doRandomAction(work, n)
 	}
 }
 
-func (p *person) act(work context.Context, n int) {
+func (p *person) doRandomAction(work context.Context, n int) {
 	p.acting.Lock()
 	defer p.acting.Unlock()
-	if p.grounded.Load() {
+	if p.keptOffline.Load() {
 		return
 	}
 	switch act := p.rnd.IntN(10); {
 	case act < 6:
-		p.set(work, fmt.Sprintf("%s-%d", p.name, n))
+		p.setStatus(work, fmt.Sprintf("%s-%d", p.name, n))
 	case act < 8:
 		p.leave(true)
-		pause(work, time.Duration(p.rnd.Int64N(int64(10*time.Second))))
+		sleep(work, time.Duration(p.rnd.Int64N(int64(10*time.Second))))
 	case act < 9:
 		p.leave(false)
-		pause(work, time.Duration(p.rnd.Int64N(int64(25*time.Second))))
+		sleep(work, time.Duration(p.rnd.Int64N(int64(25*time.Second))))
 	}
 }
 
-// ground keeps a person who is connected to a server from connecting again. One who acts is left alone: it may be about to leave.
-func (p *person) ground(server string) bool {
+// keepOffline prevents the person from reconnecting if they are connected to the given server, and reports whether it
+// did. It skips a person in the middle of an action, who may be about to leave.
+func (p *person) keepOffline(server string) bool {
 	if !p.acting.TryLock() {
 		return false
 	}
 	defer p.acting.Unlock()
-	if p.on() != server {
+	if p.server() != server {
 		return false
 	}
-	p.grounded.Store(true)
+	p.keptOffline.Store(true)
 	return true
 }
 
-// come connects until ctx ends.
-func (p *person) come(ctx context.Context) {
-	visit := p.next()
-	told := func(c sdk.Connection) {
-		p.visiting.Lock()
-		defer p.visiting.Unlock()
+// connect connects a new client, retrying until ctx ends.
+func (p *person) connect(ctx context.Context) {
+	visit := p.nextVisit()
+	onConnection := func(c sdk.Connection) {
+		p.visitMu.Lock()
+		defer p.visitMu.Unlock()
 		if p.visit == visit {
-			p.connection(c)
+			p.recordConnection(c)
 		}
 	}
-	client, err := p.l.dial(ctx, p.name, sdk.Options{Watch: p.watch, Rooms: []sdk.RoomOptions{{Room: p.room}}, OnConnection: told}, &p.grounded)
+	client, err := p.l.dial(ctx, p.name, sdk.Options{Watch: p.watch, Rooms: []sdk.RoomOptions{{Room: p.room}}, OnConnection: onConnection}, &p.keptOffline)
 	if err != nil {
 		return
 	}
 	p.client = client
 	p.l.running.Go(func() {
-		for c := range client.View().Changes(p.l.hard) {
-			p.l.exact.saw(p.name, c.User, c.Presence.Text)
+		for c := range client.View().Changes(p.l.ctx) {
+			p.l.delays.recordReceived(p.name, c.User, c.Presence.Text)
 		}
 	})
-	p.l.running.Go(func() { p.attend(client.Room(p.room), visit) })
+	p.l.running.Go(func() { p.recordOccupants(client.Room(p.room), visit) })
 }
 
-// next begins a visit, or ends one: what the client before still tells does not count.
-func (p *person) next() int {
-	p.visiting.Lock()
-	defer p.visiting.Unlock()
+// nextVisit starts a new visit, so that callbacks of the previous client are ignored.
+func (p *person) nextVisit() int {
+	p.visitMu.Lock()
+	defer p.visitMu.Unlock()
 	p.visit++
 	return p.visit
 }
 
-// connection keeps the times at which the person was connected, and to whom.
-func (p *person) connection(c sdk.Connection) {
-	p.l.exact.connected(p.name, c.Up)
+// recordConnection records when the person was connected, and to which server.
+func (p *person) recordConnection(c sdk.Connection) {
+	p.l.delays.setConnected(p.name, c.Up)
 	if !c.Up {
-		p.l.exact.forget(p.name) // what it sets has to wait for its own connection
+		p.l.delays.forgetUser(p.name) // their status cannot reach watchers until they reconnect
 	}
 	if c.Up {
-		p.ends()
+		p.endSpan()
 		p.mu.Lock()
-		p.span = &presentSpan{user: p.name, node: c.Session.Node, from: p.l.now()}
+		p.span = &nodeSpan{user: p.name, node: c.Session.Node, from: p.l.now()}
 		p.mu.Unlock()
-	} else if p.on() != "none" {
-		p.l.noteLostConnection(p.name, c.Err)
-		p.ends()
+	} else if p.server() != "none" {
+		p.l.recordLostConnection(p.name, c.Err)
+		p.endSpan()
 	}
 }
 
-// on is the server that the person is connected to.
-func (p *person) on() string {
+// server returns the name of the server that the person is connected to, or "none".
+func (p *person) server() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.span == nil {
@@ -167,53 +168,53 @@ func (p *person) on() string {
 	return p.span.node
 }
 
-func (p *person) ends() {
+func (p *person) endSpan() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.span != nil {
 		p.span.to = p.l.now()
-		p.l.note(func() { p.l.spans = append(p.l.spans, *p.span) })
+		p.l.withLock(func() { p.l.spans = append(p.l.spans, *p.span) })
 		p.span = nil
 	}
 }
 
-func (p *person) set(ctx context.Context, text string) bool {
+func (p *person) setStatus(ctx context.Context, text string) bool {
 	if p.client == nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, actPatience)
+	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
 	p.text = text
-	p.l.exact.sets(p.name, text)
-	err := insist(ctx, func() error { return p.client.SetStatus(ctx, sdk.Status{State: sdk.Away, Text: text}) })
+	p.l.delays.beginSet(p.name, text)
+	err := retry(ctx, func() error { return p.client.SetStatus(ctx, sdk.Status{State: sdk.Away, Text: text}) })
 	if err != nil {
-		p.l.exact.failed(p.name)
+		p.l.delays.failSet(p.name)
 	}
 	return err == nil
 }
 
-// insist tries again while the server says that this may help, as users do.
-func insist(ctx context.Context, try func() error) error {
+// retry calls try until it returns anything but a retryable error, as a user would.
+func retry(ctx context.Context, try func() error) error {
 	for {
 		err := try()
-		var no *sdk.Error
-		if !errors.As(err, &no) || !no.Retryable || !pause(ctx, max(backoffMin, no.RetryAfter)) {
+		var sdkErr *sdk.Error
+		if !errors.As(err, &sdkErr) || !sdkErr.Retryable || !sleep(ctx, max(backoffMin, sdkErr.RetryAfter)) {
 			return err
 		}
 	}
 }
 
-// leave ends the session: with a goodbye, or so that others see it until its grace is over.
+// leave closes the client. Without a goodbye, others see the session until its grace period ends.
 func (p *person) leave(goodbye bool) {
 	if p.client == nil {
 		return
 	}
-	p.next()
-	p.ends()
-	p.l.exact.forget(p.name)
-	p.l.exact.connected(p.name, false)
+	p.nextVisit()
+	p.endSpan()
+	p.l.delays.forgetUser(p.name)
+	p.l.delays.setConnected(p.name, false)
 	if goodbye {
-		ctx, cancel := context.WithTimeout(context.Background(), callPatience)
+		ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
 		_ = p.client.Bye(ctx)
 		cancel()
 	} else {
@@ -222,45 +223,46 @@ func (p *person) leave(goodbye bool) {
 	p.client = nil
 }
 
-// settled waits for a connection, if there is a client: who leaves while it is sent from one edge to another is
-// shown for a minute, and cannot say goodbye.
-func (p *person) settled(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, actPatience)
+// awaitConnection waits until the person's client, if any, is connected. A client that leaves while moving between edge
+// nodes cannot say goodbye, and stays visible for a minute.
+func (p *person) awaitConnection(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, actionTimeout)
 	defer cancel()
-	for p.client != nil && p.on() == "none" && pause(ctx, poll) {
+	for p.client != nil && p.server() == "none" && sleep(ctx, pollInterval) {
 	}
 }
 
-// vanishing is how many people vanish in the end, at most: fewer than a storm, which would hold back that they have left.
-const vanishing = 300
+// maxSilentLeavers limits how many users finally leave without a goodbye. It is below the storm guard's threshold,
+// which would delay showing them as offline.
+const maxSilentLeavers = 300
 
-// final brings everybody into a state that is known: every second one is gone, half of these without a goodbye, the others are there
-// with a status of their own. ctx bounds it.
-func final(ctx context.Context, people []*person) {
+// setFinalStates puts every person into a known state. Every second person leaves, half of them without a goodbye. The
+// others connect and set a unique status. It gives up when ctx ends.
+func setFinalStates(ctx context.Context, people []*person) {
 	var all sync.WaitGroup
 	for i, p := range people {
 		all.Go(func() {
 			if i%2 == 1 {
-				p.settled(ctx)
-				p.leave(i%4 == 1 || i/4 >= vanishing)
+				p.awaitConnection(ctx)
+				p.leave(i%4 == 1 || i/4 >= maxSilentLeavers)
 				return
 			}
 			for ctx.Err() == nil {
 				if p.client == nil {
-					p.come(ctx)
+					p.connect(ctx)
 				}
-				if p.set(ctx, "final-"+p.name) {
+				if p.setStatus(ctx, "final-"+p.name) {
 					return
 				}
-				pause(ctx, backoffMax)
+				sleep(ctx, backoffMax)
 			}
 		})
 	}
 	all.Wait()
 }
 
-// judge says how every watcher must see everybody, and how to ask what it does see.
-func judge(people []*person) (want []expected, have func(expected) viewed) {
+// finalViews returns the views that watchers must have, and a function that looks up the actual ones.
+func finalViews(people []*person) (want []expectedView, have func(expectedView) actualView) {
 	byName, rooms := map[string]*person{}, map[string][]*person{}
 	for _, p := range people {
 		byName[p.name], rooms[p.room] = p, append(rooms[p.room], p)
@@ -271,21 +273,21 @@ func judge(people []*person) (want []expected, have func(expected) viewed) {
 		}
 		for _, user := range p.watch {
 			w := byName[user]
-			want = append(want, expected{watcher: p.name, user: user, present: w.client != nil, text: w.text})
+			want = append(want, expectedView{watcher: p.name, user: user, present: w.client != nil, text: w.text})
 		}
 		for _, w := range rooms[p.room] {
-			want = append(want, expected{watcher: p.name, user: w.name, present: w.client != nil, room: p.room})
+			want = append(want, expectedView{watcher: p.name, user: w.name, present: w.client != nil, room: p.room})
 		}
 	}
-	return want, func(w expected) viewed {
+	return want, func(w expectedView) actualView {
 		by := byName[w.watcher]
 		if w.room != "" {
-			return by.meets(w.user)
+			return by.viewInRoom(w.user)
 		}
 		v := by.client.View().Get(w.user)
-		return viewed{
+		return actualView{
 			present: v.State.Present(), stale: v.Stale || v.State == sdk.Unknown, state: string(v.State), text: v.Text,
-			over: fmt.Sprintf("version %d over %s", v.Version, by.on()),
+			source: fmt.Sprintf("version %d over %s", v.Version, by.server()),
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// fault is one way to break a cluster.
+// fault is a kind of failure that the nemesis can inject.
 type fault string
 
 const (
@@ -44,44 +44,44 @@ const (
 	logUnread    fault = "unread log"
 	logClosed    fault = "closed log"
 	crowded      fault = "silent strangers"
-	lateStart    fault = "one starts late" // while a cluster is born
-	killStarting fault = "one is killed"   // the same
-	cutStarting  fault = "one is cut off"  // the same
-	join         fault = "join"            // of a scenario that grows
-	leave        fault = "leave"           // the same
+	lateStart    fault = "one starts late" // during cluster formation
+	killStarting fault = "one is killed"   // during cluster formation
+	cutStarting  fault = "one is cut off"  // during cluster formation
+	join         fault = "join"            // in a scenario that grows the cluster
+	leave        fault = "leave"           // in a scenario that grows the cluster
 )
 
 // replicas is how many voters a shard has in a cluster that is large enough.
 const replicas = 3
 
-// need is what a machine must let the campaign do.
-type need int
+// capability is something that a fault requires of the machine.
+type capability int
 
 const (
-	processes need = iota // start, kill and stop them
-	addresses             // drop packets by address
-	portsOnly             // drop packets by port
-	delays                // hold packets up
-	disks                 // mount a disk
+	canSignal        capability = iota // start, kill and freeze processes
+	canDropByAddress                   // drop packets by address
+	canDropByPort                      // drop packets by port
+	canDelay                           // delay packets
+	canMount                           // mount a disk
 )
 
 // injection is a fault with its targets.
 type injection struct {
-	fault  fault
-	nodes  []string    // who is broken
-	cuts   [][2]string // from, to
-	only   string      // the port that is cut: gossip, raft; "": all
-	hold   time.Duration
-	line   quality
-	amount int64         // bytes that a disk has left
-	off    time.Duration // of a clock
+	fault       fault
+	nodes       []string    // the targets
+	cuts        [][2]string // from, to
+	only        string      // the port to cut: "gossip", "raft", or "" for all
+	hold        time.Duration
+	link        linkQuality
+	amount      int64 // free bytes to leave on a disk, or recipients of an announcement
+	clockOffset time.Duration
 }
 
-// quality of the line between one node and all others.
-type quality struct {
-	delay time.Duration // one way; up to half as much again by chance
-	loss  float64       // part of the packets
-	rate  int64         // bytes a second, each way; 0: as fast as it goes
+// linkQuality describes the network link between one node and all others.
+type linkQuality struct {
+	delay time.Duration // one way; jitter adds up to 50 %
+	loss  float64       // fraction of packets dropped
+	rate  int64         // bytes per second in each direction; 0 means unlimited
 }
 
 func (i injection) String() string {
@@ -89,12 +89,12 @@ func (i injection) String() string {
 	if i.hold > 0 {
 		s += fmt.Sprintf(" for %v", i.hold.Round(100*time.Millisecond))
 	}
-	if i.off/day != 0 {
-		s += fmt.Sprintf(", %+d days", i.off/day)
-	} else if i.off != 0 {
-		s += fmt.Sprintf(", %+d s", i.off/time.Second)
+	if i.clockOffset/day != 0 {
+		s += fmt.Sprintf(", %+d days", i.clockOffset/day)
+	} else if i.clockOffset != 0 {
+		s += fmt.Sprintf(", %+d s", i.clockOffset/time.Second)
 	}
-	if q := i.line; q.rate > 0 {
+	if q := i.link; q.rate > 0 {
 		s += fmt.Sprintf(", %.1f Mbit/s", float64(q.rate)/125000)
 	} else if q.delay > 0 {
 		s += fmt.Sprintf(", %v each way, %.1f %% lost", q.delay.Round(time.Millisecond), 100*q.loss)
@@ -102,137 +102,137 @@ func (i injection) String() string {
 	return s
 }
 
-// rule says when a fault is possible and how its targets are chosen.
-type rule struct {
-	needs need
-	cores int // at least
+// faultRule defines what a fault requires and how its targets are chosen.
+type faultRule struct {
+	needs capability
+	cores int // minimum number of core nodes
 	edges int
 	pick  func(*planner) injection
 }
 
-var rules = map[fault]rule{
+var faultRules = map[fault]faultRule{
 	killCore: {cores: 1, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(200*time.Millisecond, 8*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(200*time.Millisecond, 8*time.Second)}
 	}},
 	killMajority: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, len(p.cores)/2+1), hold: p.between(time.Second, 8*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, len(p.cores)/2+1), hold: p.between(time.Second, 8*time.Second)}
 	}},
 	killAll: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.cores, hold: p.between(0, 5*time.Second)} }},
 	blackout: {cores: 1, edges: 1, pick: func(p *planner) injection {
 		return injection{nodes: p.all, hold: p.between(time.Second, 75*time.Second)}
 	}},
 	killEdge: {edges: 1, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.edges, 1), hold: p.between(200*time.Millisecond, 15*time.Second)}
+		return injection{nodes: p.pickNames(p.edges, 1), hold: p.between(200*time.Millisecond, 15*time.Second)}
 	}},
 	pauseCore: {cores: 1, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(time.Second, 30*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(time.Second, 30*time.Second)}
 	}},
 	pauseEdge: {edges: 1, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.edges, 1), hold: p.between(time.Second, 30*time.Second)}
+		return injection{nodes: p.pickNames(p.edges, 1), hold: p.between(time.Second, 30*time.Second)}
 	}},
-	partition:  {needs: addresses, cores: 3, pick: (*planner).split},
-	oneWay:     {needs: addresses, cores: 3, pick: (*planner).deaf},
-	bridge:     {needs: addresses, cores: 3, pick: (*planner).bridged},
-	gossipOnly: {needs: portsOnly, cores: 3, pick: func(p *planner) injection { return p.portCut("gossip") }},
-	raftOnly:   {needs: portsOnly, cores: 3, pick: func(p *planner) injection { return p.portCut("raft") }},
-	rolling:    {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.some(p.all, len(p.all))} }},
+	partition:  {needs: canDropByAddress, cores: 3, pick: (*planner).planPartition},
+	oneWay:     {needs: canDropByAddress, cores: 3, pick: (*planner).planOneWay},
+	bridge:     {needs: canDropByAddress, cores: 3, pick: (*planner).planBridge},
+	gossipOnly: {needs: canDropByPort, cores: 3, pick: func(p *planner) injection { return p.planPortCut("gossip") }},
+	raftOnly:   {needs: canDropByPort, cores: 3, pick: func(p *planner) injection { return p.planPortCut("raft") }},
+	rolling:    {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.all, len(p.all))} }},
 	wipe: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(time.Second, 15*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(time.Second, 15*time.Second)}
 	}},
 	replaceDisks: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, len(p.cores))}
+		return injection{nodes: p.pickNames(p.cores, len(p.cores))}
 	}},
-	slowLine: {needs: delays, cores: 3, pick: func(p *planner) injection {
-		return p.badLine(quality{delay: p.between(5*time.Millisecond, 200*time.Millisecond), loss: 0.02 * p.rnd.Float64()})
+	slowLine: {needs: canDelay, cores: 3, pick: func(p *planner) injection {
+		return p.planBadLink(linkQuality{delay: p.between(5*time.Millisecond, 200*time.Millisecond), loss: 0.02 * p.rnd.Float64()})
 	}},
-	thinLine:     {needs: delays, cores: 3, pick: func(p *planner) injection { return p.badLine(quality{rate: 125000 * (1 + p.rnd.Int64N(8))}) }},
-	diskLow:      {needs: disks, cores: 1, pick: func(p *planner) injection { return p.disk(int64(64+p.rnd.IntN(512)) << 20) }},
-	diskFull:     {needs: disks, cores: 1, pick: func(p *planner) injection { return p.disk(int64(p.rnd.IntN(2 << 20))) }},
+	thinLine:     {needs: canDelay, cores: 3, pick: func(p *planner) injection { return p.planBadLink(linkQuality{rate: 125000 * (1 + p.rnd.Int64N(8))}) }},
+	diskLow:      {needs: canMount, cores: 1, pick: func(p *planner) injection { return p.planFullDisk(int64(64+p.rnd.IntN(512)) << 20) }},
+	diskFull:     {needs: canMount, cores: 1, pick: func(p *planner) injection { return p.planFullDisk(int64(p.rnd.IntN(2 << 20))) }},
 	announcement: {cores: 1, pick: func(*planner) injection { return injection{amount: 70_000} }},
 	overload: {cores: 1, pick: func(p *planner) injection {
 		return injection{hold: p.between(10*time.Second, 30*time.Second)}
 	}},
 	overloadKill: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(10*time.Second, 30*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(10*time.Second, 30*time.Second)}
 	}},
 	slowDisks: {cores: 1, pick: func(p *planner) injection {
 		return injection{nodes: p.cores, hold: p.between(5*time.Second, 20*time.Second)}
 	}},
 	slowDisk: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(20*time.Second, 30*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(20*time.Second, 30*time.Second)}
 	}},
-	doubleStart: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.some(p.cores, 1)} }},
-	logUnread:   {cores: 1, pick: (*planner).one},
-	logClosed:   {cores: 1, pick: (*planner).one},
-	wrongClock:  {cores: 1, pick: (*planner).clock},
-	skewedClock: {cores: 3, pick: (*planner).skew},
-	crowded:     {cores: 1, pick: (*planner).one},
+	doubleStart: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.cores, 1)} }},
+	logUnread:   {cores: 1, pick: (*planner).planAnyNode},
+	logClosed:   {cores: 1, pick: (*planner).planAnyNode},
+	wrongClock:  {cores: 1, pick: (*planner).planWrongClock},
+	skewedClock: {cores: 3, pick: (*planner).planSkew},
+	crowded:     {cores: 1, pick: (*planner).planAnyNode},
 	olderDisk: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, len(p.cores)), hold: p.between(time.Second, 5*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, len(p.cores)), hold: p.between(time.Second, 5*time.Second)}
 	}},
-	clonedDisk: {cores: 3, pick: func(p *planner) injection { return injection{nodes: p.some(p.cores, 1)} }},
+	clonedDisk: {cores: 3, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.cores, 1)} }},
 	lateStart: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(time.Second, 15*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(time.Second, 15*time.Second)}
 	}},
 	killStarting: {cores: 3, pick: func(p *planner) injection {
-		return injection{nodes: p.some(p.cores, 1), hold: p.between(100*time.Millisecond, 5*time.Second)}
+		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(100*time.Millisecond, 5*time.Second)}
 	}},
-	cutStarting: {needs: addresses, cores: 3, pick: func(p *planner) injection {
-		i := injection{nodes: p.some(p.cores, 1), hold: p.between(2*time.Second, 15*time.Second)}
-		i.cuts = between(i.nodes, rest(p.all, i.nodes))
+	cutStarting: {needs: canDropByAddress, cores: 3, pick: func(p *planner) injection {
+		i := injection{nodes: p.pickNames(p.cores, 1), hold: p.between(2*time.Second, 15*time.Second)}
+		i.cuts = cutsBetween(i.nodes, without(p.all, i.nodes))
 		return i
 	}},
-	drainCore: {cores: 4, pick: func(p *planner) injection { return injection{nodes: p.some(p.cores, 1)} }},
+	drainCore: {cores: 4, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.cores, 1)} }},
 }
 
-// planner chooses one fault after the other; all that it chooses follows from its seed.
+// planner chooses the sequence of faults. Its choices depend only on its seed.
 type planner struct {
 	rnd               *rand.Rand
 	faults            []fault
 	cores, edges, all []string
-	longest           time.Duration // that a fault may hold
+	maxHold           time.Duration // maximum duration of a fault
 }
 
-// possible says which of the faults can be injected, and why others cannot.
-func possible(faults []fault, t topology, able map[need]bool) (can []fault, lacks []string) {
+// filterFaults returns the faults that can be injected, and the reasons why the others cannot.
+func filterFaults(faults []fault, t topology, supports map[capability]bool) (can []fault, skipped []string) {
 	for _, f := range faults {
-		switch r := rules[f]; {
-		case !able[r.needs]:
-			lacks = append(lacks, string(f)+": not on this machine, or not without root")
+		switch r := faultRules[f]; {
+		case !supports[r.needs]:
+			skipped = append(skipped, string(f)+": not on this machine, or not without root")
 		case len(t.cores()) < r.cores:
-			lacks = append(lacks, fmt.Sprintf("%s: needs %d core nodes", f, r.cores))
+			skipped = append(skipped, fmt.Sprintf("%s: needs %d core nodes", f, r.cores))
 		case len(t.edges()) < r.edges:
-			lacks = append(lacks, fmt.Sprintf("%s: needs %d edge nodes", f, r.edges))
+			skipped = append(skipped, fmt.Sprintf("%s: needs %d edge nodes", f, r.edges))
 		default:
 			can = append(can, f)
 		}
 	}
-	if t.grow { // then cores join in the beginning and leave in the end, whatever the plan says
+	if t.grow { // core nodes join at the start and leave at the end, regardless of the plan
 		for _, r := range []struct {
 			fault fault
 			cores int
 		}{{join, 2}, {leave, replicas + 1}} {
 			if len(t.cores()) < r.cores {
-				lacks = append(lacks, fmt.Sprintf("%s: needs %d core nodes", r.fault, r.cores))
+				skipped = append(skipped, fmt.Sprintf("%s: needs %d core nodes", r.fault, r.cores))
 			}
 		}
 	}
-	return can, lacks
+	return can, skipped
 }
 
 func newPlanner(seed uint64, faults []fault, t topology, longest time.Duration) *planner {
 	return &planner{
 		rnd: rand.New(rand.NewPCG(seed, 1)), faults: faults, cores: t.cores(), edges: t.edges(),
-		all: t.where(func(place) bool { return true }), longest: longest,
+		all: t.where(func(nodeSpec) bool { return true }), maxHold: longest,
 	}
 }
 
-// next is the time until the next fault, and the fault.
+// next returns the next fault and the time to wait before it.
 func (p *planner) next() (after time.Duration, i injection) {
 	after = p.between(2*time.Second, 6*time.Second)
 	f := p.faults[p.rnd.IntN(len(p.faults))]
-	i = rules[f].pick(p)
-	i.fault, i.hold = f, min(i.hold, p.longest)
+	i = faultRules[f].pick(p)
+	i.fault, i.hold = f, min(i.hold, p.maxHold)
 	return after, i
 }
 
@@ -240,8 +240,8 @@ func (p *planner) between(low, high time.Duration) time.Duration {
 	return low + time.Duration(p.rnd.Int64N(int64(high-low)+1))
 }
 
-// some are n of the names, in random order.
-func (p *planner) some(names []string, n int) []string {
+// pickNames returns n of the names, in random order.
+func (p *planner) pickNames(names []string, n int) []string {
 	list := make([]string, 0, n)
 	for _, i := range p.rnd.Perm(len(names))[:n] {
 		list = append(list, names[i])
@@ -249,10 +249,10 @@ func (p *planner) some(names []string, n int) []string {
 	return list
 }
 
-// rest are the names that are not in some.
-func rest(names, some []string) (others []string) {
+// without returns the names that are not in excluded.
+func without(names, excluded []string) (others []string) {
 	in := map[string]bool{}
-	for _, n := range some {
+	for _, n := range excluded {
 		in[n] = true
 	}
 	for _, n := range names {
@@ -263,8 +263,8 @@ func rest(names, some []string) (others []string) {
 	return others
 }
 
-// both ways between each of a and each of b.
-func between(a, b []string) (cuts [][2]string) {
+// cutsBetween returns the cuts in both directions between every node of a and every node of b.
+func cutsBetween(a, b []string) (cuts [][2]string) {
 	for _, x := range a {
 		for _, y := range b {
 			cuts = append(cuts, [2]string{x, y}, [2]string{y, x})
@@ -273,22 +273,22 @@ func between(a, b []string) (cuts [][2]string) {
 	return cuts
 }
 
-// split cuts a minority of the cores, perhaps with an edge, from everybody else.
-func (p *planner) split() injection {
-	i := injection{nodes: p.some(p.cores, 1+p.rnd.IntN((len(p.cores)-1)/2)), hold: p.between(2*time.Second, 30*time.Second)}
+// planPartition isolates a minority of the core nodes, sometimes together with an edge node.
+func (p *planner) planPartition() injection {
+	i := injection{nodes: p.pickNames(p.cores, 1+p.rnd.IntN((len(p.cores)-1)/2)), hold: p.between(2*time.Second, 30*time.Second)}
 	if len(p.edges) > 1 && p.rnd.IntN(2) == 0 {
-		i.nodes = append(i.nodes, p.some(p.edges, 1)...)
+		i.nodes = append(i.nodes, p.pickNames(p.edges, 1)...)
 	}
-	i.cuts = between(i.nodes, rest(p.all, i.nodes))
+	i.cuts = cutsBetween(i.nodes, without(p.all, i.nodes))
 	return i
 }
 
-// deaf makes one core hear nobody, or be heard by nobody.
-func (p *planner) deaf() injection {
-	i := injection{nodes: p.some(p.cores, 1), hold: p.between(2*time.Second, 30*time.Second)}
-	deaf := p.rnd.IntN(2) == 0
-	for _, other := range rest(p.all, i.nodes) {
-		if deaf {
+// planOneWay drops either all inbound or all outbound packets of one core node.
+func (p *planner) planOneWay() injection {
+	i := injection{nodes: p.pickNames(p.cores, 1), hold: p.between(2*time.Second, 30*time.Second)}
+	inbound := p.rnd.IntN(2) == 0
+	for _, other := range without(p.all, i.nodes) {
+		if inbound {
 			i.cuts = append(i.cuts, [2]string{other, i.nodes[0]})
 		} else {
 			i.cuts = append(i.cuts, [2]string{i.nodes[0], other})
@@ -297,49 +297,50 @@ func (p *planner) deaf() injection {
 	return i
 }
 
-// bridged cuts the cores into two halves that only one of them connects.
-func (p *planner) bridged() injection {
-	order := p.some(p.cores, len(p.cores))
+// planBridge splits the core nodes into two halves, and one node that can reach both.
+func (p *planner) planBridge() injection {
+	order := p.pickNames(p.cores, len(p.cores))
 	half := (len(order) - 1) / 2
 	a, b := order[1:1+half], order[1+half:]
-	return injection{nodes: order[1:], cuts: between(a, b), hold: p.between(2*time.Second, 30*time.Second)}
+	return injection{nodes: order[1:], cuts: cutsBetween(a, b), hold: p.between(2*time.Second, 30*time.Second)}
 }
 
-// portCut cuts one core from everybody on one port.
-func (p *planner) portCut(only string) injection {
-	i := injection{nodes: p.some(p.cores, 1), only: only, hold: p.between(2*time.Second, 30*time.Second)}
-	i.cuts = between(i.nodes, rest(p.all, i.nodes))
+// planPortCut isolates one core node on one port.
+func (p *planner) planPortCut(only string) injection {
+	i := injection{nodes: p.pickNames(p.cores, 1), only: only, hold: p.between(2*time.Second, 30*time.Second)}
+	i.cuts = cutsBetween(i.nodes, without(p.all, i.nodes))
 	return i
 }
 
-// badLine joins a core or an edge to the others by a line of that quality.
-func (p *planner) badLine(q quality) injection {
-	return injection{nodes: p.some(p.all, 1), line: q, hold: p.between(5*time.Second, 30*time.Second)}
+// planBadLink degrades the link between one node and all others.
+func (p *planner) planBadLink(q linkQuality) injection {
+	return injection{nodes: p.pickNames(p.all, 1), link: q, hold: p.between(5*time.Second, 30*time.Second)}
 }
 
-func (p *planner) disk(left int64) injection {
-	return injection{nodes: p.some(p.cores, 1), amount: left, hold: p.between(2*time.Second, 15*time.Second)}
+func (p *planner) planFullDisk(left int64) injection {
+	return injection{nodes: p.pickNames(p.cores, 1), amount: left, hold: p.between(2*time.Second, 15*time.Second)}
 }
 
-// one is any server, for a time.
-func (p *planner) one() injection {
-	return injection{nodes: p.some(p.all, 1), hold: p.between(5*time.Second, 30*time.Second)}
+// planAnyNode picks any server and a duration.
+func (p *planner) planAnyNode() injection {
+	return injection{nodes: p.pickNames(p.all, 1), hold: p.between(5*time.Second, 30*time.Second)}
 }
 
 const day = 24 * time.Hour
 
-// clock sets one clock wrong: mostly ahead, by more than messages live, as after a machine was woken.
-func (p *planner) clock() injection {
-	i := injection{nodes: p.some(p.all, 1), hold: p.between(2*time.Second, 20*time.Second), off: time.Duration(8+p.rnd.IntN(22)) * day}
+// planWrongClock sets one clock wrong by more than the lifetime of messages. It is usually ahead, as after a machine
+// resumes from suspension.
+func (p *planner) planWrongClock() injection {
+	i := injection{nodes: p.pickNames(p.all, 1), hold: p.between(2*time.Second, 20*time.Second), clockOffset: time.Duration(8+p.rnd.IntN(22)) * day}
 	if p.rnd.IntN(4) == 0 {
-		i.off = -i.off
+		i.clockOffset = -i.clockOffset
 	}
 	return i
 }
 
-// skew sets one clock half a minute ahead or behind, as if nothing kept it right.
-func (p *planner) skew() injection {
-	i := p.one()
-	i.off = time.Duration(2*p.rnd.IntN(2)-1) * 30 * time.Second
+// planSkew sets one clock 30 s ahead or behind, as on a machine without time synchronization.
+func (p *planner) planSkew() injection {
+	i := p.planAnyNode()
+	i.clockOffset = time.Duration(2*p.rnd.IntN(2)-1) * 30 * time.Second
 	return i
 }

@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-var everything = map[need]bool{processes: true, addresses: true, portsOnly: true, disks: true, delays: true}
+var everything = map[capability]bool{canSignal: true, canDropByAddress: true, canDropByPort: true, canMount: true, canDelay: true}
 
 func TestThePlanFollowsFromItsSeed(t *testing.T) {
-	top := layout(Options{Cores: 5, Edges: 2})
-	can, lacks := possible(everyFault(), top, everything)
+	top := newTopology(Options{Cores: 5, Edges: 2})
+	can, lacks := filterFaults(everyFault(), top, everything)
 	if len(lacks) > 0 {
 		t.Fatalf("five cores and two edges allow all: %v", lacks)
 	}
@@ -72,7 +72,7 @@ func check(t *testing.T, top topology, i injection) {
 			}
 		}
 	case bridge:
-		free := rest(cores, i.nodes)
+		free := without(cores, i.nodes)
 		if len(free) != 1 {
 			t.Fatalf("%v: the bridge is %v", i, free)
 		}
@@ -92,7 +92,7 @@ func check(t *testing.T, top topology, i injection) {
 }
 
 func TestWhatCannotBeDoneIsSaid(t *testing.T) {
-	can, lacks := possible(everyFault(), layout(Options{Cores: 1}), map[need]bool{processes: true})
+	can, lacks := filterFaults(everyFault(), newTopology(Options{Cores: 1}), map[capability]bool{canSignal: true})
 	want := []fault{killCore, killAll, pauseCore, rolling, slowDisks, doubleStart, logUnread, logClosed, wrongClock, crowded}
 	if !slices.Equal(can, want) {
 		t.Errorf("one server on loopback can %v", can)
@@ -104,9 +104,9 @@ func TestWhatCannotBeDoneIsSaid(t *testing.T) {
 
 // Three cores are the default, and too few for a drain and for one to leave.
 func TestWantOfCoresIsPrinted(t *testing.T) {
-	top := layout(Options{Cores: 3, Edges: 2})
+	top := newTopology(Options{Cores: 3, Edges: 2})
 	top.grow = true
-	_, lacks := possible([]fault{drainCore, killCore}, top, everything)
+	_, lacks := filterFaults([]fault{drainCore, killCore}, top, everything)
 	var out strings.Builder
 	Report{Results: []Result{{Scenario: "growth", LeftOut: lacks}}}.writeTable(&out)
 	if !strings.Contains(out.String(), "\nskipped in growth: drain and return: needs 4 core nodes; leave: needs 4 core nodes\n") {
@@ -115,28 +115,28 @@ func TestWantOfCoresIsPrinted(t *testing.T) {
 }
 
 func TestLayout(t *testing.T) {
-	one := layout(Options{Cores: 1})
-	if len(one.places) != 1 || one.places[0].role != single || len(one.cores()) != 1 || len(one.fronts()) != 1 {
+	one := newTopology(Options{Cores: 1})
+	if len(one.specs) != 1 || one.specs[0].role != single || len(one.cores()) != 1 || len(one.frontends()) != 1 {
 		t.Errorf("one: %+v", one)
 	}
-	if args := strings.Join(one.arguments(one.places[0], "a", nil), " "); strings.Contains(args, "--role") || strings.Contains(args, "--join") {
+	if args := strings.Join(one.arguments(one.specs[0], "a", nil), " "); strings.Contains(args, "--role") || strings.Contains(args, "--join") {
 		t.Errorf("a plain server gets %s", args)
 	}
-	top := layout(Options{Cores: 3, Edges: 1, Both: 1})
-	if !slices.Equal(top.cores(), []string{"c1", "c2", "c3", "b1"}) || !slices.Equal(top.fronts(), []string{"b1", "e1"}) || !slices.Equal(top.edges(), []string{"e1"}) {
-		t.Errorf("cores %v, fronts %v, edges %v", top.cores(), top.fronts(), top.edges())
+	top := newTopology(Options{Cores: 3, Edges: 1, Both: 1})
+	if !slices.Equal(top.cores(), []string{"c1", "c2", "c3", "b1"}) || !slices.Equal(top.frontends(), []string{"b1", "e1"}) || !slices.Equal(top.edges(), []string{"e1"}) {
+		t.Errorf("cores %v, fronts %v, edges %v", top.cores(), top.frontends(), top.edges())
 	}
-	core := strings.Join(top.arguments(top.place("c2"), "a", []string{"--x"}), " ")
+	core := strings.Join(top.arguments(top.spec("c2"), "a", []string{"--x"}), " ")
 	for _, want := range []string{"--role core", "--expect 4", "--data", "--audit a", "--x"} {
 		if !strings.Contains(core, want) {
 			t.Errorf("a core gets %s, without %s", core, want)
 		}
 	}
-	if edge := strings.Join(top.arguments(top.place("e1"), "a", nil), " "); strings.Contains(edge, "--data") || strings.Contains(edge, "--expect") || !strings.Contains(edge, "--join") {
+	if edge := strings.Join(top.arguments(top.spec("e1"), "a", nil), " "); strings.Contains(edge, "--data") || strings.Contains(edge, "--expect") || !strings.Contains(edge, "--join") {
 		t.Errorf("an edge gets %s", edge)
 	}
 	top.grow = true
-	if first := strings.Join(top.arguments(top.place("c1"), "a", nil), " "); strings.Contains(first, "--join") {
+	if first := strings.Join(top.arguments(top.spec("c1"), "a", nil), " "); strings.Contains(first, "--join") {
 		t.Errorf("the first core of a growing cluster gets %s", first)
 	}
 }

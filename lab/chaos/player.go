@@ -18,36 +18,36 @@ import (
 )
 
 const (
-	playEach = 2 * time.Second // between two acts of a player, on average
-	dropMost = 8 * time.Second // that one drops out for
+	playInterval = 2 * time.Second // average time between two actions of a player
+	maxDropout   = 8 * time.Second // longest time that a player stays disconnected
 )
 
-// player comes and goes in the lobbies of its venue. It does one thing at a time, and waits for the outcome: what is
-// given up may happen at any later time.
+// player joins and leaves the lobbies of a venue. A player runs one operation at a time and waits for its result,
+// because an abandoned operation could take effect at any later time.
 type player struct {
-	l     *load
-	b     *seatBook
+	l     *workload
+	b     *lobbyHistory
 	venue *venue
 	name  string
 	rnd   *rand.Rand
-	doing atomic.Pointer[string] // what it waits for; nil: nothing
+	doing atomic.Pointer[string] // the operation in progress; nil if none
 
-	client *sdk.Client
-	lobby  *sdk.Lobby // nil: it has no seat
-	number uint64     // of the seat
+	client     *sdk.Client
+	lobby      *sdk.Lobby // nil without a seat
+	seatNumber uint64
 }
 
-// live acts until work ends. The client stays until ctx does.
-func (p *player) live(work, ctx context.Context) {
-	pause(work, time.Duration(p.rnd.Int64N(int64(p.l.arrival))))
-	for p.connect(ctx); pause(work, time.Duration(p.rnd.Int64N(int64(2*playEach)))); {
-		p.act(ctx)
+// run performs random actions until work ends. The client stays connected until ctx ends.
+func (p *player) run(work, ctx context.Context) {
+	sleep(work, time.Duration(p.rnd.Int64N(int64(p.l.arrival))))
+	for p.connect(ctx); sleep(work, time.Duration(p.rnd.Int64N(int64(2*playInterval)))); {
+		p.doRandomAction(ctx)
 	}
 	p.doing.Store(nil)
 }
 
 func (p *player) connect(ctx context.Context) {
-	p.begins("connect")
+	p.beginOp("connect")
 	for p.client = nil; p.client == nil && ctx.Err() == nil; {
 		p.client, _ = p.l.dial(ctx, p.name, sdk.Options{}, nil)
 	}
@@ -56,40 +56,40 @@ func (p *player) connect(ctx context.Context) {
 	}
 }
 
-func (p *player) begins(what string) time.Duration {
+func (p *player) beginOp(what string) time.Duration {
 	p.doing.Store(&what)
 	return p.l.now()
 }
 
-// did notes an operation that has ended just now.
-func (p *player) did(lobby string, verb seatVerb, call time.Duration, r roster) {
-	op := seatOp{lobby: lobby, verb: verb, who: p.venue.crew(p.name), roster: r, call: call, back: p.l.now()}
-	p.b.note(func() { p.b.ops = append(p.b.ops, op) })
+// recordOp records an operation that has just returned.
+func (p *player) recordOp(lobby string, kind seatOpKind, call time.Duration, r lobbyValue) {
+	op := seatOp{lobby: lobby, kind: kind, who: p.venue.bitOf(p.name), lobbyValue: r, call: call, ret: p.l.now()}
+	p.b.withLock(func() { p.b.ops = append(p.b.ops, op) })
 }
 
-// saw notes a snapshot.
-func (p *player) saw(verb seatVerb, call time.Duration, s *sdk.RoomState) {
-	p.did(s.Room, verb, call, p.venue.roster(s))
-	p.b.shown(p.name, s)
+// recordSnapshot records and checks a lobby state that an operation returned.
+func (p *player) recordSnapshot(kind seatOpKind, call time.Duration, s *sdk.RoomState) {
+	p.recordOp(s.Room, kind, call, p.venue.valueOf(s))
+	p.b.checkState(p.name, s)
 }
 
-// went reports that there was no error. Of refusals only some are expected.
-func (p *player) went(err error, expected ...wire.Code) bool {
+// succeeded reports whether err is nil. It records a violation for an error whose code is not expected.
+func (p *player) succeeded(err error, expected ...wire.Code) bool {
 	var refused *sdk.Error
 	if err != nil && p.client.Err() == nil && !errors.Is(err, context.Canceled) &&
 		!(errors.As(err, &refused) && slices.Contains(expected, refused.Code)) {
-		p.l.failed(p.name, "cannot "+*p.doing.Load(), err)
+		p.l.recordError(p.name, "cannot "+*p.doing.Load(), err)
 	}
 	return err == nil
 }
 
-func (p *player) act(ctx context.Context) {
-	p.look()
+func (p *player) doRandomAction(ctx context.Context) {
+	p.verifySeat()
 	if p.lobby == nil {
 		p.join(ctx, p.venue.lobbies[p.rnd.IntN(len(p.venue.lobbies))], false)
 		return
 	}
-	other := rest(p.venue.lobbies, []string{p.lobby.ID()})[0]
+	other := without(p.venue.lobbies, []string{p.lobby.ID()})[0]
 	switch what := p.rnd.IntN(20); {
 	case what < 3:
 		p.quit(ctx)
@@ -98,23 +98,23 @@ func (p *player) act(ctx context.Context) {
 	case what < 8:
 		p.dropOut(ctx)
 	case what < 10:
-		p.begins("change team")
-		p.went(p.lobby.Move(ctx, &sdk.Move{Type: teams[what%2]}), wire.CodeFull)
+		p.beginOp("change team")
+		p.succeeded(p.lobby.Move(ctx, &sdk.Move{Type: teams[what%2]}), wire.CodeFull)
 	case what < 13:
-		p.begins("get ready")
-		p.went(p.lobby.Ready(ctx, what > 10), wire.CodeConflict) // the owner may just have changed the document
+		p.beginOp("get ready")
+		p.succeeded(p.lobby.Ready(ctx, what > 10), wire.CodeConflict) // the owner may just have changed the document
 	case p.lobby.State().Role == "owner":
 		p.write(ctx)
 	default:
-		call := p.begins("read")
-		if s, err := p.client.GetRoom(ctx, p.lobby.ID()); p.went(err) {
-			p.saw(reads, call, s)
+		call := p.beginOp("read")
+		if s, err := p.client.GetRoom(ctx, p.lobby.ID()); p.succeeded(err) {
+			p.recordSnapshot(opRead, call, s)
 		}
 	}
 }
 
-// look finds out whether the player still has its seat.
-func (p *player) look() {
+// verifySeat checks that the player still has their seat.
+func (p *player) verifySeat() {
 	if p.lobby == nil || p.client.Err() != nil {
 		return
 	}
@@ -122,52 +122,52 @@ func (p *player) look() {
 	if p.lobby.Err() != nil {
 		has = 0
 	}
-	p.b.holds(p.name, p.lobby.ID(), p.number, has, p.lobby.Err())
-	if has != p.number {
+	p.b.checkSeatKept(p.name, p.lobby.ID(), p.seatNumber, has, p.lobby.Err())
+	if has != p.seatNumber {
 		p.lobby = nil
 	}
 }
 
-// join asks for a seat. One that the player has goes by a switch; else it is in the way.
+// join requests a seat. If the player already has one, a switch releases it; without a switch, the join must fail.
 func (p *player) join(ctx context.Context, id string, switches bool) {
-	call, old := p.begins("join "+id), p.lobby
+	call, old := p.beginOp("join "+id), p.lobby
 	l, err := p.client.JoinLobby(ctx, &sdk.Join{Room: id, Switch: switches})
-	p.went(err, wire.CodeFull, wire.CodeElsewhere)
+	p.succeeded(err, wire.CodeFull, wire.CodeElsewhere)
 	switch {
 	case errors.Is(err, &sdk.Error{Code: wire.CodeFull}):
-		p.did(id, findsFull, call, roster{})
+		p.recordOp(id, opFull, call, lobbyValue{})
 	case err != nil:
-		p.did(id, strays, call, roster{})
+		p.recordOp(id, opElsewhere, call, lobbyValue{})
 		if old != nil && !switches {
-			p.b.sits(p.name, "a join", []string{old.ID()}, []string{old.ID()})
+			p.b.checkSeatedIn(p.name, "a join", []string{old.ID()}, []string{old.ID()})
 		}
 	default:
-		p.did(id, joins, call, roster{})
-		p.sit(ctx, l, call)
-		p.number = l.State().Seat(p.name).GetNumber()
+		p.recordOp(id, opJoin, call, lobbyValue{})
+		p.subscribe(ctx, l, call)
+		p.seatNumber = l.State().Seat(p.name).GetNumber()
 		if old != nil && !switches {
-			p.b.sits(p.name, "a join", []string{old.ID(), id}, []string{old.ID()})
+			p.b.checkSeatedIn(p.name, "a join", []string{old.ID(), id}, []string{old.ID()})
 		} else if old != nil {
-			p.begins("release the seat in " + old.ID())
+			p.beginOp("release the seat in " + old.ID())
 			<-old.Done()
-			p.did(old.ID(), quits, call, roster{})
+			p.recordOp(old.ID(), opQuit, call, lobbyValue{})
 		}
 	}
 }
 
-// sit follows a lobby that the player has just joined.
-func (p *player) sit(ctx context.Context, l *sdk.Lobby, call time.Duration) {
+// subscribe records the state and the changes of a lobby that the player has just joined.
+func (p *player) subscribe(ctx context.Context, l *sdk.Lobby, call time.Duration) {
 	p.lobby = l
-	p.saw(isShown, call, l.State().RoomState)
+	p.recordSnapshot(opSnapshot, call, l.State().RoomState)
 	p.l.running.Go(func() {
 		var before *sdk.RoomState
 		for c, err := range l.Changes(ctx) {
 			if err != nil {
 				return
 			}
-			p.b.shown(p.name, c.State.RoomState)
+			p.b.checkState(p.name, c.State.RoomState)
 			if c.Entry != nil {
-				p.b.told(p.l.now(), before, c.Entry)
+				p.b.recordEntry(p.l.now(), before, c.Entry)
 			}
 			before = c.State.RoomState
 		}
@@ -175,45 +175,45 @@ func (p *player) sit(ctx context.Context, l *sdk.Lobby, call time.Duration) {
 }
 
 func (p *player) quit(ctx context.Context) {
-	if call := p.begins("quit"); p.went(p.lobby.Quit(ctx)) {
-		p.did(p.lobby.ID(), quits, call, roster{})
+	if call := p.beginOp("quit"); p.succeeded(p.lobby.Quit(ctx)) {
+		p.recordOp(p.lobby.ID(), opQuit, call, lobbyValue{})
 		p.lobby = nil
 	}
 }
 
 // write changes the document, unless the player has stopped being the owner meanwhile.
 func (p *player) write(ctx context.Context) {
-	call := p.begins("write")
+	call := p.beginOp("write")
 	text := fmt.Sprint(p.name, " ", call)
 	s, err := p.client.SetRoom(ctx, &sdk.RoomSet{
 		Room: p.lobby.ID(), Document: &sdk.RoomDocument{Public: fmt.Sprintf(`{"text":%q}`, text)},
 	})
-	if p.went(err, wire.CodePermissionDenied) {
-		p.did(s.Room, writes, call, roster{text: text})
-		p.saw(isShown, call, s)
+	if p.succeeded(err, wire.CodePermissionDenied) {
+		p.recordOp(s.Room, opWrite, call, lobbyValue{text: text})
+		p.recordSnapshot(opSnapshot, call, s)
 	}
 }
 
-// dropOut has the player's program end without a word, and go back to its seat when it has started again.
+// dropOut simulates a crash and restart of the player's client, which then returns to its seat.
 func (p *player) dropOut(ctx context.Context) {
-	k := blink{user: p.name, lobby: p.lobby.ID(), after: p.lobby.State().Head, from: p.l.now()}
+	k := dropout{user: p.name, lobby: p.lobby.ID(), after: p.lobby.State().Head, from: p.l.now()}
 	p.client.Close()
-	pause(ctx, time.Duration(p.rnd.Int64N(int64(dropMost)>>p.rnd.IntN(4))))
+	sleep(ctx, time.Duration(p.rnd.Int64N(int64(maxDropout)>>p.rnd.IntN(4))))
 	p.connect(ctx)
 	if p.client == nil {
 		return
 	}
-	call := p.begins("rejoin")
+	call := p.beginOp("rejoin")
 	l, err := p.client.JoinLobby(ctx, &sdk.Join{Room: k.lobby})
 	p.lobby = nil
-	if p.went(err) {
-		p.sit(ctx, l, max(0, call-staleReads)) // it has changed nothing
+	if p.succeeded(err) {
+		p.subscribe(ctx, l, max(0, call-staleReads)) // a rejoin changes nothing, so it may be stale like a read
 		k.upTo, k.to = l.State().Head, p.l.now()
-		p.b.note(func() { p.b.blinks = append(p.b.blinks, k) })
+		p.b.withLock(func() { p.b.dropouts = append(p.b.dropouts, k) })
 	}
 }
 
-// venue is two lobbies, and more players than they have seats.
+// venue is a pair of lobbies and a group of players that outnumbers their seats.
 type venue struct {
 	lobbies []string
 	players []*player
@@ -221,21 +221,21 @@ type venue struct {
 
 var teams = [2]string{"red", "blue"}
 
-func (v *venue) crew(user string) crew {
+func (v *venue) bitOf(user string) playerSet {
 	return 1 << slices.IndexFunc(v.players, func(p *player) bool { return p.name == user })
 }
 
 func (v *venue) player(user string) *player {
-	return v.players[bits.TrailingZeros64(uint64(v.crew(user)))]
+	return v.players[bits.TrailingZeros64(uint64(v.bitOf(user)))]
 }
 
-func (v *venue) roster(s *sdk.RoomState) (r roster) {
+func (v *venue) valueOf(s *sdk.RoomState) (r lobbyValue) {
 	for _, seat := range s.Lobby.GetSeats() {
 		if seat.State != "pending" {
-			r.members |= v.crew(seat.User)
+			r.members |= v.bitOf(seat.User)
 		}
 	}
 	var public struct{ Text string }
-	_ = json.Unmarshal([]byte(s.Document.GetPublic()), &public) // it has none at first
-	return roster{r.members, public.Text}
+	_ = json.Unmarshal([]byte(s.Document.GetPublic()), &public) // the document is empty at first
+	return lobbyValue{r.members, public.Text}
 }

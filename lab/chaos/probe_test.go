@@ -26,11 +26,11 @@ func TestProbeGoesPastDeadFronts(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = gone.Close()
-	at := func(addr string) place {
+	at := func(addr string) nodeSpec {
 		ap := netip.MustParseAddrPort(addr)
-		return place{ip: ap.Addr().String(), ports: ports{api: int(ap.Port())}}
+		return nodeSpec{ip: ap.Addr().String(), ports: ports{api: int(ap.Port())}}
 	}
-	l := newLoad(t.Context(), &record{start: time.Now()}, []place{at(gone.Addr().String()), at(server.Listener.Addr().String())}, Options{})
+	l := newWorkload(t.Context(), &history{start: time.Now()}, []nodeSpec{at(gone.Addr().String()), at(server.Listener.Addr().String())}, Options{})
 	defer l.http.CloseIdleConnections()
 	if !l.probeOnce(t.Context(), 0, time.Minute, 3, "q") || len(l.probes) != 1 || !l.probes[0].ok || len(l.sends) != 1 || l.sends[0].offset != 1 {
 		t.Errorf("a dead front: %+v", l.probes)
@@ -40,8 +40,8 @@ func TestProbeGoesPastDeadFronts(t *testing.T) {
 		t.Errorf("a shard that refuses: %+v", l.probes)
 	}
 	status = http.StatusBadRequest
-	if l.deliver(nil, 1); len(l.crashes) != 1 {
-		t.Errorf("a message that is refused for good: %v", l.crashes)
+	if l.sendMessage(nil, 1); len(l.violations) != 1 {
+		t.Errorf("a message that is refused for good: %v", l.violations)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestWholeWithoutTheLost(t *testing.T) {
 	} {
 		var s clusterState
 		mustDecode(t, text, &s)
-		if lacks := s.lacks(3); (lacks == "") != whole {
+		if lacks := s.describeProblems(3); (lacks == "") != whole {
 			t.Errorf("%s: lacks %q", text, lacks)
 		}
 	}

@@ -21,8 +21,8 @@ import (
 	"time"
 )
 
-// starter starts processes from one thread that lives as long as the campaign: the kernel
-// kills them when that thread ends.
+// starter starts processes from one OS thread that lives as long as the campaign, because the kernel kills them when
+// that thread ends.
 type starter struct{ work chan func() }
 
 func newStarter() *starter {
@@ -37,7 +37,7 @@ func newStarter() *starter {
 }
 
 func (s *starter) start(cmd *exec.Cmd) error {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true} // ^C is for the campaign alone
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true} // only the campaign gets ^C
 	done := make(chan error)
 	s.work <- func() { done <- cmd.Start() }
 	return <-done
@@ -45,29 +45,30 @@ func (s *starter) start(cmd *exec.Cmd) error {
 
 func (s *starter) close() { close(s.work) }
 
-// node is one server of the campaign, over all its processes.
+// node is one server of the campaign, across restarts of its process.
 type node struct {
-	place
-	program  string // "": this one
+	nodeSpec
+	program  string // path of the binary; "" means this one
 	args     []string
 	starter  *starter
-	crashed  func(Failure) // a process ended that nobody ended
+	crashed  func(Failure) // called when the process exits unexpectedly
 	logFile  string
-	mayEnd   bool // a fault allows it to end by itself
+	mayExit  bool // the current fault allows the process to exit
 	mu       sync.Mutex
 	cmd      *exec.Cmd
-	log      *pipe
+	log      *logPipe
 	ended    chan struct{}
-	ready    chan struct{} // closed by the ready line
-	expected bool          // somebody ends it
-	clusters []string      // ids that its starts told
+	ready    chan struct{} // closed when the process logs "ready"
+	stopping bool          // the campaign is stopping the process
+	clusters []string      // cluster IDs that the node has reported
 	tail     []string      // the last lines of its log
 
-	reportedPID int // see noteStuckStarts
+	reportedPID int // see recordStuckStarts
 }
 
-// muster returns a command of a program in a network namespace. Empty strings mean those of this process.
-func muster(program, ns string, args ...string) (*exec.Cmd, error) {
+// musterCommand returns a command that runs program in the network namespace ns. Empty strings mean this process's
+// binary and namespace.
+func musterCommand(program, ns string, args ...string) (*exec.Cmd, error) {
 	exe, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -81,9 +82,9 @@ func muster(program, ns string, args ...string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-// start runs the server; it returns before it is ready.
+// start starts the server without waiting until it is ready.
 func (n *node) start() error {
-	cmd, err := muster(n.program, n.ns, n.args...)
+	cmd, err := musterCommand(n.program, n.ns, n.args...)
 	if err != nil {
 		return err
 	}
@@ -102,18 +103,18 @@ func (n *node) start() error {
 		log.Close()
 		return fmt.Errorf("start %s: %w", n.name, err)
 	}
-	ended, ready, unread := make(chan struct{}), make(chan struct{}), &pipe{ReadCloser: stderr}
+	ended, ready, unread := make(chan struct{}), make(chan struct{}), &logPipe{ReadCloser: stderr}
 	n.mu.Lock()
 	n.log = unread
-	n.cmd, n.ended, n.ready, n.expected, n.tail = cmd, ended, ready, false, nil
+	n.cmd, n.ended, n.ready, n.stopping, n.tail = cmd, ended, ready, false, nil
 	n.mu.Unlock()
 	go func() {
-		n.follow(unread, log, ready)
+		n.copyLog(unread, log, ready)
 		err := cmd.Wait()
 		fmt.Fprintf(log, "--- %v: the process exited: %v\n", time.Now().Format(time.RFC3339Nano), err)
 		log.Close()
 		n.mu.Lock()
-		surprise := !n.expected && !n.mayEnd
+		surprise := !n.stopping && !n.mayExit
 		n.mu.Unlock()
 		if surprise {
 			n.crashed(n.failure(cmd.ProcessState))
@@ -123,38 +124,38 @@ func (n *node) start() error {
 	return nil
 }
 
-var clusterOf = regexp.MustCompile(`"data directory open".* cluster=([0-9A-Za-z-]+)`)
+var clusterIDPattern = regexp.MustCompile(`"data directory open".* cluster=([0-9A-Za-z-]+)`)
 
-// requestLine marks what a server logs about each request to its API: too much to keep.
+// requestLine identifies the log lines about API requests, which are too many to keep.
 const requestLine = " level=INFO msg=api "
 
-func (n *node) follow(r io.Reader, log io.Writer, ready chan struct{}) {
+func (n *node) copyLog(r io.Reader, log io.Writer, ready chan struct{}) {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, 1<<20)
-	for told := false; lines.Scan(); {
+	for isReady := false; lines.Scan(); {
 		line := lines.Text()
 		if strings.Contains(line, requestLine) {
 			continue
 		}
 		fmt.Fprintln(log, line)
-		if m := clusterOf.FindStringSubmatch(line); m != nil {
-			n.belongs(m[1])
+		if m := clusterIDPattern.FindStringSubmatch(line); m != nil {
+			n.recordClusterID(m[1])
 		}
 		n.mu.Lock()
 		if n.tail = append(n.tail, line); len(n.tail) > keptLines {
 			n.tail = n.tail[1:]
 		}
 		n.mu.Unlock()
-		if !told && strings.HasPrefix(line, "ready ") {
-			told = true
+		if !isReady && strings.HasPrefix(line, "ready ") {
+			isReady = true
 			close(ready)
 		}
 	}
 	_, _ = io.Copy(log, r)
 }
 
-// belongs notes the id of a cluster that the node says it belongs to.
-func (n *node) belongs(cluster string) {
+// recordClusterID records a cluster ID that the node has reported.
+func (n *node) recordClusterID(cluster string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if cluster != "" && !slices.Contains(n.clusters, cluster) {
@@ -162,20 +163,20 @@ func (n *node) belongs(cluster string) {
 	}
 }
 
-// belonged lists the ids of all clusters that the node has said it belongs to.
-func (n *node) belonged() []string {
+// clusterIDs returns all cluster IDs that the node has reported.
+func (n *node) clusterIDs() []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.clusters)
 }
 
-func (n *node) forget() {
+func (n *node) resetClusterIDs() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.clusters = nil
 }
 
-// running reports whether there is a process.
+// running reports whether the node's process is running.
 func (n *node) running() bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -199,7 +200,7 @@ func (n *node) pid() int {
 	return n.cmd.Process.Pid
 }
 
-// awaitReady waits for the ready line of the present process.
+// awaitReady waits until the current process logs that it is ready.
 func (n *node) awaitReady(ctx context.Context) error {
 	n.mu.Lock()
 	ready, ended := n.ready, n.ended
@@ -222,26 +223,26 @@ func (n *node) signal(sig syscall.Signal) {
 	}
 }
 
-// kill ends the process like a power cut of it alone.
+// kill sends SIGKILL and waits for the process to exit.
 func (n *node) kill() {
 	if !n.running() {
 		return
 	}
 	n.mu.Lock()
-	n.expected = true
+	n.stopping = true
 	ended := n.ended
 	n.mu.Unlock()
 	n.signal(syscall.SIGKILL)
 	<-ended
 }
 
-// stop asks the process to end and waits; one that does not within the limit is killed.
+// stop sends SIGTERM and waits for the process to exit. It kills the process after limit.
 func (n *node) stop(limit time.Duration) error {
 	if !n.running() {
 		return nil
 	}
 	n.mu.Lock()
-	n.expected = true
+	n.stopping = true
 	ended, cmd := n.ended, n.cmd
 	n.mu.Unlock()
 	n.signal(syscall.SIGTERM)
@@ -257,28 +258,29 @@ func (n *node) stop(limit time.Duration) error {
 	}
 }
 
-// allow says whether the process may end by itself.
-func (n *node) allow(end bool) {
+// allowExit sets whether the process may exit by itself without counting as a crash.
+func (n *node) allowExit(allowed bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.mayEnd = end
+	n.mayExit = allowed
 }
 
-// double starts a second process of the node, by default on the same directory; nil if it was refused and said why.
-func (n *node) double(ctx context.Context, why string, more ...string) error {
-	ctx, cancel := context.WithTimeout(ctx, stopPatience)
+// startDuplicate starts a second process of the node, by default on the same data directory. It returns nil if that
+// process fails with why in its output.
+func (n *node) startDuplicate(ctx context.Context, why string, more ...string) error {
+	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
-	p := n.place
+	p := n.nodeSpec
 	args := append(slices.Clone(n.args), "--listen", p.addr(0), "--api-listen", p.addr(0))
 	if p.role != single {
 		args = append(args, "--gossip-port", fmt.Sprint(p.ports.gossip+100), "--actor-port", fmt.Sprint(p.ports.actor+100), "--raft-port", fmt.Sprint(p.ports.raft+100))
 	}
-	cmd, err := muster(n.program, n.ns, append(args, more...)...)
+	cmd, err := musterCommand(n.program, n.ns, append(args, more...)...)
 	if err != nil {
 		return err
 	}
-	var said strings.Builder
-	cmd.Stderr = &said
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	if err := n.starter.start(cmd); err != nil {
 		return err
 	}
@@ -287,13 +289,13 @@ func (n *node) double(ctx context.Context, why string, more ...string) error {
 	select {
 	case err := <-ended:
 		var exit *exec.ExitError
-		if errors.As(err, &exit) && strings.Contains(said.String(), why) {
+		if errors.As(err, &exit) && strings.Contains(stderr.String(), why) {
 			return nil
 		}
-		return fmt.Errorf("a second process of %s exited with %v: %s", n.name, err, said.String())
+		return fmt.Errorf("a second process of %s exited with %v: %s", n.name, err, stderr.String())
 	case <-ctx.Done():
 		_ = cmd.Process.Kill()
 		<-ended
-		return fmt.Errorf("a second process of %s was not rejected: %s", n.name, said.String())
+		return fmt.Errorf("a second process of %s was not rejected: %s", n.name, stderr.String())
 	}
 }

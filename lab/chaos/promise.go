@@ -6,12 +6,13 @@ import (
 	"time"
 )
 
-// promised is the p99 that the project promises for a kind of fault; 0: nothing.
-type promised struct{ pause, exact, healed time.Duration }
+// faultTargets are the p99 design targets for a kind of fault: the write pause, the status delay, and the delay after
+// healing. Zero means no target.
+type faultTargets struct{ pause, statusDelay, healed time.Duration }
 
-var promises = map[fault]promised{
-	killCore:   {pause: time.Second, exact: 3 * time.Second},
-	pauseCore:  {pause: 2 * time.Second, exact: 3 * time.Second},
+var targets = map[fault]faultTargets{
+	killCore:   {pause: time.Second, statusDelay: 3 * time.Second},
+	pauseCore:  {pause: 2 * time.Second, statusDelay: 3 * time.Second},
 	partition:  {pause: 2 * time.Second, healed: 5 * time.Second},
 	oneWay:     {pause: 2 * time.Second, healed: 5 * time.Second},
 	bridge:     {pause: 2 * time.Second, healed: 5 * time.Second},
@@ -24,11 +25,13 @@ var promises = map[fault]promised{
 }
 
 const (
-	aftermath = 10 * time.Second // after its healing, what is measured still belongs to a fault, unless the next one has begun
-	visible   = time.Second      // a lapse that a user notices
+	// aftermath is how long after its healing measurements are attributed to a fault, unless the next one begins.
+	aftermath = 10 * time.Second
+	// noticeableDelay is the status delay above which a user notices it.
+	noticeableDelay = time.Second
 )
 
-// kindsOf are those of some faults, each once.
+// kindsOf returns the distinct kinds of the given faults.
 func kindsOf(faults []faultSpan) (kinds []fault) {
 	for _, f := range faults {
 		if !slices.Contains(kinds, f.Fault) {
@@ -38,15 +41,15 @@ func kindsOf(faults []faultSpan) (kinds []fault) {
 	return kinds
 }
 
-// measures are the distributions of what each kind of fault did to the users.
-func measures(faults []faultSpan, pauses []Pause, lapses []lapse) (list []Measure) {
+// measureFaults returns the distributions of write pauses and status delays for each kind of fault.
+func measureFaults(faults []faultSpan, pauses []Pause, delays []statusDelay) (list []Measure) {
 	for _, kind := range kindsOf(faults) {
-		var all, fine, exact, healed []time.Duration
+		var all, fine, delayed, healed []time.Duration
 		for i, f := range faults {
 			if f.Fault != kind {
 				continue
 			}
-			next := until(faults, i)
+			next := nextFaultStart(faults, i)
 			for _, p := range pauses {
 				if p.At >= f.From && p.At <= min(max(f.To, f.Whole)+aftermath, next) {
 					all = append(all, p.Took)
@@ -56,37 +59,37 @@ func measures(faults []faultSpan, pauses []Pause, lapses []lapse) (list []Measur
 				}
 			}
 			last := f.To
-			for _, l := range lapses {
+			for _, l := range delays {
 				if l.from >= f.From && l.from <= min(f.To+aftermath, next) {
-					exact = append(exact, l.took)
+					delayed = append(delayed, l.took)
 				}
-				if l.took > visible && l.from <= f.To && l.from+l.took > f.To {
+				if l.took > noticeableDelay && l.from <= f.To && l.from+l.took > f.To {
 					last = max(last, l.from+l.took)
 				}
 			}
 			healed = append(healed, last-f.To)
 		}
-		p := promises[kind]
-		list = append(list, measure(string(kind)+": write pause", p.pause, all),
-			measure(string(kind)+": write pause, probed every 20 ms", p.pause, fine),
-			measure(string(kind)+": status delay", p.exact, exact),
-			measure(string(kind)+": status delay after healing", p.healed, healed))
+		p := targets[kind]
+		list = append(list, newMeasure(string(kind)+": write pause", p.pause, all),
+			newMeasure(string(kind)+": write pause, probed every 20 ms", p.pause, fine),
+			newMeasure(string(kind)+": status delay", p.statusDelay, delayed),
+			newMeasure(string(kind)+": status delay after healing", p.healed, healed))
 	}
 	return list
 }
 
-// Measure is a distribution next to what the project promises of it.
+// Measure summarizes a distribution of durations, together with its design target.
 type Measure struct {
 	Of       string        `json:"of"`
 	Count    int           `json:"count"`
 	P50      time.Duration `json:"p50"`
 	P99      time.Duration `json:"p99"`
 	Longest  time.Duration `json:"longest"`
-	Promised time.Duration `json:"promised,omitempty"` // of p99
+	Promised time.Duration `json:"promised,omitempty"` // target for P99
 }
 
-func measure(of string, promised time.Duration, took []time.Duration) Measure {
-	m := Measure{Of: of, Count: len(took), Promised: promised}
+func newMeasure(of string, target time.Duration, took []time.Duration) Measure {
+	m := Measure{Of: of, Count: len(took), Promised: target}
 	if len(took) > 0 {
 		slices.Sort(took)
 		m.P50, m.P99, m.Longest = took[len(took)/2], took[len(took)*99/100], took[len(took)-1]
@@ -96,7 +99,7 @@ func measure(of string, promised time.Duration, took []time.Duration) Measure {
 
 func inMs(d time.Duration) time.Duration { return d.Round(time.Millisecond) }
 
-func (m Measure) say() string {
+func (m Measure) summary() string {
 	return fmt.Sprintf("p50 %v, p99 %v, max %v", inMs(m.P50), inMs(m.P99), inMs(m.Longest))
 }
 

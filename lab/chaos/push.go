@@ -15,51 +15,51 @@ import (
 )
 
 const (
-	pushPeople   = 100
-	pushStays    = 20 * time.Second // that one of them is there after a message, on average
-	pushPatience = 3 * time.Minute  // for the last pushes: a device counts as active for up to two
-	ticksEach    = 2 * time.Second  // between two looks at the ticks of a room
-	ticksRooms   = 40
+	pushPeople    = 100
+	pushVisit     = 20 * time.Second // average time that a user stays connected after a message
+	pushTimeout   = 3 * time.Minute  // for the last pushes; a device counts as active for up to 2 min
+	ticksInterval = 2 * time.Second  // between two reads of a room's ticks
+	ticksRooms    = 40
 )
 
-// pushes has the application write to people who are there or away, and reads the events. judge is for when work has
-// ended: it waits for the pushes that are owed.
-func (c *campaign) pushes(work, ctx context.Context) (judge func() []verdict) {
+// startPushes starts the push workload: the backend writes to users who are active or away, and reads the push events.
+// Call check after work has ended; it waits for the outstanding pushes.
+func (c *campaign) startPushes(work, ctx context.Context) (check func() []verdict) {
 	if !c.scenario.push {
 		return func() []verdict { return nil }
 	}
-	l, b := c.load, newPushBook()
+	l, b := c.load, newPushHistory()
 	ctx, cancel := context.WithCancel(ctx)
-	var people, lookers sync.WaitGroup
+	var people, pollers sync.WaitGroup
 	for i := range pushPeople {
-		p := &receiver{l, b, pushKey{fmt.Sprint("n", i), fmt.Sprint("push:", i)}, l.random(1<<20 + uint64(i))}
-		people.Go(func() { p.live(work, ctx) })
+		p := &pushReceiver{l, b, pushKey{fmt.Sprint("n", i), fmt.Sprint("push:", i)}, l.newRand(1<<20 + uint64(i))}
+		people.Go(func() { p.run(work, ctx) })
 	}
-	lookers.Go(func() { l.readPushes(ctx, b) })
-	for i := range min(c.roomsThatLast(), ticksRooms) { // the first of each room is always a member
-		lookers.Go(func() { l.readTicks(work, b, fmt.Sprintf("t%d-0", i)) })
+	pollers.Go(func() { l.readPushes(ctx, b) })
+	for i := range min(c.persistentRooms(), ticksRooms) { // each room's first user is always a member
+		pollers.Go(func() { l.readTicks(work, b, fmt.Sprintf("t%d-0", i)) })
 	}
 	return func() []verdict {
-		defer time.AfterFunc(pushPatience, cancel).Stop()
+		defer time.AfterFunc(pushTimeout, cancel).Stop()
 		people.Wait()
 		cancel()
-		lookers.Wait()
-		return b.verdicts(standstills(c.faults), staleReads)
+		pollers.Wait()
+		return b.verdicts(isolationSpans(c.faults), staleReads)
 	}
 }
 
-// receiver is sent one message at a time, so that each must have a push of its own.
-type receiver struct {
-	l *load
-	b *pushBook
+// pushReceiver is a user who is sent one message at a time, so that each unread message needs its own push.
+type pushReceiver struct {
+	l *workload
+	b *pushHistory
 	pushKey
 	rnd *rand.Rand
 }
 
-func (r *receiver) live(work, ctx context.Context) {
+func (r *pushReceiver) run(work, ctx context.Context) {
 	var made struct{}
-	pause(work, time.Duration(r.rnd.Int64N(int64(pushStays))))
-	r.l.ask(ctx, http.MethodPost, "/v1/rooms", fmt.Sprintf(`{"room":%q,"members":[%q]}`, r.about, r.user), &made)
+	sleep(work, time.Duration(r.rnd.Int64N(int64(pushVisit))))
+	r.l.retryCall(ctx, http.MethodPost, "/v1/rooms", fmt.Sprintf(`{"room":%q,"members":[%q]}`, r.about, r.user), &made)
 	for work.Err() == nil {
 		var unread uint64
 		if r.rnd.IntN(3) == 0 {
@@ -68,31 +68,32 @@ func (r *receiver) live(work, ctx context.Context) {
 			unread = r.visit(work, ctx)
 		}
 		if unread != 0 {
-			r.b.note(func() { r.b.owed[r.pushKey] = append(r.b.owed[r.pushKey], unread) })
+			r.b.withLock(func() { r.b.owed[r.pushKey] = append(r.b.owed[r.pushKey], unread) })
 		}
-		for unread != 0 && !r.b.has(r.pushKey, unread) && pause(ctx, poll) {
+		for unread != 0 && !r.b.wasPushed(r.pushKey, unread) && sleep(ctx, pollInterval) {
 		}
 	}
 }
 
-func (r *receiver) write(ctx context.Context) uint64 {
+func (r *pushReceiver) write(ctx context.Context) uint64 {
 	var sent struct{ Offset uint64 }
 	body := fmt.Sprintf(`{"client_id":%q,"body":1}`, newID())
-	r.l.ask(ctx, http.MethodPost, "/v1/rooms/"+r.about+"/messages", body, &sent)
+	r.l.retryCall(ctx, http.MethodPost, "/v1/rooms/"+r.about+"/messages", body, &sent)
 	return sent.Offset
 }
 
-// visit is there while a message comes, and returns it unless it has read it.
-func (r *receiver) visit(work, ctx context.Context) (unread uint64) {
-	var span *presentSpan
+// visit connects the user, sends them a message and disconnects. It returns the message's offset, or 0 if the user
+// tried to mark it as read.
+func (r *pushReceiver) visit(work, ctx context.Context) (unread uint64) {
+	var span *nodeSpan
 	connection := func(c sdk.Connection) {
-		r.b.note(func() {
+		r.b.withLock(func() {
 			if span != nil {
 				span.to = r.l.now()
-				r.b.there[r.user], span = append(r.b.there[r.user], *span), nil
+				r.b.active[r.user], span = append(r.b.active[r.user], *span), nil
 			}
 			if c.Up {
-				span = &presentSpan{node: c.Session.Node, from: r.l.now()}
+				span = &nodeSpan{node: c.Session.Node, from: r.l.now()}
 			}
 		})
 	}
@@ -105,20 +106,20 @@ func (r *receiver) visit(work, ctx context.Context) (unread uint64) {
 	typing, stop := context.WithCancel(ctx)
 	defer stop()
 	r.l.running.Go(func() {
-		for pause(typing, time.Second) {
+		for sleep(typing, time.Second) {
 			client.Activity()
 		}
 	})
 	unread = r.write(ctx)
-	pause(work, time.Duration(r.rnd.Int64N(int64(2*pushStays))))
+	sleep(work, time.Duration(r.rnd.Int64N(int64(2*pushVisit))))
 	if r.rnd.IntN(3) == 0 {
-		_, _ = client.Read(ctx, r.about, unread) // whatever became of it, no push is owed
+		_, _ = client.Read(ctx, r.about, unread) // whatever the result, no push is required
 		return 0
 	}
 	return unread
 }
 
-func (l *load) readPushes(ctx context.Context, b *pushBook) {
+func (l *workload) readPushes(ctx context.Context, b *pushHistory) {
 	for cursor := ""; ; {
 		var page struct {
 			Events []struct {
@@ -130,23 +131,23 @@ func (l *load) readPushes(ctx context.Context, b *pushBook) {
 			Cursor string
 			More   bool
 		}
-		if !l.ask(ctx, http.MethodGet, "/v1/events?limit=1000&types=push.request&cursor="+cursor, "", &page) {
+		if !l.retryCall(ctx, http.MethodGet, "/v1/events?limit=1000&types=push.request&cursor="+cursor, "", &page) {
 			return
 		}
 		for _, e := range page.Events {
 			at := time.UnixMilli(e.At).Sub(l.start)
-			b.requested(e.ID, pushKey{e.User, e.Data.CollapseKey}, pushed{e.Data.Offset, at})
+			b.recordPush(e.ID, pushKey{e.User, e.Data.CollapseKey}, pushEvent{e.Data.Offset, at})
 		}
 		cursor = page.Cursor
 		if !page.More {
-			pause(ctx, time.Second)
+			sleep(ctx, time.Second)
 		}
 	}
 }
 
-// readTicks asks servers, as clients never show ticks that go back.
-func (l *load) readTicks(ctx context.Context, b *pushBook, user string) {
-	for pause(ctx, ticksEach) {
+// readTicks polls a user's ticks through the HTTP API, because clients hide ticks that decrease.
+func (l *workload) readTicks(ctx context.Context, b *pushHistory, user string) {
+	for sleep(ctx, ticksInterval) {
 		var now struct {
 			Conversations []struct {
 				Room  string
@@ -154,10 +155,10 @@ func (l *load) readTicks(ctx context.Context, b *pushBook, user string) {
 			}
 		}
 		from := l.now()
-		l.ask(ctx, http.MethodGet, "/v1/users/"+user+"/conversations", "", &now)
+		l.retryCall(ctx, http.MethodGet, "/v1/users/"+user+"/conversations", "", &now)
 		for _, c := range now.Conversations {
-			k, t := pushKey{user, c.Room}, ticksShown{c.Ticks.Delivered, c.Ticks.Read, from, l.now()}
-			b.note(func() { b.ticks[k] = append(b.ticks[k], t) })
+			k, t := pushKey{user, c.Room}, ticksReading{c.Ticks.Delivered, c.Ticks.Read, from, l.now()}
+			b.withLock(func() { b.ticks[k] = append(b.ticks[k], t) })
 		}
 	}
 }

@@ -12,32 +12,32 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Report is what a call found out.
+// Report is the outcome of Run.
 type Report struct {
 	Seed    uint64    `json:"seed"`
-	Replay  string    `json:"replay"` // the command that makes the same plan again
+	Replay  string    `json:"replay"` // the command that repeats this plan
 	At      time.Time `json:"at"`
 	Nodes   []string  `json:"nodes"`
-	LeftOut []string  `json:"left_out,omitempty"` // what this machine does not let us do
+	LeftOut []string  `json:"left_out,omitempty"` // faults that this machine does not support
 	Results []Result  `json:"results"`
 }
 
-// Result is one scenario. Times are ns since its start.
+// Result is the outcome of one scenario. Times are in nanoseconds since its start.
 type Result struct {
-	Scenario string         `json:"scenario"`
-	Skipped  string         `json:"skipped,omitempty"`
-	LeftOut  []string       `json:"left_out,omitempty"`
-	Error    string         `json:"error,omitempty"` // the campaign itself failed
-	Length   time.Duration  `json:"length"`
-	Counts   map[string]int `json:"counts"`
-	Verdicts []verdict      `json:"verdicts"`
-	Faults   []faultSpan    `json:"faults"`
-	Gaps     []Gap          `json:"unavailable"`
-	Leaders  []leader       `json:"leaders"`
-	Latency  []second       `json:"latency"`
-	Samples  []sample       `json:"samples"`
-	Measures []Measure      `json:"measures"`
-	Failures []Failure      `json:"failed_processes,omitempty"`
+	Scenario string          `json:"scenario"`
+	Skipped  string          `json:"skipped,omitempty"`
+	LeftOut  []string        `json:"left_out,omitempty"`
+	Error    string          `json:"error,omitempty"` // the campaign itself failed
+	Length   time.Duration   `json:"length"`
+	Counts   map[string]int  `json:"counts"`
+	Verdicts []verdict       `json:"verdicts"`
+	Faults   []faultSpan     `json:"faults"`
+	Gaps     []Gap           `json:"unavailable"`
+	Leaders  []leaderChange  `json:"leaders"`
+	Latency  []latencyBucket `json:"latency"`
+	Samples  []sample        `json:"samples"`
+	Measures []Measure       `json:"measures"`
+	Failures []Failure       `json:"failed_processes,omitempty"`
 }
 
 // Failure is a server process that exited unexpectedly or did not become ready in time.
@@ -51,7 +51,7 @@ type Failure struct {
 	LastLines []string      `json:"last_lines"`
 }
 
-// Summary says in one sentence what happened.
+// Summary describes the failure in one sentence.
 func (f Failure) Summary() string {
 	switch {
 	case f.Exit == "":
@@ -69,59 +69,59 @@ func (f Failure) lastLine() string {
 	return f.LastLines[len(f.LastLines)-1]
 }
 
-// bad reports whether something was violated or could not be run.
-func (r Result) bad() bool {
+// failed reports whether a check failed or the scenario could not run.
+func (r Result) failed() bool {
 	return r.Error != "" || slices.ContainsFunc(r.Verdicts, func(v verdict) bool { return len(v.Violations) > 0 })
 }
 
-func (r Report) bad() bool { return slices.ContainsFunc(r.Results, Result.bad) }
+func (r Report) failed() bool { return slices.ContainsFunc(r.Results, Result.failed) }
 
-// leader is the first acknowledgement of a term of a shard.
-type leader struct {
+// leaderChange is a shard's first acknowledgement in a new term.
+type leaderChange struct {
 	At    time.Duration `json:"at"`
 	Shard uint32        `json:"shard"`
 	Term  uint64        `json:"term"`
 	Node  string        `json:"node"`
 }
 
-// leaders lists changes of the terms in which shards acknowledged.
-func leaders(acks []acknowledged, start time.Time) (list []leader) {
-	slices.SortFunc(acks, func(a, b acknowledged) int { return cmp.Compare(a.At, b.At) })
+// findLeaderChanges derives the leader changes from the audit entries, which it sorts by time.
+func findLeaderChanges(acks []auditEntry, start time.Time) (list []leaderChange) {
+	slices.SortFunc(acks, func(a, b auditEntry) int { return cmp.Compare(a.At, b.At) })
 	terms := map[uint32]uint64{}
 	for _, a := range acks {
 		before, known := terms[a.Shard]
 		if known && a.Term > before {
-			list = append(list, leader{At: time.Unix(0, a.At).Sub(start), Shard: a.Shard, Term: a.Term, Node: a.Node})
+			list = append(list, leaderChange{At: time.Unix(0, a.At).Sub(start), Shard: a.Shard, Term: a.Term, Node: a.Node})
 		}
 		terms[a.Shard] = max(before, a.Term)
 	}
 	return list
 }
 
-// second is how long the sends took that were acknowledged in one second.
-type second struct {
-	At    int           `json:"at"` // s
+// latencyBucket is the latency of the sends that were acknowledged in one second.
+type latencyBucket struct {
+	At    int           `json:"at"` // seconds since the start
 	Sends int           `json:"sends"`
 	P50   time.Duration `json:"p50"`
 	P99   time.Duration `json:"p99"`
 }
 
-func latencies(sends []send) (list []second) {
+func latencies(sends []send) (list []latencyBucket) {
 	at := map[int][]time.Duration{}
 	for _, s := range sends {
 		if s.acked {
-			at[int(s.back/time.Second)] = append(at[int(s.back/time.Second)], s.back-s.call)
+			at[int(s.ret/time.Second)] = append(at[int(s.ret/time.Second)], s.ret-s.call)
 		}
 	}
 	for sec, took := range at {
 		slices.Sort(took)
-		list = append(list, second{At: sec, Sends: len(took), P50: took[len(took)/2], P99: took[len(took)*99/100]})
+		list = append(list, latencyBucket{At: sec, Sends: len(took), P50: took[len(took)/2], P99: took[len(took)*99/100]})
 	}
-	slices.SortFunc(list, func(a, b second) int { return cmp.Compare(a.At, b.At) })
+	slices.SortFunc(list, func(a, b latencyBucket) int { return cmp.Compare(a.At, b.At) })
 	return list
 }
 
-// writeTable renders the verdicts for people.
+// writeTable writes the report as text.
 func (r Report) writeTable(w io.Writer) {
 	t := table.NewWriter()
 	t.SetOutputMirror(w)
@@ -136,7 +136,7 @@ func (r Report) writeTable(w io.Writer) {
 			t.AppendRow(table.Row{res.Scenario, "", "", "COULD NOT RUN: " + res.Error})
 		}
 		for _, v := range res.Verdicts {
-			t.AppendRow(table.Row{res.Scenario, v.Checker, fmt.Sprintf("%d %s", v.Examined, v.Of), v.say()})
+			t.AppendRow(table.Row{res.Scenario, v.Checker, fmt.Sprintf("%d %s", v.Examined, v.Of), v.summary()})
 		}
 		t.AppendSeparator()
 	}
@@ -169,7 +169,7 @@ func (r Report) writeTable(w io.Writer) {
 	fmt.Fprintf(w, "seed %d; to repeat this plan: %s\n", r.Seed, r.Replay)
 }
 
-// writeMeasures renders what was measured next to what is promised.
+// writeMeasures writes the measurements and their targets as a table.
 func (r Report) writeMeasures(w io.Writer) {
 	t := table.NewWriter()
 	t.SetOutputMirror(w)
@@ -189,7 +189,7 @@ func (r Report) writeMeasures(w io.Writer) {
 	}
 }
 
-func (v verdict) say() string {
+func (v verdict) summary() string {
 	s := "ok"
 	if n := len(v.Violations) + v.More; n > 0 {
 		s = fmt.Sprintf("%d VIOLATIONS", n)

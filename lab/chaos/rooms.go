@@ -9,25 +9,25 @@ import (
 	sdk "muster/clients/go"
 )
 
-// roomSize is how many people share a room. Everybody is in one while there.
+// roomSize is the number of presence users per room. Each of them occupies one room while connected.
 const roomSize = 12
 
-// attend keeps what a client is told of who is in its room.
-func (p *person) attend(room *sdk.Room, visit int) {
-	for c := range room.Changes(p.l.hard) {
-		s := seen{watcher: p.name, user: c.Occupant.User, socket: visit, over: p.on(), at: p.l.now(), state: "in " + p.room, reason: c.Reason}
+// recordOccupants records the changes of occupants that the person's client receives.
+func (p *person) recordOccupants(room *sdk.Room, visit int) {
+	for c := range room.Changes(p.l.ctx) {
+		s := observedView{watcher: p.name, user: c.Occupant.User, socket: visit, via: p.server(), at: p.l.now(), state: "in " + p.room, reason: c.Reason}
 		if c.Kind == sdk.Leave {
 			s.state = "offline"
 		}
-		p.l.note(func() { p.l.places = append(p.l.places, s) })
+		p.l.withLock(func() { p.l.roomViews = append(p.l.roomViews, s) })
 	}
 }
 
-// meets is how a person sees somebody in its room.
-func (p *person) meets(user string) viewed {
+// viewInRoom returns how the person sees another user in their room.
+func (p *person) viewInRoom(user string) actualView {
 	room := p.client.Room(p.room)
 	in := slices.ContainsFunc(room.Occupants(), func(o sdk.Occupant) bool { return o.User == user })
-	v := viewed{present: in, stale: p.on() == "none", state: "gone", over: "over " + p.on()}
+	v := actualView{present: in, stale: p.server() == "none", state: "gone", source: "over " + p.server()}
 	if in {
 		v.state = "there"
 	}

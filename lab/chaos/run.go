@@ -20,11 +20,11 @@ import (
 
 const generatorGC = 400
 
-// errViolated says that a check failed, or a scenario could not be run.
+// errViolated means that a check failed or a scenario could not run.
 var errViolated = errors.New("a check failed or a scenario could not run; see the report")
 
-// Run runs the scenarios and writes their report. The error is non-nil when something was violated or
-// could not be run, and when ctx ended; everything that was started is gone when it returns.
+// Run runs the scenarios and writes their report. It returns an error if a check failed, a scenario could not run, or
+// ctx ended. All processes that it started have exited when it returns.
 func Run(ctx context.Context, opt Options) error {
 	if err := opt.Check(); err != nil {
 		return err
@@ -37,11 +37,11 @@ func Run(ctx context.Context, opt Options) error {
 		return err
 	}
 	defer net.close()
-	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC)) // what the clients use is not the servers' to use
+	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC)) // collect less often, to leave CPU for the servers
 	starter := newStarter()
 	defer starter.close()
 	r := runner{opt: opt, net: net, starter: starter, bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON}}
-	r.report = Report{Seed: opt.Seed, Replay: opt.replay(), At: time.Now().UTC()}
+	r.report = Report{Seed: opt.Seed, Replay: opt.replayCommand(), At: time.Now().UTC()}
 	fmt.Fprintf(opt.Progress, "seed %d; to repeat this plan: %s\n", opt.Seed, r.report.Replay)
 	asked := len(opt.Scenarios) > 0
 	for _, s := range Scenarios {
@@ -49,40 +49,41 @@ func Run(ctx context.Context, opt Options) error {
 			break
 		}
 		if !asked || slices.Contains(opt.Scenarios, s.Name) {
-			r.report.Results = append(r.report.Results, r.scenario(ctx, s, asked))
+			r.report.Results = append(r.report.Results, r.runScenario(ctx, s, asked))
 		}
 	}
 	r.bar.Clear()
-	r.report.LeftOut = net.lacks
-	if err := r.write(); err != nil {
+	r.report.LeftOut = net.unsupported
+	if err := r.writeReport(); err != nil {
 		return err
 	}
 	if ctx.Err() != nil {
 		return errors.New("interrupted; all servers were stopped")
 	}
-	if r.report.bad() {
+	if r.report.failed() {
 		return errViolated
 	}
 	return nil
 }
 
-// runner is one call.
+// runner holds the state of one call to Run.
 type runner struct {
-	opt     Options
-	net     *network
-	starter *starter
-	bar     progress.Bar
-	report  Report
-	tried   bool // whether rules of the router have been tried
+	opt          Options
+	net          *network
+	starter      *starter
+	bar          progress.Bar
+	report       Report
+	routerTested bool // whether testRouter has run
 }
 
-// scenario runs one scenario. One that was asked for and cannot run at all is an error; else it is skipped.
-func (r *runner) scenario(ctx context.Context, s Scenario, asked bool) Result {
+// runScenario runs one scenario. If none of its faults is possible, it is skipped, or fails if it was requested by
+// name.
+func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Result {
 	res := Result{Scenario: s.Name}
-	top := layout(r.opt)
+	top := newTopology(r.opt)
 	top.grow = s.grow
-	r.report.Nodes = top.where(func(place) bool { return true })
-	if err := r.try(top); err != nil {
+	r.report.Nodes = top.where(func(nodeSpec) bool { return true })
+	if err := r.testRouter(top); err != nil {
 		res.Error = err.Error()
 		return res
 	}
@@ -90,11 +91,11 @@ func (r *runner) scenario(ctx context.Context, s Scenario, asked bool) Result {
 	if len(wanted) == 0 {
 		wanted = everyFault()
 	}
-	can, lacks := possible(wanted, top, r.net.able)
-	res.LeftOut = lacks
+	can, skipped := filterFaults(wanted, top, r.net.supports)
+	res.LeftOut = skipped
 	if len(can) == 0 {
-		res.Skipped = strings.Join(lacks, "; ")
-		if asked {
+		res.Skipped = strings.Join(skipped, "; ")
+		if requested {
 			res.Error, res.Skipped = res.Skipped, ""
 		}
 		return res
@@ -105,35 +106,35 @@ func (r *runner) scenario(ctx context.Context, s Scenario, asked bool) Result {
 		return res
 	}
 	c := &campaign{
-		record: &record{start: time.Now()}, opt: r.opt, scenario: s, faultsOf: can, dir: dir, net: r.net, top: top, starter: r.starter,
-		joined: map[string]bool{}, tell: r.tell(s.Name), show: func(part float64, what string) { r.bar.Show(what, part, 1) },
+		history: &history{start: time.Now()}, opt: r.opt, scenario: s, enabledFaults: can, dir: dir, net: r.net, top: top, starter: r.starter,
+		joined: map[string]bool{}, log: r.newLogger(s.Name), showProgress: func(part float64, what string) { r.bar.Show(what, part, 1) },
 	}
 	err := c.run(ctx)
-	r.net.clear(c.top.places)
-	c.result(&res, err)
-	if !res.bad() {
+	r.net.detachNodes(c.top.specs)
+	c.fillResult(&res, err)
+	if !res.failed() {
 		_ = os.RemoveAll(filepath.Join(dir, "data"))
 	}
 	return res
 }
 
-// try finds out once what the router can do, with two nodes.
-func (r *runner) try(top topology) error {
-	if r.tried || !r.net.namespaces || len(top.places) < 2 {
+// testRouter detects which network faults the router supports. It runs once, and needs two nodes.
+func (r *runner) testRouter(top topology) error {
+	if r.routerTested || !r.net.namespaces || len(top.specs) < 2 {
 		return nil
 	}
-	r.tried = true
-	a, b := top.places[0], top.places[1]
-	if err := errors.Join(r.net.place(&a, 1), r.net.place(&b, 2)); err != nil {
+	r.routerTested = true
+	a, b := top.specs[0], top.specs[1]
+	if err := errors.Join(r.net.attachNode(&a, 1), r.net.attachNode(&b, 2)); err != nil {
 		return err
 	}
-	r.net.tryRules(a, b)
-	r.net.clear([]place{a, b})
+	r.net.detectRouterSupport(a, b)
+	r.net.detachNodes([]nodeSpec{a, b})
 	return nil
 }
 
-// tell writes a line above the progress bar.
-func (r *runner) tell(scenario string) func(string) {
+// newLogger returns a function that prints a line above the progress bar.
+func (r *runner) newLogger(scenario string) func(string) {
 	start := time.Now()
 	return func(line string) {
 		r.bar.Clear()
@@ -141,27 +142,27 @@ func (r *runner) tell(scenario string) func(string) {
 	}
 }
 
-// result judges what was recorded.
-func (c *campaign) result(res *Result, err error) {
+// fillResult fills res with the measurements and, if the campaign ran without error, the verdicts.
+func (c *campaign) fillResult(res *Result, err error) {
 	res.Length = c.now()
-	acks, readErr := c.audits()
+	acks, readErr := c.readAudits()
 	if err = errors.Join(err, readErr); err != nil {
 		res.Error = err.Error()
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	res.Faults, res.Samples, res.Gaps = c.faults, c.samples, gaps(c.probes)
+	res.Faults, res.Samples, res.Gaps = c.faults, c.samples, findGaps(c.probes)
 	res.Failures = c.failures
-	res.Leaders, res.Latency = leaders(acks, c.start), latencies(c.sends)
+	res.Leaders, res.Latency = findLeaderChanges(acks, c.start), latencies(c.sends)
 	fine := map[uint32]bool{}
 	for shard := range fineUsers() {
 		fine[shard] = true
 	}
-	if c.load != nil && !c.scenario.birth {
-		res.Measures = measures(c.faults, pauses(c.sends, res.Leaders, shardOf, fine), c.load.exact.all())
+	if c.load != nil && !c.scenario.formation {
+		res.Measures = measureFaults(c.faults, measurePauses(c.sends, res.Leaders, shardOf, fine), c.load.delays.allDelays())
 	}
 	if g := c.games; g != nil {
-		g.b.note(func() { res.Measures = append(res.Measures, lobbyMeasures(c.faults, g.b.ops)...) })
+		g.b.withLock(func() { res.Measures = append(res.Measures, lobbyMeasures(c.faults, g.b.ops)...) })
 	}
 	acked := 0
 	for _, s := range c.sends {
@@ -170,16 +171,16 @@ func (c *campaign) result(res *Result, err error) {
 		}
 	}
 	res.Counts = map[string]int{
-		"faults": c.cycles, "sends": len(c.sends), "acknowledged": acked, "deliveries": len(c.steps),
+		"faults": c.injected, "sends": len(c.sends), "acknowledged": acked, "deliveries": len(c.deliveries),
 		"status operations": len(c.ops), "views": len(c.views), "probes": len(c.probes),
 	}
 	if err == nil {
-		res.Verdicts = c.judgement(acks)
+		res.Verdicts = c.runCheckers(acks)
 	}
 }
 
-// write puts report.json and report.html into the directory, and the result where the caller reads it.
-func (r *runner) write() error {
+// writeReport saves report.json and report.html in the report directory, and prints the result to Options.Out.
+func (r *runner) writeReport() error {
 	if err := os.MkdirAll(r.opt.Report, 0o755); err != nil {
 		return err
 	}
@@ -190,7 +191,7 @@ func (r *runner) write() error {
 	if err := os.WriteFile(filepath.Join(r.opt.Report, "report.json"), append(data, '\n'), 0o644); err != nil {
 		return err
 	}
-	page, err := r.report.page()
+	page, err := r.report.renderPage()
 	if err != nil {
 		return err
 	}
@@ -205,8 +206,8 @@ func (r *runner) write() error {
 	return nil
 }
 
-// replay is the command line that makes the same plan again.
-func (o Options) replay() string {
+// replayCommand returns the command line that repeats this plan.
+func (o Options) replayCommand() string {
 	line := append([]string{"muster", "chaos"}, o.Scenarios...)
 	line = append(line, fmt.Sprintf("--seed %d --minutes %g --cores %d --edges %d --both %d --sessions %d --watches %d --changes %d --sends %d",
 		o.Seed, o.Length.Minutes(), o.Cores, o.Edges, o.Both, o.Sessions, o.Watches, o.Changes, o.Sends))

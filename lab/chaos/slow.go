@@ -16,31 +16,31 @@ import (
 )
 
 const (
-	tunnel     = "late"                 // name of the device in the router
-	lateTable  = "100"                  // the routing table that leads to it
-	laneLength = 10000                  // packets under way in one direction
-	fullAfter  = 500 * time.Millisecond // what would wait longer for a thin line is dropped
+	tunName       = "late"                 // name of the TUN device in the router
+	shaperTable   = "100"                  // the routing table that sends packets to the device
+	laneLength    = 10000                  // maximum packets in flight in one direction
+	maxQueueDelay = 500 * time.Millisecond // packets that would queue longer for bandwidth are dropped
 )
 
-// lateness is a device of the router that keeps packets for a while and gives them back, or loses them. It is a TUN device
-// and not netem, which many kernels lack.
-type lateness struct {
+// shaper delays, drops and rate-limits packets in the router. It uses a TUN device, because many kernels lack netem.
+type shaper struct {
 	tun     *os.File
-	line    atomic.Pointer[line]
-	lanes   [2]lane // from the node that is slow, and to it
+	link    atomic.Pointer[slowLink]
+	lanes   [2]lane // from the slow node, and to it
 	running sync.WaitGroup
 }
 
-// line is what a slow node is connected by.
-type line struct {
-	quality
+// slowLink is the degraded link of one node.
+type slowLink struct {
+	linkQuality
 	node netip.Addr
 }
 
+// lane is one direction of a slowLink.
 type lane struct {
-	late chan packet
-	free time.Time // when the line has sent what it has taken
-	last time.Time // when the latest packet is due: none overtakes another
+	queue chan packet
+	free  time.Time // when the link finishes sending the packets that it has accepted
+	last  time.Time // when the latest packet is due, so that packets are never reordered
 }
 
 type packet struct {
@@ -48,50 +48,50 @@ type packet struct {
 	due  time.Time
 }
 
-// openLateness makes the device and moves it into the router.
-func openLateness() (*lateness, error) {
+// openShaper creates the TUN device and moves it into the router's namespace.
+func openShaper() (*shaper, error) {
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return nil, fmt.Errorf("/dev/net/tun: %w", err)
 	}
-	req, err := unix.NewIfreq(tunnel)
+	req, err := unix.NewIfreq(tunName)
 	if err == nil {
 		req.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
 		err = unix.IoctlIfreq(fd, unix.TUNSETIFF, req)
 	}
-	l := &lateness{tun: os.NewFile(uintptr(fd), tunnel)} // only now can it be polled
+	l := &shaper{tun: os.NewFile(uintptr(fd), tunName)} // the descriptor is pollable only after TUNSETIFF
 	if err == nil {
-		err = all(
-			[]string{"link", "set", tunnel, "netns", router},
-			[]string{"-n", router, "link", "set", tunnel, "up"},
-			[]string{"-n", router, "route", "add", "default", "dev", tunnel, "table", lateTable},
+		err = ipSteps(
+			[]string{"link", "set", tunName, "netns", router},
+			[]string{"-n", router, "link", "set", tunName, "up"},
+			[]string{"-n", router, "route", "add", "default", "dev", tunName, "table", shaperTable},
 		)
 	}
-	if err == nil { // what comes back comes from where its sender is not
-		err = exec.Command("ip", "netns", "exec", router, "sh", "-c", "for c in all "+tunnel+"; do echo 0 > /proc/sys/net/ipv4/conf/$c/rp_filter; done").Run()
+	if err == nil { // reinjected packets would fail the reverse path filter
+		err = exec.Command("ip", "netns", "exec", router, "sh", "-c", "for c in all "+tunName+"; do echo 0 > /proc/sys/net/ipv4/conf/$c/rp_filter; done").Run()
 	}
 	if err != nil {
 		l.tun.Close()
 		return nil, err
 	}
-	l.running.Go(l.take)
+	l.running.Go(l.readPackets)
 	for i := range l.lanes {
-		l.lanes[i].late = make(chan packet, laneLength)
-		l.running.Go(func() { l.give(l.lanes[i].late) })
+		l.lanes[i].queue = make(chan packet, laneLength)
+		l.running.Go(func() { l.forwardPackets(l.lanes[i].queue) })
 	}
 	return l, nil
 }
 
-func (l *lateness) close() {
+func (l *shaper) close() {
 	l.tun.Close()
 	l.running.Wait()
 }
 
-// take reads packets until the device is closed.
-func (l *lateness) take() {
+// readPackets distributes packets to the lanes until the device is closed.
+func (l *shaper) readPackets() {
 	defer func() {
 		for i := range l.lanes {
-			close(l.lanes[i].late)
+			close(l.lanes[i].queue)
 		}
 	}()
 	buf := make([]byte, 1<<16)
@@ -100,19 +100,19 @@ func (l *lateness) take() {
 		if err != nil {
 			return
 		}
-		line := l.line.Load()
-		if line == nil || size < 20 || buf[0]>>4 != 4 {
+		link := l.link.Load()
+		if link == nil || size < 20 || buf[0]>>4 != 4 {
 			continue
 		}
 		lane := &l.lanes[0]
-		if src, _ := netip.AddrFromSlice(buf[12:16]); src != line.node {
+		if src, _ := netip.AddrFromSlice(buf[12:16]); src != link.node {
 			lane = &l.lanes[1]
 		}
-		lane.take(line.quality, buf[:size])
+		lane.enqueue(link.linkQuality, buf[:size])
 	}
 }
 
-func (l *lane) take(q quality, data []byte) {
+func (l *lane) enqueue(q linkQuality, data []byte) {
 	now := time.Now()
 	sent := now
 	if l.free.After(now) {
@@ -121,7 +121,7 @@ func (l *lane) take(q quality, data []byte) {
 	if q.rate > 0 {
 		sent = sent.Add(time.Duration(len(data)) * time.Second / time.Duration(q.rate))
 	}
-	if sent.Sub(now) > fullAfter || rand.Float64() < q.loss {
+	if sent.Sub(now) > maxQueueDelay || rand.Float64() < q.loss {
 		return
 	}
 	l.free = sent
@@ -131,29 +131,29 @@ func (l *lane) take(q quality, data []byte) {
 	}
 	l.last = due
 	select {
-	case l.late <- packet{append([]byte(nil), data...), due}:
+	case l.queue <- packet{append([]byte(nil), data...), due}:
 	default:
 	}
 }
 
-// give sends the packets of a lane on when they are due.
-func (l *lateness) give(late <-chan packet) {
-	for p := range late {
+// forwardPackets writes each packet of a lane back to the device when it is due.
+func (l *shaper) forwardPackets(queue <-chan packet) {
+	for p := range queue {
 		time.Sleep(time.Until(p.due))
-		_, _ = l.tun.Write(p.data) // one that is not taken is lost, as packets may be
+		_, _ = l.tun.Write(p.data) // a failed write is just another lost packet
 	}
 }
 
-// slow leads what a node sends to the others, and they to it, over a line of that quality, until heal.
-func (n *network) slow(node place, others []place, q quality) error {
+// degradeLink routes the traffic between a node and the others through the shaper, until heal is called.
+func (n *network) degradeLink(node nodeSpec, others []nodeSpec, q linkQuality) error {
 	addr, err := netip.ParseAddr(node.ip)
 	if err != nil {
 		return err
 	}
-	n.late.line.Store(&line{q, addr})
+	n.shaper.link.Store(&slowLink{q, addr})
 	for _, other := range others {
-		for _, way := range [][2]place{{node, other}, {other, node}} {
-			if err := n.rule("iif", "to-"+way[0].name, "from", way[0].ip, "to", way[1].ip, "lookup", lateTable); err != nil {
+		for _, way := range [][2]nodeSpec{{node, other}, {other, node}} {
+			if err := n.addRule("iif", "to-"+way[0].name, "from", way[0].ip, "to", way[1].ip, "lookup", shaperTable); err != nil {
 				return err
 			}
 		}

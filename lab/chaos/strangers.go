@@ -16,32 +16,32 @@ import (
 )
 
 const (
-	freeFiles = 512 // that the server may open beside those it has
-	strangers = 2 * freeFiles
+	freeFiles = 512 // descriptors that the server may open beyond those already open
+	idleConns = 2 * freeFiles
 )
 
-// crowd lets strangers connect to a server who say nothing, more than it may open files. It must answer its API
-// meanwhile.
-func (c *campaign) crowd(ctx context.Context, n *node, hold time.Duration) error {
-	raise, err := scarce(n.pid())
+// exhaustDescriptors opens more idle connections to a server than it has file descriptors. Its API must keep
+// responding.
+func (c *campaign) exhaustDescriptors(ctx context.Context, n *node, hold time.Duration) error {
+	restore, err := limitOpenFiles(n.pid())
 	if err != nil {
 		return err
 	}
-	defer raise()
+	defer restore()
 	ctx, cancel := context.WithTimeout(ctx, hold)
 	defer cancel()
 	var all sync.WaitGroup
 	defer all.Wait()
-	for range strangers {
+	for range idleConns {
 		all.Go(func() {
 			for ctx.Err() == nil {
-				listenOn(ctx, n.listen())
-				pause(ctx, time.Second)
+				holdIdleConn(ctx, n.listen())
+				sleep(ctx, time.Second)
 			}
 		})
 	}
-	client := http.Client{Timeout: callPatience, Transport: &http.Transport{DisableKeepAlives: true}}
-	for pause(ctx, time.Second) {
+	client := http.Client{Timeout: callTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	for sleep(ctx, time.Second) {
 		resp, err := client.Get(n.api() + "/healthz")
 		if err != nil {
 			return fmt.Errorf("%s does not respond while idle connections flood it: %w", n.name, err)
@@ -51,8 +51,8 @@ func (c *campaign) crowd(ctx context.Context, n *node, hold time.Duration) error
 	return nil
 }
 
-// listenOn connects, says nothing and waits until the server ends that.
-func listenOn(ctx context.Context, addr string) {
+// holdIdleConn connects, sends nothing, and waits until the server closes the connection or ctx ends.
+func holdIdleConn(ctx context.Context, addr string) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", addr)
 	if err != nil {
@@ -63,8 +63,8 @@ func listenOn(ctx context.Context, addr string) {
 	_, _ = io.Copy(io.Discard, conn)
 }
 
-// scarce leaves a process few files to open, until raise.
-func scarce(pid int) (raise func(), err error) {
+// limitOpenFiles lowers a process's limit on open files until restore is called.
+func limitOpenFiles(pid int) (restore func(), err error) {
 	p, err := procfs.NewProc(pid)
 	if err != nil {
 		return nil, err

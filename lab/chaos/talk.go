@@ -18,83 +18,83 @@ import (
 )
 
 const (
-	talkRoom   = 5                // people in a room that lasts
-	talkEach   = 10 * time.Second // between two acts of one of them, on average
-	talkVisits = 40 * time.Second // that one stays before it closes its client and comes back where it was
-	talkOut    = 3 * time.Second  // between two tries to read a room that one was removed from, on average
+	chatRoomSize    = 5                // users per persistent room
+	chatInterval    = 10 * time.Second // average time between two actions of a user
+	chatVisit       = 40 * time.Second // average time until a user closes their client and resumes with a new one
+	reentryInterval = 3 * time.Second  // average time between a removed user's attempts to read the room
 )
 
-// talker is somebody in a room that lasts. It reads all that is said there, over all its visits, writes, and comes and
-// goes as a member.
-type talker struct {
-	l          *load
+// chatUser is a user of a persistent room. They read the whole log across reconnects, write messages, and leave and
+// rejoin the room.
+type chatUser struct {
+	l          *workload
 	name, room string
-	others     []*talker // whom it removes and adds: it is a moderator
+	others     []*chatUser // for the moderator, the users to remove and add
 	rnd        *rand.Rand
 	read       sdk.Position
-	heard      atomic.Uint64
-	changing   sync.Mutex // held by whoever changes whether it is a member
+	received   atomic.Uint64
+	changing   sync.Mutex // held while the user's membership is being changed
 }
 
-// talk has people read and write in rooms that last. They write until work ends, and read until ctx does.
-func (l *load) talk(work, ctx context.Context, rooms int) {
+// startChat starts the chat workload. Users write until work ends, and read until ctx ends.
+func (l *workload) startChat(work, ctx context.Context, rooms int) {
 	for i := range rooms {
-		all := make([]*talker, talkRoom)
+		all := make([]*chatUser, chatRoomSize)
 		for n := range all {
 			name := fmt.Sprintf("t%d-%d", i, n)
-			all[n] = &talker{l: l, name: name, room: fmt.Sprint("talk:", i), rnd: l.random(3000 + uint64(i*talkRoom+n))}
+			all[n] = &chatUser{l: l, name: name, room: fmt.Sprint("talk:", i), rnd: l.newRand(3000 + uint64(i*chatRoomSize+n))}
 		}
 		all[0].others = all[1:]
 		l.running.Go(func() {
-			if !l.makeRoom(ctx, all) {
+			if !l.createRoom(ctx, all) {
 				return
 			}
 			for _, t := range all {
-				l.running.Go(func() { t.live(work, ctx) })
+				l.running.Go(func() { t.run(work, ctx) })
 			}
 		})
 	}
 }
 
-// ask calls the API, by one front after the other, until there is an answer.
-func (l *load) ask(ctx context.Context, method, path, body string, answer any) bool {
-	for i := l.turns.Add(1); ctx.Err() == nil; i++ {
-		if l.call(ctx, l.fronts[i%uint64(len(l.fronts))], callPatience, method, path, body, answer) == nil {
+// retryCall calls the HTTP API through the frontends in turn until a call succeeds. It returns false if ctx ends first.
+func (l *workload) retryCall(ctx context.Context, method, path, body string, answer any) bool {
+	for i := l.nextFrontend.Add(1); ctx.Err() == nil; i++ {
+		if l.call(ctx, l.frontends[i%uint64(len(l.frontends))], callTimeout, method, path, body, answer) == nil {
 			return true
 		}
-		pause(ctx, backoffMin)
+		sleep(ctx, backoffMin)
 	}
 	return false
 }
 
-// makeRoom makes a room for some people, of whom the first is a moderator.
-func (l *load) makeRoom(ctx context.Context, all []*talker) bool {
+// createRoom creates a room for the given users, with the first as its moderator.
+func (l *workload) createRoom(ctx context.Context, all []*chatUser) bool {
 	users := make([]string, len(all))
 	for i, t := range all {
 		users[i] = t.name
-		l.ledger.begins(t.room, t.name)
+		l.chat.beginMembershipChange(t.room, t.name)
 	}
 	room := all[0].room
 	body := fmt.Sprintf(`{"room":%q,"members":["%s"],"settings":{"join":"everyone"}}`, room, strings.Join(users, `","`))
 	var made struct{ Room string }
-	if !l.ask(ctx, http.MethodPost, "/v1/rooms", body, &made) || !l.promote(ctx, all[0]) {
+	if !l.retryCall(ctx, http.MethodPost, "/v1/rooms", body, &made) || !l.promote(ctx, all[0]) {
 		return false
 	}
 	for _, t := range all {
-		l.ledger.ends(t.room, t.name, true)
+		l.chat.endMembershipChange(t.room, t.name, true)
 	}
 	return true
 }
 
-// promote has the application make somebody a moderator.
-func (l *load) promote(ctx context.Context, t *talker) bool {
+// promote makes a user a moderator through the HTTP API.
+func (l *workload) promote(ctx context.Context, t *chatUser) bool {
 	var now struct{ Room string }
 	body := fmt.Sprintf(`{"users":[%q],"role":"moderator"}`, t.name)
-	return l.ask(ctx, http.MethodPost, "/v1/rooms/"+t.room+"/members", body, &now)
+	return l.retryCall(ctx, http.MethodPost, "/v1/rooms/"+t.room+"/members", body, &now)
 }
 
-func (t *talker) live(work, ctx context.Context) {
-	pause(work, time.Duration(t.rnd.Int64N(int64(t.l.arrival))))
+func (t *chatUser) run(work, ctx context.Context) {
+	sleep(work, time.Duration(t.rnd.Int64N(int64(t.l.arrival))))
 	for n := 0; ctx.Err() == nil; n++ {
 		wants := sdk.Options{Rooms: []sdk.RoomOptions{{Room: t.room}}, Conversations: t.rnd.IntN(2) == 0}
 		client, err := t.l.dial(ctx, t.name, wants, nil)
@@ -103,19 +103,19 @@ func (t *talker) live(work, ctx context.Context) {
 		}
 		t.l.lists.Store(t.name, client.ConversationList())
 		visit, leave := context.WithCancel(ctx)
-		if work.Err() == nil { // else it is the last one, and lasts
-			time.AfterFunc(talkVisits/2+time.Duration(t.rnd.Int64N(int64(talkVisits))), leave)
+		if work.Err() == nil { // otherwise this is the last visit, which lasts until ctx ends
+			time.AfterFunc(chatVisit/2+time.Duration(t.rnd.Int64N(int64(chatVisit))), leave)
 		}
 		acting := make(chan struct{})
-		rnd := t.l.random(uint64(n)<<32 | t.rnd.Uint64()>>32)
+		rnd := t.l.newRand(uint64(n)<<32 | t.rnd.Uint64()>>32)
 		go func() {
 			defer close(acting)
-			for i := 0; pause(work, time.Duration(rnd.Int64N(int64(2*talkEach)))) && visit.Err() == nil; i++ {
-				t.act(ctx, visit, client, rnd, fmt.Sprintf("%s %d %d", t.name, n, i))
+			for i := 0; sleep(work, time.Duration(rnd.Int64N(int64(2*chatInterval)))) && visit.Err() == nil; i++ {
+				t.doRandomAction(ctx, visit, client, rnd, fmt.Sprintf("%s %d %d", t.name, n, i))
 			}
 		}()
-		for t.listen(visit, client); visit.Err() == nil; t.listen(visit, client) {
-			t.outside(visit, client)
+		for t.readMessages(visit, client); visit.Err() == nil; t.readMessages(visit, client) {
+			t.awaitAccess(visit, client)
 		}
 		leave()
 		<-acting
@@ -123,72 +123,73 @@ func (t *talker) live(work, ctx context.Context) {
 	}
 }
 
-// listen takes all that is said from where the talker was, until it is refused.
-func (t *talker) listen(visit context.Context, client *sdk.Client) {
+// readMessages reads the room's log from the user's position, until the visit ends or the user loses access.
+func (t *chatUser) readMessages(visit context.Context, client *sdk.Client) {
 	for m, err := range client.Room(t.room).Messages(visit, t.read) {
 		if err != nil {
-			if visit.Err() == nil && !unknown(err) {
-				t.l.failed(t.name, "stopped receiving messages", err)
+			if visit.Err() == nil && !isNotMember(err) {
+				t.l.recordError(t.name, "stopped receiving messages", err)
 			}
 			return
 		}
-		t.l.ledger.heard(t.name, t.room, m.Offset, &entry{m.From, string(m.Body), m.Mentions, m.Members})
+		t.l.chat.checkEntry(t.name, t.room, m.Offset, &entry{m.From, string(m.Body), m.Mentions, m.Members})
 		t.read = m.Position
-		t.heard.Store(m.Offset)
+		t.received.Store(m.Offset)
 	}
 }
 
-// unknown is what a room answers to those who do not belong to it.
-func unknown(err error) bool { return errors.Is(err, &sdk.Error{Code: wire.CodeUnknownTarget}) }
+// isNotMember reports whether err is the error that a room returns to non-members.
+func isNotMember(err error) bool { return errors.Is(err, &sdk.Error{Code: wire.CodeUnknownTarget}) }
 
-// outside tries to read a room until that is allowed.
-func (t *talker) outside(visit context.Context, client *sdk.Client) {
+// awaitAccess tries to read the room until it succeeds, and checks each result against the user's membership.
+func (t *chatUser) awaitAccess(visit context.Context, client *sdk.Client) {
 	for visit.Err() == nil {
-		turn := t.l.ledger.turn(t.room, t.name)
+		version := t.l.chat.membershipVersion(t.room, t.name)
 		_, err := client.EnterRoom(visit, sdk.RoomOptions{Room: t.room})
-		entered := t.tried(turn, "the occupants", err)
-		turn, err = t.l.ledger.turn(t.room, t.name), nil
+		entered := t.checkRead(version, "the occupants", err)
+		version, err = t.l.chat.membershipVersion(t.room, t.name), nil
 		for _, err = range client.History(visit, t.room, 0) {
 			break
 		}
-		if t.tried(turn, "the log", err) && entered {
+		if t.checkRead(version, "the log", err) && entered {
 			return
 		}
-		pause(visit, time.Duration(t.rnd.Int64N(int64(2*talkOut))))
+		sleep(visit, time.Duration(t.rnd.Int64N(int64(2*reentryInterval))))
 	}
 }
 
-// tried notes whether something could be read, and says so.
-func (t *talker) tried(turn int, what string, err error) bool {
-	if err == nil || unknown(err) {
-		t.l.ledger.answered(t.room, t.name, turn, what, err == nil)
+// checkRead checks the result of a read against the user's membership, and reports whether the read succeeded.
+func (t *chatUser) checkRead(version int, what string, err error) bool {
+	if err == nil || isNotMember(err) {
+		t.l.chat.checkAccess(t.room, t.name, version, what, err == nil)
 	}
 	return err == nil
 }
 
-// act does one of the things that people do. What is under way when the visit ends may have been stored or not.
-func (t *talker) act(ctx, visit context.Context, client *sdk.Client, rnd *rand.Rand, text string) {
+// doRandomAction writes, marks as read, lists conversations or changes a membership. A write that is in flight when the
+// visit ends may or may not be stored.
+func (t *chatUser) doRandomAction(ctx, visit context.Context, client *sdk.Client, rnd *rand.Rand, text string) {
 	switch what := rnd.IntN(10); {
 	case what < 5:
 		t.write(visit, client, rnd, text)
 	case what < 7:
-		from, offset := t.l.now(), t.heard.Load()
+		from, offset := t.l.now(), t.received.Load()
 		if left, err := client.Read(visit, t.room, offset); err == nil {
-			t.l.ledger.says(t.room, t.name, position{offset, from, t.l.now()})
-			t.l.ledger.shows(t.room, t.name, position{offset: left.Read, from: from})
+			t.l.chat.recordReadAcked(t.room, t.name, readPosition{offset, from, t.l.now()})
+			t.l.chat.recordReadShown(t.room, t.name, readPosition{offset: left.Read, from: from})
 		}
 	case what < 8:
-		t.list(visit, client)
+		t.listConversations(visit, client)
 	case t.others != nil:
 		other := t.others[rnd.IntN(len(t.others))]
-		other.change(func(in bool) error {
+		other.toggleMembership(func(in bool) error {
 			if in {
 				return client.AddMembers(ctx, t.room, "", other.name)
 			}
 			return client.RemoveMembers(ctx, t.room, other.name)
 		})
 	default:
-		t.change(func(in bool) error {
+		t.toggleMembership(func(in bool) error {
 			if in {
 				return client.JoinRoom(ctx, t.room)
 			}
@@ -197,61 +198,61 @@ func (t *talker) act(ctx, visit context.Context, client *sdk.Client, rnd *rand.R
 	}
 }
 
-func (t *talker) write(visit context.Context, client *sdk.Client, rnd *rand.Rand, text string) {
+func (t *chatUser) write(visit context.Context, client *sdk.Client, rnd *rand.Rand, text string) {
 	d := sdk.Draft{Room: t.room, Body: text}
-	if n := rnd.IntN(2 * talkRoom); n <= talkRoom {
-		d.Mentions = []string{t.name[:strings.Index(t.name, "-")+1] + fmt.Sprint(n), "room"}[n/talkRoom:][:1]
+	if n := rnd.IntN(2 * chatRoomSize); n <= chatRoomSize {
+		d.Mentions = []string{t.name[:strings.Index(t.name, "-")+1] + fmt.Sprint(n), "room"}[n/chatRoomSize:][:1]
 	}
 	s := client.Post(visit, d)
 	<-s.Done()
 	if m := s.Message(); s.Err() == nil {
-		t.l.ledger.acked(t.room, string(m.Body), m.Offset)
+		t.l.chat.recordAck(t.room, string(m.Body), m.Offset)
 	}
 }
 
-// list looks at how the talker's conversation stands.
-func (t *talker) list(visit context.Context, client *sdk.Client) {
-	turn, from := t.l.ledger.turn(t.room, t.name), t.l.now()
+// listConversations fetches the user's conversations and records the read position.
+func (t *chatUser) listConversations(visit context.Context, client *sdk.Client) {
+	version, from := t.l.chat.membershipVersion(t.room, t.name), t.l.now()
 	list, err := client.Conversations(visit)
 	if err != nil {
 		return
 	}
 	for _, c := range list {
-		t.l.ledger.answered(t.room, t.name, turn, "the head", true)
-		t.l.ledger.shows(t.room, t.name, position{offset: c.Read, from: from})
+		t.l.chat.checkAccess(t.room, t.name, version, "the head", true)
+		t.l.chat.recordReadShown(t.room, t.name, readPosition{offset: c.Read, from: from})
 	}
 }
 
-// change makes the talker a member, or ends that. The client stays until it knows the outcome: what is given up may
-// happen at any later time.
-func (t *talker) change(try func(in bool) error) {
+// toggleMembership adds the user to the room or removes them. The client stays until it has the result, because an
+// abandoned request could take effect at any later time.
+func (t *chatUser) toggleMembership(try func(in bool) error) {
 	if !t.changing.TryLock() {
 		return
 	}
 	defer t.changing.Unlock()
-	in := !t.l.ledger.begins(t.room, t.name)
+	in := !t.l.chat.beginMembershipChange(t.room, t.name)
 	if err := try(in); err == nil {
-		t.l.ledger.ends(t.room, t.name, in)
+		t.l.chat.endMembershipChange(t.room, t.name, in)
 	} else if !errors.Is(err, context.Canceled) {
-		t.l.failed(t.name, "cannot join or leave", err)
+		t.l.recordError(t.name, "cannot join or leave", err)
 	}
 }
 
-func (l *load) failed(who, what string, err error) {
-	l.note(func() { l.crashes = append(l.crashes, fmt.Sprintf("%v: %s %s: %v", l.now(), who, what, err)) })
+func (l *workload) recordError(who, what string, err error) {
+	l.withLock(func() { l.violations = append(l.violations, fmt.Sprintf("%v: %s %s: %v", l.now(), who, what, err)) })
 }
 
-// standing compares, when all is quiet, what servers say of rooms that last with what is known. Each room has its
-// patience: with one for all, a slow machine would have the last ones unlisted without asking.
-func (l *load) standing(ctx context.Context, rooms int, patience time.Duration) {
+// checkFinalChat compares the servers' final state of the persistent rooms with the history. Each room has its own
+// timeout: with a shared one, a slow machine would report the last rooms as missing without requesting them.
+func (l *workload) checkFinalChat(ctx context.Context, rooms int, timeout time.Duration) {
 	var all sync.WaitGroup
-	for part := range callers {
+	for part := range finalCheckers {
 		all.Go(func() {
-			for i := part; i < rooms; i += callers {
-				ctx, cancel := context.WithTimeout(ctx, patience)
-				l.roomStands(ctx, fmt.Sprint("talk:", i))
-				for n := range talkRoom {
-					l.userStands(ctx, fmt.Sprint("talk:", i), fmt.Sprintf("t%d-%d", i, n))
+			for i := part; i < rooms; i += finalCheckers {
+				ctx, cancel := context.WithTimeout(ctx, timeout)
+				l.checkFinalMembers(ctx, fmt.Sprint("talk:", i))
+				for n := range chatRoomSize {
+					l.checkFinalConversation(ctx, fmt.Sprint("talk:", i), fmt.Sprintf("t%d-%d", i, n))
 				}
 				cancel()
 			}
@@ -260,54 +261,54 @@ func (l *load) standing(ctx context.Context, rooms int, patience time.Duration) 
 	all.Wait()
 }
 
-// callers is how many ask at a time.
-const callers = 8
+// finalCheckers is how many rooms checkFinalChat checks concurrently.
+const finalCheckers = 8
 
-func (l *load) roomStands(ctx context.Context, room string) {
+func (l *workload) checkFinalMembers(ctx context.Context, room string) {
 	var now struct{ Members []struct{ User string } }
-	if !l.ask(ctx, http.MethodGet, "/v1/rooms/"+room+"/members", "", &now) {
+	if !l.retryCall(ctx, http.MethodGet, "/v1/rooms/"+room+"/members", "", &now) {
 		return
 	}
 	users := make([]string, len(now.Members))
 	for i, m := range now.Members {
 		users[i] = m.User
 	}
-	l.ledger.listed(room, users)
+	l.chat.checkMembers(room, users)
 }
 
-// userStands looks at the conversations of somebody until they are as they must be, or ctx ends. A member has one,
-// others none.
-func (l *load) userStands(ctx context.Context, room, user string) {
+// checkFinalConversation polls a user's conversations until a member has one and a non-member none, or ctx ends. It
+// then checks the unread counts.
+func (l *workload) checkFinalConversation(ctx context.Context, room, user string) {
 	var now struct {
 		Conversations []struct {
 			Room string
-			counted
+			unreadCounts
 		}
 	}
-	from, in := l.now(), l.ledger.belongs(room, user)
-	for l.ask(ctx, http.MethodGet, "/v1/users/"+user+"/conversations", "", &now) {
+	from, in := l.now(), l.chat.isMember(room, user)
+	for l.retryCall(ctx, http.MethodGet, "/v1/users/"+user+"/conversations", "", &now) {
 		if len(now.Conversations) == 1 == in {
 			break
 		}
-		pause(ctx, poll)
+		sleep(ctx, pollInterval)
 	}
 	if len(now.Conversations) != 1 {
-		l.ledger.unlisted(room, user)
+		l.chat.checkUnlisted(room, user)
 		return
 	}
 	c := now.Conversations[0]
-	l.ledger.shows(room, user, position{offset: c.Read, from: from})
-	l.ledger.stands(room, user, c.counted)
-	l.listStands(ctx, room, user, c.counted)
-	var at counted // a little further
+	l.chat.recordReadShown(room, user, readPosition{offset: c.Read, from: from})
+	l.chat.checkUnread(room, user, c.unreadCounts)
+	l.checkClientList(ctx, room, user, c.unreadCounts)
+	var at unreadCounts // the counts after reading three more entries
 	if in &&
-		l.ask(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
-		l.ledger.stands(room, user, at)
+		l.retryCall(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
+		l.chat.checkUnread(room, user, at)
 	}
 }
 
-// listStands waits until the list that a user's client has kept up to date says the same, if it keeps one.
-func (l *load) listStands(ctx context.Context, room, user string, want counted) {
+// checkClientList waits until the conversation list of the user's client, if it has one, shows the wanted counts.
+func (l *workload) checkClientList(ctx context.Context, room, user string, want unreadCounts) {
 	for {
 		kept, _ := l.lists.Load(user)
 		list, _ := kept.(*sdk.ConversationList)
@@ -315,8 +316,8 @@ func (l *load) listStands(ctx context.Context, room, user string, want counted) 
 			return
 		}
 		c, _ := list.Get(room)
-		if has := (counted{c.Head, c.Read, uint64(c.Unread), uint64(c.Mentions)}); has == want || !pause(ctx, poll) {
-			l.ledger.stands(room, user, has)
+		if has := (unreadCounts{c.Head, c.Read, uint64(c.Unread), uint64(c.Mentions)}); has == want || !sleep(ctx, pollInterval) {
+			l.chat.checkUnread(room, user, has)
 			return
 		}
 	}

@@ -33,8 +33,8 @@ var ticketRounds = [...]func(*round, context.Context){
 
 // round is one scenario for a ticket. It stops at the first command that fails, which a fault can cause.
 type round struct {
-	l                    *load
-	b                    *ticketBook
+	l                    *workload
+	b                    *ticketHistory
 	name                 string
 	number               int
 	owner, friend, rival *sdk.Client
@@ -42,10 +42,10 @@ type round struct {
 }
 
 // playRounds runs one kind of round again and again until work ends.
-func (g *games) playRounds(work, ctx context.Context, kind int) {
-	for n := 0; pause(work, playEach); n++ {
+func (g *lobbyWorkload) playRounds(work, ctx context.Context, kind int) {
+	for n := 0; sleep(work, playInterval); n++ {
 		r := &round{l: g.l, b: g.tickets, name: fmt.Sprintf("q%d-%d", kind, n), number: n}
-		ctx, cancel := context.WithTimeout(ctx, timerPatience)
+		ctx, cancel := context.WithTimeout(ctx, timerTimeout)
 		if r.begin(ctx) {
 			ticketRounds[kind](r, ctx)
 		}
@@ -95,7 +95,7 @@ func (r *round) queue(ctx context.Context, c *sdk.Client, party, key string) uin
 func (r *round) await(ctx context.Context, role string, is func(*wire.Ticket) bool) (last *wire.Ticket, ok bool) {
 	for {
 		var mine wire.LobbyMineReply
-		if r.l.askWire(ctx, http.MethodGet, "/v1/users/"+r.user(role)+"/seats", "", &mine) {
+		if r.l.retryWireCall(ctx, http.MethodGet, "/v1/users/"+r.user(role)+"/seats", "", &mine) {
 			if len(mine.Tickets) == 0 {
 				return nil, true
 			}
@@ -103,7 +103,7 @@ func (r *round) await(ctx context.Context, role string, is func(*wire.Ticket) bo
 				return last, true
 			}
 		}
-		if !pause(ctx, poll) {
+		if !sleep(ctx, pollInterval) {
 			return last, false
 		}
 	}
@@ -146,7 +146,7 @@ func (r *round) changeRequest(ctx context.Context) {
 func (r *round) startGame(ctx context.Context) {
 	game, err := r.friend.CreateLobby(ctx, &sdk.NewLobby{Kind: ticketPool})
 	if err == nil && r.friendJoins(ctx) && r.queue(ctx, r.owner, r.party, "") != 0 && game.Start(ctx) == nil {
-		r.tempt(ctx, playerAbsence{user: r.user("friend"), cause: causePlaying, from: r.l.now()})
+		r.offerRival(ctx, playerAbsence{user: r.user("friend"), cause: causePlaying, from: r.l.now()})
 	}
 }
 
@@ -160,12 +160,12 @@ func (r *round) disappear(ctx context.Context) {
 		_ = r.friend.Bye(ctx) // if it fails, the friend is disconnected instead
 	}
 	r.friend.Close()
-	r.tempt(ctx, a)
+	r.offerRival(ctx, a)
 }
 
-// tempt gives the queue time to learn of an absence, and then offers it the rival who would complete a match.
-func (r *round) tempt(ctx context.Context, a playerAbsence) {
-	limited, cancel := context.WithTimeout(ctx, absenceKnown)
+// offerRival gives the queue time to learn of an absence, and then queues the rival who would complete a match.
+func (r *round) offerRival(ctx context.Context, a playerAbsence) {
+	limited, cancel := context.WithTimeout(ctx, absenceDelay)
 	_, a.confirmed = r.await(limited, "owner", func(t *wire.Ticket) bool { return t.Paused == a.cause })
 	cancel()
 	if r.queue(ctx, r.rival, "", "") == 0 {
@@ -175,6 +175,6 @@ func (r *round) tempt(ctx context.Context, a playerAbsence) {
 	defer cancel()
 	if t, _ := r.await(limited, "rival", isMatched); t != nil {
 		a.room, a.to = t.Room, r.l.now()
-		r.b.noteAbsence(a)
+		r.b.recordAbsence(a)
 	}
 }

@@ -6,21 +6,21 @@ import (
 	"time"
 )
 
-// Pause is how long a shard could not be written to when it got a new leader.
+// Pause is how long a shard accepted no writes during a leader change.
 type Pause struct {
 	Shard uint32        `json:"shard"`
-	At    time.Duration `json:"at"` // of the first acknowledgement of the new term
+	At    time.Duration `json:"at"` // time of the first acknowledgement in the new term
 	Took  time.Duration `json:"took"`
-	Fine  bool          `json:"fine,omitempty"` // writes began every fineEach; else as the load had it
+	Fine  bool          `json:"fine,omitempty"` // measured by fine probes, and not only by the workload
 }
 
-// pauseReach is how long before its end a pause may have begun, and how long after it writes are looked at: during a partition
-// only some servers take any.
-const pauseReach = 10 * time.Second
+// pauseWindow is how far before and after a leader change writes are examined. Later writes matter because only some
+// servers accept writes during a partition.
+const pauseWindow = 10 * time.Second
 
-// pauses measures the pause of each shard at each change of its leader: the longest time that a client which began to
-// write would have waited for an acknowledgement, by whatever server it asked.
-func pauses(sends []send, changes []leader, shardOf func(user string) uint32, fine map[uint32]bool) (list []Pause) {
+// measurePauses returns the pause at each leader change: the longest time from the start of a write to the shard until
+// the next acknowledgement, through any server.
+func measurePauses(sends []send, changes []leaderChange, shardOf func(user string) uint32, fine map[uint32]bool) (list []Pause) {
 	writes := map[uint32][]send{}
 	for _, s := range sends {
 		shard := shardOf(s.user)
@@ -36,15 +36,15 @@ func pauses(sends []send, changes []leader, shardOf func(user string) uint32, fi
 	return list
 }
 
-// longestWait goes backwards over the writes of a shard, in the order in which they began: one that began later may have
-// been acknowledged earlier. Those count that began before a moment and had to wait for it.
+// longestWait returns the longest wait that spans the time at. all holds a shard's writes, sorted by start. It scans
+// them backward, because a write that began later may have been acknowledged earlier, which ends the wait.
 func longestWait(all []send, at time.Duration) (longest time.Duration) {
-	after, _ := slices.BinarySearchFunc(all, at+pauseReach, func(s send, t time.Duration) int { return cmp.Compare(s.call, t) })
+	after, _ := slices.BinarySearchFunc(all, at+pauseWindow, func(s send, t time.Duration) int { return cmp.Compare(s.call, t) })
 	soonest := time.Duration(-1)
-	for i := after - 1; i >= 0 && all[i].call > at-pauseReach; i-- {
+	for i := after - 1; i >= 0 && all[i].call > at-pauseWindow; i-- {
 		s := all[i]
-		if s.acked && (soonest < 0 || s.back < soonest) {
-			soonest = s.back
+		if s.acked && (soonest < 0 || s.ret < soonest) {
+			soonest = s.ret
 		}
 		if soonest >= at && s.call <= at {
 			longest = max(longest, soonest-s.call)

@@ -15,28 +15,28 @@ import (
 	"time"
 )
 
-// The durable sends and the probes are made by a process of their own. Thousands of clients that connect again at once keep the
-// campaign's process busy for seconds, and what is late there must not count as a server's pause.
+// Durable sends and probes run in a separate writer process. When thousands of clients reconnect at once, the
+// campaign's process is busy for seconds, and that delay must not count as a server's pause.
 
-// writersSpec is the first line that the process reads.
+// writersSpec is the writer process's configuration, and the first line of its input.
 type writersSpec struct {
-	Start  time.Time // of the campaign
+	Start  time.Time // start of the campaign
 	Seed   uint64
 	Sends  int
-	Fronts []front
+	Fronts []frontendAddr
 }
 
-type front struct {
+type frontendAddr struct {
 	Name, IP    string
 	Listen, API int
 }
 
-// written is a line that it writes.
-type written struct {
+// writersOutput is one line of the writer process's output.
+type writersOutput struct {
 	Sends   []sentLine  `json:",omitempty"`
 	Probes  []probeLine `json:",omitempty"`
 	Wrong   []string    `json:",omitempty"`
-	Resting bool        `json:",omitempty"` // there are no sends any more, only probes
+	Resting bool        `json:",omitempty"` // sends have stopped; only probes continue
 }
 
 type sentLine struct {
@@ -53,11 +53,12 @@ type probeLine struct {
 }
 
 const (
-	restWord = "rest" // a line that it reads: no more sends
-	tellEach = 50 * time.Millisecond
+	stopSendsCommand = "rest" // the input line that stops the sends
+	flushInterval    = 50 * time.Millisecond
 )
 
-// Writers is the process: it reads what to do from in until its end, and tells out what it did.
+// Writers runs the writer process. It reads its configuration and commands from in until EOF, and writes its history to
+// out.
 func Writers(ctx context.Context, in io.Reader, out io.Writer) error {
 	lines := bufio.NewScanner(in)
 	lines.Buffer(nil, 1<<20)
@@ -70,27 +71,27 @@ func Writers(ctx context.Context, in io.Reader, out io.Writer) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	r := &record{start: time.Now().Add(-time.Since(spec.Start))}
-	l := newLoad(ctx, r, spec.places(), Options{Seed: spec.Seed, Sends: spec.Sends})
+	r := &history{start: time.Now().Add(-time.Since(spec.Start))}
+	l := newWorkload(ctx, r, spec.frontends(), Options{Seed: spec.Seed, Sends: spec.Sends})
 	defer l.http.CloseIdleConnections()
-	t := &teller{record: r, out: json.NewEncoder(out)}
-	defer t.every(tellEach)()
+	t := &historyWriter{history: r, out: json.NewEncoder(out)}
+	defer t.flushEvery(flushInterval)()
 
 	probing, stopProbes := context.WithCancel(ctx)
 	defer stopProbes()
-	l.running.Go(func() { l.balancer.check(probing) })
-	l.probe(probing)
-	l.fine(probing)
+	l.running.Go(func() { l.balancer.pollReadiness(probing) })
+	l.startProbes(probing)
+	l.startFineProbes(probing)
 	work, stop := context.WithCancel(ctx)
 	defer stop()
-	sending := l.send(work, max(1, spec.Sends-probes))
+	sending := l.startSenders(work, max(1, spec.Sends-probeRate))
 	for lines.Scan() {
-		if lines.Text() != restWord {
+		if lines.Text() != stopSendsCommand {
 			return fmt.Errorf("unknown writer command %q", lines.Text())
 		}
 		stop()
 		sending.Wait()
-		t.tell(true)
+		t.flush(true)
 	}
 	stop()
 	stopProbes()
@@ -99,81 +100,81 @@ func Writers(ctx context.Context, in io.Reader, out io.Writer) error {
 	return lines.Err()
 }
 
-func (s writersSpec) places() (list []place) {
+func (s writersSpec) frontends() (list []nodeSpec) {
 	for _, f := range s.Fronts {
-		list = append(list, place{name: f.Name, ip: f.IP, ports: ports{listen: f.Listen, api: f.API}})
+		list = append(list, nodeSpec{name: f.Name, ip: f.IP, ports: ports{listen: f.Listen, api: f.API}})
 	}
 	return list
 }
 
-// teller hands on what the record gathers.
-type teller struct {
-	*record
+// historyWriter moves recorded sends, probes and violations to the writer process's output.
+type historyWriter struct {
+	*history
 	mu  sync.Mutex
 	out *json.Encoder
 }
 
-func (t *teller) tell(resting bool) {
+func (t *historyWriter) flush(resting bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	w := written{Resting: resting}
-	t.note(func() {
+	w := writersOutput{Resting: resting}
+	t.withLock(func() {
 		for _, s := range t.sends {
-			w.Sends = append(w.Sends, sentLine{s.id, s.user, s.body, s.call, s.back, s.acked, s.offset})
+			w.Sends = append(w.Sends, sentLine{s.id, s.user, s.body, s.call, s.ret, s.acked, s.offset})
 		}
 		for _, p := range t.probes {
-			w.Probes = append(w.Probes, probeLine{p.shard, p.call, p.back, p.ok})
+			w.Probes = append(w.Probes, probeLine{p.shard, p.call, p.ret, p.ok})
 		}
-		w.Wrong = t.crashes
-		t.sends, t.probes, t.crashes = nil, nil, nil
+		w.Wrong = t.violations
+		t.sends, t.probes, t.violations = nil, nil, nil
 	})
-	_ = t.out.Encode(w) // a campaign that does not listen has ended, and then so does in
+	_ = t.out.Encode(w) // if the campaign has exited, the input ends too
 }
 
-// every tells now and then, and a last time when end is called.
-func (t *teller) every(d time.Duration) (end func()) {
+// flushEvery flushes periodically, and once more when end is called.
+func (t *historyWriter) flushEvery(d time.Duration) (end func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var all sync.WaitGroup
 	all.Go(func() {
-		for pause(ctx, d) {
-			t.tell(false)
+		for sleep(ctx, d) {
+			t.flush(false)
 		}
 	})
 	return func() {
 		cancel()
 		all.Wait()
-		t.tell(false)
+		t.flush(false)
 	}
 }
 
-// take records what the process tells.
-func (r *record) take(w written) {
-	r.note(func() {
+// merge adds a line of the writer process's output to the history.
+func (r *history) merge(w writersOutput) {
+	r.withLock(func() {
 		for _, s := range w.Sends {
 			r.sends = append(r.sends, send{s.ID, s.User, s.Body, s.Call, s.Back, s.Acked, s.Offset})
 		}
 		for _, p := range w.Probes {
 			r.probes = append(r.probes, probe{p.Shard, p.Call, p.Back, p.OK})
 		}
-		r.crashes = append(r.crashes, w.Wrong...)
+		r.violations = append(r.violations, w.Wrong...)
 	})
 }
 
-// writers is the process as the campaign sees it.
-type writers struct {
-	in      io.WriteCloser
-	resting chan struct{} // closed by its word
-	ended   chan struct{}
-	err     error // of its end
+// writerProcess is the campaign's handle on the writer process.
+type writerProcess struct {
+	in           io.WriteCloser
+	sendsStopped chan struct{} // closed when the process reports that its sends have stopped
+	ended        chan struct{}
+	err          error // the exit error, valid once ended is closed
 }
 
-// write starts the process. It ends by end, or when ctx does.
-func (c *campaign) write(ctx context.Context, fronts []place) (*writers, error) {
+// startWriters starts the writer process, which runs until stop is called or ctx ends.
+func (c *campaign) startWriters(ctx context.Context, frontends []nodeSpec) (*writerProcess, error) {
 	spec := writersSpec{Start: c.start, Seed: c.opt.Seed, Sends: c.opt.Sends}
-	for _, p := range fronts {
-		spec.Fronts = append(spec.Fronts, front{p.name, p.ip, p.ports.listen, p.ports.api})
+	for _, p := range frontends {
+		spec.Fronts = append(spec.Fronts, frontendAddr{p.name, p.ip, p.ports.listen, p.ports.api})
 	}
-	cmd, err := muster("", "", "chaos-writers")
+	cmd, err := musterCommand("", "", "chaos-writers")
 	if err != nil {
 		return nil, err
 	}
@@ -189,12 +190,12 @@ func (c *campaign) write(ctx context.Context, fronts []place) (*writers, error) 
 	if err := c.starter.start(cmd); err != nil {
 		return nil, fmt.Errorf("start the writers: %w", err)
 	}
-	w := &writers{in: in, resting: make(chan struct{}), ended: make(chan struct{})}
+	w := &writerProcess{in: in, sendsStopped: make(chan struct{}), ended: make(chan struct{})}
 	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })
 	go func() {
 		defer close(w.ended)
 		defer stop()
-		w.err = errors.Join(w.follow(c.record, out), wait(cmd))
+		w.err = errors.Join(w.readOutput(c.history, out), waitForWriters(cmd))
 	}()
 	line, err := json.Marshal(spec)
 	if err == nil {
@@ -203,42 +204,42 @@ func (c *campaign) write(ctx context.Context, fronts []place) (*writers, error) 
 	return w, err
 }
 
-func wait(cmd *exec.Cmd) error {
+func waitForWriters(cmd *exec.Cmd) error {
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("the writer process exited: %w", err)
 	}
 	return nil
 }
 
-// follow takes what the process tells until it ends.
-func (w *writers) follow(r *record, out io.Reader) error {
-	rested := sync.OnceFunc(func() { close(w.resting) })
+// readOutput merges the process's output into the history until EOF.
+func (w *writerProcess) readOutput(r *history, out io.Reader) error {
+	rested := sync.OnceFunc(func() { close(w.sendsStopped) })
 	for lines := json.NewDecoder(out); ; {
-		var got written
+		var got writersOutput
 		switch err := lines.Decode(&got); {
 		case errors.Is(err, io.EOF):
 			return nil
 		case err != nil:
 			return fmt.Errorf("read the writers' output: %w", err)
 		}
-		r.take(got)
+		r.merge(got)
 		if got.Resting {
 			rested()
 		}
 	}
 }
 
-// rest ends the sends; what is under way is sent to its end. The probes go on.
-func (w *writers) rest() {
-	_, _ = io.WriteString(w.in, restWord+"\n") // a process that does not read has ended
+// stopSends stops new sends and waits for those in flight. The probes continue.
+func (w *writerProcess) stopSends() {
+	_, _ = io.WriteString(w.in, stopSendsCommand+"\n") // a failed write means that the process has exited
 	select {
-	case <-w.resting:
+	case <-w.sendsStopped:
 	case <-w.ended:
 	}
 }
 
-// end ends the probes as well, and the process.
-func (w *writers) end() error {
+// stop stops the probes too, and waits for the process to exit.
+func (w *writerProcess) stop() error {
 	_ = w.in.Close()
 	<-w.ended
 	return w.err

@@ -15,27 +15,27 @@ import (
 
 // What the writers' process has recorded is what the campaign records.
 func TestWritersTell(t *testing.T) {
-	theirs := &record{start: time.Now()}
-	theirs.sends = []send{{"i", "r1", `{"n":1}`, 1, 2, true, 3}, {id: "j", user: "r2", body: "{}", call: 4, back: 5}}
-	theirs.probes = []probe{{7, 8, 9, true}, {shard: 1, call: 2, back: 3}}
-	theirs.crashes = []string{"s1 was refused for good"}
-	want := record{sends: theirs.sends, probes: theirs.probes, crashes: theirs.crashes}
+	theirs := &history{start: time.Now()}
+	theirs.sends = []send{{"i", "r1", `{"n":1}`, 1, 2, true, 3}, {id: "j", user: "r2", body: "{}", call: 4, ret: 5}}
+	theirs.probes = []probe{{7, 8, 9, true}, {shard: 1, call: 2, ret: 3}}
+	theirs.violations = []string{"s1 was refused for good"}
+	want := history{sends: theirs.sends, probes: theirs.probes, violations: theirs.violations}
 	var out bytes.Buffer
-	told := &teller{record: theirs, out: json.NewEncoder(&out)}
-	told.tell(true)
-	told.tell(false) // nothing twice
+	told := &historyWriter{history: theirs, out: json.NewEncoder(&out)}
+	told.flush(true)
+	told.flush(false) // nothing twice
 
-	w, ours := &writers{resting: make(chan struct{})}, &record{}
-	if err := w.follow(ours, &out); err != nil {
+	w, ours := &writerProcess{sendsStopped: make(chan struct{})}, &history{}
+	if err := w.readOutput(ours, &out); err != nil {
 		t.Fatal(err)
 	}
 	select {
-	case <-w.resting:
+	case <-w.sendsStopped:
 	default:
 		t.Error("that they rest was not heard")
 	}
-	if !reflect.DeepEqual(ours.sends, want.sends) || !reflect.DeepEqual(ours.probes, want.probes) || !reflect.DeepEqual(ours.crashes, want.crashes) {
-		t.Errorf("%+v %+v %q", ours.sends, ours.probes, ours.crashes)
+	if !reflect.DeepEqual(ours.sends, want.sends) || !reflect.DeepEqual(ours.probes, want.probes) || !reflect.DeepEqual(ours.violations, want.violations) {
+		t.Errorf("%+v %+v %q", ours.sends, ours.probes, ours.violations)
 	}
 }
 
@@ -58,14 +58,14 @@ func TestWritersDie(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &writers{in: in, resting: make(chan struct{}), ended: make(chan struct{})}
+	w := &writerProcess{in: in, sendsStopped: make(chan struct{}), ended: make(chan struct{})}
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	w.err = wait(cmd)
+	w.err = waitForWriters(cmd)
 	close(w.ended)
-	w.rest()
-	if err := w.end(); err == nil || !strings.Contains(err.Error(), "exit status 3") {
+	w.stopSends()
+	if err := w.stop(); err == nil || !strings.Contains(err.Error(), "exit status 3") {
 		t.Errorf("the end: %v", err)
 	}
 }
