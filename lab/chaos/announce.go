@@ -63,7 +63,9 @@ func (c *campaign) announce(ctx context.Context, i injection) error {
 
 // publishBatches splits the users into batches and calls publish for one in every so many batches. It retries the users
 // that publish returns until none are left.
-func (c *campaign) publishBatches(ctx context.Context, users, every int, publish func(nodeSpec, []string) (left []string)) error {
+func (c *campaign) publishBatches(
+	ctx context.Context, users, every int, publish func(nodeSpec, []string) (left []string),
+) error {
 	parts := make(chan []string)
 	var all sync.WaitGroup
 	for w := range announcers {
@@ -93,7 +95,9 @@ func (c *campaign) publishBatches(ctx context.Context, users, every int, publish
 }
 
 // publishBatch sends one request and returns the users for whom it must be retried.
-func (a *announcer) publishBatch(ctx context.Context, l *workload, front nodeSpec, users []string, repeated bool) (left []string) {
+func (a *announcer) publishBatch(
+	ctx context.Context, l *workload, front nodeSpec, users []string, repeated bool,
+) (left []string) {
 	var reply struct {
 		Results []struct {
 			User      string `json:"user"`

@@ -55,7 +55,9 @@ func TestBalancer(t *testing.T) {
 	}
 	ready := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {}))
 	defer ready.Close()
-	drains := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) }))
+	drains := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
 	defer drains.Close()
 	b.servers = []*backend{{addr: drains.Listener.Addr().String()}, {addr: ready.Listener.Addr().String(), conns: 5}}
 	ctx, stop := context.WithCancel(t.Context())

@@ -134,7 +134,9 @@ func (c *campaign) run(ctx context.Context) error {
 	defer c.load.http.CloseIdleConnections()
 	first := c.top.specs
 	if c.top.grow {
-		first = slices.DeleteFunc(slices.Clone(first), func(p nodeSpec) bool { return p.isCore() && p.name != c.top.cores()[0] })
+		first = slices.DeleteFunc(slices.Clone(first), func(p nodeSpec) bool {
+			return p.isCore() && p.name != c.top.cores()[0]
+		})
 	}
 	if err := c.launch(ctx, first); err != nil {
 		return err
@@ -155,7 +157,9 @@ func (c *campaign) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	awaitWorkload, checkPushes, checkLobbies := c.startWorkload(work, clientCtx), c.startPushes(work, clientCtx), c.startLobbies(work, clientCtx)
+	awaitWorkload := c.startWorkload(work, clientCtx)
+	checkPushes := c.startPushes(work, clientCtx)
+	checkLobbies := c.startLobbies(work, clientCtx)
 	c.runNemesis(ctx)
 	sleep(ctx, aftermath) // the next steps add load, which must not affect the measurements of the last fault
 	stop()
@@ -423,7 +427,8 @@ func (c *campaign) saveExplanations(ctx context.Context, want []expectedView, ha
 		n++
 		for _, front := range c.load.frontends {
 			var reply json.RawMessage
-			if err := c.load.call(ctx, front, callTimeout, http.MethodGet, "/v1/explain/"+w.user+"?watcher="+w.watcher, "", &reply); err != nil {
+			path := "/v1/explain/" + w.user + "?watcher=" + w.watcher
+			if err := c.load.call(ctx, front, callTimeout, http.MethodGet, path, "", &reply); err != nil {
 				reply = []byte(err.Error())
 			}
 			name := fmt.Sprintf("explain-%s-%s-%s.json", w.user, w.watcher, front.name)

@@ -42,7 +42,9 @@ func (l *workload) startChat(work, ctx context.Context, rooms int) {
 		all := make([]*chatUser, chatRoomSize)
 		for n := range all {
 			name := fmt.Sprintf("t%d-%d", i, n)
-			all[n] = &chatUser{l: l, name: name, room: fmt.Sprint("talk:", i), rnd: l.newRand(3000 + uint64(i*chatRoomSize+n))}
+			all[n] = &chatUser{
+				l: l, name: name, room: fmt.Sprint("talk:", i), rnd: l.newRand(3000 + uint64(i*chatRoomSize+n)),
+			}
 		}
 		all[0].others = all[1:]
 		l.running.Go(func() {
@@ -301,8 +303,8 @@ func (l *workload) checkFinalConversation(ctx context.Context, room, user string
 	l.chat.checkUnread(room, user, c.unreadCounts)
 	l.checkClientList(ctx, room, user, c.unreadCounts)
 	var at unreadCounts // the counts after reading three more entries
-	if in &&
-		l.retryCall(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, fmt.Sprintf(`{"offset":%d}`, c.Read+3), &at) {
+	body := fmt.Sprintf(`{"offset":%d}`, c.Read+3)
+	if in && l.retryCall(ctx, http.MethodPost, "/v1/rooms/"+room+"/read?user="+user, body, &at) {
 		l.chat.checkUnread(room, user, at)
 	}
 }
@@ -316,7 +318,8 @@ func (l *workload) checkClientList(ctx context.Context, room, user string, want 
 			return
 		}
 		c, _ := list.Get(room)
-		if has := (unreadCounts{c.Head, c.Read, uint64(c.Unread), uint64(c.Mentions)}); has == want || !sleep(ctx, pollInterval) {
+		has := unreadCounts{c.Head, c.Read, uint64(c.Unread), uint64(c.Mentions)}
+		if has == want || !sleep(ctx, pollInterval) {
 			l.chat.checkUnread(room, user, has)
 			return
 		}

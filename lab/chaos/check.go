@@ -43,9 +43,11 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 		all = append(all, checkOverloadHarmless(c.overloads, c.lost), checkOverloadRecovery(c.overloads, c.probes))
 	}
 	return append(all,
-		checkAckedSet(c.sends, c.devices, c.deliveries), checkStreamOrder(c.sends, c.deliveries), checkLinearizable(c.ops, stale, c.diagramSaver("status")),
+		checkAckedSet(c.sends, c.devices, c.deliveries), checkStreamOrder(c.sends, c.deliveries),
+		checkLinearizable(c.ops, stale, c.diagramSaver("status")),
 		checkOutboxReads(c.sends, c.deliveries, c.outboxReads, stale), checkFencing(acks, c.sends),
-		checkMonotonic(c.views), falseOffline, falseLeave, checkOfflineInTime(c.views, c.absences, c.offline.earliest, killed),
+		checkMonotonic(c.views), falseOffline, falseLeave,
+		checkOfflineInTime(c.views, c.absences, c.offline.earliest, killed),
 		checkAvailability(c.probes, link.Shards),
 		checkOneCluster(ids), checkLeaks(c.samples), c.processVerdict())
 }
@@ -63,7 +65,8 @@ func (c *campaign) saveViews() {
 		fmt.Fprintf(&b, "%s connected to %s from %v to %v\n", s.user, s.node, s.from, s.to)
 	}
 	for _, v := range slices.Concat(c.views, c.roomViews) {
-		fmt.Fprintf(&b, "%s %s at %v: %s %s (%d, %d) stale %v, over %s, socket %d\n", v.user, v.watcher, v.at, v.state, v.reason, v.term, v.number, v.stale, v.via, v.socket)
+		fmt.Fprintf(&b, "%s %s at %v: %s %s (%d, %d) stale %v, over %s, socket %d\n",
+			v.user, v.watcher, v.at, v.state, v.reason, v.term, v.number, v.stale, v.via, v.socket)
 	}
 	if err := os.WriteFile(filepath.Join(c.dir, "views.txt"), []byte(b.String()), 0o644); err != nil {
 		c.log(err.Error())

@@ -79,7 +79,8 @@ func TestLedger(t *testing.T) {
 		}, "for another"},
 
 		"removed": {
-			func(l *chatHistory) { remove(l); members = members[:1]; l.checkAccess(talkOne, "bob", 4, "it", false) }, "",
+			func(l *chatHistory) { remove(l); members = members[:1]; l.checkAccess(talkOne, "bob", 4, "it", false) },
+			"",
 		},
 		"reads on": {func(l *chatHistory) {
 			remove(l)
@@ -97,7 +98,8 @@ func TestLedger(t *testing.T) {
 			remove(l)
 			l.checkEntry("ann", talkOne, 4, &entry{from: "bob", body: "b"})
 		}, "without being a member"},
-		"refused":         {func(l *chatHistory) { l.checkAccess(talkOne, "bob", 2, "it", false) }, "despite being a member"},
+		"refused": {func(l *chatHistory) { l.checkAccess(talkOne, "bob", 2, "it", false) },
+			"despite being a member"},
 		"another answer":  {func(l *chatHistory) { l.checkAccess(talkOne, "bob", 0, "it", false) }, ""},
 		"log and members": {func(*chatHistory) { members = members[:1] }, "its log implies ann bob"},
 		"acks and members": {
@@ -106,7 +108,8 @@ func TestLedger(t *testing.T) {
 				l.endMembershipChange(talkOne, "bob", false)
 			}, "acknowledged as false",
 		},
-		"not in the list": {func(l *chatHistory) { l.checkUnlisted(talkOne, "bob") }, "missing from their conversations"},
+		"not in the list": {func(l *chatHistory) { l.checkUnlisted(talkOne, "bob") },
+			"missing from their conversations"},
 
 		"goes back": {func(l *chatHistory) {
 			l.recordReadShown(talkOne, "bob", readPosition{offset: 1, from: 12 * time.Second})

@@ -233,7 +233,8 @@ func (b *lobbyHistory) verdicts(faults []faultSpan, frontends []string) []verdic
 	defer b.mu.Unlock()
 	b.checkDropouts(faults)
 	return slices.Concat([]verdict{
-		b.sameState.finish(), b.capacity.finish(), b.owner.finish(), b.kept.finish(), b.oneSeat.finish(), b.list.finish(), b.invariants.finish(),
+		b.sameState.finish(), b.capacity.finish(), b.owner.finish(), b.kept.finish(), b.oneSeat.finish(),
+		b.list.finish(), b.invariants.finish(),
 		checkTimers(b.timers, faults),
 	}, b.checkQuietLobbies(faults, frontends), ifExamined(b.minority))
 }

@@ -55,7 +55,8 @@ func TestLobbyQuiet(t *testing.T) {
 		if test.drops {
 			b.dropouts = []dropout{{user: "ann", from: 17 * s, to: 21 * s}}
 		}
-		if all := b.checkQuietLobbies(test.faults, []string{"e1", "e2"}); len(all) != 1 || (redOf(all) != nil) != test.red {
+		if all := b.checkQuietLobbies(test.faults, []string{"e1", "e2"}); len(all) != 1 ||
+			(redOf(all) != nil) != test.red {
 			t.Errorf("%s: %v", name, all)
 		}
 	}

@@ -80,10 +80,14 @@ func TestLobbyCheckers(t *testing.T) {
 		{"one owner", shows(asIs, "bob", "ann")},
 		{"kept seats", func(b *lobbyHistory) { b.checkSeatKept("bob", lobbyOne, 2, 0, errors.New("timeout")) }},
 		{"kept seats", func(b *lobbyHistory) { b.dropouts[0].to = time.Second }},
-		{"one seat", func(b *lobbyHistory) { b.checkSeatedIn("bob", "a join", []string{lobbyOne, "play:2"}, oneLobby) }},
+		{"one seat", func(b *lobbyHistory) {
+			b.checkSeatedIn("bob", "a join", []string{lobbyOne, "play:2"}, oneLobby)
+		}},
 		{"true list", func(b *lobbyHistory) { b.checkList(0, nil, oneLobby, nil) }},
 		{"true list", func(b *lobbyHistory) { b.checkList(0, twoSit, nil, nil) }},
-		{"true list", func(b *lobbyHistory) { b.checkList(0, map[string]listing{lobbyOne: {taken: 1}}, oneLobby, twoSit) }},
+		{"true list", func(b *lobbyHistory) {
+			b.checkList(0, map[string]listing{lobbyOne: {taken: 1}}, oneLobby, twoSit)
+		}},
 		{"silent minority", func(b *lobbyHistory) { b.checkMinorityCreate("e1", "cut:2", true) }},
 		{"timers", func(b *lobbyHistory) { b.timers[0].gone = 0 }},
 		{"timers", func(b *lobbyHistory) { b.timers[0].gone = timerGrace / 2 }},
@@ -91,7 +95,9 @@ func TestLobbyCheckers(t *testing.T) {
 		{"invariants", func(b *lobbyHistory) {
 			b.checkInvariants("c1", map[string]float64{"muster_core_listed_without_lobby_total": 1})
 		}},
-		{"invariants", func(b *lobbyHistory) { b.checkInvariants("c1", map[string]float64{"muster_lobby_broken_total": 1}) }},
+		{"invariants", func(b *lobbyHistory) {
+			b.checkInvariants("c1", map[string]float64{"muster_lobby_broken_total": 1})
+		}},
 	} {
 		b := played()
 		test.defect(b)
@@ -118,10 +124,12 @@ func TestLinearSeats(t *testing.T) {
 		}},
 		"a read is a little behind": {true, []seatOp{at(12, opRead, ann, lobbyValue{ann, ""})}},
 		"a pending seat counts": {true, []seatOp{
-			at(20, opQuit, ann, lobbyValue{}), at(30, opElsewhere, ann, lobbyValue{}), at(30, opFull, bob, lobbyValue{}),
+			at(20, opQuit, ann, lobbyValue{}), at(30, opElsewhere, ann, lobbyValue{}),
+			at(30, opFull, bob, lobbyValue{}),
 		}},
-		"two get one seat":      {false, []seatOp{at(20, opJoin, bob, lobbyValue{})}},
-		"an outage says FULL":   {false, []seatOp{at(20, opQuit, ann, lobbyValue{}), at(30, opFull, bob, lobbyValue{})}},
+		"two get one seat": {false, []seatOp{at(20, opJoin, bob, lobbyValue{})}},
+		"an outage says FULL": {false,
+			[]seatOp{at(20, opQuit, ann, lobbyValue{}), at(30, opFull, bob, lobbyValue{})}},
 		"a join is lost":        {false, []seatOp{at(20, opRead, ann, lobbyValue{0, "a"})}},
 		"a write is lost":       {false, []seatOp{at(20, opRead, ann, lobbyValue{ann, ""})}},
 		"a snapshot is behind":  {false, []seatOp{at(12, opSnapshot, ann, lobbyValue{ann, ""})}},

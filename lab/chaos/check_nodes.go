@@ -42,7 +42,9 @@ func findGaps(probes []probe) []Gap {
 			list = append(list, Gap{Shard: shard, From: from, To: ps[len(ps)-1].ret, Open: true})
 		}
 	}
-	slices.SortFunc(list, func(a, b Gap) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Shard, b.Shard)) })
+	slices.SortFunc(list, func(a, b Gap) int {
+		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.Shard, b.Shard))
+	})
 	return list
 }
 
@@ -115,7 +117,8 @@ func checkLeaks(samples []sample) verdict {
 		v.Examined++
 		processes[s.PID] = append(processes[s.PID], s)
 		if s.Ahead > 0 {
-			v.fail("%s: %.0f devices had read more of an outbox than there is: acknowledged data was lost", s.Node, s.Ahead)
+			v.fail("%s: %.0f devices had read more of an outbox than there is: acknowledged data was lost",
+				s.Node, s.Ahead)
 		}
 		if s.Panics > 0 {
 			v.fail("%s: %.0f panics", s.Node, s.Panics)

@@ -45,7 +45,8 @@ func checkAckedSet(sends []send, devices []device, steps []delivery) verdict {
 		v.Examined++
 		for _, d := range devices {
 			if d.user == s.user && !got[d][s.id] && !inGap(gaps[d], offsets[s.id]) {
-				v.fail("lost: %s for %s was acknowledged (offset %d) at %v and never reached device %s", s.id, s.user, offsets[s.id], s.ret, d.name)
+				v.fail("lost: %s for %s was acknowledged (offset %d) at %v and never reached device %s",
+					s.id, s.user, offsets[s.id], s.ret, d.name)
 			}
 		}
 	}
@@ -135,7 +136,8 @@ func (v *verdict) checkRealTimeOrder(sends []send, at map[string]map[uint64]stri
 				continue
 			}
 			if first.acked && first.ret < s.call {
-				v.fail("%s: %s was sent at %v, after %s was acknowledged at %v, but has the lower offset %d", user, s.id, s.call, first.id, first.ret, o)
+				v.fail("%s: %s was sent at %v, after %s was acknowledged at %v, but has the lower offset %d",
+					user, s.id, s.call, first.id, first.ret, o)
 			}
 			if s.acked && (!first.acked || s.ret < first.ret) {
 				first = s

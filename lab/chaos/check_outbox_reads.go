@@ -53,14 +53,18 @@ func checkOutboxReads(sends []send, steps []delivery, reads []outboxRead, stale 
 			from -= stale
 		}
 		if must := highestBefore(confirmed[r.user], from); r.head < must {
-			v.fail("%s: a read that began at %v (linearizable: %v) returned head %d, but %d was already known", r.user, r.call, r.linearizable, r.head, must)
+			v.fail("%s: a read that began at %v (linearizable: %v) returned head %d, but %d was already known",
+				r.user, r.call, r.linearizable, r.head, must)
 		}
-		if i := slices.IndexFunc(begun[r.user], func(k offsetAt) bool { return k.at > r.ret && k.offset <= r.head }); i >= 0 {
-			v.fail("%s: a read that ended at %v returned offset %d, which was sent at %v", r.user, r.ret, begun[r.user][i].offset, begun[r.user][i].at)
+		sentLater := func(k offsetAt) bool { return k.at > r.ret && k.offset <= r.head }
+		if i := slices.IndexFunc(begun[r.user], sentLater); i >= 0 {
+			v.fail("%s: a read that ended at %v returned offset %d, which was sent at %v",
+				r.user, r.ret, begun[r.user][i].offset, begun[r.user][i].at)
 		}
 		for name, offset := range r.devices {
 			if most := highestBefore(delivered[device{r.user, name}], r.ret); offset > most {
-				v.fail("%s: a read that ended at %v shows device %s at offset %d, but it had received only %d", r.user, r.ret, name, offset, most)
+				v.fail("%s: a read that ended at %v shows device %s at offset %d, but it had received only %d",
+					r.user, r.ret, name, offset, most)
 			}
 		}
 	}

@@ -56,7 +56,8 @@ func checkMonotonic(views []observedView) verdict {
 		v.Examined++
 		k := key{s.watcher, s.user, s.socket}
 		if b, ok := last[k]; ok && cmp.Or(cmp.Compare(s.term, b.term), cmp.Compare(s.number, b.number)) < 0 {
-			v.fail("%s saw the version of %s go back from (%d, %d) to (%d, %d) at %v", s.watcher, s.user, b.term, b.number, s.term, s.number, s.at)
+			v.fail("%s saw the version of %s go back from (%d, %d) to (%d, %d) at %v",
+				s.watcher, s.user, b.term, b.number, s.term, s.number, s.at)
 		}
 		last[k] = s
 	}
@@ -95,7 +96,8 @@ func checkFalseOffline(checker string, views []observedView, spans, faults []nod
 				continue
 			}
 			if p.from+spanMargin <= s.at && s.at <= p.to-spanMargin {
-				v.fail("%s was notified at %v that %s left, but the user was connected to %s from %v to %v", s.watcher, s.at, s.user, p.node, p.from, p.to)
+				v.fail("%s was notified at %v that %s left, but the user was connected to %s from %v to %v",
+					s.watcher, s.at, s.user, p.node, p.from, p.to)
 			}
 		}
 	}
@@ -150,12 +152,14 @@ func checkOfflineInTime(views []observedView, absences []absence, grace time.Dur
 			return s.user == a.user && s.at >= a.from && s.state == "offline" && !s.stale
 		})
 		if i < 0 || views[i].at > a.due {
-			v.fail("%s was not shown as offline within %v after their edge node was killed at %v", a.user, a.due-a.from, a.from)
+			v.fail("%s was not shown as offline within %v after their edge node was killed at %v",
+				a.user, a.due-a.from, a.from)
 			continue
 		}
 		after := views[i].at - a.from
 		if after < grace {
-			v.fail("%s was shown as offline %v after their edge node was killed at %v, within the grace period", a.user, after, a.from)
+			v.fail("%s was shown as offline %v after their edge node was killed at %v, within the grace period",
+				a.user, after, a.from)
 		}
 		took = append(took, after)
 	}

@@ -72,7 +72,9 @@ func lobbyModel(capacity int) porcupine.Model {
 
 // checkLinearSeats requires that the members and document of each lobby are linearizable. Reads and FULL rejections may
 // lag by stale; see checkLinearizable. If show is not nil, it receives a diagram of each illegal history.
-func checkLinearSeats(ops []seatOp, capacity int, stale time.Duration, show func(string, func(io.Writer) error)) verdict {
+func checkLinearSeats(
+	ops []seatOp, capacity int, stale time.Duration, show func(string, func(io.Writer) error),
+) verdict {
 	v := verdict{Checker: "lobbies linearizable", Of: "operations", Examined: len(ops)}
 	lobbies, kinds := map[string][]seatOp{}, map[seatOpKind]int{}
 	for _, op := range ops {

@@ -66,7 +66,9 @@ func (v *verdict) checkLiveness(ops []statusOp) {
 // because it is served from the memory of a leader that may not have noticed yet that it is partitioned. A write
 // without a reply may take effect at any later time, or never. If show is not nil, it receives a diagram of each
 // illegal history.
-func checkLinearizable(ops []statusOp, stale time.Duration, show func(user string, picture func(io.Writer) error)) verdict {
+func checkLinearizable(
+	ops []statusOp, stale time.Duration, show func(user string, picture func(io.Writer) error),
+) verdict {
 	v := verdict{Checker: "linearizability", Of: "status operations"}
 	users := map[string][]porcupine.Operation{}
 	read := map[string]bool{}
@@ -101,13 +103,15 @@ func checkLinearizable(ops []statusOp, stale time.Duration, show func(user strin
 			if show != nil {
 				show(user, func(w io.Writer) error { return porcupine.Visualize(register, info, w) })
 			}
-			v.fail("the status of %s is not linearizable (%d operations, default reads up to %v behind)", user, len(operations), stale)
+			v.fail("the status of %s is not linearizable (%d operations, default reads up to %v behind)",
+				user, len(operations), stale)
 		case porcupine.Unknown:
 			undecided++
 		}
 	}
 	if undecided > 0 {
-		v.Note += fmt.Sprintf("; %d of %d users undecided in %v each: too many concurrent operations", undecided, len(users), porcupineTimeout)
+		v.Note += fmt.Sprintf("; %d of %d users undecided in %v each: too many concurrent operations",
+			undecided, len(users), porcupineTimeout)
 		if undecided == len(users) {
 			v.fail("no user's history could be decided in %v each", porcupineTimeout)
 		}

@@ -23,7 +23,8 @@ func validHistory() (sends []send, devices []device, steps []delivery) {
 			user = "r2"
 		}
 		n := time.Duration(i) * 10 * ms
-		sends = append(sends, send{id: fmt.Sprint("m", i), user: user, body: fmt.Sprint(i), call: n, ret: n + 5*ms, acked: true})
+		sends = append(sends, send{id: fmt.Sprint("m", i), user: user, body: fmt.Sprint(i), call: n, ret: n + 5*ms,
+			acked: true})
 	}
 	sends[1].acked = false // its sender gave up; it was stored all the same
 	sends[5].acked = false // it was not
@@ -32,7 +33,8 @@ func validHistory() (sends []send, devices []device, steps []delivery) {
 		for _, s := range sends[:5] {
 			if s.user == d.user {
 				offset++
-				steps = append(steps, delivery{device: d, epoch: "e", at: s.ret, from: offset, to: offset, id: s.id, body: s.body})
+				steps = append(steps,
+					delivery{device: d, epoch: "e", at: s.ret, from: offset, to: offset, id: s.id, body: s.body})
 			}
 		}
 	}
@@ -127,7 +129,10 @@ func TestAckedSetAndStreamOrder(t *testing.T) {
 }
 
 func op(write bool, value string, call, back int, unknown ...bool) statusOp {
-	return statusOp{user: "u", write: write, value: value, call: time.Duration(call) * ms, ret: time.Duration(back) * ms, unknown: len(unknown) > 0}
+	return statusOp{
+		user: "u", write: write, value: value, call: time.Duration(call) * ms, ret: time.Duration(back) * ms,
+		unknown: len(unknown) > 0,
+	}
 }
 
 func asked(o statusOp) statusOp {
@@ -146,15 +151,18 @@ func TestLinearizable(t *testing.T) {
 		"stale":            {[]statusOp{op(true, "a", 2, 4), op(false, "", 5, 6)}, 0, "not linearizable"},
 		"stale, allowed":   {[]statusOp{op(true, "a", 2, 4), op(false, "", 5, 6)}, 10 * ms, ""},
 		"stale, but asked": {[]statusOp{op(true, "a", 2, 4), asked(op(false, "", 5, 6))}, 10 * ms, "not linearizable"},
-		"asked":            {[]statusOp{op(true, "a", 2, 5), asked(op(false, "", 4, 6)), asked(op(false, "a", 7, 8))}, 10 * ms, ""},
-		"too stale":        {[]statusOp{op(true, "a", 2, 4), op(false, "", 50, 60)}, 10 * ms, "not linearizable"},
-		"back again":       {[]statusOp{op(true, "a", 0, 1), op(true, "b", 2, 9), op(false, "b", 3, 4), op(false, "a", 5, 6)}, 0, "not linearizable"},
-		"invented":         {[]statusOp{op(true, "a", 0, 1), op(false, "z", 3, 4)}, 0, "not linearizable"},
-		"unknown, seen":    {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4), op(false, "a", 30, 40)}, 0, ""},
-		"unknown, unseen":  {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4)}, 0, ""},
-		"unknown, early":   {[]statusOp{op(false, "a", 0, 1), op(true, "a", 3, 4, true)}, 0, "not linearizable"},
-		"no answers later": {[]statusOp{op(true, "a", 0, 1), op(false, "a", 2, 3), op(true, "b", 20000, 20003, true)}, 0, "was answered after"},
-		"empty":            {nil, 0, "nothing was examined"},
+		"asked": {[]statusOp{op(true, "a", 2, 5), asked(op(false, "", 4, 6)), asked(op(false, "a", 7, 8))},
+			10 * ms, ""},
+		"too stale": {[]statusOp{op(true, "a", 2, 4), op(false, "", 50, 60)}, 10 * ms, "not linearizable"},
+		"back again": {[]statusOp{op(true, "a", 0, 1), op(true, "b", 2, 9), op(false, "b", 3, 4),
+			op(false, "a", 5, 6)}, 0, "not linearizable"},
+		"invented":        {[]statusOp{op(true, "a", 0, 1), op(false, "z", 3, 4)}, 0, "not linearizable"},
+		"unknown, seen":   {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4), op(false, "a", 30, 40)}, 0, ""},
+		"unknown, unseen": {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4)}, 0, ""},
+		"unknown, early":  {[]statusOp{op(false, "a", 0, 1), op(true, "a", 3, 4, true)}, 0, "not linearizable"},
+		"no answers later": {[]statusOp{op(true, "a", 0, 1), op(false, "a", 2, 3), op(true, "b", 20000, 20003, true)},
+			0, "was answered after"},
+		"empty": {nil, 0, "nothing was examined"},
 	} {
 		red(t, name, checkLinearizable(c.ops, c.stale, nil), c.want)
 	}
@@ -175,8 +183,8 @@ func TestUndecidedIsCounted(t *testing.T) {
 	}
 }
 
-// A register with random operations whose effects happen somewhere between call and return is linearizable; with one read
-// exchanged for a value that was overwritten long before it is not.
+// A register with random operations whose effects happen somewhere between call and return is linearizable; with one
+// read exchanged for a value that was overwritten long before it is not.
 func TestLinearizableRandom(t *testing.T) {
 	for seed := range uint64(50) {
 		rnd := rand.New(rand.NewPCG(seed, 0))
@@ -208,7 +216,8 @@ func TestFence(t *testing.T) {
 		acks []auditEntry
 		want string
 	}{
-		"good":         {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n1"), ack(1, 3, 8, "c", "n2"), ack(2, 1, 6, "d", "n1")}, ""},
+		"good": {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n1"), ack(1, 3, 8, "c", "n2"),
+			ack(2, 1, 6, "d", "n1")}, ""},
 		"two nodes":    {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 2, 5, "b", "n2")}, "two activations"},
 		"two terms":    {[]auditEntry{ack(1, 2, 5, "a", "n1"), ack(1, 3, 5, "b", "n1")}, "two activations"},
 		"a term back":  {[]auditEntry{ack(1, 3, 5, "a", "n1"), ack(1, 2, 9, "b", "n2")}, "an outdated term"},
@@ -226,9 +235,10 @@ func TestPresenceChecks(t *testing.T) {
 		u, v actualView
 		want string
 	}{
-		"good":      {actualView{present: true, state: "away", text: "x"}, actualView{state: "offline"}, ""},
-		"missing":   {actualView{state: "offline"}, actualView{state: "offline"}, "the user is connected"},
-		"ghost":     {actualView{present: true, text: "x"}, actualView{present: true, state: "online"}, "v in room1 as online, , but the user is disconnected"},
+		"good":    {actualView{present: true, state: "away", text: "x"}, actualView{state: "offline"}, ""},
+		"missing": {actualView{state: "offline"}, actualView{state: "offline"}, "the user is connected"},
+		"ghost": {actualView{present: true, text: "x"}, actualView{present: true, state: "online"},
+			"v in room1 as online, , but the user is disconnected"},
 		"old text":  {actualView{present: true, text: "y"}, actualView{state: "offline"}, `instead of "x"`},
 		"still old": {actualView{present: true, text: "x", stale: true}, actualView{state: "offline"}, "stale"},
 	} {
@@ -260,25 +270,36 @@ func TestFalseOffline(t *testing.T) {
 	red(t, "just connected", checkFalseOffline("", offline(11*time.Second, false), spans, nil, 0), "")
 	red(t, "stale", checkFalseOffline("", offline(30*time.Second, true), spans, nil, 0), "")
 	red(t, "connected", checkFalseOffline("", offline(30*time.Second, false), spans, nil, 0), "the user was connected")
-	red(t, "its edge stood still", checkFalseOffline("", offline(30*time.Second, false), spans, paused, 10*time.Second), "")
-	red(t, "long after", checkFalseOffline("", offline(40*time.Second, false), spans, paused, 10*time.Second), "the user was connected")
+	red(t, "its edge stood still", checkFalseOffline("", offline(30*time.Second, false), spans, paused, 10*time.Second),
+		"")
+	red(t, "long after", checkFalseOffline("", offline(40*time.Second, false), spans, paused, 10*time.Second),
+		"the user was connected")
 	over := func(node string, at time.Duration) []observedView {
 		return []observedView{{watcher: "w", user: "u", via: node, at: at, state: "offline"}}
 	}
 	still := []nodeSpan{{node: "e2", from: 20 * time.Second, to: 25 * time.Second}}
 	red(t, "over an edge that stood still", checkFalseOffline("", over("e2", 26*time.Second), spans, still, 0), "")
-	red(t, "long after that", checkFalseOffline("", over("e2", 31*time.Second), spans, still, 0), "the user was connected")
-	red(t, "over an edge that did not", checkFalseOffline("", over("e3", 26*time.Second), spans, still, 0), "the user was connected")
-	red(t, "another edge", checkFalseOffline("", offline(22*time.Second, false), spans, []nodeSpan{{node: "e2", to: time.Hour}}, 0), "the user was connected")
+	red(t, "long after that", checkFalseOffline("", over("e2", 31*time.Second), spans, still, 0),
+		"the user was connected")
+	red(t, "over an edge that did not", checkFalseOffline("", over("e3", 26*time.Second), spans, still, 0),
+		"the user was connected")
+	red(t, "another edge", checkFalseOffline("", offline(22*time.Second, false), spans,
+		[]nodeSpan{{node: "e2", to: time.Hour}}, 0), "the user was connected")
 	online := func(at time.Duration) observedView {
 		return observedView{watcher: "w", user: "u", at: at, state: "online"}
 	}
-	red(t, "held up", checkFalseOffline("", append(offline(13*time.Second, false), online(14*time.Second)), spans, nil, 0), "")
-	red(t, "for long", checkFalseOffline("", append(offline(13*time.Second, false), online(16*time.Second)), spans, nil, 0), "the user was connected")
-	red(t, "a blink", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, nil, 0), "the user was connected")
-	red(t, "a blink in a fault", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, []nodeSpan{{"", "c1", 20 * time.Second, 30 * time.Second}}, 0), "")
-	for f, want := range map[fault]string{rolling: "the user was connected", killEdge: "the user was connected", pauseEdge: ""} {
-		still := isolationSpans([]faultSpan{{Fault: f, Nodes: []string{"e1"}, From: 20 * time.Second, To: 25 * time.Second}})
+	red(t, "held up", checkFalseOffline("", append(offline(13*time.Second, false), online(14*time.Second)), spans, nil,
+		0), "")
+	red(t, "for long", checkFalseOffline("", append(offline(13*time.Second, false), online(16*time.Second)), spans, nil,
+		0), "the user was connected")
+	red(t, "a blink", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, nil,
+		0), "the user was connected")
+	red(t, "a blink in a fault", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)),
+		spans, []nodeSpan{{"", "c1", 20 * time.Second, 30 * time.Second}}, 0), "")
+	for f, want := range map[fault]string{rolling: "the user was connected", killEdge: "the user was connected",
+		pauseEdge: ""} {
+		still := isolationSpans([]faultSpan{{Fault: f, Nodes: []string{"e1"}, From: 20 * time.Second,
+			To: 25 * time.Second}})
 		red(t, string(f), checkFalseOffline("", offline(30*time.Second, false), spans, still, 10*time.Second), want)
 	}
 	red(t, "empty", checkFalseOffline("", nil, spans, nil, 0), "nothing was examined")
@@ -293,12 +314,14 @@ func TestAvailable(t *testing.T) {
 		gaps   []Gap
 		want   string
 	}{
-		"good":      {[]probe{at(0, 10, true), at(1000, 1010, true)}, nil, ""},
-		"one gap":   {[]probe{at(0, 10, true), at(1000, 1100, false), at(1200, 1300, true)}, []Gap{{From: 1000 * ms, To: 1300 * ms}}, ""},
-		"slow":      {[]probe{at(0, 2500, true)}, []Gap{{From: 0, To: 2500 * ms}}, ""},
-		"still out": {[]probe{at(0, 10, true), at(1000, 1100, false)}, []Gap{{From: 1000 * ms, To: 1100 * ms, Open: true}}, "accepted no write since"},
-		"never":     {[]probe{at(0, 10, false)}, []Gap{{From: 0, To: 10 * ms, Open: true}}, "never accepted a write"},
-		"empty":     {nil, nil, "nothing was examined"},
+		"good": {[]probe{at(0, 10, true), at(1000, 1010, true)}, nil, ""},
+		"one gap": {[]probe{at(0, 10, true), at(1000, 1100, false), at(1200, 1300, true)},
+			[]Gap{{From: 1000 * ms, To: 1300 * ms}}, ""},
+		"slow": {[]probe{at(0, 2500, true)}, []Gap{{From: 0, To: 2500 * ms}}, ""},
+		"still out": {[]probe{at(0, 10, true), at(1000, 1100, false)},
+			[]Gap{{From: 1000 * ms, To: 1100 * ms, Open: true}}, "accepted no write since"},
+		"never": {[]probe{at(0, 10, false)}, []Gap{{From: 0, To: 10 * ms, Open: true}}, "never accepted a write"},
+		"empty": {nil, nil, "nothing was examined"},
 	} {
 		if got := findGaps(c.probes); !slices.Equal(got, c.gaps) {
 			t.Errorf("%s: gaps %v, want %v", name, got, c.gaps)
@@ -337,7 +360,8 @@ func TestLeaks(t *testing.T) {
 			"go_memstats_heap_released_bytes": 10 << 20, "go_gc_heap_live_bytes": 20<<20 + x,
 		})
 	})), "resident bytes without garbage grew")
-	red(t, "files", checkLeaks(grow(40, func(s *sample, x float64) { s.Files += x })), "open files beside sockets of clients grew")
+	red(t, "files", checkLeaks(grow(40, func(s *sample, x float64) { s.Files += x })),
+		"open files beside sockets of clients grew")
 	red(t, "goroutines", checkLeaks(grow(200, func(s *sample, x float64) { s.Goroutines += x })), "goroutines grew")
 	red(t, "bursts", checkLeaks(grow(1, func(s *sample, x float64) {
 		if int(x)%3 != 0 {
@@ -348,7 +372,8 @@ func TestLeaks(t *testing.T) {
 	red(t, "ahead", checkLeaks([]sample{{Node: "n", Ahead: 1}}), "acknowledged data was lost")
 	red(t, "panics", checkLeaks([]sample{{Node: "n", Panics: 1}}), "panics")
 	for _, part := range []string{"core", "edge", "api"} {
-		red(t, part, checkLeaks([]sample{sampleOf(map[string]float64{"muster_" + part + "_panics_total": 1})}), "1 panics")
+		red(t, part, checkLeaks([]sample{sampleOf(map[string]float64{"muster_" + part + "_panics_total": 1})}),
+			"1 panics")
 	}
 	red(t, "empty", checkLeaks(nil), "nothing was examined")
 }

@@ -29,7 +29,8 @@ func (c *campaign) runFormations(ctx context.Context) error {
 	c.forEachFault(ctx, over, setStatus, func(p *planner, i injection) {
 		span := faultSpan{Fault: i.fault, Nodes: i.nodes, From: c.now()}
 		if err := c.formCluster(ctx, p, i); err != nil && ctx.Err() == nil {
-			c.formations.fail("cluster formation %d at %v, %v: %v", c.formations.Examined+1, span.From.Round(time.Millisecond), i, err)
+			c.formations.fail("cluster formation %d at %v, %v: %v",
+				c.formations.Examined+1, span.From.Round(time.Millisecond), i, err)
 		}
 		c.formations.Examined++
 		span.To = c.now()

@@ -116,8 +116,10 @@ func sampleOf(m map[string]float64) sample {
 	heap := m["go_memstats_heap_sys_bytes"] - m["go_memstats_heap_released_bytes"]
 	return sample{
 		Garbage: max(0, heap-m["go_gc_heap_live_bytes"]),
-		RSS:     m["process_resident_memory_bytes"], Files: m["process_open_fds"] - m["muster_edge_conns"], Goroutines: m["go_goroutines"],
-		Ahead: m["muster_core_resume_ahead_total"], Panics: m["muster_core_panics_total"] + m["muster_edge_panics_total"] + m["muster_api_panics_total"],
+		RSS:     m["process_resident_memory_bytes"], Files: m["process_open_fds"] - m["muster_edge_conns"],
+		Goroutines: m["go_goroutines"],
+		Ahead:      m["muster_core_resume_ahead_total"],
+		Panics:     m["muster_core_panics_total"] + m["muster_edge_panics_total"] + m["muster_api_panics_total"],
 	}
 }
 

@@ -15,12 +15,14 @@ func TestPauses(t *testing.T) {
 		sends []send
 		want  time.Duration
 	}{
-		"the one that waited":                         {[]send{write(900, 910), write(1000, 1500), write(1600, 1610)}, 500},
-		"a later one was answered":                    {[]send{write(1000, 5000), write(1300, 1500)}, 500},
-		"a later one at a server that is not cut off": {[]send{write(1400, 29000), write(2000, 0), write(3000, 3010)}, 1610},
-		"one that failed counts":                      {[]send{write(1000, 0), write(1490, 1510)}, 510},
-		"an earlier pause is not this":                {[]send{write(100, 900), write(1490, 1510)}, 20},
-		"nobody waited":                               {[]send{write(1600, 1610)}, 0},
+		"the one that waited": {[]send{write(900, 910), write(1000, 1500), write(1600, 1610)},
+			500},
+		"a later one was answered": {[]send{write(1000, 5000), write(1300, 1500)}, 500},
+		"a later one at a server that is not cut off": {[]send{write(1400, 29000), write(2000, 0), write(3000, 3010)},
+			1610},
+		"one that failed counts":       {[]send{write(1000, 0), write(1490, 1510)}, 510},
+		"an earlier pause is not this": {[]send{write(100, 900), write(1490, 1510)}, 20},
+		"nobody waited":                {[]send{write(1600, 1610)}, 0},
 	} {
 		list := measurePauses(c.sends, []leaderChange{{At: 1500 * ms, Shard: 7}}, shard, map[uint32]bool{7: true})
 		if len(list) != 1 || list[0].Took != c.want*ms || !list[0].Fine {
@@ -80,7 +82,8 @@ func TestOfflineInTime(t *testing.T) {
 		"in time": {[]observedView{{user: "a", at: 17 * time.Second, state: "offline"}}, 0},
 		"early":   {[]observedView{{user: "a", at: 9 * time.Second, state: "offline"}}, 1},
 		"late":    {[]observedView{{user: "a", at: 27 * time.Second, state: "offline"}}, 1},
-		"never":   {[]observedView{{user: "b", at: 17 * time.Second, state: "offline"}, {user: "a", at: 17 * time.Second, state: "online"}}, 1},
+		"never": {[]observedView{{user: "b", at: 17 * time.Second, state: "offline"},
+			{user: "a", at: 17 * time.Second, state: "online"}}, 1},
 	} {
 		if v := checkOfflineInTime(c.views, away, grace, true); len(v.Violations) != c.bad || v.Examined != 1 {
 			t.Errorf("%s: %+v", name, v)
@@ -94,7 +97,8 @@ func TestOfflineInTime(t *testing.T) {
 
 func TestMeasures(t *testing.T) {
 	faults := []faultSpan{{Fault: killCore, From: time.Second, To: 3 * time.Second, Whole: 4 * time.Second}}
-	list := measureFaults(faults, []Pause{{At: 2 * time.Second, Took: 2 * time.Second}, {At: 30 * time.Second, Took: time.Hour}},
+	list := measureFaults(faults,
+		[]Pause{{At: 2 * time.Second, Took: 2 * time.Second}, {At: 30 * time.Second, Took: time.Hour}},
 		[]statusDelay{{from: 2 * time.Second, took: 2500 * ms}, {from: 100 * time.Second, took: time.Hour}})
 	if list[0].Count != 1 || list[0].target() != "1s" || list[0].P99 <= time.Second {
 		t.Errorf("pauses: %+v", list[0])
@@ -106,7 +110,8 @@ func TestMeasures(t *testing.T) {
 		t.Errorf("healing: %+v", list[3])
 	}
 	faults = append(faults, faultSpan{Fault: killAll, From: 6 * time.Second, To: 7 * time.Second})
-	list = measureFaults(faults, []Pause{{At: 2 * time.Second, Took: time.Second}, {At: 8 * time.Second, Took: 4 * time.Second}}, []statusDelay{{from: 7 * time.Second, took: time.Hour}})
+	list = measureFaults(faults, []Pause{{At: 2 * time.Second, Took: time.Second},
+		{At: 8 * time.Second, Took: 4 * time.Second}}, []statusDelay{{from: 7 * time.Second, took: time.Hour}})
 	if list[0].Count != 1 || list[2].Count != 0 || list[4].Count != 1 {
 		t.Errorf("what belongs to the next fault: %+v", list)
 	}

@@ -171,7 +171,8 @@ func (c *campaign) drainAndRejoin(ctx context.Context, n *node) error {
 func (c *campaign) drainAndStop(ctx context.Context, n *node) error {
 	var asked struct{}
 	other := c.top.spec(without(c.top.cores(), []string{n.name})[0])
-	if err := c.load.call(ctx, other, 4*callTimeout, http.MethodPost, "/v1/nodes/"+n.name+"/drain", "{}", &asked); err != nil {
+	err := c.load.call(ctx, other, 4*callTimeout, http.MethodPost, "/v1/nodes/"+n.name+"/drain", "{}", &asked)
+	if err != nil {
 		return fmt.Errorf("drain: %w", err)
 	}
 	limited, cancel := context.WithTimeout(ctx, rebuildTimeout)
@@ -182,7 +183,8 @@ func (c *campaign) drainAndStop(ctx context.Context, n *node) error {
 			break
 		}
 		if !sleep(limited, pollInterval) {
-			return fmt.Errorf("drain: %s still holds %d replicas after %v", n.name, state.countReplicas(n.name), rebuildTimeout)
+			return fmt.Errorf("drain: %s still holds %d replicas after %v",
+				n.name, state.countReplicas(n.name), rebuildTimeout)
 		}
 	}
 	return n.stop(stopTimeout)
@@ -237,12 +239,14 @@ func (s clusterState) describeProblems(cores int) string {
 	var list []string
 	for _, n := range s.Nodes { // voter names are not enough: a wiped node rejoins under its old name
 		if n.State != "active" && (n.Holds > 0 || n.Meta) {
-			list = append(list, fmt.Sprintf("%s, which is %s, still votes in %d shards (metadata group: %v)", n.Name, n.State, n.Holds, n.Meta))
+			list = append(list, fmt.Sprintf("%s, which is %s, still votes in %d shards (metadata group: %v)",
+				n.Name, n.State, n.Holds, n.Meta))
 		}
 	}
 	for _, shard := range s.Shards {
 		if shard.Leader == "" || len(shard.Voters) < voters {
-			list = append(list, fmt.Sprintf("shard %d: leader %q, voters %v, learners %v", shard.Shard, shard.Leader, shard.Voters, shard.Learners))
+			list = append(list, fmt.Sprintf("shard %d: leader %q, voters %v, learners %v",
+				shard.Shard, shard.Leader, shard.Voters, shard.Learners))
 		}
 	}
 	if len(list) > 5 {

@@ -150,7 +150,8 @@ func (n *network) detectRouterSupport(a, b nodeSpec) {
 		return
 	}
 	passes := func(port int) bool {
-		return ip("-n", router, "route", "get", b.ip, "from", a.ip, "iif", "to-"+a.name, "ipproto", "tcp", "dport", strconv.Itoa(port)) == nil
+		return ip("-n", router, "route", "get", b.ip, "from", a.ip, "iif", "to-"+a.name, "ipproto", "tcp", "dport",
+			strconv.Itoa(port)) == nil
 	}
 	try := func(needed capability, what string, c cut) {
 		if err := n.dropPackets(c); err == nil {
@@ -166,7 +167,8 @@ func (n *network) detectRouterSupport(a, b nodeSpec) {
 		return
 	}
 	try(canDropByAddress, "partitions: `ip rule … blackhole` has no effect here", cut{from: a, to: b})
-	try(canDropByPort, "partitions of single ports: `ip rule … dport` has no effect here", cut{from: a, to: b, only: "raft"})
+	try(canDropByPort, "partitions of single ports: `ip rule … dport` has no effect here",
+		cut{from: a, to: b, only: "raft"})
 	if late, err := openShaper(); err != nil {
 		n.addUnsupported("slow networks: " + err.Error())
 	} else {
@@ -200,7 +202,8 @@ func (n *network) dropPackets(c cut) error {
 		}
 	}
 	for _, m := range matches {
-		if err := n.addRule(append(append([]string{"from", c.from.ip, "to", c.to.ip}, m...), "blackhole")...); err != nil {
+		selector := append([]string{"from", c.from.ip, "to", c.to.ip}, m...)
+		if err := n.addRule(append(selector, "blackhole")...); err != nil {
 			return err
 		}
 	}

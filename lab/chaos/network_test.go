@@ -39,7 +39,8 @@ func within(t *testing.T, ns string, f func() error) {
 	}
 }
 
-// TestNetwork needs root and namespaces: what is cut is cut, in the direction and on the port that were named, and nothing is left over.
+// TestNetwork needs root and namespaces: what is cut is cut, in the direction and on the port that were named, and
+// nothing is left over.
 func TestNetwork(t *testing.T) {
 	n, err := openNetwork(false)
 	if err != nil {

@@ -151,7 +151,8 @@ func (o *observer) recordViews(list []wirePresence) {
 	o.l.withLock(func() {
 		for _, p := range list {
 			o.l.views = append(o.l.views, observedView{
-				watcher: o.name, user: p.User, socket: o.socket, via: o.node, at: now, term: p.Ver[0], number: p.Ver[1], state: p.State, reason: p.Reason, stale: p.Stale,
+				watcher: o.name, user: p.User, socket: o.socket, via: o.node, at: now, term: p.Ver[0], number: p.Ver[1],
+				state: p.State, reason: p.Reason, stale: p.Stale,
 			})
 		}
 	})

@@ -63,7 +63,10 @@ func (l *workload) startReader(ctx context.Context, d device, part uint64) {
 }
 
 func (l *workload) recordDelivery(d device, got sdk.Delivery) {
-	s := delivery{device: d, epoch: got.Position.Epoch, at: l.now(), from: got.Position.Offset, to: got.Position.Offset, reset: got.Reset}
+	s := delivery{
+		device: d, epoch: got.Position.Epoch, at: l.now(), from: got.Position.Offset, to: got.Position.Offset,
+		reset: got.Reset,
+	}
 	switch {
 	case got.Entry != nil:
 		s.id, s.body = got.Entry.ID, string(got.Entry.Body)
@@ -120,7 +123,9 @@ func (l *workload) startSenders(work context.Context, rate int) *sync.WaitGroup 
 
 // sendMessage sends one message and retries until it is stored. It uses HTTP if client is nil.
 func (l *workload) sendMessage(client *sdk.Client, n uint64) {
-	s := send{id: newID(), user: fmt.Sprintf("r%d", n%uint64(l.receivers)), body: fmt.Sprintf(`{"n":%d}`, n), call: l.now()}
+	s := send{
+		id: newID(), user: fmt.Sprintf("r%d", n%uint64(l.receivers)), body: fmt.Sprintf(`{"n":%d}`, n), call: l.now(),
+	}
 	ctx, cancel := context.WithTimeout(l.ctx, sendTimeout)
 	defer cancel()
 	var err error
@@ -135,7 +140,8 @@ func (l *workload) sendMessage(client *sdk.Client, n uint64) {
 	l.withLock(func() {
 		l.sends = append(l.sends, s)
 		if refused {
-			l.violations = append(l.violations, fmt.Sprintf("%v: a message for %s was permanently rejected: %v", s.ret, s.user, err))
+			l.violations = append(l.violations, fmt.Sprintf("%v: a message for %s was permanently rejected: %v",
+				s.ret, s.user, err))
 		}
 	})
 }
@@ -143,7 +149,8 @@ func (l *workload) sendMessage(client *sdk.Client, n uint64) {
 // retryPublish publishes over HTTP, trying the frontends in turn until the message is stored or rejected.
 func (l *workload) retryPublish(ctx context.Context, s send) (offset uint64, err error) {
 	for i := int(s.call); ctx.Err() == nil; i++ {
-		if offset, err = l.publish(ctx, l.frontends[i%len(l.frontends)], callTimeout, s.user, s.id, s.body, ""); err == nil || errors.Is(err, errRefused) {
+		offset, err = l.publish(ctx, l.frontends[i%len(l.frontends)], callTimeout, s.user, s.id, s.body, "")
+		if err == nil || errors.Is(err, errRefused) {
 			return offset, err
 		}
 		sleep(ctx, 2*backoffMin)
@@ -182,7 +189,8 @@ func (l *workload) countUndelivered() (n int) {
 func (l *workload) pollOutboxes(work context.Context) {
 	for n := 0; sleep(work, outboxReadInterval); n++ {
 		turn := n / 2
-		l.readOutbox(fmt.Sprintf("r%d", turn%l.receivers), l.frontends[(turn+turn/l.receivers)%len(l.frontends)], n%2 == 0)
+		user := fmt.Sprintf("r%d", turn%l.receivers)
+		l.readOutbox(user, l.frontends[(turn+turn/l.receivers)%len(l.frontends)], n%2 == 0)
 	}
 }
 

@@ -82,7 +82,8 @@ func timeline(r Result) template.HTML {
 	c.drawLeaders(r.Leaders)
 	c.drawLatency(r.Latency)
 	c.drawAxis()
-	return template.HTML(fmt.Sprintf(`<svg viewBox="0 0 %.0f %.0f" role="img" aria-label="timeline">%s</svg>`, chartWidth, c.y, c.b.String()))
+	return template.HTML(fmt.Sprintf(`<svg viewBox="0 0 %.0f %.0f" role="img" aria-label="timeline">%s</svg>`,
+		chartWidth, c.y, c.b.String()))
 }
 
 // drawFaults draws each fault as a bar, followed by a paler bar until the cluster was healthy.
@@ -103,10 +104,13 @@ func (c *chart) drawFaults(list []faultSpan) {
 		y := top + row*float64(rows[i])
 		from, to := c.x(f.From), c.x(f.To)
 		if f.Whole > f.To {
-			c.add(`<rect class="healing" x="%.1f" y="%.1f" width="%.1f" height="%.1f"/>`, to, y, max(1, c.x(f.Whole)-to), row-4)
+			c.add(`<rect class="healing" x="%.1f" y="%.1f" width="%.1f" height="%.1f"/>`,
+				to, y, max(1, c.x(f.Whole)-to), row-4)
 		}
-		c.add(`<rect class="fault" x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>%s: %v to %v, recovered at %v</title></rect>`,
-			from, y, max(2, to-from), row-4, template.HTMLEscapeString(label(f)), f.From.Round(time.Millisecond), f.To.Round(time.Millisecond), f.Whole.Round(time.Millisecond))
+		c.add(`<rect class="fault" x="%.1f" y="%.1f" width="%.1f" height="%.1f">`+
+			`<title>%s: %v to %v, recovered at %v</title></rect>`,
+			from, y, max(2, to-from), row-4, template.HTMLEscapeString(label(f)), f.From.Round(time.Millisecond),
+			f.To.Round(time.Millisecond), f.Whole.Round(time.Millisecond))
 		c.text(from+3, y+row-8, "label", label(f))
 	}
 }
@@ -154,7 +158,8 @@ func (c *chart) drawLeaders(list []leaderChange) {
 	for sec, n := range counts {
 		x := c.x(time.Duration(sec) * time.Second)
 		h := (bottom - top) * float64(n) / float64(most)
-		c.add(`<rect class="leader" x="%.1f" y="%.1f" width="%.1f" height="%.1f"><title>%d shards at %d s</title></rect>`,
+		c.add(`<rect class="leader" x="%.1f" y="%.1f" width="%.1f" height="%.1f">`+
+			`<title>%d shards at %d s</title></rect>`,
 			x, bottom-h, max(2, c.x(time.Duration(sec+1)*time.Second)-x-1), h, n, sec)
 	}
 }
@@ -170,14 +175,18 @@ func (c *chart) drawLatency(list []latencyBucket) {
 	for _, line := range []struct {
 		class string
 		of    func(latencyBucket) time.Duration
-	}{{"p99", func(s latencyBucket) time.Duration { return s.P99 }}, {"p50", func(s latencyBucket) time.Duration { return s.P50 }}} {
+	}{
+		{"p99", func(s latencyBucket) time.Duration { return s.P99 }},
+		{"p50", func(s latencyBucket) time.Duration { return s.P50 }},
+	} {
 		path, last := "", -2
 		for _, s := range list {
 			op := "L"
 			if s.At > last+1 {
 				op = "M"
 			}
-			path, last = path+fmt.Sprintf("%s%.1f %.1f", op, c.x(time.Duration(s.At)*time.Second+time.Second/2), y(line.of(s))), s.At
+			path += fmt.Sprintf("%s%.1f %.1f", op, c.x(time.Duration(s.At)*time.Second+time.Second/2), y(line.of(s)))
+			last = s.At
 		}
 		if path != "" {
 			c.add(`<path class="%s" d="%s"/>`, line.class, path)
@@ -188,7 +197,9 @@ func (c *chart) drawLatency(list []latencyBucket) {
 // drawAxis draws the time axis below the lanes.
 func (c *chart) drawAxis() {
 	step := time.Second
-	for _, s := range []time.Duration{5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 5 * time.Minute, 30 * time.Minute, time.Hour} {
+	for _, s := range []time.Duration{
+		5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 5 * time.Minute, 30 * time.Minute, time.Hour,
+	} {
 		if c.span/step > 20 {
 			step = s
 		}

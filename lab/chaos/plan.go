@@ -117,7 +117,9 @@ var faultRules = map[fault]faultRule{
 	killMajority: {cores: 3, pick: func(p *planner) injection {
 		return injection{nodes: p.pickNames(p.cores, len(p.cores)/2+1), hold: p.between(time.Second, 8*time.Second)}
 	}},
-	killAll: {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.cores, hold: p.between(0, 5*time.Second)} }},
+	killAll: {cores: 1, pick: func(p *planner) injection {
+		return injection{nodes: p.cores, hold: p.between(0, 5*time.Second)}
+	}},
 	blackout: {cores: 1, edges: 1, pick: func(p *planner) injection {
 		return injection{nodes: p.all, hold: p.between(time.Second, 75*time.Second)}
 	}},
@@ -135,7 +137,9 @@ var faultRules = map[fault]faultRule{
 	bridge:     {needs: canDropByAddress, cores: 3, pick: (*planner).planBridge},
 	gossipOnly: {needs: canDropByPort, cores: 3, pick: func(p *planner) injection { return p.planPortCut("gossip") }},
 	raftOnly:   {needs: canDropByPort, cores: 3, pick: func(p *planner) injection { return p.planPortCut("raft") }},
-	rolling:    {cores: 1, pick: func(p *planner) injection { return injection{nodes: p.pickNames(p.all, len(p.all))} }},
+	rolling: {cores: 1, pick: func(p *planner) injection {
+		return injection{nodes: p.pickNames(p.all, len(p.all))}
+	}},
 	wipe: {cores: 3, pick: func(p *planner) injection {
 		return injection{nodes: p.pickNames(p.cores, 1), hold: p.between(time.Second, 15*time.Second)}
 	}},
@@ -143,11 +147,18 @@ var faultRules = map[fault]faultRule{
 		return injection{nodes: p.pickNames(p.cores, len(p.cores))}
 	}},
 	slowLine: {needs: canDelay, cores: 3, pick: func(p *planner) injection {
-		return p.planBadLink(linkQuality{delay: p.between(5*time.Millisecond, 200*time.Millisecond), loss: 0.02 * p.rnd.Float64()})
+		return p.planBadLink(linkQuality{delay: p.between(5*time.Millisecond, 200*time.Millisecond),
+			loss: 0.02 * p.rnd.Float64()})
 	}},
-	thinLine:     {needs: canDelay, cores: 3, pick: func(p *planner) injection { return p.planBadLink(linkQuality{rate: 125000 * (1 + p.rnd.Int64N(8))}) }},
-	diskLow:      {needs: canMount, cores: 1, pick: func(p *planner) injection { return p.planFullDisk(int64(64+p.rnd.IntN(512)) << 20) }},
-	diskFull:     {needs: canMount, cores: 1, pick: func(p *planner) injection { return p.planFullDisk(int64(p.rnd.IntN(2 << 20))) }},
+	thinLine: {needs: canDelay, cores: 3, pick: func(p *planner) injection {
+		return p.planBadLink(linkQuality{rate: 125000 * (1 + p.rnd.Int64N(8))})
+	}},
+	diskLow: {needs: canMount, cores: 1, pick: func(p *planner) injection {
+		return p.planFullDisk(int64(64+p.rnd.IntN(512)) << 20)
+	}},
+	diskFull: {needs: canMount, cores: 1, pick: func(p *planner) injection {
+		return p.planFullDisk(int64(p.rnd.IntN(2 << 20)))
+	}},
 	announcement: {cores: 1, pick: func(*planner) injection { return injection{amount: 70_000} }},
 	overload: {cores: 1, pick: func(p *planner) injection {
 		return injection{hold: p.between(10*time.Second, 30*time.Second)}
@@ -275,7 +286,9 @@ func cutsBetween(a, b []string) (cuts [][2]string) {
 
 // planPartition isolates a minority of the core nodes, sometimes together with an edge node.
 func (p *planner) planPartition() injection {
-	i := injection{nodes: p.pickNames(p.cores, 1+p.rnd.IntN((len(p.cores)-1)/2)), hold: p.between(2*time.Second, 30*time.Second)}
+	i := injection{
+		nodes: p.pickNames(p.cores, 1+p.rnd.IntN((len(p.cores)-1)/2)), hold: p.between(2*time.Second, 30*time.Second),
+	}
 	if len(p.edges) > 1 && p.rnd.IntN(2) == 0 {
 		i.nodes = append(i.nodes, p.pickNames(p.edges, 1)...)
 	}
@@ -331,7 +344,10 @@ const day = 24 * time.Hour
 // planWrongClock sets one clock wrong by more than the lifetime of messages. It is usually ahead, as after a machine
 // resumes from suspension.
 func (p *planner) planWrongClock() injection {
-	i := injection{nodes: p.pickNames(p.all, 1), hold: p.between(2*time.Second, 20*time.Second), clockOffset: time.Duration(8+p.rnd.IntN(22)) * day}
+	i := injection{
+		nodes: p.pickNames(p.all, 1), hold: p.between(2*time.Second, 20*time.Second),
+		clockOffset: time.Duration(8+p.rnd.IntN(22)) * day,
+	}
 	if p.rnd.IntN(4) == 0 {
 		i.clockOffset = -i.clockOffset
 	}

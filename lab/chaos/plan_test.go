@@ -8,7 +8,9 @@ import (
 	"time"
 )
 
-var everything = map[capability]bool{canSignal: true, canDropByAddress: true, canDropByPort: true, canMount: true, canDelay: true}
+var everything = map[capability]bool{
+	canSignal: true, canDropByAddress: true, canDropByPort: true, canMount: true, canDelay: true,
+}
 
 func TestThePlanFollowsFromItsSeed(t *testing.T) {
 	top := newTopology(Options{Cores: 5, Edges: 2})
@@ -93,7 +95,9 @@ func check(t *testing.T, top topology, i injection) {
 
 func TestWhatCannotBeDoneIsSaid(t *testing.T) {
 	can, lacks := filterFaults(everyFault(), newTopology(Options{Cores: 1}), map[capability]bool{canSignal: true})
-	want := []fault{killCore, killAll, pauseCore, rolling, slowDisks, doubleStart, logUnread, logClosed, wrongClock, crowded}
+	want := []fault{
+		killCore, killAll, pauseCore, rolling, slowDisks, doubleStart, logUnread, logClosed, wrongClock, crowded,
+	}
 	if !slices.Equal(can, want) {
 		t.Errorf("one server on loopback can %v", can)
 	}
@@ -109,7 +113,8 @@ func TestWantOfCoresIsPrinted(t *testing.T) {
 	_, lacks := filterFaults([]fault{drainCore, killCore}, top, everything)
 	var out strings.Builder
 	Report{Results: []Result{{Scenario: "growth", LeftOut: lacks}}}.writeTable(&out)
-	if !strings.Contains(out.String(), "\nskipped in growth: drain and return: needs 4 core nodes; leave: needs 4 core nodes\n") {
+	if !strings.Contains(out.String(),
+		"\nskipped in growth: drain and return: needs 4 core nodes; leave: needs 4 core nodes\n") {
 		t.Error(out.String())
 	}
 }
@@ -119,11 +124,13 @@ func TestLayout(t *testing.T) {
 	if len(one.specs) != 1 || one.specs[0].role != single || len(one.cores()) != 1 || len(one.frontends()) != 1 {
 		t.Errorf("one: %+v", one)
 	}
-	if args := strings.Join(one.arguments(one.specs[0], "a", nil), " "); strings.Contains(args, "--role") || strings.Contains(args, "--join") {
+	if args := strings.Join(one.arguments(one.specs[0], "a", nil), " "); strings.Contains(args, "--role") ||
+		strings.Contains(args, "--join") {
 		t.Errorf("a plain server gets %s", args)
 	}
 	top := newTopology(Options{Cores: 3, Edges: 1, Both: 1})
-	if !slices.Equal(top.cores(), []string{"c1", "c2", "c3", "b1"}) || !slices.Equal(top.frontends(), []string{"b1", "e1"}) || !slices.Equal(top.edges(), []string{"e1"}) {
+	if !slices.Equal(top.cores(), []string{"c1", "c2", "c3", "b1"}) ||
+		!slices.Equal(top.frontends(), []string{"b1", "e1"}) || !slices.Equal(top.edges(), []string{"e1"}) {
 		t.Errorf("cores %v, fronts %v, edges %v", top.cores(), top.frontends(), top.edges())
 	}
 	core := strings.Join(top.arguments(top.spec("c2"), "a", []string{"--x"}), " ")
@@ -132,7 +139,8 @@ func TestLayout(t *testing.T) {
 			t.Errorf("a core gets %s, without %s", core, want)
 		}
 	}
-	if edge := strings.Join(top.arguments(top.spec("e1"), "a", nil), " "); strings.Contains(edge, "--data") || strings.Contains(edge, "--expect") || !strings.Contains(edge, "--join") {
+	if edge := strings.Join(top.arguments(top.spec("e1"), "a", nil), " "); strings.Contains(edge, "--data") ||
+		strings.Contains(edge, "--expect") || !strings.Contains(edge, "--join") {
 		t.Errorf("an edge gets %s", edge)
 	}
 	top.grow = true

@@ -45,7 +45,8 @@ func (l *workload) newPeople(o Options) []*person {
 	list := make([]*person, n)
 	for i := range list {
 		p := &person{
-			l: l, name: fmt.Sprintf("p%d", i), room: fmt.Sprintf("room%d", i/roomSize), rnd: l.newRand(2000 + uint64(i)),
+			l: l, name: fmt.Sprintf("p%d", i), room: fmt.Sprintf("room%d", i/roomSize),
+			rnd:      l.newRand(2000 + uint64(i)),
 			interval: time.Duration(n) * time.Second / time.Duration(o.Changes),
 		}
 		for len(p.watch) < min(n-1, o.Watches) {
@@ -120,7 +121,8 @@ func (p *person) connect(ctx context.Context) {
 			p.recordConnection(c)
 		}
 	}
-	client, err := p.l.dial(ctx, p.name, sdk.Options{Watch: p.watch, Rooms: []sdk.RoomOptions{{Room: p.room}}, OnConnection: onConnection}, &p.keptOffline)
+	options := sdk.Options{Watch: p.watch, Rooms: []sdk.RoomOptions{{Room: p.room}}, OnConnection: onConnection}
+	client, err := p.l.dial(ctx, p.name, options, &p.keptOffline)
 	if err != nil {
 		return
 	}

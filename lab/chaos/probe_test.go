@@ -30,9 +30,11 @@ func TestProbeGoesPastDeadFronts(t *testing.T) {
 		ap := netip.MustParseAddrPort(addr)
 		return nodeSpec{ip: ap.Addr().String(), ports: ports{api: int(ap.Port())}}
 	}
-	l := newWorkload(t.Context(), &history{start: time.Now()}, []nodeSpec{at(gone.Addr().String()), at(server.Listener.Addr().String())}, Options{})
+	l := newWorkload(t.Context(), &history{start: time.Now()},
+		[]nodeSpec{at(gone.Addr().String()), at(server.Listener.Addr().String())}, Options{})
 	defer l.http.CloseIdleConnections()
-	if !l.probeOnce(t.Context(), 0, time.Minute, 3, "q") || len(l.probes) != 1 || !l.probes[0].ok || len(l.sends) != 1 || l.sends[0].offset != 1 {
+	if !l.probeOnce(t.Context(), 0, time.Minute, 3, "q") || len(l.probes) != 1 || !l.probes[0].ok ||
+		len(l.sends) != 1 || l.sends[0].offset != 1 {
 		t.Errorf("a dead front: %+v", l.probes)
 	}
 	status = http.StatusServiceUnavailable

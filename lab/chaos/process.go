@@ -273,7 +273,8 @@ func (n *node) startDuplicate(ctx context.Context, why string, more ...string) e
 	p := n.nodeSpec
 	args := append(slices.Clone(n.args), "--listen", p.addr(0), "--api-listen", p.addr(0))
 	if p.role != single {
-		args = append(args, "--gossip-port", fmt.Sprint(p.ports.gossip+100), "--actor-port", fmt.Sprint(p.ports.actor+100), "--raft-port", fmt.Sprint(p.ports.raft+100))
+		args = append(args, "--gossip-port", fmt.Sprint(p.ports.gossip+100),
+			"--actor-port", fmt.Sprint(p.ports.actor+100), "--raft-port", fmt.Sprint(p.ports.raft+100))
 	}
 	cmd, err := musterCommand(n.program, n.ns, append(args, more...)...)
 	if err != nil {

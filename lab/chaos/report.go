@@ -45,7 +45,7 @@ type Failure struct {
 	Node      string        `json:"node"`
 	At        time.Duration `json:"at"`
 	Starting  bool          `json:"starting"`            // it had never been ready
-	Exit      string        `json:"exit,omitempty"`      // such as "exit status 1" or "signal: killed"; "": it was still running
+	Exit      string        `json:"exit,omitempty"`      // such as "signal: killed"; "" if still running
 	ExitCode  *int          `json:"exit_code,omitempty"` // -1 after a signal
 	Log       string        `json:"log"`                 // the file with the node's whole log
 	LastLines []string      `json:"last_lines"`
@@ -91,7 +91,8 @@ func findLeaderChanges(acks []auditEntry, start time.Time) (list []leaderChange)
 	for _, a := range acks {
 		before, known := terms[a.Shard]
 		if known && a.Term > before {
-			list = append(list, leaderChange{At: time.Unix(0, a.At).Sub(start), Shard: a.Shard, Term: a.Term, Node: a.Node})
+			list = append(list,
+				leaderChange{At: time.Unix(0, a.At).Sub(start), Shard: a.Shard, Term: a.Term, Node: a.Node})
 		}
 		terms[a.Shard] = max(before, a.Term)
 	}
@@ -115,7 +116,8 @@ func latencies(sends []send) (list []latencyBucket) {
 	}
 	for sec, took := range at {
 		slices.Sort(took)
-		list = append(list, latencyBucket{At: sec, Sends: len(took), P50: took[len(took)/2], P99: took[len(took)*99/100]})
+		list = append(list, latencyBucket{At: sec, Sends: len(took), P50: took[len(took)/2],
+			P99: took[len(took)*99/100]})
 	}
 	slices.SortFunc(list, func(a, b latencyBucket) int { return cmp.Compare(a.At, b.At) })
 	return list
@@ -127,7 +129,8 @@ func (r Report) writeTable(w io.Writer) {
 	t.SetOutputMirror(w)
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"scenario", "checker", "examined", "result"})
-	t.SetColumnConfigs([]table.ColumnConfig{{Number: 1, AutoMerge: true}, {Number: 3, Align: text.AlignRight}, {Number: 4, WidthMax: 90}})
+	t.SetColumnConfigs([]table.ColumnConfig{{Number: 1, AutoMerge: true}, {Number: 3, Align: text.AlignRight},
+		{Number: 4, WidthMax: 90}})
 	for _, res := range r.Results {
 		switch {
 		case res.Skipped != "":
@@ -160,7 +163,8 @@ func (r Report) writeTable(w io.Writer) {
 			}
 		}
 		for _, f := range res.Failures {
-			fmt.Fprintf(w, "FAILED PROCESS %s, at %v: %s; its log is in %s\n", res.Scenario, inMs(f.At), f.Summary(), f.Log)
+			fmt.Fprintf(w, "FAILED PROCESS %s, at %v: %s; its log is in %s\n",
+				res.Scenario, inMs(f.At), f.Summary(), f.Log)
 			for _, line := range f.LastLines {
 				fmt.Fprintln(w, "    "+line)
 			}
@@ -179,7 +183,8 @@ func (r Report) writeMeasures(w io.Writer) {
 	for _, res := range r.Results {
 		for _, m := range res.Measures {
 			if m.Count > 0 {
-				t.AppendRow(table.Row{res.Scenario, m.Of, m.Count, inMs(m.P50), inMs(m.P99), inMs(m.Longest), m.target()})
+				t.AppendRow(table.Row{res.Scenario, m.Of, m.Count, inMs(m.P50), inMs(m.P99), inMs(m.Longest),
+					m.target()})
 			}
 		}
 		t.AppendSeparator()

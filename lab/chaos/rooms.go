@@ -15,7 +15,10 @@ const roomSize = 12
 // recordOccupants records the changes of occupants that the person's client receives.
 func (p *person) recordOccupants(room *sdk.Room, visit int) {
 	for c := range room.Changes(p.l.ctx) {
-		s := observedView{watcher: p.name, user: c.Occupant.User, socket: visit, via: p.server(), at: p.l.now(), state: "in " + p.room, reason: c.Reason}
+		s := observedView{
+			watcher: p.name, user: c.Occupant.User, socket: visit, via: p.server(), at: p.l.now(),
+			state: "in " + p.room, reason: c.Reason,
+		}
 		if c.Kind == sdk.Leave {
 			s.state = "offline"
 		}

@@ -106,8 +106,9 @@ func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Re
 		return res
 	}
 	c := &campaign{
-		history: &history{start: time.Now()}, opt: r.opt, scenario: s, enabledFaults: can, dir: dir, net: r.net, top: top, starter: r.starter,
-		joined: map[string]bool{}, log: r.newLogger(s.Name), showProgress: func(part float64, what string) { r.bar.Show(what, part, 1) },
+		history: &history{start: time.Now()}, opt: r.opt, scenario: s, enabledFaults: can, dir: dir, net: r.net,
+		top: top, starter: r.starter, joined: map[string]bool{}, log: r.newLogger(s.Name),
+		showProgress: func(part float64, what string) { r.bar.Show(what, part, 1) },
 	}
 	err := c.run(ctx)
 	r.net.detachNodes(c.top.specs)
@@ -159,7 +160,8 @@ func (c *campaign) fillResult(res *Result, err error) {
 		fine[shard] = true
 	}
 	if c.load != nil && !c.scenario.formation {
-		res.Measures = measureFaults(c.faults, measurePauses(c.sends, res.Leaders, shardOf, fine), c.load.delays.allDelays())
+		res.Measures = measureFaults(c.faults, measurePauses(c.sends, res.Leaders, shardOf, fine),
+			c.load.delays.allDelays())
 	}
 	if g := c.games; g != nil {
 		g.b.withLock(func() { res.Measures = append(res.Measures, lobbyMeasures(c.faults, g.b.ops)...) })
@@ -209,7 +211,8 @@ func (r *runner) writeReport() error {
 // replayCommand returns the command line that repeats this plan.
 func (o Options) replayCommand() string {
 	line := append([]string{"muster", "chaos"}, o.Scenarios...)
-	line = append(line, fmt.Sprintf("--seed %d --minutes %g --cores %d --edges %d --both %d --sessions %d --watches %d --changes %d --sends %d",
+	line = append(line, fmt.Sprintf("--seed %d --minutes %g --cores %d --edges %d --both %d "+
+		"--sessions %d --watches %d --changes %d --sends %d",
 		o.Seed, o.Length.Minutes(), o.Cores, o.Edges, o.Both, o.Sessions, o.Watches, o.Changes, o.Sends))
 	if o.Faults > 0 {
 		line = append(line, fmt.Sprint("--faults ", o.Faults))

@@ -68,7 +68,8 @@ func openShaper() (*shaper, error) {
 		)
 	}
 	if err == nil { // reinjected packets would fail the reverse path filter
-		err = exec.Command("ip", "netns", "exec", router, "sh", "-c", "for c in all "+tunName+"; do echo 0 > /proc/sys/net/ipv4/conf/$c/rp_filter; done").Run()
+		err = exec.Command("ip", "netns", "exec", router, "sh", "-c",
+			"for c in all "+tunName+"; do echo 0 > /proc/sys/net/ipv4/conf/$c/rp_filter; done").Run()
 	}
 	if err != nil {
 		l.tun.Close()
@@ -153,7 +154,8 @@ func (n *network) degradeLink(node nodeSpec, others []nodeSpec, q linkQuality) e
 	n.shaper.link.Store(&slowLink{q, addr})
 	for _, other := range others {
 		for _, way := range [][2]nodeSpec{{node, other}, {other, node}} {
-			if err := n.addRule("iif", "to-"+way[0].name, "from", way[0].ip, "to", way[1].ip, "lookup", shaperTable); err != nil {
+			err := n.addRule("iif", "to-"+way[0].name, "from", way[0].ip, "to", way[1].ip, "lookup", shaperTable)
+			if err != nil {
 				return err
 			}
 		}

@@ -60,7 +60,8 @@ func (l *workload) readStatus(work context.Context, user string, shift int, how 
 	for n := shift; sleep(work, statusInterval); n++ {
 		op := statusOp{user: user, call: l.now(), linearizable: how != ""}
 		var now struct{ State, Text string }
-		err := l.call(l.ctx, l.frontends[n%len(l.frontends)], callTimeout, http.MethodGet, "/v1/users/"+user+how, "", &now)
+		err := l.call(l.ctx, l.frontends[n%len(l.frontends)], callTimeout, http.MethodGet, "/v1/users/"+user+how, "",
+			&now)
 		if err != nil || now.State == "offline" || now.State == "unknown" {
 			continue
 		}
@@ -103,7 +104,8 @@ func (l *workload) startFineProbes(work context.Context) {
 				writes.Go(func() {
 					defer func() { <-inFlight }()
 					s := send{id: newID(), user: user, body: "{}", call: l.now()}
-					offset, err := l.publish(work, l.frontends[n%len(l.frontends)], probeInterval, user, s.id, s.body, `,"collapse_key":"probe"`)
+					offset, err := l.publish(work, l.frontends[n%len(l.frontends)], probeInterval, user, s.id, s.body,
+						`,"collapse_key":"probe"`)
 					s.ret, s.acked, s.offset = l.now(), err == nil, offset
 					l.withLock(func() { l.sends = append(l.sends, s) })
 				})
@@ -150,7 +152,9 @@ func (l *workload) probeOnce(ctx context.Context, first int, limit time.Duration
 	var err error
 	for range l.frontends { // an unreachable server is no evidence about the shard
 		s.call = l.now()
-		if s.offset, err = l.publish(ctx, l.frontends[first%len(l.frontends)], limit, user, s.id, s.body, `,"collapse_key":"probe"`); !isDialError(err) {
+		front := l.frontends[first%len(l.frontends)]
+		s.offset, err = l.publish(ctx, front, limit, user, s.id, s.body, `,"collapse_key":"probe"`)
+		if !isDialError(err) {
 			break
 		}
 		first++

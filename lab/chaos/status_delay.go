@@ -23,7 +23,10 @@ type delayTracker struct {
 }
 
 func newDelayTracker(now func() time.Duration) *delayTracker {
-	return &delayTracker{now: now, latest: map[string]string{}, behind: map[string]map[string]time.Duration{}, watchers: map[string][]string{}}
+	return &delayTracker{
+		now: now, latest: map[string]string{}, behind: map[string]map[string]time.Duration{},
+		watchers: map[string][]string{},
+	}
 }
 
 // addWatcher registers a watcher and the users they watch. Call it before any other method; it does not lock.
@@ -88,7 +91,8 @@ func (e *delayTracker) undelivered() (list []string) {
 	defer e.mu.Unlock()
 	for w, users := range e.behind {
 		for u, since := range users {
-			list = append(list, fmt.Sprintf("%s never received the status %q, which %s set at %v", w, e.latest[u], u, since))
+			list = append(list, fmt.Sprintf("%s never received the status %q, which %s set at %v",
+				w, e.latest[u], u, since))
 		}
 	}
 	return list

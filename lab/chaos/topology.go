@@ -106,8 +106,8 @@ var raisedLimits = []string{
 func (t topology) arguments(p nodeSpec, audit string, more []string) []string {
 	args := []string{
 		"serve", "--node-name", p.name, "--listen", p.listen(), "--api-listen", p.addr(p.ports.api),
-		"--jwt-key", tokenKey, "--api-key", apiKey, "--default-audience", "last_seen=everyone,devices=everyone", "--log-level", "info",
-		"--clock-file", p.clockFile(),
+		"--jwt-key", tokenKey, "--api-key", apiKey, "--default-audience", "last_seen=everyone,devices=everyone",
+		"--log-level", "info", "--clock-file", p.clockFile(),
 	}
 	if p.isCore() {
 		args = append(args, "--data", p.data, "--audit", audit)
@@ -117,7 +117,8 @@ func (t topology) arguments(p nodeSpec, audit string, more []string) []string {
 		return append(args, more...)
 	}
 	args = append(args, "--role", string(p.role), "--bind", p.ip, "--advertise", p.ip, "--cluster-secret", secret,
-		"--gossip-port", fmt.Sprint(p.ports.gossip), "--actor-port", fmt.Sprint(p.ports.actor), "--raft-port", fmt.Sprint(p.ports.raft))
+		"--gossip-port", fmt.Sprint(p.ports.gossip), "--actor-port", fmt.Sprint(p.ports.actor),
+		"--raft-port", fmt.Sprint(p.ports.raft))
 	args = append(args, t.joinFlags(p)...)
 	return append(args, more...)
 }

@@ -54,7 +54,8 @@ func (c *campaign) blockLog(ctx context.Context, n *node, i injection) error {
 func (c *campaign) floodLog(ctx context.Context, n *node) error {
 	for range 32 {
 		var answer struct{}
-		err := c.load.call(ctx, n.nodeSpec, callTimeout, http.MethodPost, "/v1/"+strings.Repeat("x", 8<<10), "", &answer)
+		err := c.load.call(ctx, n.nodeSpec, callTimeout, http.MethodPost, "/v1/"+strings.Repeat("x", 8<<10), "",
+			&answer)
 		if !errors.Is(err, errRefused) {
 			return fmt.Errorf("%s does not respond while its log output is blocked: %.100v", n.name, err)
 		}

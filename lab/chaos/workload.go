@@ -131,7 +131,9 @@ func token(user string) string {
 }
 
 // dial connects a user, retrying until ctx ends. It cannot connect while keptOffline, which may be nil, is true.
-func (l *workload) dial(ctx context.Context, user string, o sdk.Options, keptOffline *atomic.Bool) (*sdk.Client, error) {
+func (l *workload) dial(
+	ctx context.Context, user string, o sdk.Options, keptOffline *atomic.Bool,
+) (*sdk.Client, error) {
 	o.Token, o.Wait, o.HTTPClient = token(user), true, l.balancedClient(keptOffline)
 	o.Backoff.Max = backoffMax // notice recovery quickly; the SDK's other defaults stay
 	if o.DeviceID == "" {
@@ -167,7 +169,9 @@ func (l *workload) monitorClient(user string, client *sdk.Client) {
 var errRefused = errors.New("refused")
 
 // call sends one HTTP API request to a server and decodes the response into answer.
-func (l *workload) call(ctx context.Context, front nodeSpec, limit time.Duration, method, path, body string, answer any) error {
+func (l *workload) call(
+	ctx context.Context, front nodeSpec, limit time.Duration, method, path, body string, answer any,
+) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, front.api()+path, strings.NewReader(body))
@@ -207,9 +211,12 @@ type publishReply struct {
 }
 
 // publish makes one attempt over HTTP.
-func (l *workload) publish(ctx context.Context, front nodeSpec, limit time.Duration, user, id, body, more string) (offset uint64, err error) {
+func (l *workload) publish(
+	ctx context.Context, front nodeSpec, limit time.Duration, user, id, body, more string,
+) (offset uint64, err error) {
 	var a publishReply
-	err = l.call(ctx, front, limit, http.MethodPost, "/v1/publish", fmt.Sprintf(`{"users":[%q],"client_id":%q,"body":%s%s}`, user, id, body, more), &a)
+	err = l.call(ctx, front, limit, http.MethodPost, "/v1/publish",
+		fmt.Sprintf(`{"users":[%q],"client_id":%q,"body":%s%s}`, user, id, body, more), &a)
 	switch {
 	case err != nil:
 		return 0, err

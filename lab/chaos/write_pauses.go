@@ -20,7 +20,9 @@ const pauseWindow = 10 * time.Second
 
 // measurePauses returns the pause at each leader change: the longest time from the start of a write to the shard until
 // the next acknowledgement, through any server.
-func measurePauses(sends []send, changes []leaderChange, shardOf func(user string) uint32, fine map[uint32]bool) (list []Pause) {
+func measurePauses(
+	sends []send, changes []leaderChange, shardOf func(user string) uint32, fine map[uint32]bool,
+) (list []Pause) {
 	writes := map[uint32][]send{}
 	for _, s := range sends {
 		shard := shardOf(s.user)
@@ -39,7 +41,9 @@ func measurePauses(sends []send, changes []leaderChange, shardOf func(user strin
 // longestWait returns the longest wait that spans the time at. all holds a shard's writes, sorted by start. It scans
 // them backward, because a write that began later may have been acknowledged earlier, which ends the wait.
 func longestWait(all []send, at time.Duration) (longest time.Duration) {
-	after, _ := slices.BinarySearchFunc(all, at+pauseWindow, func(s send, t time.Duration) int { return cmp.Compare(s.call, t) })
+	after, _ := slices.BinarySearchFunc(all, at+pauseWindow, func(s send, t time.Duration) int {
+		return cmp.Compare(s.call, t)
+	})
 	soonest := time.Duration(-1)
 	for i := after - 1; i >= 0 && all[i].call > at-pauseWindow; i-- {
 		s := all[i]

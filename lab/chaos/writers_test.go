@@ -34,7 +34,8 @@ func TestWritersTell(t *testing.T) {
 	default:
 		t.Error("that they rest was not heard")
 	}
-	if !reflect.DeepEqual(ours.sends, want.sends) || !reflect.DeepEqual(ours.probes, want.probes) || !reflect.DeepEqual(ours.violations, want.violations) {
+	if !reflect.DeepEqual(ours.sends, want.sends) || !reflect.DeepEqual(ours.probes, want.probes) ||
+		!reflect.DeepEqual(ours.violations, want.violations) {
 		t.Errorf("%+v %+v %q", ours.sends, ours.probes, ours.violations)
 	}
 }
@@ -45,7 +46,8 @@ func TestWritersRefuse(t *testing.T) {
 		"{\n":            "parse the writers' configuration",
 		"{}\nnonsense\n": `"nonsense"`,
 	} {
-		if err := Writers(t.Context(), strings.NewReader(in), io.Discard); err == nil || !strings.Contains(err.Error(), want) {
+		if err := Writers(t.Context(), strings.NewReader(in), io.Discard); err == nil ||
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", in, err)
 		}
 	}
