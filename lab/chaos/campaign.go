@@ -168,7 +168,7 @@ func (c *campaign) run(ctx context.Context) error {
 	if n := len(c.joined); n > 1 {
 		c.verdicts = append(c.verdicts, c.awaitBalance(ctx))
 	}
-	if err := c.writers.stop(); err != nil && ctx.Err() == nil { // otherwise the cancellation killed them
+	if err := c.writers.stop(); err != nil && ctx.Err() == nil { // canceling ctx kills the writer process
 		return err
 	}
 	c.load.probeAll(ctx, c.opt.Settle)
