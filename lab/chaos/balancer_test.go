@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"muster/lab/testkit/wait"
 )
 
 // The server with the fewest connections gets the next; one that does not answer is passed over.
@@ -63,11 +65,11 @@ func TestBalancer(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	go b.pollReadiness(ctx)
-	for at := ""; at != ready.Listener.Addr().String(); { // until it has asked
+	wait.Until(t, "the balancer to prefer the ready server", func() bool {
 		c := dial()
-		at = c.RemoteAddr().String()
-		c.Close()
-	}
+		defer c.Close()
+		return c.RemoteAddr().String() == ready.Listener.Addr().String()
+	})
 	b.servers, one = []*backend{one, two}, nil
 	listeners[1].Close()
 	if _, err := b.dial(t.Context()); err == nil {
