@@ -15,7 +15,7 @@ func needsName(method string) bool {
 	return p == wire.CommandSpec_CLIENT_ROOMS || p == wire.CommandSpec_NAMED
 }
 
-// All are the caps of a token that allows everything.
+// All returns the caps of a token that allows every method.
 func All() []string {
 	others := func(method string) bool { return !needsName(method) }
 	return append([]string{"*"}, slices.DeleteFunc(wire.Methods(), others)...)
@@ -55,7 +55,7 @@ func grants(granted, method string) bool {
 
 var commandNames = sync.OnceValue(wire.Methods)
 
-// checkCap says why a cap grants nothing; nil: it grants something.
+// checkCap returns an error if a cap grants no method.
 func checkCap(granted string) error {
 	if granted == "*" || wire.SpecOf(granted) != nil { // this runs for every cap of every connect
 		return nil
@@ -69,32 +69,33 @@ func checkCap(granted string) error {
 		granted, strings.Join(commandNames(), ", "))
 }
 
-// strangers are unknown caps that were logged: each once, as they come with every token.
-type strangers struct {
-	mu   sync.Mutex
-	said map[string]bool
+// unknownCaps records the unknown caps that have been logged. Each is logged only once, because it recurs in every
+// token.
+type unknownCaps struct {
+	mu     sync.Mutex
+	logged map[string]bool
 }
 
-const maxStrangers = 100
+const maxUnknownCaps = 100
 
-// first tells whether a cap is new among the unknown ones.
-func (s *strangers) first(granted string) bool {
+// addIfNew records a cap and reports whether it is new. It returns false once the set is full.
+func (s *unknownCaps) addIfNew(granted string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.said[granted] || len(s.said) == maxStrangers {
+	if s.logged[granted] || len(s.logged) == maxUnknownCaps {
 		return false
 	}
-	if s.said == nil {
-		s.said = map[string]bool{}
+	if s.logged == nil {
+		s.logged = map[string]bool{}
 	}
-	s.said[granted] = true
+	s.logged[granted] = true
 	return true
 }
 
-// doubtCaps logs caps that grant nothing.
-func (v *Verifier) doubtCaps(c *Claims) {
+// logUnknownCaps warns about caps that grant no method.
+func (v *Verifier) logUnknownCaps(c *Claims) {
 	for _, granted := range c.Caps {
-		if err := checkCap(granted); err != nil && v.odd.first(granted) {
+		if err := checkCap(granted); err != nil && v.unknownCaps.addIfNew(granted) {
 			v.cfg.Log.Warn("a token grants an unknown capability", "user", c.User, "error", err)
 		}
 	}

@@ -17,23 +17,24 @@ import (
 	"muster/clients/wire/rawjson"
 )
 
-// Bounds of a token and of what it may carry.
+// Size limits of a token and its claims.
 const (
 	maxToken = 8 << 10       // bytes of the whole token
 	maxInfo  = wire.MaxInfo  // bytes of the info claim
-	maxWatch = wire.MaxWatch // ids in the watch claim
-	maxRooms = 100           // ids in the rooms claim
+	maxWatch = wire.MaxWatch // IDs in the watch claim
+	maxRooms = 100           // IDs in the rooms claim
 	maxCaps  = 100           // entries in the caps claim
 )
 
 // DefaultApp is the tenant of a token without the app claim.
 const DefaultApp = "default"
 
-// Claims is what a verified token says. User and Watch are ids as of wire.ValidUser; App, Device and Rooms as of wire.ValidID.
+// Claims holds the claims of a verified token. User and Watch satisfy wire.ValidUser, and App and Device satisfy
+// wire.ValidID. Rooms satisfy wire.ValidID or wire.ValidRoom.
 type Claims struct {
-	User   string // in the claim that UserClaim names
-	App    string // app: the tenant; DefaultApp if the token names none
-	Device string // dev: the only device this token is good for; empty: any
+	User   string // the value of the claim that UserClaim names
+	App    string // app: the tenant; DefaultApp if absent
+	Device string // dev: the only device that may use the token; empty allows any
 	ID     string // jti, for revocation; at most 128 bytes
 
 	UserClaim string // default sub
@@ -44,64 +45,65 @@ type Claims struct {
 	From     time.Time // nbf; zero if absent
 	Expires  time.Time // exp; zero if absent
 
-	Caps  []string        // caps; nil: see Allows
+	Caps  []string        // caps; see Allows for the meaning of nil
 	Info  json.RawMessage // info: any JSON value of at most maxInfo bytes, nil if absent
 	Watch []string        // watch: users the session watches from the start
 	Rooms []string        // rooms: rooms the session enters at the start
-	Only  []string        // only: the rooms, or kinds as kind:*, that the bearer is confined to; nil: it is not
-	Guest time.Duration   // guest_ms: the user is erased when it has stayed away for so long
+	Only  []string        // only: the rooms, or kinds as kind:*, that the user may access; nil means no limit
+	Guest time.Duration   // guest_ms: the user is erased after being offline for this long
 
-	Attributes json.RawMessage // attributes: texts and numbers for matchmaking, nil if absent
+	Attributes json.RawMessage // attributes: strings and numbers for matchmaking, nil if absent
 }
 
 const wantID = "must be 1 to 128 characters from A-Z a-z 0-9 . _ @ + = -"
 
-// The claims that are read; each may come once. Others are ignored.
-var known = map[string]uint16{
+// claimBits assigns a bit to each claim that Muster reads, to detect duplicates. Other claims are ignored.
+var claimBits = map[string]uint16{
 	"app": 1 << 1, "dev": 1 << 2, "jti": 1 << 3, "iss": 1 << 4, "aud": 1 << 5, "iat": 1 << 6,
 	"nbf": 1 << 7, "exp": 1 << 8, "caps": 1 << 9, "info": 1 << 10, "watch": 1 << 11, "rooms": 1 << 12,
 	"only": 1 << 13, "guest_ms": 1 << 14, "attributes": 1 << 15,
 }
 
-// payload is the claims as golang-jwt reads and validates them.
+// payload adapts Claims to the interfaces through which golang-jwt decodes and validates them.
 type payload struct{ Claims }
 
 func (p *payload) UnmarshalJSON(data []byte) error {
 	p.Claims = Claims{App: DefaultApp, UserClaim: p.UserClaim}
 	var seen uint16
-	err := members(data, func(name string, raw []byte) error {
+	err := forEachMember(data, func(name string, raw []byte) error {
 		if name == p.userClaim() {
 			if p.User != "" {
-				return refuse(BadClaim, "token: claim %s appears twice", name)
+				return reject(BadClaim, "token: claim %s appears twice", name)
 			}
 			var err error
-			if p.User, err = user(raw); err != nil {
-				return refuse(BadClaim, "token: claim %s: %v", name, err)
+			if p.User, err = parseUserID(raw); err != nil {
+				return reject(BadClaim, "token: claim %s: %v", name, err)
 			}
 		}
-		bit, ok := known[name]
+		bit, ok := claimBits[name]
 		if !ok {
 			return nil
 		}
 		if seen&bit != 0 {
-			return refuse(BadClaim, "token: claim %s appears twice", name)
+			return reject(BadClaim, "token: claim %s appears twice", name)
 		}
 		seen |= bit
-		if err := p.set(name, raw); err != nil {
-			return refuse(BadClaim, "token: claim %s: %v", name, err)
+		if err := p.setClaim(name, raw); err != nil {
+			return reject(BadClaim, "token: claim %s: %v", name, err)
 		}
 		return nil
 	})
 	if err == errNotObject {
-		return refuse(Malformed, "token: the payload is %v", err)
+		return reject(Malformed, "token: the payload is %v", err)
 	}
 	return err
 }
 
-// Validate is called last, and also for a payload that is null, which is not unmarshalled.
+// Validate checks that the token names a user. golang-jwt calls it last, even for a null payload, for which it does not
+// call UnmarshalJSON.
 func (p *payload) Validate() error {
 	if p.User == "" {
-		return refuse(BadClaim, "token: claim %s (the user id) is missing", p.userClaim())
+		return reject(BadClaim, "token: claim %s (the user id) is missing", p.userClaim())
 	}
 	return nil
 }
@@ -122,9 +124,9 @@ func numericDate(t time.Time) *jwt.NumericDate {
 
 func (c *Claims) userClaim() string { return cmp.Or(c.UserClaim, "sub") }
 
-// user reads the id of a user. A whole number is its digits, however long it is.
-func user(raw []byte) (string, error) {
-	s, err := text(raw)
+// parseUserID parses a user ID, which is a string or a whole number. A number of any length is converted to its digits.
+func parseUserID(raw []byte) (string, error) {
+	s, err := parseString(raw)
 	if err != nil {
 		s = string(raw)
 		if n, bad := strconv.ParseFloat(s, 64); bad != nil || n != math.Trunc(n) {
@@ -142,28 +144,28 @@ func user(raw []byte) (string, error) {
 	return s, nil
 }
 
-func (c *Claims) set(name string, raw []byte) (err error) {
+func (c *Claims) setClaim(name string, raw []byte) (err error) {
 	switch name {
 	case "app":
-		c.App, err = id(raw)
+		c.App, err = parseID(raw)
 	case "dev":
-		c.Device, err = id(raw)
+		c.Device, err = parseID(raw)
 	case "jti":
-		if c.ID, err = text(raw); err == nil && (c.ID == "" || len(c.ID) > wire.MaxID) {
+		if c.ID, err = parseString(raw); err == nil && (c.ID == "" || len(c.ID) > wire.MaxID) {
 			err = fmt.Errorf("must be 1 to %d bytes", wire.MaxID)
 		}
 	case "iss":
-		c.Issuer, err = text(raw)
+		c.Issuer, err = parseString(raw)
 	case "aud":
-		c.Audience, err = audience(raw)
+		c.Audience, err = parseAudience(raw)
 	case "iat":
-		c.Issued, err = date(raw)
+		c.Issued, err = parseDate(raw)
 	case "nbf":
-		c.From, err = date(raw)
+		c.From, err = parseDate(raw)
 	case "exp":
-		c.Expires, err = date(raw)
+		c.Expires, err = parseDate(raw)
 	case "caps":
-		if c.Caps, err = texts(raw); err == nil && len(c.Caps) > maxCaps {
+		if c.Caps, err = parseStrings(raw); err == nil && len(c.Caps) > maxCaps {
 			err = fmt.Errorf("must have at most %d entries", maxCaps)
 		}
 	case "info":
@@ -172,30 +174,30 @@ func (c *Claims) set(name string, raw []byte) (err error) {
 		}
 		c.Info = slices.Clone(raw)
 	case "watch":
-		c.Watch, err = ids(raw, maxWatch, wire.ValidUser, wire.WantUser)
+		c.Watch, err = parseIDs(raw, maxWatch, wire.ValidUser, wire.WantUser)
 	case "rooms":
-		c.Rooms, err = ids(raw, maxRooms, anyRoom, wantID)
+		c.Rooms, err = parseIDs(raw, maxRooms, validRoom, wantID)
 	case "only":
-		c.Only, err = ids(raw, maxRooms, roomOrKind, "must be a room, or a kind such as support:*")
+		c.Only, err = parseIDs(raw, maxRooms, validRoomOrKind, "must be a room, or a kind such as support:*")
 	case "attributes":
 		if c.Attributes = slices.Clone(compactIfOver(raw, wire.MaxAttributes)); !wire.ValidAttributes(c.Attributes) {
-			c.Attributes = nil // the claim may be another service's, and was always ignored
+			c.Attributes = nil // ignored, because the claim may be meant for another service
 		}
 	case "guest_ms":
-		c.Guest, err = stay(raw)
+		c.Guest, err = parseGuestTTL(raw)
 	}
 	return err
 }
 
-func anyRoom(s string) bool { return wire.ValidID(s) || wire.ValidRoom(s) }
+func validRoom(s string) bool { return wire.ValidID(s) || wire.ValidRoom(s) }
 
-func roomOrKind(s string) bool {
+func validRoomOrKind(s string) bool {
 	kind, all := strings.CutSuffix(s, ":*")
-	return anyRoom(s) || all && wire.ValidRoom(kind+":x")
+	return validRoom(s) || all && wire.ValidRoom(kind+":x")
 }
 
-// stay reads how long a guest is kept.
-func stay(raw []byte) (time.Duration, error) {
+// parseGuestTTL parses guest_ms, the time for which an offline guest is kept.
+func parseGuestTTL(raw []byte) (time.Duration, error) {
 	const least, most = 60_000, 365 * 86_400_000
 	ms, err := strconv.ParseFloat(string(raw), 64)
 	if err != nil || ms < least || ms > most {
@@ -204,16 +206,16 @@ func stay(raw []byte) (time.Duration, error) {
 	return time.Duration(ms) * time.Millisecond, nil
 }
 
-func id(raw []byte) (string, error) {
-	s, err := text(raw)
+func parseID(raw []byte) (string, error) {
+	s, err := parseString(raw)
 	if err == nil && !wire.ValidID(s) {
 		return "", errors.New(wantID)
 	}
 	return s, err
 }
 
-func ids(raw []byte, most int, valid func(string) bool, want string) ([]string, error) {
-	list, err := texts(raw)
+func parseIDs(raw []byte, most int, valid func(string) bool, want string) ([]string, error) {
+	list, err := parseStrings(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -228,21 +230,21 @@ func ids(raw []byte, most int, valid func(string) bool, want string) ([]string, 
 	return list, nil
 }
 
-func audience(raw []byte) ([]string, error) {
+func parseAudience(raw []byte) ([]string, error) {
 	if raw[0] == '[' {
-		return texts(raw)
+		return parseStrings(raw)
 	}
-	s, err := text(raw)
+	s, err := parseString(raw)
 	if err != nil {
 		return nil, errors.New("must be a string or a list of strings")
 	}
 	return []string{s}, nil
 }
 
-// A date is a number of seconds since 1970, fractions allowed, up to the year 9999.
+// maxDate is the last second of the year 9999, in Unix time. A date claim may have a fractional part.
 const maxDate = 253402300799
 
-func date(raw []byte) (time.Time, error) {
+func parseDate(raw []byte) (time.Time, error) {
 	if n, err := strconv.ParseInt(string(raw), 10, 64); err == nil && n >= 0 && n <= maxDate {
 		return time.Unix(n, 0), nil
 	}

@@ -1,26 +1,25 @@
-// Package auth decides who a client is: it verifies the JWT of a connect or a
-// refresh and hands back its claims; Sign mints one.
+// Package auth authenticates clients. A Verifier checks the JWT of a connect or refresh command and returns its claims.
+// Sign creates a token.
 //
-// The rules are stricter than the RFCs ask for, because a token is the only thing
-// between a stranger and a user's presence:
+// The rules are stricter than the RFCs require, because a token is all that protects a user from impersonation:
 //
-//   - A key accepts exactly one algorithm (HS256, RS256, ES256 or EdDSA), so a token
-//     cannot choose how it is checked; "none" does not exist here.
-//   - Keys come from the configuration alone. Headers that carry or point to keys
-//     (jwk, jku, x5c, x5u) are ignored, and a critical extension (crit) refuses.
-//   - A claim given twice, of the wrong type or null refuses: two readers of one
-//     token must not see two users. So does any name given twice in the header.
-//   - A token that names an audience is refused by a server that has none.
-//   - A key or a token that says it is for something else (use, key_ops, typ) signs nobody in.
+//   - A key accepts exactly one algorithm (HS256, RS256, ES256 or EdDSA), so a token cannot choose how it is verified.
+//     The algorithm "none" is rejected.
+//   - Keys come only from the configuration. Headers that carry or point to keys (jwk, jku, x5c, x5u) are ignored, and
+//     a token with a critical extension (crit) is rejected.
+//   - A token is rejected if a claim is duplicated, null or of the wrong type, or if a header name is duplicated.
+//     Otherwise two parsers could read different users from one token.
+//   - A server that has no audience configured rejects tokens that name one.
+//   - A key or token that is marked for another purpose (use, key_ops, typ) cannot authenticate a user.
 //
-// To read it:
+// Files:
 //
-//	verify.go, claims.go, caps.go  a token, what it says, and what it allows
-//	keys.go, parse.go, public.go   a key, read from whatever form it has
-//	jwk.go, jwks.go                JWK sets, and providers that publish them
-//	scan.go, errors.go, sign.go    strict JSON; reasons; tokens for trying out
+//	verify.go, claims.go, caps.go  verification, claims and permissions
+//	keys.go, parse.go, public.go   keys, their formats, and detecting public keys in secrets
+//	jwk.go, jwks.go                parsing and fetching JWK sets
+//	scan.go, errors.go, sign.go    strict JSON parsing, rejection reasons and signing
 //
-// golang-jwt takes tokens apart and checks signature, dates, issuer and audience;
-// jwkset reads keys. What is left here is what they do not do: the strict reading of claims, one
-// algorithm per key, JWK sets that outlive what a provider gets wrong, and a reason for each refusal.
+// golang-jwt parses tokens and checks the signature, dates, issuer and audience. jwkset parses keys. This package adds
+// strict parsing of claims, one algorithm per key, JWK sets that survive a provider's failures, and a reason for each
+// rejection.
 package auth

@@ -11,14 +11,14 @@ import (
 	"github.com/MicahParks/jwkset"
 )
 
-// parseJWKS reads a JWK set, a list of JWKs, a single one, or certificates by kid. Keys that cannot be used are skipped
-// and said. secrets: symmetric keys are allowed, which they never are in a set fetched from a URL.
+// parseJWKS parses a JWK set, a list of JWKs, a single JWK, or a map from kid to certificate. It skips unusable keys
+// and returns an error for each. secrets allows symmetric keys, and must be false for a set fetched from a URL.
 func parseJWKS(text string, secrets bool) (keys []Key, skipped []error, err error) {
 	var set struct {
 		Keys []json.RawMessage `json:"keys"`
 		Kty  string            `json:"kty"`
 	}
-	start := max(0, strings.IndexAny(text, "{[")) // below a comment
+	start := max(0, strings.IndexAny(text, "{[")) // skip a leading comment
 	if strings.HasPrefix(text[start:], "[") {
 		err = json.NewDecoder(strings.NewReader(text[start:])).Decode(&set.Keys)
 	} else {
@@ -52,7 +52,7 @@ func parseJWKS(text string, secrets bool) (keys []Key, skipped []error, err erro
 // parseCertificates reads {"KID": "-----BEGIN CERTIFICATE…"}, the form in which Firebase publishes its keys.
 func parseCertificates(object []byte) (keys []Key, skipped []error) {
 	var byID map[string]string
-	_ = json.Unmarshal(object, &byID) // what is no text is no certificate
+	_ = json.Unmarshal(object, &byID) // values that are not strings are ignored
 	for _, id := range slices.Sorted(maps.Keys(byID)) {
 		if !strings.HasPrefix(byID[id], "-----BEGIN CERTIFICATE-----") {
 			continue
@@ -68,7 +68,8 @@ func parseCertificates(object []byte) (keys []Key, skipped []error) {
 	return keys, skipped
 }
 
-// jwk is what counts of a JWK (RFC 7517 and 7518, 6); whatever else one may hold spoils nothing.
+// jwk holds the members of a JWK that Muster uses (RFC 7517, and section 6 of RFC 7518). Other members are ignored,
+// even if they are invalid.
 type jwk struct {
 	Kty, Crv, N, E, X, Y, K string
 	D, P, Q, DP, DQ, QI     string
@@ -97,15 +98,15 @@ func parseJWK(raw []byte) (Key, error) {
 	if err != nil {
 		return unusable, err
 	}
-	if m.Alg != "" && canonical(m.Alg) != key.Alg {
+	if m.Alg != "" && canonicalAlg(m.Alg) != key.Alg {
 		return unusable, fmt.Errorf("alg %q is not supported: this key type requires %s", m.Alg, key.Alg)
 	}
 	key.ID = m.Kid
 	return key, nil
 }
 
-// checkPurpose refuses keys that are not for the signatures of tokens. No operations at all are as good as none named:
-// some providers write the empty list into every key.
+// checkPurpose rejects a key that is not meant for signatures. An empty key_ops is treated as absent, because some
+// providers write an empty list into every key.
 func (m *jwk) checkPurpose() error {
 	if m.Use != "" && m.Use != "sig" {
 		return fmt.Errorf("use %q is not for signatures", m.Use)

@@ -19,28 +19,28 @@ import (
 )
 
 const (
-	refreshEvery = 5 * time.Minute  // how long a fetched set is used without asking again
-	refreshGap   = 30 * time.Second // between two fetches of a set that tokens ask for
+	refreshEvery = 5 * time.Minute  // the interval between background fetches of a set
+	refreshGap   = 30 * time.Second // the minimum interval between fetches that tokens trigger, per set
 	fetchTimeout = 10 * time.Second
 	maxJWKS      = 1 << 20 // bytes of a fetched set
 )
 
-// jwks is the keys of some URLs. A set that cannot be fetched, or comes without keys, keeps its last ones: an identity provider
-// that is down or broken logs nobody out.
+// jwks holds the keys fetched from the JWKS URLs. If a fetch fails or returns no keys, the set keeps its previous keys,
+// so that a broken identity provider does not log users out.
 type jwks struct {
-	sets []*jwkSet
-	turn chan struct{} // holds one token: whoever has it lets the sets fetch
+	sets        []*jwkSet
+	refreshLock chan struct{} // a mutex for refresh; a channel, so that waiting can be canceled
 }
 
 type jwkSet struct {
 	url    string
 	client *http.Client
 	log    *slog.Logger
-	limit  *rate.Limiter         // of fetches that tokens ask for
-	keys   atomic.Pointer[[]Key] // nil: the URL has never told any
+	limit  *rate.Limiter         // limits the fetches that tokens trigger
+	keys   atomic.Pointer[[]Key] // nil until the URL first returns keys
 
-	mu   sync.Mutex
-	said string // what was logged last
+	mu          sync.Mutex
+	lastSkipped string // the skipped keys that were last logged
 }
 
 func newJWKS(ctx context.Context, cfg Config) (*jwks, error) {
@@ -53,7 +53,7 @@ func newJWKS(ctx context.Context, cfg Config) (*jwks, error) {
 			cfg.Log.Warn("JWKS over plain http: anyone on the network path can forge tokens; use https", "url", raw)
 		}
 	}
-	j := &jwks{turn: make(chan struct{}, 1)}
+	j := &jwks{refreshLock: make(chan struct{}, 1)}
 	client := boundedClient(cfg.Client)
 	var first sync.WaitGroup
 	for _, raw := range cfg.JWKSURLs {
@@ -61,15 +61,15 @@ func newJWKS(ctx context.Context, cfg Config) (*jwks, error) {
 		j.sets = append(j.sets, s)
 		first.Go(func() {
 			s.fetch(ctx)
-			go s.follow(ctx)
+			go s.fetchPeriodically(ctx)
 		})
 	}
 	first.Wait()
 	return j, nil
 }
 
-// follow fetches the set again and again.
-func (s *jwkSet) follow(ctx context.Context) {
+// fetchPeriodically fetches the set every refreshEvery until ctx is done.
+func (s *jwkSet) fetchPeriodically(ctx context.Context) {
 	tick := time.NewTicker(refreshEvery)
 	defer tick.Stop()
 	for {
@@ -82,9 +82,9 @@ func (s *jwkSet) follow(ctx context.Context) {
 	}
 }
 
-// fetch takes up what the URL tells now.
+// fetch downloads the set and updates its keys.
 func (s *jwkSet) fetch(ctx context.Context) {
-	keys, skipped, err := s.read(ctx)
+	keys, skipped, err := s.download(ctx)
 	if err == nil && len(keys)+len(skipped) == 0 {
 		err = errors.New("the response contains no keys")
 	}
@@ -99,15 +99,15 @@ func (s *jwkSet) fetch(ctx context.Context) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if said := fmt.Sprint(skipped); said != s.said && err == nil {
-		s.said = said
+	if summary := fmt.Sprint(skipped); summary != s.lastSkipped && err == nil {
+		s.lastSkipped = summary
 		for _, why := range skipped {
 			s.log.Warn("JWKS: ignoring an unusable key", "url", s.url, "error", why)
 		}
 	}
 }
 
-func (s *jwkSet) read(ctx context.Context) (keys []Key, skipped []error, err error) {
+func (s *jwkSet) download(ctx context.Context) (keys []Key, skipped []error, err error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, s.url, nil)
 	if err != nil {
 		return nil, nil, err
@@ -131,7 +131,7 @@ func (s *jwkSet) read(ctx context.Context) (keys []Key, skipped []error, err err
 	return parseJWKS(secret.Plain(string(body)), false)
 }
 
-// boundedClient is client with the bounds that a fetch needs.
+// boundedClient returns a copy of client that has a timeout and follows no redirects.
 func boundedClient(client *http.Client) *http.Client {
 	bounded := http.Client{}
 	if client != nil {
@@ -144,43 +144,43 @@ func boundedClient(client *http.Client) *http.Client {
 	return &bounded
 }
 
-// pick returns the keys that may have signed a token. If there is none, the sets are
-// fetched again, each at most once in refreshGap however many tokens ask.
-func (j *jwks) pick(ctx context.Context, alg, kid string) (jwt.VerificationKeySet, error) {
-	keys, _ := j.current()
-	set, err := pick(keys, alg, kid)
+// selectKeys returns the keys that may have signed a token. If there are none, it refreshes the sets. Each set is
+// fetched at most once per refreshGap, however many tokens trigger a refresh.
+func (j *jwks) selectKeys(ctx context.Context, alg, kid string) (jwt.VerificationKeySet, error) {
+	keys, _ := j.currentKeys()
+	set, err := selectKeys(keys, alg, kid)
 	if err == nil || alg == HS256 {
 		return set, err
 	}
 	if !j.refresh(ctx) {
 		return set, unavailable()
 	}
-	keys, all := j.current()
-	if set, err = pick(keys, alg, kid); err != nil && !all {
+	keys, all := j.currentKeys()
+	if set, err = selectKeys(keys, alg, kid); err != nil && !all {
 		err = unavailable()
 	}
 	return set, err
 }
 
-// refresh lets the sets fetch, after whoever is doing so; false: ctx has ended first.
+// refresh waits for any refresh in progress, and then fetches the sets. It returns false if ctx is done while it waits.
 func (j *jwks) refresh(ctx context.Context) bool {
 	select {
-	case j.turn <- struct{}{}:
+	case j.refreshLock <- struct{}{}:
 	case <-ctx.Done():
 		return false
 	}
-	// Not ctx: a client that goes away must not spend the fetch of the others.
-	j.fetch(context.WithoutCancel(ctx))
-	<-j.turn
+	// The fetch is rate limited and shared, so one client's disconnect must not cancel it.
+	j.fetchAllowedSets(context.WithoutCancel(ctx))
+	<-j.refreshLock
 	return true
 }
 
 func unavailable() *Error {
-	return refuse(Unavailable, "token: cannot fetch the keys to verify it; try again")
+	return reject(Unavailable, "token: cannot fetch the keys to verify it; try again")
 }
 
-// fetch lets each set fetch that has not done so for a token in the last refreshGap.
-func (j *jwks) fetch(ctx context.Context) {
+// fetchAllowedSets fetches each set for which no token has triggered a fetch in the last refreshGap.
+func (j *jwks) fetchAllowedSets(ctx context.Context) {
 	var wg sync.WaitGroup
 	for _, s := range j.sets {
 		if s.limit.Allow() {
@@ -190,8 +190,8 @@ func (j *jwks) fetch(ctx context.Context) {
 	wg.Wait()
 }
 
-// current returns the keys of all sets, and whether every URL has told some.
-func (j *jwks) current() (keys []Key, all bool) {
+// currentKeys returns the keys of all sets, and whether every URL has returned keys at least once.
+func (j *jwks) currentKeys() (keys []Key, all bool) {
 	all = true
 	for _, s := range j.sets {
 		if found := s.keys.Load(); found != nil {

@@ -336,7 +336,7 @@ func TestJWKSWithOddKeys(t *testing.T) {
 	if _, err := v.Verify(t.Context(), p.token(t, keys[2], "k")); err != nil {
 		t.Fatal(err)
 	}
-	if set, _ := v.jwks.current(); len(set) != 1 {
+	if set, _ := v.jwks.currentKeys(); len(set) != 1 {
 		t.Fatalf("%d keys are in use, want 1: %+v", len(set), set)
 	}
 }
@@ -371,7 +371,7 @@ func TestJWKSFetch(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if keys, _ := v.jwks.current(); len(keys) != want {
+		if keys, _ := v.jwks.currentKeys(); len(keys) != want {
 			t.Errorf("%s: %d keys, want %d", path, len(keys), want)
 		}
 		cancel()

@@ -14,7 +14,7 @@ import (
 	"muster/edge/secret"
 )
 
-// The algorithms that exist here.
+// The supported algorithms.
 const (
 	HS256 = "HS256"
 	RS256 = "RS256"
@@ -29,12 +29,12 @@ const (
 
 // Key is one key together with the only algorithm it may be used for.
 type Key struct {
-	ID  string // kid; empty: good for tokens with any kid or none
+	ID  string // kid; if empty, the key matches tokens with any kid or none
 	Alg string // HS256, RS256, ES256 or EdDSA
 
-	verify any                   // what the algorithm's Verify takes
-	others []jwt.VerificationKey // the same secret as others may spell it
-	sign   any                   // what its Sign takes; nil: the key only verifies
+	verify    any                   // the key argument of jwt.SigningMethod.Verify
+	spellings []jwt.VerificationKey // other spellings of the secret; see secretWithSpellings
+	sign      any                   // the key argument of jwt.SigningMethod.Sign; nil if the key only verifies
 }
 
 // CanSign reports whether Sign may be called with the key.
@@ -47,24 +47,25 @@ func (k Key) Short() bool {
 	return ok && len(secret) < minSecret
 }
 
-// Secret is an HS256 key.
+// Secret returns an HS256 key.
 func Secret(secret string) Key {
 	return Key{Alg: HS256, verify: []byte(secret), sign: []byte(secret)}
 }
 
-// spelled is the key of a secret as somebody wrote it. Who signs tokens may take quotes or the end of a line for a part of it.
-func spelled(text string) Key {
+// secretWithSpellings returns the key for a configured secret. The key also accepts other spellings of the secret,
+// because the signer may treat quotes or a trailing newline as part of it.
+func secretWithSpellings(text string) Key {
 	k := Secret(secret.Clean(text))
 	if k.Short() && len(text) >= minSecret {
-		return Secret(text) // which was good enough for the first release
+		return Secret(text) // long enough only with its quotes or whitespace, which 0.1 accepted
 	}
 	for _, s := range secret.Spellings(text) {
-		k.others = append(k.others, []byte(s))
+		k.spellings = append(k.spellings, []byte(s))
 	}
 	return k
 }
 
-// newKey pins the algorithm that the material is good for.
+// newKey returns a key that is pinned to the one algorithm that suits the material.
 func newKey(material any) (Key, error) {
 	k := Key{verify: material}
 	if private, ok := material.(crypto.Signer); ok {
@@ -76,7 +77,7 @@ func newKey(material any) (Key, error) {
 		if len(public) == 0 {
 			return Key{}, errors.New("empty secret")
 		}
-		if err := publicSecret(public); err != nil {
+		if err := checkSymmetricKey(public); err != nil {
 			return Key{}, err
 		}
 	case *rsa.PublicKey:
@@ -100,7 +101,7 @@ func newKey(material any) (Key, error) {
 	return k, nil
 }
 
-// methods are golang-jwt's implementations of the algorithms that exist here.
+// methods maps the supported algorithms to golang-jwt's implementations.
 var methods = map[string]jwt.SigningMethod{
 	HS256: jwt.SigningMethodHS256,
 	RS256: jwt.SigningMethodRS256,
@@ -110,7 +111,7 @@ var methods = map[string]jwt.SigningMethod{
 	ed25519Name: ed25519Method{jwt.SigningMethodEdDSA},
 }
 
-// ed25519Name is what RFC 9864 calls EdDSA with an Ed25519 key, the only kind there is here.
+// ed25519Name is RFC 9864's name for EdDSA with an Ed25519 key, the only kind of EdDSA key that Muster supports.
 const ed25519Name = "Ed25519"
 
 type ed25519Method struct{ *jwt.SigningMethodEd25519 }
@@ -121,8 +122,8 @@ func init() {
 	jwt.RegisterSigningMethod(ed25519Name, func() jwt.SigningMethod { return methods[ed25519Name] })
 }
 
-// canonical is the name under which a key has its algorithm.
-func canonical(alg string) string {
+// canonicalAlg returns an algorithm's name as it appears in Key.Alg.
+func canonicalAlg(alg string) string {
 	if alg == ed25519Name {
 		return EdDSA
 	}

@@ -14,17 +14,18 @@ import (
 	"muster/edge/secret"
 )
 
-// ParseKeys reads the keys that a setting names: "file:PATH" is a file that holds them, all else the
-// text itself. A text holds keys as PEM, as a JWK or JWK set, or as DER, each of them possibly in base64
-// and with other text around it. What holds no key is an HS256 secret, or several as secret.Split reads
-// them. A text with a public key that cannot be read is refused: taken for a secret, it would let everybody who knows
-// that key sign tokens.
+// ParseKeys parses the keys of a setting, which is either "file:PATH" or the text of the keys. Keys can be PEM, a JWK,
+// a JWK set or DER, optionally in base64 and surrounded by other text. Any other text is one or more HS256 secrets,
+// separated as secret.Split describes.
+//
+// A public key in an unsupported format is an error. If it were used as a secret, anyone who knows the public key could
+// sign tokens.
 func ParseKeys(setting string) ([]Key, error) {
 	keys, _, err := ParseSome(setting)
 	return keys, err
 }
 
-// ParseSome is ParseKeys that also says which keys of a JWK set it has skipped, and why.
+// ParseSome is like ParseKeys, but also returns an error for each key of a JWK set that it skipped.
 func ParseSome(setting string) (keys []Key, skipped []error, err error) {
 	text := setting
 	if path, ok := strings.CutPrefix(secret.Clean(setting), "file:"); ok {
@@ -44,7 +45,7 @@ func ParseSome(setting string) (keys []Key, skipped []error, err error) {
 	if keys != nil || err != nil {
 		return keys, skipped, err
 	}
-	if err := refusePublic(text); err != nil {
+	if err := rejectPublicKey(text); err != nil {
 		return nil, nil, err
 	}
 	list := secret.Split(text, func(part string) bool { return len(part) >= minSecret })
@@ -55,14 +56,15 @@ func ParseSome(setting string) (keys []Key, skipped []error, err error) {
 		if err := secret.Check(s); err != nil {
 			return nil, nil, err
 		}
-		keys = append(keys, spelled(s))
+		keys = append(keys, secretWithSpellings(s))
 	}
 	return keys, nil, nil
 }
 
 const maxKeyFile = 1 << 20 // bytes
 
-// maxWrapped is how many times a key may be wrapped in base64, as by a Kubernetes secret within a CI variable.
+// maxWrapped is the maximum number of base64 layers around a key. A Kubernetes secret in a CI variable has two, for
+// example.
 const maxWrapped = 4
 
 var (
@@ -70,7 +72,8 @@ var (
 	jwkMember  = regexp.MustCompile(`\bkty\b["']?\s*[:=]`)
 )
 
-// readKeys finds the keys in a text; none and no error: it holds none.
+// readKeys returns the keys in a text. It returns no keys and no error if the text contains none. wrapped is the number
+// of base64 layers removed so far.
 func readKeys(text string, wrapped int) (keys []Key, skipped []error, err error) {
 	text = secret.Plain(text)
 	switch {
@@ -88,14 +91,14 @@ func readKeys(text string, wrapped int) (keys []Key, skipped []error, err error)
 		key, err := newKey(material)
 		return []Key{key}, nil, err
 	}
-	if inner, ok := unwrap(text); ok && wrapped < maxWrapped {
+	if inner, ok := decodeBase64(text); ok && wrapped < maxWrapped {
 		return readKeys(inner, wrapped+1)
 	}
 	return nil, nil, nil
 }
 
-// unwrap decodes a text that is base64 as a whole, but for blanks, quotes and line ends.
-func unwrap(text string) (string, bool) {
+// decodeBase64 decodes a text that consists entirely of base64, apart from whitespace and surrounding quotes.
+func decodeBase64(text string) (string, bool) {
 	text = strings.Trim(strings.TrimSpace(text), `"'`)
 	short := secret.Base64(text)
 	other := strings.Trim(strings.Join(strings.Fields(secret.JoinLines(text)), ""), "=")
@@ -106,7 +109,7 @@ func unwrap(text string) (string, bool) {
 	return string(inner), err == nil && len(inner) > 0
 }
 
-// parsePEM reads all keys of a text.
+// parsePEM returns the keys of all PEM blocks in a text.
 func parsePEM(text string) ([]Key, error) {
 	var keys []Key
 	blocks, err := secret.Blocks(text)
@@ -151,7 +154,7 @@ func parseBlock(block *pem.Block) (any, error) {
 	return key, err
 }
 
-// parseDER reads a key or a certificate without its PEM lines; nil: it is none.
+// parseDER parses a DER-encoded key or certificate. It returns nil for anything else.
 func parseDER(der []byte) any {
 	if len(der) == 0 || der[0] != derSequence {
 		return nil

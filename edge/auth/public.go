@@ -16,28 +16,28 @@ import (
 
 const derSequence = 0x30
 
-// Marks of public keys in forms that are not read here: OpenSSH, PGP, XML, the text form of openssl.
+// foreignKey matches public keys in unsupported formats: OpenSSH, PGP, XML, and the text output of openssl.
 var foreignKey = regexp.MustCompile(
 	`(?i)(ssh-(rsa|dss|ed25519)|ecdsa-sha2-[a-z0-9-]+|sk-[a-z0-9-]+@openssh\.com)\s+AAAA|` +
 		`BEGIN [A-Z0-9 ]*(KEY|CERTIFICATE)|<Modulus>|Modulus:|Public-Key: \(`)
 
-// refusePublic says why a text is not a secret: it holds something that is public.
-func refusePublic(text string) error {
-	if holdsPublic(text, 0) {
+// rejectPublicKey returns an error if a text contains a public key, and therefore cannot be a secret.
+func rejectPublicKey(text string) error {
+	if containsPublicKey(text, 0) {
 		return errors.New("this is a public key in an unsupported format; convert it to PEM " +
 			"(ssh-keygen -e -m PKCS8 -f key.pub, openssl pkey -pubin -in key.der) or JWK")
 	}
 	return nil
 }
 
-// holdsPublic looks for a public key anywhere in a text, also where its parts are encoded again.
-func holdsPublic(text string, wrapped int) bool {
+// containsPublicKey reports whether a public key appears anywhere in a text, including inside hex or base64.
+func containsPublicKey(text string, wrapped int) bool {
 	if foreignKey.MatchString(text) || jwkMember.MatchString(text) {
 		return true
 	}
 	short := secret.Base64(text)
 	for i := range len(short) {
-		if startsPublic(short[i:]) {
+		if startsWithPublicKey(short[i:]) {
 			return true
 		}
 	}
@@ -46,8 +46,8 @@ func holdsPublic(text string, wrapped int) bool {
 	}
 	for _, word := range append(strings.FieldsFunc(text, notEncoded), short) {
 		for _, inner := range decodings(word) {
-			if isPoint(inner) || holdsPublic(string(inner), wrapped+1) ||
-				startsPublic(base64.RawStdEncoding.EncodeToString(inner)) {
+			if isP256Point(inner) || containsPublicKey(string(inner), wrapped+1) ||
+				startsWithPublicKey(base64.RawStdEncoding.EncodeToString(inner)) {
 				return true
 			}
 		}
@@ -57,8 +57,8 @@ func holdsPublic(text string, wrapped int) bool {
 
 func notEncoded(r rune) bool { return !secret.InBase64(r) }
 
-// minEncoded is the length of the shortest public key that can be told from a secret, in base64 (Ed25519 with its
-// algorithm: 44 bytes).
+// minEncoded is the base64 length of the shortest public key that can be distinguished from a secret: an Ed25519 key
+// with its algorithm identifier, which takes 44 bytes.
 const minEncoded = 58
 
 func decodings(word string) (all [][]byte) {
@@ -74,13 +74,14 @@ func decodings(word string) (all [][]byte) {
 	return all
 }
 
-// startsPublic tells whether base64 begins with a key in DER or in the wire format of SSH. Both say how long they are.
-func startsPublic(text string) bool {
+// startsWithPublicKey reports whether a base64 text begins with a key in DER or in SSH's wire format. Both formats
+// include their length.
+func startsWithPublicKey(text string) bool {
 	if strings.HasPrefix(text, "AAAA") {
 		head, _ := base64.RawStdEncoding.DecodeString(text[:min(len(text), 24)])
 		return len(head) >= 8 && binary.BigEndian.Uint32(head) < 64 && sshName.Match(head[4:])
 	}
-	der := sequence(text)
+	der := decodeDERSequence(text)
 	if der == nil {
 		return false
 	}
@@ -92,8 +93,8 @@ func startsPublic(text string) bool {
 	return err == nil || parseDER(der) != nil
 }
 
-// sequence decodes the DER sequence that base64 begins with, nil if there is none.
-func sequence(text string) []byte {
+// decodeDERSequence returns the DER sequence at the start of a base64 text, or nil if there is none.
+func decodeDERSequence(text string) []byte {
 	if !strings.HasPrefix(text, "M") || len(text) < minEncoded {
 		return nil
 	}
@@ -109,7 +110,7 @@ func sequence(text string) []byte {
 	if head[0] != derSequence || len(text) < letters {
 		return nil
 	}
-	// The last letter may hold bits of what follows: decode whole groups and cut.
+	// The last character may include bits of the following data, so decode whole groups and truncate the result.
 	der, err := base64.RawStdEncoding.DecodeString((text[:letters] + "AAA")[:(letters+3)/4*4])
 	if err != nil {
 		return nil
@@ -119,15 +120,15 @@ func sequence(text string) []byte {
 
 var sshName = regexp.MustCompile(`^(ssh-|ecdsa-|sk-)`)
 
-// isPoint tells whether b is a point of P-256, as browsers and Web Push write public keys.
-func isPoint(b []byte) bool {
+// isP256Point reports whether b is a P-256 point, the form that browsers and Web Push use for public keys.
+func isP256Point(b []byte) bool {
 	_, err := ecdh.P256().NewPublicKey(b)
 	return err == nil
 }
 
-// publicSecret refuses the symmetric JWK whose secret is a public key.
-func publicSecret(secret []byte) error {
-	if keys, _, err := readKeys(string(secret), 1); keys != nil || err != nil || holdsPublic(string(secret), 0) {
+// checkSymmetricKey rejects a symmetric JWK whose secret is a public key.
+func checkSymmetricKey(secret []byte) error {
+	if keys, _, err := readKeys(string(secret), 1); keys != nil || err != nil || containsPublicKey(string(secret), 0) {
 		return errors.New("the secret contains a public key")
 	}
 	return nil

@@ -9,39 +9,39 @@ import (
 
 var errNotObject = errors.New("not a JSON object")
 
-// members calls f with each member of the JSON object in data, in order; raw is the
-// value's text. An error of f ends the walk. A name may come twice: f decides.
-func members(data []byte, f func(name string, raw []byte) error) error {
+// forEachMember calls f with the name and the raw value of each member of a JSON object, in order. It stops at f's
+// first error. Duplicate names are passed to f too.
+func forEachMember(data []byte, f func(name string, raw []byte) error) error {
 	if !utf8.Valid(data) || !json.Valid(data) {
 		return errNotObject
 	}
-	i := space(data, 0)
+	i := skipSpace(data, 0)
 	if data[i] != '{' {
 		return errNotObject
 	}
-	// From here on data is known to be valid JSON, so the walk needs no error of its own.
-	i = space(data, i+1)
+	// data is valid JSON, so the code below needs no syntax or bounds checks.
+	i = skipSpace(data, i+1)
 	for data[i] != '}' {
 		end := skipString(data, i)
-		name, err := text(data[i:end])
+		name, err := parseString(data[i:end])
 		if err != nil {
 			return err
 		}
-		i = space(data, end) // the colon
-		start := space(data, i+1)
+		i = skipSpace(data, end) // the colon
+		start := skipSpace(data, i+1)
 		end = skipValue(data, start)
 		if err := f(name, data[start:end]); err != nil {
 			return err
 		}
-		i = space(data, end)
+		i = skipSpace(data, end)
 		if data[i] == ',' {
-			i = space(data, i+1)
+			i = skipSpace(data, i+1)
 		}
 	}
 	return nil
 }
 
-func space(b []byte, i int) int {
+func skipSpace(b []byte, i int) int {
 	for b[i] == ' ' || b[i] == '\t' || b[i] == '\n' || b[i] == '\r' {
 		i++
 	}
@@ -84,8 +84,8 @@ func skipValue(b []byte, i int) int {
 	}
 }
 
-// text decodes a JSON string.
-func text(raw []byte) (string, error) {
+// parseString decodes a JSON string.
+func parseString(raw []byte) (string, error) {
 	if raw[0] != '"' {
 		return "", errors.New("not a string")
 	}
@@ -97,24 +97,24 @@ func text(raw []byte) (string, error) {
 	return s, err
 }
 
-// texts decodes a JSON list of strings. Pointers tell null from the empty string.
-func texts(raw []byte) ([]string, error) {
+// parseStrings decodes a JSON array of strings. Unlike encoding/json, it rejects null elements.
+func parseStrings(raw []byte) ([]string, error) {
 	if raw[0] != '[' {
 		return nil, errNotStrings
 	}
 	list := make([]string, 0, 8)
-	for i := space(raw, 1); raw[i] != ']'; { // members has validated raw
+	for i := skipSpace(raw, 1); raw[i] != ']'; { // forEachMember has validated raw
 		if raw[i] != '"' {
 			return nil, errNotStrings
 		}
 		end := skipString(raw, i)
-		item, err := text(raw[i:end])
+		item, err := parseString(raw[i:end])
 		if err != nil {
 			return nil, err
 		}
 		list = append(list, item)
-		if i = space(raw, end); raw[i] == ',' {
-			i = space(raw, i+1)
+		if i = skipSpace(raw, end); raw[i] == ',' {
+			i = skipSpace(raw, i+1)
 		}
 	}
 	return list, nil

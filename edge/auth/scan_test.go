@@ -43,7 +43,7 @@ func FuzzMembers(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		var got []member
-		err := members(data, func(name string, raw []byte) error {
+		err := forEachMember(data, func(name string, raw []byte) error {
 			got = append(got, member{name, string(raw)})
 			return nil
 		})
@@ -56,7 +56,7 @@ func FuzzMembers(f *testing.F) {
 				continue
 			}
 			var std []string
-			list, err := texts([]byte(m.value))
+			list, err := parseStrings([]byte(m.value))
 			// The library takes null for an empty string; a claim may not.
 			if stdErr := json.Unmarshal([]byte(m.value), &std); err == nil && (stdErr != nil || !slices.Equal(list, std)) {
 				t.Fatalf("%q: %q, want %q, %v", m.value, list, std, stdErr)

@@ -11,8 +11,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Sign mints a token of the claims. It refuses claims that Verify would refuse
-// whatever the configuration, and caps that grant nothing.
+// Sign returns a signed token with the given claims. It rejects claims that Verify would reject under any
+// configuration, and caps that grant no method.
 func Sign(key Key, c Claims) (string, error) {
 	if !key.CanSign() {
 		return "", errors.New("auth: the key cannot sign: a secret or a private key is needed")
@@ -64,7 +64,7 @@ func Sign(key Key, c Claims) (string, error) {
 		return "", fmt.Errorf("auth: %w", err)
 	}
 	if len(token) > maxToken {
-		return "", refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
+		return "", reject(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
 	}
 	return token, nil
 }

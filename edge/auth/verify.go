@@ -17,44 +17,43 @@ import (
 	"muster/actors/presence"
 )
 
-// Leeway is how far clocks may differ: it is granted on exp, nbf and iat.
+// Leeway is the clock skew that is tolerated when checking exp, nbf and iat.
 const Leeway = presence.Leeway
 
-// Config says which tokens are good.
+// Config determines which tokens a Verifier accepts.
 type Config struct {
 	Keys     []Key    // tried before the JWK sets
 	JWKSURLs []string // https, or http; fetched at start, then every 5 minutes
 
-	UserClaim string // the claim that holds the user's id; default sub
+	UserClaim string // the claim that holds the user ID; default sub
 
-	Issuer   string // iss must be this; empty: any
-	Audience string // aud must name this; empty: tokens that name an audience are refused
+	Issuer   string // the required iss; empty accepts any
+	Audience string // aud must include this; if empty, tokens that name an audience are rejected
 
 	AllowNoExpiry    bool // accept tokens without exp
 	AllowShortSecret bool // accept HS256 secrets under 32 bytes (development)
 
 	Now    func() time.Time // default time.Now
-	Client *http.Client     // for JWK sets; whatever it is: 10 s, 1 MiB, no redirects
+	Client *http.Client     // fetches JWK sets, always limited to 10 s, 1 MiB and no redirects
 	Log    *slog.Logger     // default slog.Default
 }
 
 // Verifier verifies tokens. Safe for concurrent use.
 type Verifier struct {
-	cfg       Config
-	keys      atomic.Pointer[[]Key]
-	parser    *jwt.Parser
-	validator *jwt.Validator
-	jwks      *jwks                  // nil without URLs
-	header    atomic.Pointer[header] // the last good one: issuers write the same into each token
-	odd       strangers
+	cfg         Config
+	keys        atomic.Pointer[[]Key]
+	parser      *jwt.Parser
+	validator   *jwt.Validator
+	jwks        *jwks                  // nil without URLs
+	header      atomic.Pointer[header] // the last valid header, cached because an issuer repeats it in every token
+	unknownCaps unknownCaps
 }
 
 // header is the first segment of a token.
 type header struct{ text, alg, kid string }
 
-// New checks the configuration and fetches the JWK sets for the first time. A set
-// that cannot be fetched is logged and tried again: tokens that need it are refused
-// as Unavailable meanwhile. ctx ends the refreshing.
+// New validates the configuration and fetches the JWK sets. If a fetch fails, New logs the error and retries later.
+// Until then, tokens that need the set are rejected as Unavailable. The sets are refreshed until ctx is done.
 func New(ctx context.Context, cfg Config) (*Verifier, error) {
 	if len(cfg.Keys) == 0 && len(cfg.JWKSURLs) == 0 {
 		return nil, errors.New("auth: no key and no JWKS URL configured")
@@ -86,7 +85,7 @@ func New(ctx context.Context, cfg Config) (*Verifier, error) {
 	return v, nil
 }
 
-// SetKeys replaces Config.Keys. On an error the last ones stay.
+// SetKeys replaces Config.Keys. If it returns an error, the previous keys remain in use.
 func (v *Verifier) SetKeys(keys []Key) error {
 	for _, k := range keys {
 		if methods[k.Alg] == nil || k.verify == nil {
@@ -103,39 +102,39 @@ func (v *Verifier) SetKeys(keys []Key) error {
 // Verify checks a token and returns its claims. The error is an *Error. ctx bounds
 // the wait for a JWK set when the token's key is not known yet.
 func (v *Verifier) Verify(ctx context.Context, token string) (Claims, error) {
-	token = strings.Trim(token, " \t\r\n\"") // as the answer of a backend may have it, which clients hand on as it is
+	token = strings.Trim(token, " \t\r\n\"") // clients may pass on their backend's response with quotes or a newline
 	if len(token) > maxToken {
-		return Claims{}, refuse(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
+		return Claims{}, reject(TooLarge, "token: %d bytes, at most %d are allowed", len(token), maxToken)
 	}
 	if token == "" {
-		return Claims{}, refuse(Malformed, "token: missing")
+		return Claims{}, reject(Malformed, "token: missing")
 	}
-	if c, ok := v.alike(token); ok {
-		v.doubtCaps(&c)
+	if c, ok := v.verifyWithCachedHeader(token); ok {
+		v.logUnknownCaps(&c)
 		return c, nil
 	}
 	c, refused := v.parse(token, func(alg, kid string) (jwt.VerificationKeySet, error) {
-		return pick(*v.keys.Load(), alg, kid)
+		return selectKeys(*v.keys.Load(), alg, kid)
 	})
-	if v.jwks != nil && refused.wantsKey() {
+	if v.jwks != nil && refused.needsOtherKey() {
 		first := refused
-		fetched := func(alg, kid string) (jwt.VerificationKeySet, error) { return v.jwks.pick(ctx, alg, kid) }
+		fetched := func(alg, kid string) (jwt.VerificationKeySet, error) { return v.jwks.selectKeys(ctx, alg, kid) }
 		c, refused = v.parse(token, fetched)
-		if refused != nil && refused.Reason == Signature && v.jwks.refresh(ctx) { // a new key need not have a new kid
+		if refused != nil && refused.Reason == Signature && v.jwks.refresh(ctx) { // a new key may reuse the old kid
 			c, refused = v.parse(token, fetched)
 		}
 		if refused != nil && refused.Reason == Algorithm {
-			refused = first // the sets have no key to try: the configured ones say more
+			refused = first // the sets have no key to try, so the first error is more informative
 		}
 	}
 	if refused != nil {
 		return Claims{}, refused
 	}
-	v.doubtCaps(&c)
+	v.logUnknownCaps(&c)
 	return c, nil
 }
 
-// parse checks a token by the keys that the algorithm and the kid of its header pick.
+// parse verifies a token with the keys that the keys function returns for its algorithm and kid.
 func (v *Verifier) parse(token string, keys func(alg, kid string) (jwt.VerificationKeySet, error)) (Claims, *Error) {
 	p := payload{Claims{UserClaim: v.cfg.UserClaim}}
 	t, err := v.parser.ParseWithClaims(token, &p, func(t *jwt.Token) (any, error) {
@@ -143,20 +142,20 @@ func (v *Verifier) parse(token string, keys func(alg, kid string) (jwt.Verificat
 		if err != nil {
 			return nil, err
 		}
-		return keys(canonical(t.Method.Alg()), kid)
+		return keys(canonicalAlg(t.Method.Alg()), kid)
 	})
 	if err != nil {
-		return Claims{}, v.explain(err, t, &p.Claims)
+		return Claims{}, v.explainError(err, t, &p.Claims)
 	}
 	if !v.audienceFits(&p) {
-		return Claims{}, refuse(Audience, "token: audience %.64q is not accepted: this server has none configured", p.Audience[0])
+		return Claims{}, reject(Audience, "token: audience %.64q is not accepted: this server has none configured", p.Audience[0])
 	}
 	return p.Claims, nil
 }
 
-// alike accepts a token whose header is the last good one, without reading that again. What it does not accept is
-// parsed in full: the configured keys may not be all, and the reason is wanted.
-func (v *Verifier) alike(token string) (Claims, bool) {
+// verifyWithCachedHeader is the fast path for a token whose header equals the last valid one, which it need not parse
+// again. If it returns false, the caller must parse the token in full, to try the JWK sets or to find the reason.
+func (v *Verifier) verifyWithCachedHeader(token string) (Claims, bool) {
 	h := v.header.Load()
 	first, rest, _ := strings.Cut(token, ".")
 	if h == nil || h.text != first {
@@ -167,7 +166,7 @@ func (v *Verifier) alike(token string) (Claims, bool) {
 	if err != nil {
 		return Claims{}, false
 	}
-	keys, _ := pick(*v.keys.Load(), h.alg, h.kid)
+	keys, _ := selectKeys(*v.keys.Load(), h.alg, h.kid)
 	signed := token[:len(token)-len(last)-1]
 	if !slices.ContainsFunc(keys.Keys, func(key jwt.VerificationKey) bool {
 		return methods[h.alg].Verify(signed, signature, key) == nil
@@ -182,17 +181,17 @@ func (v *Verifier) alike(token string) (Claims, bool) {
 	return p.Claims, true
 }
 
-// audienceFits: a token for somebody is not for a server without a name.
+// audienceFits returns false if the token names an audience and the server has none configured.
 func (v *Verifier) audienceFits(p *payload) bool { return v.cfg.Audience != "" || len(p.Audience) == 0 }
 
-// checkHeader refuses what golang-jwt lets pass, and returns the kid.
+// checkHeader performs the header checks that golang-jwt omits, and returns the kid.
 func (v *Verifier) checkHeader(t *jwt.Token) (kid string, err error) {
 	if len(t.Signature) == 0 {
-		return "", refuse(Unsigned, "token: not signed")
+		return "", reject(Unsigned, "token: not signed")
 	}
 	if given, ok := t.Header["kid"]; ok {
 		if kid, ok = given.(string); !ok {
-			return "", refuse(Malformed, "token: the kid of the header is not a string")
+			return "", reject(Malformed, "token: the kid of the header is not a string")
 		}
 	}
 	segment, _, _ := strings.Cut(t.Raw, ".")
@@ -200,28 +199,28 @@ func (v *Verifier) checkHeader(t *jwt.Token) (kid string, err error) {
 		return kid, nil
 	}
 	if typ, _ := t.Header["typ"].(string); otherTypes[strings.TrimPrefix(strings.ToLower(typ), "application/")] {
-		return "", refuse(Malformed, "token: type %.64q is not accepted for authentication", typ)
+		return "", reject(Malformed, "token: type %.64q is not accepted for authentication", typ)
 	}
 	if _, ok := t.Header["crit"]; ok {
-		return "", refuse(Malformed, "token: the header requires an unsupported extension (crit)")
+		return "", reject(Malformed, "token: the header requires an unsupported extension (crit)")
 	}
 	n := 0
 	data, err := v.parser.DecodeSegment(segment)
 	if err == nil {
-		err = members(data, func(string, []byte) error { n++; return nil })
+		err = forEachMember(data, func(string, []byte) error { n++; return nil })
 	}
 	if err != nil {
-		return "", refuse(Malformed, "token: the header is %v", err)
+		return "", reject(Malformed, "token: the header is %v", err)
 	}
 	if n != len(t.Header) {
-		return "", refuse(Malformed, "token: the header is ambiguous: a name appears twice")
+		return "", reject(Malformed, "token: the header is ambiguous: a name appears twice")
 	}
-	v.header.Store(&header{text: strings.Clone(segment), alg: canonical(t.Method.Alg()), kid: kid})
+	v.header.Store(&header{text: strings.Clone(segment), alg: canonicalAlg(t.Method.Alg()), kid: kid})
 	return kid, nil
 }
 
-// otherTypes are the types of signed tokens that sign nobody in, though a login provider may sign them with the same key and for the
-// same user (RFC 8725, 3.11).
+// otherTypes are the token types that must not authenticate a user, although an identity provider may sign them with
+// the same key and for the same user (RFC 8725, 3.11).
 var otherTypes = map[string]bool{
 	"logout+jwt": true, "secevent+jwt": true, "token-introspection+jwt": true, "oauth-authz-req+jwt": true, "dpop+jwt": true,
 	"client-authentication+jwt": true, "authorization-grant+jwt": true, "oauth-client-attestation+jwt": true,
@@ -229,8 +228,8 @@ var otherTypes = map[string]bool{
 	"statuslist+jwt": true, "vc+jwt": true, "vp+jwt": true, "kb+jwt": true, "vc+sd-jwt": true, "dc+sd-jwt": true,
 }
 
-// pick returns the keys that may have signed a token.
-func pick(keys []Key, alg, kid string) (set jwt.VerificationKeySet, err error) {
+// selectKeys returns the keys that may have signed a token.
+func selectKeys(keys []Key, alg, kid string) (set jwt.VerificationKeySet, err error) {
 	sameAlg := false
 	for _, k := range keys {
 		if k.Alg != alg {
@@ -238,57 +237,58 @@ func pick(keys []Key, alg, kid string) (set jwt.VerificationKeySet, err error) {
 		}
 		sameAlg = true
 		if k.ID == "" || kid == "" || k.ID == kid {
-			set.Keys = append(append(set.Keys, k.verify), k.others...)
+			set.Keys = append(append(set.Keys, k.verify), k.spellings...)
 		}
 	}
 	switch {
 	case len(set.Keys) > 0:
 		return set, nil
 	case sameAlg:
-		return set, refuse(UnknownKey, "token: no key with kid %.64q", kid)
+		return set, reject(UnknownKey, "token: no key with kid %.64q", kid)
 	}
-	return set, refuse(Algorithm, "token: no key for algorithm %s is configured", alg)
+	return set, reject(Algorithm, "token: no key for algorithm %s is configured", alg)
 }
 
-// explain turns an error of the parser into the reason. t and c are as far as it came.
-func (v *Verifier) explain(err error, t *jwt.Token, c *Claims) *Error {
+// explainError converts an error of the parser into an Error with a reason. t and c hold what was parsed before the
+// error.
+func (v *Verifier) explainError(err error, t *jwt.Token, c *Claims) *Error {
 	var refused *Error
 	switch {
 	case errors.As(err, &refused):
 		return refused
 	case t == nil:
-		return refuse(Malformed, "token: must have three segments separated by dots")
+		return reject(Malformed, "token: must have three segments separated by dots")
 	case t.Claims == nil:
-		return refuse(Malformed, "token: the header is not a JSON object in base64url")
+		return reject(Malformed, "token: the header is not a JSON object in base64url")
 	case errors.Is(err, jwt.ErrTokenMalformed) && t.Method == nil:
-		return refuse(Malformed, "token: the payload is not a JSON object in base64url")
+		return reject(Malformed, "token: the payload is not a JSON object in base64url")
 	case errors.Is(err, jwt.ErrTokenMalformed):
-		return refuse(Malformed, "token: the signature is not base64url")
+		return reject(Malformed, "token: the signature is not base64url")
 	case t.Method == nil || methods[t.Method.Alg()] == nil:
 		alg, _ := t.Header["alg"].(string)
 		return badAlgorithm(alg)
 	case errors.Is(err, jwt.ErrTokenSignatureInvalid):
-		return refuse(Signature, "token: the signature is invalid; it was not signed with a key of this server")
+		return reject(Signature, "token: the signature is invalid; it was not signed with a key of this server")
 	case errors.Is(err, jwt.ErrTokenExpired):
-		return refuse(Expired, "token: expired at %s", c.Expires.UTC().Format(time.RFC3339))
+		return reject(Expired, "token: expired at %s", c.Expires.UTC().Format(time.RFC3339))
 	case errors.Is(err, jwt.ErrTokenRequiredClaimMissing) && c.Expires.IsZero() && !v.cfg.AllowNoExpiry:
-		return refuse(NoExpiry, "token: claim exp is missing")
+		return reject(NoExpiry, "token: claim exp is missing")
 	case errors.Is(err, jwt.ErrTokenNotValidYet):
-		return refuse(NotYet, "token: not valid before %s (nbf)", c.From.UTC().Format(time.RFC3339))
+		return reject(NotYet, "token: not valid before %s (nbf)", c.From.UTC().Format(time.RFC3339))
 	case errors.Is(err, jwt.ErrTokenUsedBeforeIssued):
-		return refuse(NotYet, "token: issued in the future, at %s (iat)", c.Issued.UTC().Format(time.RFC3339))
+		return reject(NotYet, "token: issued in the future, at %s (iat)", c.Issued.UTC().Format(time.RFC3339))
 	case c.Issuer != v.cfg.Issuer && v.cfg.Issuer != "":
-		return refuse(Issuer, "token: issuer %.64q is not accepted", c.Issuer)
+		return reject(Issuer, "token: issuer %.64q is not accepted", c.Issuer)
 	}
-	return refuse(Audience, "token: audience %.64q does not match this server's", c.Audience[:min(len(c.Audience), 3)])
+	return reject(Audience, "token: audience %.64q does not match this server's", c.Audience[:min(len(c.Audience), 3)])
 }
 
 func badAlgorithm(alg string) *Error {
 	if strings.EqualFold(alg, "none") {
-		return refuse(Unsigned, "token: not signed (alg none)")
+		return reject(Unsigned, "token: not signed (alg none)")
 	}
 	if alg == "" {
-		return refuse(Malformed, "token: the header has no algorithm (alg)")
+		return reject(Malformed, "token: the header has no algorithm (alg)")
 	}
-	return refuse(Algorithm, "token: algorithm %.16q is not accepted here", alg)
+	return reject(Algorithm, "token: algorithm %.16q is not accepted here", alg)
 }

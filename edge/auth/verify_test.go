@@ -375,7 +375,7 @@ func TestCodes(t *testing.T) {
 	for reason, want := range map[Reason]wire.Code{
 		Expired: wire.CodeTokenExpired, Unavailable: wire.CodeNotReady, Malformed: wire.CodeUnauthorized, Audience: wire.CodeUnauthorized,
 	} {
-		if got := refuse(reason, "x").Code(); got != want {
+		if got := reject(reason, "x").Code(); got != want {
 			t.Errorf("%s: code %d, want %d", reason, got, want)
 		}
 	}
