@@ -12,26 +12,26 @@ import (
 	"time"
 )
 
-// AudienceConfig is what the client of the audience webhook is made with.
+// AudienceConfig configures an Audience. Zero values take the default in brackets.
 type AudienceConfig struct {
-	URL       string // https, or http to this machine
+	URL       string // https, or http to localhost
 	AllowHTTP bool
 	Secrets   []string
-	Parallel  int              // requests at once [8]
-	Now       func() time.Time // [time.Now] signed
+	Parallel  int              // concurrent requests [8]
+	Now       func() time.Time // for the signed timestamp [time.Now]
 	Log       *slog.Logger     // [discards]
 }
 
 const (
-	maxAsked    = 100                  // users in one question
-	maxAnswer   = 32 << 20             // bytes
-	linger      = 5 * time.Millisecond // for questions to come together
-	askTimeout  = 3 * time.Second
-	maxWaiting  = 100_000 // users that wait to be asked for
-	maxContacts = 5000    // of one user; more are left out
+	maxUsersPerRequest = 100                  // users per request
+	maxResponseBytes   = 32 << 20             // bytes per response
+	batchDelay         = 5 * time.Millisecond // how long lookups wait to be batched
+	askTimeout         = 3 * time.Second
+	maxWaiting         = 100_000 // users queued for a request
+	maxContacts        = 5000    // per user; the excess is ignored
 )
 
-// Audience asks the application who the contacts of users are. Safe for concurrent use.
+// Audience fetches users' contacts from the backend's audience webhook. It is safe for concurrent use.
 type Audience struct {
 	sender *sender
 	log    *slog.Logger
@@ -39,14 +39,14 @@ type Audience struct {
 	stop   context.CancelFunc
 
 	mu      sync.Mutex
-	queues  map[string][]wish // by app
+	queues  map[string][]queuedUser // by app
 	waiting int
 	closed  bool
 	running sync.WaitGroup
 }
 
-// question is one call of Ask.
-type question struct {
+// lookup tracks one call of Ask.
+type lookup struct {
 	mu       sync.Mutex
 	left     int
 	contacts map[string][]string
@@ -54,13 +54,13 @@ type question struct {
 	done     func(map[string][]string, error)
 }
 
-// wish is one user of a question.
-type wish struct {
-	user string
-	of   *question
+// queuedUser is a user whose contacts a lookup is waiting for.
+type queuedUser struct {
+	user   string
+	lookup *lookup
 }
 
-// NewAudience makes a client.
+// NewAudience returns a client of the audience webhook.
 func NewAudience(cfg AudienceConfig) (*Audience, error) {
 	cfg.Parallel = cmp.Or(cfg.Parallel, 8)
 	s, err := newSender(cfg.URL, cfg.AllowHTTP, cfg.Secrets, cfg.Parallel, askTimeout, cfg.Now)
@@ -68,16 +68,19 @@ func NewAudience(cfg AudienceConfig) (*Audience, error) {
 		return nil, err
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	a := &Audience{sender: s, log: cfg.Log, queues: map[string][]wish{}}
+	a := &Audience{sender: s, log: cfg.Log, queues: map[string][]queuedUser{}}
 	a.ctx, a.stop = context.WithCancel(context.Background())
 	return a, nil
 }
 
-// Ask asks for the contacts of users and calls done once, with the contacts of each, or an error: then nothing is known of
-// any of them, and nobody may be taken for a contact. A user that the answer leaves out has none. Questions that come together
-// are asked together, of up to 100 users at once. It does not block; done may be called before it returns, or from another goroutine.
+// Ask fetches the contacts of users, and calls done once with the result. After an error, nothing is known about any of
+// the users, and the caller must not treat anyone as their contact. A user who is missing from the response has no
+// contacts.
+//
+// Concurrent calls are batched into requests of up to 100 users. Ask does not block. It may call done before it
+// returns, or from another goroutine.
 func (a *Audience) Ask(app string, users []string, done func(contacts map[string][]string, err error)) {
-	q := &question{left: len(users), contacts: make(map[string][]string, len(users)), done: done}
+	q := &lookup{left: len(users), contacts: make(map[string][]string, len(users)), done: done}
 	if len(users) == 0 {
 		done(q.contacts, nil)
 		return
@@ -92,26 +95,26 @@ func (a *Audience) Ask(app string, users []string, done func(contacts map[string
 	a.waiting += len(users)
 	first := len(a.queues[app]) == 0
 	for _, u := range users {
-		a.queues[app] = append(a.queues[app], wish{u, q})
+		a.queues[app] = append(a.queues[app], queuedUser{u, q})
 	}
-	for len(a.queues[app]) >= maxAsked {
-		a.send(app)
+	for len(a.queues[app]) >= maxUsersPerRequest {
+		a.startRequest(app)
 	}
 	if first && len(a.queues[app]) > 0 {
 		a.running.Add(1)
-		time.AfterFunc(linger, func() {
+		time.AfterFunc(batchDelay, func() {
 			defer a.running.Done()
 			a.mu.Lock()
 			defer a.mu.Unlock()
-			a.send(app)
+			a.startRequest(app)
 		})
 	}
 }
 
-// send begins a request with what waits for an app; a.mu is held.
-func (a *Audience) send(app string) {
+// startRequest starts a request for the next batch of an app's queued users. a.mu must be held.
+func (a *Audience) startRequest(app string) {
 	list := a.queues[app]
-	n := min(len(list), maxAsked)
+	n := min(len(list), maxUsersPerRequest)
 	if n == 0 {
 		return
 	}
@@ -122,15 +125,15 @@ func (a *Audience) send(app string) {
 	}
 	a.waiting -= n
 	a.running.Go(func() {
-		contacts, err := a.ask(app, part)
+		contacts, err := a.fetchContacts(app, part)
 		for _, w := range part {
-			w.of.answered(w.user, contacts[w.user], err)
+			w.lookup.addResult(w.user, contacts[w.user], err)
 		}
 	})
 }
 
-// ask sends one request.
-func (a *Audience) ask(app string, list []wish) (map[string][]string, error) {
+// fetchContacts sends one request and returns the contacts in the response.
+func (a *Audience) fetchContacts(app string, list []queuedUser) (map[string][]string, error) {
 	ctx, cancel := context.WithTimeout(a.ctx, askTimeout)
 	defer cancel()
 	seen := map[string]bool{}
@@ -152,7 +155,7 @@ func (a *Audience) ask(app string, list []wish) (map[string][]string, error) {
 		Contacts contactLists `json:"contacts"`
 	}
 	id := fmt.Sprintf("aud_%016x", rand.Uint64())
-	if _, err := a.sender.post(ctx, id, body, &answer, maxAnswer); err != nil {
+	if _, err := a.sender.post(ctx, id, body, &answer, maxResponseBytes); err != nil {
 		return nil, fmt.Errorf("audience webhook: %w", err)
 	}
 	if answer.Contacts == nil {
@@ -167,7 +170,7 @@ func (a *Audience) ask(app string, list []wish) (map[string][]string, error) {
 	return answer.Contacts, nil
 }
 
-// contactLists are the contacts by user. [] is none, as PHP writes an empty object.
+// contactLists maps users to their contacts. It accepts [], which is how PHP encodes an empty object.
 type contactLists map[string][]string
 
 func (c *contactLists) UnmarshalJSON(text []byte) error {
@@ -189,7 +192,7 @@ func (c *contactLists) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// userID is a string, or the digits of a whole number.
+// userID is a user ID that is given as a JSON string or as a whole number.
 type userID string
 
 func (u *userID) UnmarshalJSON(text []byte) error {
@@ -200,8 +203,8 @@ func (u *userID) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, (*string)(u))
 }
 
-// answered adds the answer for one user; the last one ends the question.
-func (q *question) answered(user string, contacts []string, err error) {
+// addResult records the result for one user, and calls done after the last user.
+func (q *lookup) addResult(user string, contacts []string, err error) {
 	q.mu.Lock()
 	q.left--
 	if err != nil {
@@ -220,17 +223,17 @@ func (q *question) answered(user string, contacts []string, err error) {
 	q.done(q.contacts, nil)
 }
 
-// Resume has the application asked again that has answered 410 or wants to be left alone.
+// Resume allows requests again after the backend has returned 410 or asked Muster to back off.
 func (a *Audience) Resume() { a.sender.endpoint.resume() }
 
-// Close gives up what is on the way, and returns when all questions have had their answer or error.
+// Close cancels the requests in flight, and returns once every call of Ask has received a result or an error.
 func (a *Audience) Close() {
 	a.mu.Lock()
 	a.closed = true
 	a.stop()
 	for app := range a.queues {
 		for len(a.queues[app]) > 0 {
-			a.send(app)
+			a.startRequest(app)
 		}
 	}
 	a.mu.Unlock()

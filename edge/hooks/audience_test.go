@@ -128,7 +128,7 @@ func TestAudienceFails(t *testing.T) {
 		"no contacts": func(*http.Request) (*http.Response, error) { return says(200, `{}`), nil },
 		"wrong type":  func(*http.Request) (*http.Response, error) { return says(200, `{"contacts":{"u":"b"}}`), nil },
 		"too long": func(*http.Request) (*http.Response, error) {
-			return says(200, `{"contacts":{"u":["`+strings.Repeat("b", maxAnswer)+`"]}}`), nil
+			return says(200, `{"contacts":{"u":["`+strings.Repeat("b", maxResponseBytes)+`"]}}`), nil
 		},
 		"silent": func(q *http.Request) (*http.Response, error) { <-q.Context().Done(); return nil, q.Context().Err() },
 	} {

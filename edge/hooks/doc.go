@@ -1,17 +1,21 @@
-// Package hooks is where Muster calls the application: the webhook that is sent the events, and the audience webhook that
-// is asked for the contacts of users. docs/reference/webhooks.md is the guide.
+// Package hooks makes Muster's calls to the backend. Dispatcher delivers events to the webhook, and Audience fetches
+// users' contacts. See docs/reference/webhooks.md.
 //
-// The events of a shard are a stream in the shard itself, with a cursor beside it. Whoever leads the shard runs one worker,
-// which reads on from the cursor, sends a batch, waits for a 2xx and moves the cursor. So the order of a subject's events is
-// kept by having one batch of a shard on the way at a time, an event is sent at least once whoever dies, and nothing is queued in
-// memory. A batch that is refused for a day is put away as letters, in the write that moves the cursor on, so that it neither
-// stops the others for ever nor vanishes.
+// Each shard stores a log of its events and a delivery cursor. The shard's leader runs one worker, which reads the
+// events after the cursor, sends a batch, waits for a 2xx response and advances the cursor. Events stay in order,
+// because each shard has only one batch in flight. Each event is delivered at least once, even if a node crashes, and
+// nothing is queued in memory.
 //
-// The first event after a quiet time goes at once; what follows within 500 ms goes together.
+// A batch that fails for a day is stored as dead letters, in the write that advances the cursor. It therefore neither
+// blocks later events forever nor gets lost.
 //
-// Each shard tries its own batch again. What an answer says of the receiver as a whole holds for all shards of a node.
+// The first event after an idle period is sent immediately. Events that follow within 500 ms are batched.
 //
-// Checker and Launcher put single questions: about a message, and for a game server (docs/guides/game-servers.md).
+// Each shard retries its own batch. A response that concerns the whole receiver, such as 410 or 429, pauses all shards
+// of the node.
 //
-// Feed (the workers and cursors) and Gate (what holds for a receiver as a whole) also serve package pushqueue.
+// Checker and Launcher send single requests, to moderate a message and to allocate a game server
+// (docs/guides/game-servers.md).
+//
+// Package node/push/queue also uses Feed (the workers and cursors) and Gate (the limits for one receiver).
 package hooks

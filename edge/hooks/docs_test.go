@@ -81,7 +81,7 @@ func TestGuide(t *testing.T) {
 		t.Fatalf("%d blocks", len(blocks))
 	}
 	w := &worker{shard: 12}
-	_, body, err := w.encode([]*link.Event{
+	_, body, err := w.encodeBatch([]*link.Event{
 		{Seq: 7, Generation: 1, App: "default", User: "alice", Type: "user.online", At: 1_800_000_000_000, Json: `{"state":"online","since_at":1800000000000}`},
 		{Seq: 8, Generation: 1, App: "default", User: "alice", Type: "user.state", At: 1_800_000_060_000, Json: `{"state":"dnd","since_at":1800000060000,"text":"in a call","emoji":"📞"}`},
 		{Seq: 9, Generation: 1, App: "default", User: "alice", Type: "user.offline", At: 1_800_000_120_000, Json: `{"reason":"explicit","last_seen_at":1800000120000}`},
@@ -109,7 +109,7 @@ func TestGuide(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer d.Close()
-	d.metrics.request(nil, 0)
+	d.metrics.observeRequest(nil, 0)
 	families, err := reg.Gather()
 	if err != nil || len(families) != 5 {
 		t.Fatalf("%d metrics, %v", len(families), err)

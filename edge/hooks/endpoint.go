@@ -8,17 +8,17 @@ import (
 	"time"
 )
 
-// Gate lets requests go to one receiver: not too many at once, and none while it wants to be left alone.
+// Gate limits the concurrent requests to one receiver, and blocks all requests while Muster is backing off from it.
 type Gate struct {
 	slots    chan struct{}
 	endpoint endpoint
 }
 
-// NewGate makes a gate for so many requests at once.
+// NewGate returns a gate that allows the given number of concurrent requests.
 func NewGate(parallel int) *Gate { return &Gate{slots: make(chan struct{}, parallel)} }
 
-// Pass makes a request, unless that is Held; either way it says how long the receiver wants to be left alone. id is the
-// same at each try.
+// Pass calls request, unless the gate is backing off, in which case it returns an error that satisfies Held. In both
+// cases retryAfter is the time to wait before the next request. id must be the same for each retry of a request.
 func (g *Gate) Pass(
 	ctx context.Context, id string, request func() (retryAfter time.Duration, err error),
 ) (retryAfter time.Duration, err error) {
@@ -28,59 +28,59 @@ func (g *Gate) Pass(
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
-	pass, rest, err := g.endpoint.enter(ctx)
+	refusals, rest, err := g.endpoint.startRequest(ctx)
 	if err != nil {
 		return rest, err
 	}
-	defer func() { g.endpoint.leave(pass, id, err, retryAfter, cap(g.slots)) }()
+	defer func() { g.endpoint.finishRequest(refusals, id, err, retryAfter, cap(g.slots)) }()
 	return request()
 }
 
-// Held reports that a request was not made, because of how another one ended.
-func Held(err error) bool { return errors.As(err, new(held)) }
+// Held reports whether err means that a gate did not send a request, because an earlier request had failed.
+func Held(err error) bool { return errors.As(err, new(heldError)) }
 
-// endpoint is what is known of the receiver as a whole. An answer that means it, and not the one request, holds for
-// all: 410 for good, others for a time. When that is over one request goes alone, and the others follow unless it is
-// refused in the same way.
+// endpoint is a circuit breaker for one receiver. A failure that concerns the whole receiver blocks all requests: a 410
+// until resume is called, and others for a back-off period. After that period, a single request is sent as a probe. The
+// others follow unless the probe fails in the same way.
 type endpoint struct {
-	mu       sync.Mutex
-	gone     bool
-	last     error           // for which it is left alone
-	refusals int             // so many times, one after another
-	until    time.Time       // at least so long
-	alone    chan struct{}   // closed when the request that goes alone has ended; nil: there is none
-	failing  map[string]bool // ids that were not taken, since one was
+	mu        sync.Mutex
+	gone      bool
+	cause     error           // the error that caused the back-off
+	refusals  int             // consecutive failures that caused a back-off
+	until     time.Time       // the end of the back-off
+	probeDone chan struct{}   // closed when the probe in flight ends; nil if there is none
+	failing   map[string]bool // IDs of the requests that have failed since the last success
 }
 
-// held is how another request ended: this one was not sent.
-type held struct{ error }
+// heldError is returned for a request that was not sent. It wraps the earlier failure that caused the back-off.
+type heldError struct{ error }
 
-func (h held) Unwrap() error { return h.error }
+func (h heldError) Unwrap() error { return h.error }
 
-// Without Retry-After it is left alone for firstRest, then for twice as long each time.
-const firstRest = time.Second
+// firstBackOff is the first back-off period if the response has no Retry-After. Each further failure doubles it.
+const firstBackOff = time.Second
 
-// enter lets a request go, or says how another one ended and how long to wait. Of a request that went leave must be
-// told, with the number that it was given.
-func (e *endpoint) enter(ctx context.Context) (refusals int, rest time.Duration, err error) {
+// startRequest admits a request, or returns a heldError and the time to wait. After an admitted request, the caller
+// must call finishRequest with the returned number of refusals.
+func (e *endpoint) startRequest(ctx context.Context) (refusals int, rest time.Duration, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for {
 		switch rest := time.Until(e.until); {
 		case e.gone:
-			return 0, giveUp, held{e.last}
+			return 0, giveUpAfter, heldError{e.cause}
 		case e.refusals == 0:
 			return 0, 0, nil
 		case rest > 0:
-			return 0, rest, held{e.last}
-		case e.alone == nil:
-			e.alone = make(chan struct{})
+			return 0, rest, heldError{e.cause}
+		case e.probeDone == nil:
+			e.probeDone = make(chan struct{})
 			return e.refusals, 0, nil
 		}
-		alone := e.alone
+		probeDone := e.probeDone
 		e.mu.Unlock()
 		select {
-		case <-alone:
+		case <-probeDone:
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
@@ -91,35 +91,35 @@ func (e *endpoint) enter(ctx context.Context) (refusals int, rest time.Duration,
 	}
 }
 
-// leave takes in how the request with an id ended, and how long the receiver wants to be left alone. most is how many
-// others may fail, for whatever reason, until it is the receiver that fails.
-func (e *endpoint) leave(refusals int, id string, err error, retryAfter time.Duration, most int) {
+// finishRequest records the outcome of a request and the receiver's Retry-After. If more than maxFailing different
+// requests fail without a success in between, for any reason, the whole receiver counts as failing.
+func (e *endpoint) finishRequest(refusals int, id string, err error, retryAfter time.Duration, maxFailing int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if refusals > 0 {
-		close(e.alone)
-		e.alone = nil
+		close(e.probeDone)
+		e.probeDone = nil
 	}
-	answer := (*refused)(nil)
+	answer := (*statusError)(nil)
 	errors.As(err, &answer)
 	if err == nil {
 		clear(e.failing)
-	} else if len(e.failing) <= most && !errors.Is(err, context.Canceled) {
+	} else if len(e.failing) <= maxFailing && !errors.Is(err, context.Canceled) {
 		if e.failing == nil {
 			e.failing = map[string]bool{}
 		}
 		e.failing[id] = true
 	}
-	current := refusals == e.refusals // else it began before the last refusal, and tells nothing new
+	current := refusals == e.refusals // false if the request began before the last refusal, so its outcome is stale
 	switch {
 	case answer != nil && answer.status == http.StatusGone:
-		e.gone, e.last = true, err
-	case retryAfter > 0 || answer != nil && overloaded(answer.status) || len(e.failing) > most:
+		e.gone, e.cause = true, err
+	case retryAfter > 0 || answer != nil && overloaded(answer.status) || len(e.failing) > maxFailing:
 		if current {
-			e.last, e.until = err, time.Now().Add(min(firstRest<<min(e.refusals, 10), longPause))
+			e.cause, e.until = err, time.Now().Add(min(firstBackOff<<min(e.refusals, 10), maxPause))
 			e.refusals++
 		}
-		if until := time.Now().Add(min(retryAfter, giveUp)); until.After(e.until) {
+		if until := time.Now().Add(min(retryAfter, giveUpAfter)); until.After(e.until) {
 			e.until = until
 		}
 	case current && !errors.Is(err, context.Canceled):
@@ -127,7 +127,7 @@ func (e *endpoint) leave(refusals int, id string, err error, retryAfter time.Dur
 	}
 }
 
-// overloaded reports that an answer asks for fewer requests, whatever they are.
+// overloaded reports whether an HTTP status asks for fewer requests in general.
 func overloaded(status int) bool {
 	switch status {
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
@@ -136,7 +136,7 @@ func overloaded(status int) bool {
 	return false
 }
 
-// resume lets requests go again, after a 410 too.
+// resume ends the back-off, even after a 410.
 func (e *endpoint) resume() {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -9,19 +9,20 @@ import (
 	"muster/actors/link"
 )
 
-// Source is where the events are. It is safe for concurrent use; a shard that is not led here is an error.
+// Source provides the events and cursors of shards. It is safe for concurrent use. Its methods return an error for a
+// shard that this node does not lead.
 type Source interface {
-	// ReadEvents returns up to limit events with a seq greater than after, in order, and the seq of the oldest kept
-	// (0: none).
+	// ReadEvents returns up to limit events with a seq greater than after, in order. first is the seq of the oldest
+	// stored event, or 0 if there is none.
 	ReadEvents(shard uint32, after uint64, limit int) (events []*link.Event, first uint64, err error)
-	// HookCursor is the seq of the last event that is done with, 0: none.
+	// HookCursor returns the seq of the last processed event, or 0 if there is none.
 	HookCursor(shard uint32) (uint64, error)
-	// SetHookCursor moves the cursor and keeps dead as letters; it is durable when it returns.
+	// SetHookCursor moves the cursor and stores dead as dead letters. Both are durable when it returns.
 	SetHookCursor(shard uint32, seq uint64, dead []*link.Event) error
 }
 
-// Feed hands the events of the shards that are led here to one taker: those of a shard in order, one batch at a time,
-// and each at least once. Safe for concurrent use.
+// Feed delivers the events of the shards that this node leads to a consumer. It delivers each shard's events in order,
+// one batch at a time, and at least once. It is safe for concurrent use.
 type Feed struct {
 	source  Source
 	log     *slog.Logger
@@ -36,8 +37,8 @@ type Feed struct {
 	running sync.WaitGroup
 }
 
-// NewFeed makes a feed, which does nothing before a shard is opened. take returns when it is done with a batch, or ctx
-// has ended; it reports whether any of the events was for it.
+// NewFeed returns a feed, which is idle until a shard is opened. take must return once it has processed a batch or ctx
+// is done. It reports whether any of the events was relevant to it.
 func NewFeed(source Source, log *slog.Logger, take func(ctx context.Context, events []*link.Event) bool) *Feed {
 	return NewShardFeed(source, log, func(ctx context.Context, _ uint32) Taker {
 		return takerFunc(func(events []*link.Event) bool { return take(ctx, events) })
@@ -46,7 +47,7 @@ func NewFeed(source Source, log *slog.Logger, take func(ctx context.Context, eve
 
 // Taker receives the events of one shard while this node leads it.
 type Taker interface {
-	// Take returns when it is done with a batch or the shard has closed. It reports whether any event was for it.
+	// Take returns once it has processed a batch or the shard has closed. It reports whether any event was relevant.
 	Take(events []*link.Event) bool
 	// Close is called after the shard has closed. The shard's next Taker starts only after Close has returned.
 	Close()
@@ -64,7 +65,7 @@ func NewShardFeed(source Source, log *slog.Logger, open func(ctx context.Context
 	f.open = open
 	f.deliver = func(w *worker, events []*link.Event, _ *gap) ([]*link.Event, error) {
 		if !w.taker.Take(events) && w.ctx.Err() == nil {
-			return nil, errPassed
+			return nil, errSkipped
 		}
 		return nil, w.ctx.Err()
 	}
@@ -77,7 +78,7 @@ func newFeed(source Source, log *slog.Logger) *Feed {
 	return f
 }
 
-// Opened begins with a shard that this node now leads. It does not block.
+// Opened starts the worker of a shard that this node now leads. It does not block.
 func (f *Feed) Opened(shard uint32, term, _ uint64, _ int64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -92,26 +93,26 @@ func (f *Feed) Opened(shard uint32, term, _ uint64, _ int64) {
 		old.cancel()
 	}
 	w := &worker{feed: f, shard: shard, term: term}
-	w.news, w.back, w.done = make(chan struct{}, 1), make(chan rewind), make(chan struct{})
+	w.newEvents, w.rewinds, w.done = make(chan struct{}, 1), make(chan rewind), make(chan struct{})
 	w.ctx, w.cancel = context.WithCancel(f.ctx)
 	f.workers[shard] = w
 	f.running.Go(func() {
 		defer close(w.done)
 		if old != nil {
-			<-old.done // two would move one cursor
+			<-old.done // two workers must not share the cursor
 		}
 		w.run()
 	})
 }
 
-// Closed ends with a shard. It does not block: a request that is on the way is given up, and what it carried is sent
-// again by the next leader.
+// Closed stops a shard's worker. It does not block. A request in flight is canceled, and the next leader sends its
+// events again.
 func (f *Feed) Closed(shard uint32, term uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if w := f.workers[shard]; w != nil && w.term <= term && f.ctx.Err() == nil {
 		w.cancel()
-		// It stays in the map until it has ended, so that the next one waits for it.
+		// The worker stays in the map until it has exited, so that its successor waits for it.
 		f.running.Go(func() {
 			<-w.done
 			f.mu.Lock()
@@ -123,19 +124,19 @@ func (f *Feed) Closed(shard uint32, term uint64) {
 	}
 }
 
-// Notify says that there are new events in a shard. It does not block.
+// Notify wakes a shard's worker because there are new events. It does not block.
 func (f *Feed) Notify(shard uint32) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if w := f.workers[shard]; w != nil {
 		select {
-		case w.news <- struct{}{}:
+		case w.newEvents <- struct{}{}:
 		default:
 		}
 	}
 }
 
-// Lag is the age of the oldest event that waits, in seconds.
+// Lag returns the age of the oldest undelivered event, in seconds.
 func (f *Feed) Lag() float64 {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -151,7 +152,7 @@ func (f *Feed) Lag() float64 {
 	return max(time.Since(time.UnixMilli(oldest)).Seconds(), 0)
 }
 
-// Close ends all that is on the way, and returns when it has ended.
+// Close stops all workers and waits for them to exit.
 func (f *Feed) Close() {
 	f.mu.Lock()
 	f.stop()

@@ -13,36 +13,36 @@ import (
 	"muster/actors/link"
 )
 
-// Config is what a dispatcher is made with. Zero values take the default in brackets.
+// Config configures a Dispatcher. Zero values take the default in brackets.
 type Config struct {
-	URL       string   // https, or http to this machine
-	AllowHTTP bool     // http to any machine: bodies can be read on the way
-	Secrets   []string // whsec_ and 24 or more bytes in base64; each signs, so that one can replace another
+	URL       string   // https, or http to localhost
+	AllowHTTP bool     // allow unencrypted http to any host
+	Secrets   []string // whsec_ and 24 or more bytes in base64; every secret signs, to allow rotation
 	Source    Source
 
-	Parallel int              // requests at once, over all shards [8]
-	Now      func() time.Time // [time.Now] signed, and compared with the times of events
+	Parallel int              // concurrent requests, across all shards [8]
+	Now      func() time.Time // for the signed timestamp and the age of events [time.Now]
 
 	Registerer prometheus.Registerer // nil: no metrics
 	Log        *slog.Logger          // [discards]
 }
 
-// Times and bounds of the protocol.
+// Limits and timeouts of delivery.
 const (
-	maxBatch   = 100
-	interval   = 500 * time.Millisecond // between batches that are not full
-	timeout    = 15 * time.Second       // of one request
-	firstPause = 100 * time.Millisecond
-	longPause  = 20 * time.Second
-	giveUp     = 24 * time.Hour
-	patience   = time.Minute // for what is as old as that when it is first sent
-	poll       = 5 * time.Second
+	maxBatch      = 100
+	batchInterval = 500 * time.Millisecond // between batches that are not full
+	timeout       = 15 * time.Second       // of one request
+	firstPause    = 100 * time.Millisecond
+	maxPause      = 20 * time.Second
+	giveUpAfter   = 24 * time.Hour
+	minRetryTime  = time.Minute // the minimum time to retry a batch, even one that is older than giveUpAfter
+	pollInterval  = 5 * time.Second
 )
 
-// ErrNotHere is Replay's answer for a shard that is led elsewhere.
+// ErrNotHere is returned by Replay for a shard that this node does not lead.
 var ErrNotHere = errors.New("hooks: the shard is not led by this node")
 
-// Dispatcher sends the events of the shards that are led here. Safe for concurrent use.
+// Dispatcher sends the events of the shards that this node leads to the webhook. It is safe for concurrent use.
 type Dispatcher struct {
 	*Feed
 	cfg     Config
@@ -50,7 +50,7 @@ type Dispatcher struct {
 	metrics *metrics
 }
 
-// New makes a dispatcher. It sends nothing before a shard is opened.
+// New returns a dispatcher, which is idle until a shard is opened.
 func New(cfg Config) (*Dispatcher, error) {
 	if cfg.Source == nil {
 		return nil, errors.New("hooks: no Source")
@@ -62,7 +62,7 @@ func New(cfg Config) (*Dispatcher, error) {
 		return nil, err
 	}
 	d := &Dispatcher{Feed: newFeed(cfg.Source, cfg.Log), cfg: cfg, sender: s}
-	d.deliver = d.send
+	d.deliver = d.sendBatch
 	if d.metrics, err = newMetrics(cfg.Registerer, d); err != nil {
 		d.stop()
 		return nil, fmt.Errorf("hooks: %w", err)
@@ -70,8 +70,8 @@ func New(cfg Config) (*Dispatcher, error) {
 	return d, nil
 }
 
-// Replay sends the events of a shard after seq again; a shard that has not got so far stays where it is. It returns when
-// the new cursor is durable.
+// Replay sends a shard's events after seq again. It never moves the cursor forward. It returns once the new cursor is
+// durable.
 func (d *Dispatcher) Replay(ctx context.Context, shard uint32, seq uint64) error {
 	d.mu.Lock()
 	w := d.workers[shard]
@@ -79,10 +79,10 @@ func (d *Dispatcher) Replay(ctx context.Context, shard uint32, seq uint64) error
 	if w == nil {
 		return ErrNotHere
 	}
-	defer d.Resume() // who wants events again wants them sent
+	defer d.Resume() // a replay implies that the receiver is ready again
 	r := rewind{seq, make(chan error, 1)}
 	select {
-	case w.back <- r:
+	case w.rewinds <- r:
 		return <-r.done
 	case <-w.done:
 		return ErrNotHere
@@ -91,7 +91,7 @@ func (d *Dispatcher) Replay(ctx context.Context, shard uint32, seq uint64) error
 	}
 }
 
-// Resume has the receiver asked again that has answered 410 or wants to be left alone.
+// Resume restarts delivery after the receiver has returned 410 or asked Muster to back off.
 func (d *Dispatcher) Resume() {
 	d.sender.endpoint.resume()
 	for shard := range uint32(link.Shards) {
@@ -99,7 +99,7 @@ func (d *Dispatcher) Resume() {
 	}
 }
 
-// Close ends all that is on the way, and returns when it has ended.
+// Close cancels the requests in flight and waits for the workers to exit.
 func (d *Dispatcher) Close() {
 	d.Feed.Close()
 	d.sender.client.CloseIdleConnections()

@@ -19,6 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"muster/actors/link"
+	"muster/lab/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -64,7 +65,7 @@ func TestRequest(t *testing.T) {
 	s.happen(12, 2)
 	s.events[12][0].At, s.events[12][1].At = 1_800_000_000_000, 1_800_000_000_001
 	d.Opened(12, 1, 1, 0)
-	eventually(t, "taken", func() bool { return s.at(12) == 2 })
+	wait.Until(t, "the cursor to advance", func() bool { return s.at(12) == 2 })
 	mu.Lock()
 	defer mu.Unlock()
 	want := `{"events":[` +
@@ -103,19 +104,6 @@ func gathered(t *testing.T, reg *prometheus.Registry) map[string]float64 {
 		}
 	}
 	return all
-}
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(10 * time.Second)
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("not %s in 10 s", what)
-		}
-		<-tick.C
-	}
 }
 
 // The first event goes at once; what comes within 500 ms goes together, 100 at most; a full batch does not wait.
@@ -169,7 +157,7 @@ func TestRedirect(t *testing.T) {
 	}
 	defer s.client.CloseIdleConnections()
 	_, err = s.post(t.Context(), "id", []byte("{}"), nil, 0)
-	if r := (*refused)(nil); !errors.As(err, &r) || r.status != 307 || len(hit) != 0 {
+	if r := (*statusError)(nil); !errors.As(err, &r) || r.status != 307 || len(hit) != 0 {
 		t.Fatalf("%v, followed %v", err, len(hit) > 0)
 	}
 }
@@ -234,7 +222,7 @@ func TestConfig(t *testing.T) {
 }
 
 func TestBackOff(t *testing.T) {
-	for n, most := range map[int]time.Duration{-1: firstPause, 0: firstPause, 1: firstPause, 2: 2 * firstPause, 8: 128 * firstPause, 9: longPause, 1000: longPause} {
+	for n, most := range map[int]time.Duration{-1: firstPause, 0: firstPause, 1: firstPause, 2: 2 * firstPause, 8: 128 * firstPause, 9: maxPause, 1000: maxPause} {
 		top := time.Duration(0)
 		for range 200 {
 			b := BackOff(n)

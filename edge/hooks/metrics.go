@@ -60,13 +60,13 @@ func (m *metrics) unregister() {
 	}
 }
 
-func (m *metrics) request(err error, took time.Duration) {
+func (m *metrics) observeRequest(err error, took time.Duration) {
 	if Held(err) {
 		return
 	}
 	m.seconds.Observe(took.Seconds())
 	status := "2xx"
-	if answer := (*refused)(nil); errors.As(err, &answer) {
+	if answer := (*statusError)(nil); errors.As(err, &answer) {
 		status = fmt.Sprintf("%dxx", answer.status/100)
 	} else if err != nil {
 		status = "error"

@@ -18,7 +18,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 )
 
-// sender posts signed bodies to one URL, not too many at once.
+// sender posts signed bodies to one URL, with limited concurrency.
 type sender struct {
 	url     string
 	keys    []*standardwebhooks.Webhook
@@ -29,7 +29,7 @@ type sender struct {
 	*Gate
 }
 
-// newSender makes one whose requests tell the time of now; nil: time.Now.
+// newSender returns a sender that takes its timestamps from now, or from time.Now if now is nil.
 func newSender(
 	to string, allowHTTP bool, secrets []string, parallel int, timeout time.Duration, now func() time.Time,
 ) (*sender, error) {
@@ -57,13 +57,13 @@ func newSender(
 	transport.MaxIdleConnsPerHost, transport.MaxConnsPerHost = parallel, parallel
 	s.client = &http.Client{
 		Transport: transport,
-		// A redirect is a fault: what is signed for one address is not meant for another.
+		// A redirect is an error, because a body that is signed for one URL must not be sent to another.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	return s, nil
 }
 
-// CheckURL reports what is wrong with the address of a webhook.
+// CheckURL validates the URL of a webhook.
 func CheckURL(to string, allowHTTP bool) error {
 	u, err := url.Parse(to)
 	if err != nil || u.Host == "" {
@@ -82,27 +82,32 @@ func CheckURL(to string, allowHTTP bool) error {
 	return fmt.Errorf("webhook: %q is not a URL such as https://app.example/hook", to)
 }
 
-// checkSecret reports what is wrong with a secret. It never says the secret.
+// checkSecret validates a signing secret. The error never includes the secret.
 func checkSecret(secret string) error {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
-	if err != nil || len(key) < 24 || bytes.HasPrefix(key, []byte("whsec_")) { // encoded twice, as by `base64` into a Kubernetes Secret's data
+	// A decoded key that still has the prefix was encoded twice, for example for a Kubernetes Secret.
+	if err != nil || len(key) < 24 || bytes.HasPrefix(key, []byte("whsec_")) {
 		return errors.New("webhook: a secret must be whsec_ followed by 24 or more random bytes in base64, for example from: echo whsec_$(openssl rand -base64 32)")
 	}
 	return nil
 }
 
-// refused is an answer that is no 2xx.
-type refused struct{ status int }
+// statusError is a response with a status other than 2xx.
+type statusError struct{ status int }
 
-func (r *refused) Error() string { return fmt.Sprintf("the receiver returned HTTP %d", r.status) }
+func (r *statusError) Error() string { return fmt.Sprintf("the receiver returned HTTP %d", r.status) }
 
-// post sends body once. After a refusal it says how long the other side wants to be left alone. An answer is read
-// into to, if that is not nil, up to a size.
-func (s *sender) post(ctx context.Context, id string, body []byte, to any, most int64) (retryAfter time.Duration, err error) {
-	return s.Pass(ctx, id, func() (time.Duration, error) { return s.request(ctx, id, body, to, most) })
+// post sends body once, through the gate. After a failure, retryAfter is the delay that the receiver asked for. If to
+// is not nil, post decodes the response into it, and rejects a response of more than maxBytes.
+func (s *sender) post(
+	ctx context.Context, id string, body []byte, to any, maxBytes int64,
+) (retryAfter time.Duration, err error) {
+	return s.Pass(ctx, id, func() (time.Duration, error) { return s.sendRequest(ctx, id, body, to, maxBytes) })
 }
 
-func (s *sender) request(ctx context.Context, id string, body []byte, to any, most int64) (time.Duration, error) {
+func (s *sender) sendRequest(
+	ctx context.Context, id string, body []byte, to any, maxBytes int64,
+) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, s.url, bytes.NewReader(body))
@@ -126,7 +131,7 @@ func (s *sender) request(ctx context.Context, id string, body []byte, to any, mo
 		return 0, err
 	}
 	defer resp.Body.Close()
-	// What is left unread costs the connection, no more.
+	// Drain the body so that the connection can be reused. A longer body only costs the connection.
 	defer io.CopyN(io.Discard, resp.Body, 64<<10)
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
 		return Refusal(resp, now)
@@ -134,12 +139,12 @@ func (s *sender) request(ctx context.Context, id string, body []byte, to any, mo
 	if to == nil {
 		return 0, nil
 	}
-	answer, err := io.ReadAll(io.LimitReader(resp.Body, most+1))
+	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxBytes+1))
 	switch {
 	case err != nil:
 		return 0, err
-	case int64(len(answer)) > most:
-		return 0, fmt.Errorf("the response is larger than %d bytes", most)
+	case int64(len(answer)) > maxBytes:
+		return 0, fmt.Errorf("the response is larger than %d bytes", maxBytes)
 	}
 	answer = bytes.TrimPrefix(answer, []byte("\xef\xbb\xbf")) // a byte order mark, as .NET writes it
 	if err := json.Unmarshal(answer, to); err != nil {
@@ -148,20 +153,20 @@ func (s *sender) request(ctx context.Context, id string, body []byte, to any, mo
 	return 0, nil
 }
 
-// Refusal is an answer that is no 2xx as a Gate wants to hear of it.
+// Refusal converts a response with a status other than 2xx into the results that Gate.Pass expects from a request.
 func Refusal(resp *http.Response, now time.Time) (retryAfter time.Duration, err error) {
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		now = date // by the clock that a date in Retry-After goes by
+		now = date // a date in Retry-After refers to the receiver's clock
 	}
-	return wanted(resp.Header.Get("Retry-After"), now), &refused{resp.StatusCode}
+	return parseRetryAfter(resp.Header.Get("Retry-After"), now), &statusError{resp.StatusCode}
 }
 
-// wanted reads Retry-After: seconds or a date.
-func wanted(h string, now time.Time) time.Duration {
+// parseRetryAfter parses a Retry-After header, which holds seconds or a date.
+func parseRetryAfter(h string, now time.Time) time.Duration {
 	if h != "" && strings.Trim(h, "0123456789") == "" {
 		n, err := strconv.ParseUint(h, 10, 31)
-		if err != nil { // longer than anybody waits
-			return giveUp
+		if err != nil { // the number is too large
+			return giveUpAfter
 		}
 		return time.Duration(n) * time.Second
 	}

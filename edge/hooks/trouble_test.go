@@ -86,8 +86,8 @@ func TestRetryAfter(t *testing.T) {
 			}
 		})
 	}
-	for h, want := range map[string]time.Duration{"": 0, "x": 0, "-1": 0, "0": 0, "7": 7 * time.Second, "99999999999": giveUp, "Mon, 01 Jan 2001 00:00:00 GMT": 0} {
-		if got := wanted(h, time.Now()); got != want {
+	for h, want := range map[string]time.Duration{"": 0, "x": 0, "-1": 0, "0": 0, "7": 7 * time.Second, "99999999999": giveUpAfter, "Mon, 01 Jan 2001 00:00:00 GMT": 0} {
+		if got := parseRetryAfter(h, time.Now()); got != want {
 			t.Errorf("%q: %v, want %v", h, got, want)
 		}
 	}

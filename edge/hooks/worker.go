@@ -21,42 +21,42 @@ type worker struct {
 	term  uint64
 	taker Taker // nil for the webhook
 
-	ctx    context.Context
-	cancel context.CancelFunc
-	news   chan struct{} // there are new events
-	back   chan rewind
-	done   chan struct{}
+	ctx       context.Context
+	cancel    context.CancelFunc
+	newEvents chan struct{} // signals new events
+	rewinds   chan rewind
+	done      chan struct{}
 
 	cursor uint64
-	sent   time.Time    // when the last batch was
-	oldest atomic.Int64 // Unix ms of the oldest event that waits; 0: none
+	sent   time.Time    // when the last batch was sent
+	oldest atomic.Int64 // Unix ms of the oldest undelivered event, or 0
 }
 
-// rewind is an order to go back.
+// rewind is a request to move the cursor back.
 type rewind struct {
 	seq  uint64
 	done chan error
 }
 
-// errBack ends what a worker does because it was sent back.
-var errBack = errors.New("hooks: sent back")
+// errRewound interrupts a worker's current batch after its cursor has been moved back.
+var errRewound = errors.New("hooks: sent back")
 
-// errPassed says of a batch that none of it was for the taker. That is not worth a write, but once in maxPassed events:
-// so many the next leader looks at again.
-var errPassed = errors.New("hooks: passed over")
+// errSkipped means that no event of a batch was relevant to the Taker. To save writes, the worker then stores its
+// cursor only once per maxSkipped events, so the next leader may read that many again.
+var errSkipped = errors.New("hooks: passed over")
 
-const maxPassed = 1000
+const maxSkipped = 1000
 
 func (w *worker) run() {
 	defer w.oldest.Store(0)
-	w.load()
+	w.loadCursor()
 	if w.feed.open != nil {
 		w.taker = w.feed.open(w.ctx, w.shard)
 		defer w.taker.Close()
 	}
 	for try := 1; w.ctx.Err() == nil; try++ {
-		switch err := w.step(); {
-		case err == nil || errors.Is(err, errBack):
+		switch err := w.deliverNextBatch(); {
+		case err == nil || errors.Is(err, errRewound):
 			try = 0
 		case w.ctx.Err() == nil:
 			w.feed.log.Warn("the shard's events cannot be read now", "shard", w.shard, "error", err)
@@ -65,8 +65,9 @@ func (w *worker) run() {
 	}
 }
 
-// load reads where the shard's events go on. Who wants to send the worker back waits until it has: nobody knows yet what back is.
-func (w *worker) load() {
+// loadCursor reads the shard's cursor, and retries until it succeeds. Rewind requests wait meanwhile, because they must
+// be compared with the cursor.
+func (w *worker) loadCursor() {
 	for try := 1; w.ctx.Err() == nil; try++ {
 		var err error
 		if w.cursor, err = w.feed.source.HookCursor(w.shard); err == nil {
@@ -79,22 +80,22 @@ func (w *worker) load() {
 	}
 }
 
-// step sends the next batch, or waits for one.
-func (w *worker) step() error {
-	events, missed, err := w.read()
+// deliverNextBatch sends the next batch, or waits for new events.
+func (w *worker) deliverNextBatch() error {
+	events, missed, err := w.readBatch()
 	if err != nil {
 		return err
 	}
 	if len(events) == 0 {
 		w.oldest.Store(0)
-		return w.wait(poll, true)
+		return w.wait(pollInterval, true)
 	}
 	w.oldest.Store(events[0].At)
-	if rest := interval - time.Since(w.sent); len(events) < maxBatch && rest > 0 {
+	if rest := batchInterval - time.Since(w.sent); len(events) < maxBatch && rest > 0 {
 		if err := w.wait(rest, false); err != nil {
 			return err
 		}
-		if events, missed, err = w.read(); err != nil || len(events) == 0 {
+		if events, missed, err = w.readBatch(); err != nil || len(events) == 0 {
 			return err
 		}
 	}
@@ -102,15 +103,15 @@ func (w *worker) step() error {
 	w.sent = time.Now()
 	last := events[len(events)-1].Seq
 	switch {
-	case errors.Is(err, errPassed) && last/maxPassed == w.cursor/maxPassed:
+	case errors.Is(err, errSkipped) && last/maxSkipped == w.cursor/maxSkipped:
 		w.cursor = last
 		return nil
-	case err != nil && !errors.Is(err, errPassed):
+	case err != nil && !errors.Is(err, errSkipped):
 		return err
 	}
 	err = w.feed.source.SetHookCursor(w.shard, last, dead)
 	if err == nil || len(dead) == 0 {
-		w.cursor = last // what is taken is sent again by the next leader alone
+		w.cursor = last // even if the write failed: only the next leader repeats delivered events
 	}
 	return err
 }
@@ -121,7 +122,7 @@ type gap struct {
 	To   uint64 `json:"to_seq"`
 }
 
-func (w *worker) read() (events []*link.Event, missed *gap, err error) {
+func (w *worker) readBatch() (events []*link.Event, missed *gap, err error) {
 	events, first, err := w.feed.source.ReadEvents(w.shard, w.cursor, maxBatch)
 	if err != nil || len(events) == 0 {
 		return nil, nil, err
@@ -132,22 +133,23 @@ func (w *worker) read() (events []*link.Event, missed *gap, err error) {
 	return events, missed, nil
 }
 
-// wait ends after a time, when the shard is closed, when the worker is sent back and, if it is to, when there are new events.
-func (w *worker) wait(d time.Duration, news bool) error {
+// wait blocks until d has passed, the shard closes or a rewind is requested. If wakeOnEvents is set, it also returns
+// when there are new events.
+func (w *worker) wait(d time.Duration, wakeOnEvents bool) error {
 	var events <-chan struct{}
-	if news {
-		events = w.news
+	if wakeOnEvents {
+		events = w.newEvents
 	}
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-events:
-	case r := <-w.back:
+	case r := <-w.rewinds:
 		err := w.rewind(r.seq)
 		r.done <- err
 		if err == nil {
-			return errBack
+			return errRewound
 		}
 	case <-w.ctx.Done():
 		return w.ctx.Err()
@@ -155,7 +157,7 @@ func (w *worker) wait(d time.Duration, news bool) error {
 	return nil
 }
 
-// rewind moves the cursor back, never on.
+// rewind moves the cursor back to seq. It never moves it forward.
 func (w *worker) rewind(seq uint64) error {
 	if seq >= w.cursor {
 		return nil
@@ -167,9 +169,9 @@ func (w *worker) rewind(seq uint64) error {
 	return nil
 }
 
-// Event is one event as the webhook gets it.
+// Event is an event as the webhook receives it.
 type Event struct {
-	EventID string          `json:"event_id"` // shard, generation and seq: the same for ever
+	EventID string          `json:"event_id"` // shard, generation and seq; never changes
 	Type    string          `json:"type"`
 	App     string          `json:"app"`
 	User    string          `json:"user"`
@@ -185,8 +187,8 @@ type batch struct {
 	Missed *gap    `json:"missed,omitempty"`
 }
 
-// encode makes the body, and the id under which it is sent: the same at each try.
-func (w *worker) encode(events []*link.Event, missed *gap) (id string, body []byte, err error) {
+// encodeBatch returns the body of a request and its webhook ID, which is the same for each retry.
+func (w *worker) encodeBatch(events []*link.Event, missed *gap) (id string, body []byte, err error) {
 	b := batch{Shard: w.shard, Missed: missed, Events: make([]Event, len(events))}
 	for i, e := range events {
 		b.Events[i] = Event{
@@ -200,29 +202,30 @@ func (w *worker) encode(events []*link.Event, missed *gap) (id string, body []by
 	return fmt.Sprintf("%s_%d", b.Events[0].EventID, events[len(events)-1].Seq), body, err
 }
 
-// send sends a batch until it is taken, or has been refused for so long that it becomes dead letters.
-func (d *Dispatcher) send(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error) {
+// sendBatch retries a batch until the receiver accepts it. If it fails for too long, sendBatch returns it as dead
+// letters.
+func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (dead []*link.Event, err error) {
 	m, log := d.metrics, d.cfg.Log
-	id, body, err := w.encode(events, missed)
+	id, body, err := w.encodeBatch(events, missed)
 	if err != nil {
 		log.Error("webhook: events with invalid JSON become dead letters", "shard", w.shard, "id", id, "error", err)
 		m.events.WithLabelValues("dead").Add(float64(len(events)))
 		return events, nil
 	}
 	newest := time.UnixMilli(events[len(events)-1].At)
-	var failing time.Time // since when
+	var failingSince time.Time // when the first failed attempt began
 	defer func() {
-		if !failing.IsZero() {
+		if !failingSince.IsZero() {
 			m.failing.Dec()
 		}
 	}()
 	for try := 1; ; try++ {
 		began := time.Now()
 		retryAfter, err := d.sender.post(w.ctx, id, body, nil, 0)
-		m.request(err, time.Since(began))
+		m.observeRequest(err, time.Since(began))
 		if err == nil {
 			m.events.WithLabelValues("delivered").Add(float64(len(events)))
-			if !failing.IsZero() {
+			if !failingSince.IsZero() {
 				log.Info("webhook: delivery recovered", "shard", w.shard, "tries", try)
 			}
 			return nil, nil
@@ -230,11 +233,11 @@ func (d *Dispatcher) send(w *worker, events []*link.Event, missed *gap) (dead []
 		if w.ctx.Err() != nil {
 			return nil, w.ctx.Err()
 		}
-		answer := (*refused)(nil)
+		answer := (*statusError)(nil)
 		gone := errors.As(err, &answer) && answer.status == http.StatusGone
 		held := Held(err)
-		if failing.IsZero() {
-			failing = began
+		if failingSince.IsZero() {
+			failingSince = began
 			m.failing.Inc()
 			if !held && !gone {
 				log.Warn("webhook: delivery failed; retrying", "shard", w.shard, "events", len(events), "error", err)
@@ -243,33 +246,33 @@ func (d *Dispatcher) send(w *worker, events []*link.Event, missed *gap) (dead []
 		if gone && !held {
 			log.Error("webhook: the receiver returned 410 Gone; delivery is paused until a restart, SIGHUP or a replay", "error", err)
 		}
-		if !gone && d.sender.now().Sub(newest) >= giveUp && time.Since(failing) >= patience {
+		if !gone && d.sender.now().Sub(newest) >= giveUpAfter && time.Since(failingSince) >= minRetryTime {
 			log.Error("webhook: delivery abandoned; see /v1/events/dead", "shard", w.shard, "events", len(events), "tries", try, "error", err)
 			m.events.WithLabelValues("dead").Add(float64(len(events)))
 			return events, nil
 		}
 		switch {
 		case !held:
-			retryAfter = max(BackOff(try), min(retryAfter, giveUp))
-		case try > 1: // this batch was refused itself: another one goes first
+			retryAfter = max(BackOff(try), min(retryAfter, giveUpAfter))
+		case try > 1: // this batch has itself failed, so let another one be the probe
 			retryAfter += firstPause
 			fallthrough
 		default:
 			try--
 		}
-		if err := w.wait(retryAfter, held); err != nil { // what wakes it costs no request
+		if err := w.wait(retryAfter, held); err != nil { // if it wakes early, the gate still blocks the request
 			return nil, err
 		}
-		w.refresh(events)
-		if _, current, err := w.encode(events, missed); err == nil {
+		w.reloadEvents(events)
+		if _, current, err := w.encodeBatch(events, missed); err == nil {
 			body = current
 		}
 	}
 }
 
-// refresh replaces the events of a batch with their stored form, because an erasure or a deletion may have changed
-// that while the batch was being retried. An event that cannot be read any more stays as it is.
-func (w *worker) refresh(batch []*link.Event) {
+// reloadEvents replaces the events of a batch with their stored form, because an erasure or a deletion may have changed
+// that while the batch was being retried. An event that can no longer be read stays as it is.
+func (w *worker) reloadEvents(batch []*link.Event) {
 	stored, _, _ := w.feed.source.ReadEvents(w.shard, batch[0].Seq-1, len(batch))
 	for _, e := range stored {
 		if i := slices.IndexFunc(batch, func(old *link.Event) bool { return old.Seq == e.Seq }); i >= 0 {
@@ -278,12 +281,12 @@ func (w *worker) refresh(batch []*link.Event) {
 	}
 }
 
-// BackOff is how long to wait after the n-th failure, from 1: at random up to 100 ms, then to twice as much each time,
-// up to 20 s.
+// BackOff returns a random delay to wait after the nth failure, counted from 1. The upper bound starts at 100 ms and
+// doubles with each failure, up to 20 s.
 func BackOff(n int) time.Duration {
-	most := longPause
+	most := maxPause
 	if n < 9 {
-		most = min(firstPause<<(max(n, 1)-1), longPause)
+		most = min(firstPause<<(max(n, 1)-1), maxPause)
 	}
 	return max(rand.N(most), time.Millisecond)
 }
