@@ -17,37 +17,36 @@ import (
 )
 
 const (
-	reloadEvery  = 10 * time.Second   // how often the files are looked at
-	expiresSoon  = 7 * 24 * time.Hour // warned about, once a day
+	reloadEvery  = 10 * time.Second   // how often the files are checked
+	expiresSoon  = 7 * 24 * time.Hour // a certificate this close to expiry causes a daily warning
 	warningEvery = 24 * time.Hour
 )
 
-// Certificate is a TLS certificate in two PEM files that may change at any time.
-// The last good one stays in use while the files are broken, do not fit each other
-// or hold one that is not valid now. Safe for concurrent use.
+// Certificate is a TLS certificate in two PEM files that may change at any time. If the files are broken, do not match,
+// or hold a certificate that is not currently valid, the last good certificate stays in use. It is safe for concurrent
+// use.
 type Certificate struct {
 	certFile, keyFile string
 	log               *slog.Logger
-	current           atomic.Pointer[loaded]
-	asked             chan struct{} // to look at the files now
+	current           atomic.Pointer[loadedCert]
+	reloadNow         chan struct{} // signals Watch to check the files now
 }
 
-type loaded struct {
+type loadedCert struct {
 	tls     tls.Certificate
-	to      time.Time // end of its validity
-	content []byte    // of both files
+	expires time.Time
+	content []byte // of both files
 }
 
-// LoadCertificate reads the files: the certificate with its chain, and the key. It
-// refuses a certificate that is not valid now.
+// LoadCertificate reads a certificate chain and its key. It rejects a certificate that is not currently valid.
 func LoadCertificate(certFile, keyFile string, log *slog.Logger) (*Certificate, error) {
 	log = cmp.Or(log, slog.Default())
-	c := &Certificate{certFile: certFile, keyFile: keyFile, log: log, asked: make(chan struct{}, 1)}
-	content, err := c.read()
+	c := &Certificate{certFile: certFile, keyFile: keyFile, log: log, reloadNow: make(chan struct{}, 1)}
+	content, err := c.readFiles()
 	if err != nil {
 		return nil, err
 	}
-	l, err := parse(content)
+	l, err := parseCertificate(content)
 	if err != nil {
 		return nil, err
 	}
@@ -55,10 +54,10 @@ func LoadCertificate(certFile, keyFile string, log *slog.Logger) (*Certificate, 
 	return c, nil
 }
 
-// Expires is the end of the validity of the certificate in use.
-func (c *Certificate) Expires() time.Time { return c.current.Load().to }
+// Expires returns the time at which the current certificate expires.
+func (c *Certificate) Expires() time.Time { return c.current.Load().expires }
 
-// Config is TLS 1.2 or newer with the certificate in use at each handshake.
+// Config returns a configuration for TLS 1.2 or newer that uses the current certificate for each handshake.
 func (c *Certificate) Config() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
@@ -71,19 +70,19 @@ func (c *Certificate) Config() *tls.Config {
 	}
 }
 
-// Watch takes up changes of the files until ctx is done. It compares contents, not
-// times: a mount that swaps links, or two writes within a tick, is seen all the same.
+// Watch reloads the files when they change, until ctx is done. It compares contents instead of modification times, so
+// it also notices a mount that swaps symlinks, or two writes within one clock tick.
 func (c *Certificate) Watch(ctx context.Context) {
 	tick := time.NewTicker(reloadEvery)
 	defer tick.Stop()
-	var refused []byte // content that was logged as broken; said once
+	var refused []byte // invalid content that has already been logged
 	var warned time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-		case <-c.asked:
+		case <-c.reloadNow:
 			refused = nil
 		}
 		refused = c.reload(refused)
@@ -94,18 +93,17 @@ func (c *Certificate) Watch(ctx context.Context) {
 	}
 }
 
-// Reload lets Watch look at the files now, and say again what is wrong with them.
+// Reload makes Watch check the files now. If they are still invalid, Watch logs the error again.
 func (c *Certificate) Reload() {
 	select {
-	case c.asked <- struct{}{}:
+	case c.reloadNow <- struct{}{}:
 	default:
 	}
 }
 
-// reload takes up the files if they changed and are good. It returns the content
-// that was refused, nil if none is.
+// reload loads the files if they have changed and are valid. It returns the content that it rejected, or nil.
 func (c *Certificate) reload(refused []byte) []byte {
-	content, err := c.read()
+	content, err := c.readFiles()
 	if err != nil {
 		content = []byte(err.Error())
 	} else if bytes.Equal(content, c.current.Load().content) {
@@ -114,9 +112,9 @@ func (c *Certificate) reload(refused []byte) []byte {
 	if bytes.Equal(content, refused) {
 		return refused
 	}
-	var l *loaded
+	var l *loadedCert
 	if err == nil {
-		l, err = parse(content)
+		l, err = parseCertificate(content)
 	}
 	if err != nil {
 		c.log.Error("cannot load the new TLS certificate; keeping the previous one",
@@ -124,12 +122,12 @@ func (c *Certificate) reload(refused []byte) []byte {
 		return content
 	}
 	c.current.Store(l)
-	c.log.Info("TLS certificate reloaded", "file", c.certFile, "expires", l.to)
+	c.log.Info("TLS certificate reloaded", "file", c.certFile, "expires", l.expires)
 	return nil
 }
 
-// A NUL cannot be in PEM: it separates the two files.
-func (c *Certificate) read() ([]byte, error) {
+// readFiles returns the contents of both files, separated by a NUL, which cannot occur in PEM.
+func (c *Certificate) readFiles() ([]byte, error) {
 	cert, err := os.ReadFile(c.certFile)
 	if err != nil {
 		return nil, fmt.Errorf("TLS certificate: %w", err)
@@ -141,7 +139,7 @@ func (c *Certificate) read() ([]byte, error) {
 	return bytes.Join([][]byte{secret.PEM(cert), secret.PEM(key)}, []byte{0}), nil
 }
 
-func parse(content []byte) (*loaded, error) {
+func parseCertificate(content []byte) (*loadedCert, error) {
 	cert, key, _ := bytes.Cut(content, []byte{0})
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
@@ -162,5 +160,5 @@ func parse(content []byte) (*loaded, error) {
 		return nil, errors.New("TLS certificate: the first certificate in the file is a CA certificate; put the " +
 			"server's certificate first")
 	}
-	return &loaded{tls: pair, to: leaf.NotAfter, content: content}, nil
+	return &loadedCert{tls: pair, expires: leaf.NotAfter, content: content}, nil
 }

@@ -7,8 +7,9 @@ import (
 	"syscall"
 )
 
-// Elsewhere connections do not inherit the size; whoever needs it sets it on each.
+// control does nothing outside Unix, where connections do not inherit the send buffer size from the listener. A caller
+// that needs the size must set it on each connection.
 func control(int) func(network, address string, c syscall.RawConn) error { return nil }
 
-// maxFiles is no bound: descriptors are not numbered from 0 here.
+// maxFiles returns no effective limit, because descriptors are not numbered from 0 on these systems.
 func maxFiles() int { return math.MaxInt32 }

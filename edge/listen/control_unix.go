@@ -22,7 +22,7 @@ func control(sendBuffer int) func(network, address string, c syscall.RawConn) er
 	}
 }
 
-// maxFiles is how many files the process may have open.
+// maxFiles returns the process's limit on open files.
 func maxFiles() int {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil {

@@ -1,5 +1,4 @@
-// Package listen opens the server's ports: TCP with the options that many sockets
-// need, TLS whose certificate may change on disk, time-outs against clients that
-// send a byte a minute, a bound that leaves open files to the store and the cluster,
-// and the client's address behind trusted proxies.
+// Package listen opens the server's ports. It provides TCP options that suit large numbers of sockets, TLS certificates
+// that reload from disk, timeouts against slow clients, quotas that reserve file descriptors for the store and the
+// cluster, and the client's address behind trusted proxies.
 package listen

@@ -19,48 +19,48 @@ import (
 	"muster/edge/workers"
 )
 
-// Front accepts the clients' connections. What asks for the WebSocket path it parses
-// with net/http's parser but serves by itself: net/http's server would leave 8 KB of
-// buffers and a grown stack behind for every connection that is taken over. All else
-// goes to an ordinary HTTP server through rest. After UseTLS, the front also runs the
-// TLS handshakes of both kinds of connections.
+// Front accepts client connections. It serves requests for the WebSocket path itself, using only net/http's parser,
+// because net/http's server would leave 8 KB of buffers and a grown stack behind for every hijacked connection. It
+// passes all other connections to an ordinary HTTP server through Rest. After UseTLS, the front also runs the TLS
+// handshakes of both kinds of connections.
 type Front struct {
-	ln     net.Listener
-	start  string       // of a request for the WebSocket path
-	socket http.Handler // of that path
-	rest   *passed
-	tls    *tlsconn.Server // nil without TLS
-	log    *slog.Logger
-	done   chan struct{}
+	ln           net.Listener
+	socketPrefix string       // how a request for the WebSocket path begins
+	socket       http.Handler // the handler of that path
+	rest         *restListener
+	tls          *tlsconn.Server // nil without TLS
+	log          *slog.Logger
+	done         chan struct{}
 
-	mu       sync.Mutex
-	greeting map[net.Conn]struct{} // closed when the front is
-	closed   bool
+	mu      sync.Mutex
+	pending map[net.Conn]struct{} // connections whose first request is awaited; closed with the front
+	closed  bool
 }
 
-// NewFront makes a front of a plain TCP listener. socket answers requests for path; what else
-// comes is accepted from Rest.
+// NewFront returns a front for a plain TCP listener. socket handles requests for path. All other connections are
+// accepted from Rest.
 func NewFront(ln net.Listener, path string, socket http.Handler, log *slog.Logger) *Front {
 	f := &Front{
-		ln: ln, start: "GET " + path, socket: socket, log: log,
-		done:     make(chan struct{}),
-		greeting: map[net.Conn]struct{}{},
+		ln: ln, socketPrefix: "GET " + path, socket: socket, log: log,
+		done:    make(chan struct{}),
+		pending: map[net.Conn]struct{}{},
 	}
-	f.rest = &passed{front: f, conns: make(chan net.Conn)}
+	f.rest = &restListener{front: f, conns: make(chan net.Conn)}
 	return f
 }
 
-// Rest is the listener for an ordinary HTTP server. Closing it ends the front.
+// Rest returns the listener for an ordinary HTTP server. Closing it closes the front.
 func (f *Front) Rest() net.Listener { return f.rest }
 
-// Serve accepts until the front is closed, and waits for its workers. Other errors pass, such as having no more files to open.
+// Serve accepts connections until the front is closed, and then waits for its workers. It retries after other errors,
+// such as running out of file descriptors.
 func (f *Front) Serve() {
 	if f.tls != nil {
 		defer f.tls.Close()
 	}
-	greeters := workers.New(f.greet)
-	defer greeters.Wait()
-	defer greeters.Close()
+	routers := workers.New(f.routeConn)
+	defer routers.Wait()
+	defer routers.Close()
 	wait := time.Duration(0)
 	for {
 		conn, err := f.ln.Accept()
@@ -78,11 +78,11 @@ func (f *Front) Serve() {
 			continue
 		}
 		wait = 0
-		greeters.Add(conn)
+		routers.Add(conn)
 	}
 }
 
-// close ends the front.
+// close closes the listener and all pending connections.
 func (f *Front) close() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -92,26 +92,26 @@ func (f *Front) close() {
 	f.closed = true
 	close(f.done)
 	_ = f.ln.Close()
-	for conn := range f.greeting {
+	for conn := range f.pending {
 		_ = conn.Close()
 	}
 }
 
-// begin remembers a connection until its first request is read; false after close.
-func (f *Front) begin(conn net.Conn) bool {
+// addPending tracks a connection until its first request has been read. It returns false if the front is closed.
+func (f *Front) addPending(conn net.Conn) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.greeting[conn] = struct{}{}
+	f.pending[conn] = struct{}{}
 	return !f.closed
 }
 
-func (f *Front) end(conn net.Conn) {
+func (f *Front) removePending(conn net.Conn) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	delete(f.greeting, conn)
+	delete(f.pending, conn)
 }
 
-// head is what is needed to read one request; it is used again.
+// head holds the pooled buffers for reading the head of one request.
 type head struct {
 	buf    [maxHeader]byte
 	source bytes.Reader
@@ -122,8 +122,9 @@ var heads = sync.Pool{New: func() any {
 	return &head{reader: bufio.NewReaderSize(nil, 1<<10)}
 }}
 
-// greet reads the head of the first request of a connection and decides who serves it.
-func (f *Front) greet(conn net.Conn) {
+// routeConn reads the head of a connection's first request, and passes the connection to the WebSocket handler or the
+// HTTP server.
+func (f *Front) routeConn(conn net.Conn) {
 	defer func() {
 		if p := recover(); p != nil {
 			f.log.Error("panic in a handshake", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
@@ -131,7 +132,7 @@ func (f *Front) greet(conn net.Conn) {
 		}
 	}()
 	if f.tls != nil {
-		secured := f.shakeHands(conn)
+		secured := f.handshakeTLS(conn)
 		if secured == nil {
 			conn.Close()
 			return
@@ -140,13 +141,13 @@ func (f *Front) greet(conn net.Conn) {
 	}
 	h := heads.Get().(*head)
 	defer heads.Put(h)
-	n, end, mine := f.read(conn, h)
+	n, end, isSocket := f.readHead(conn, h)
 	switch {
 	case n == 0:
 		conn.Close()
 		return
-	case !mine:
-		f.rest.pass(unread(conn, h.buf[:n]))
+	case !isSocket:
+		f.rest.handOver(unread(conn, h.buf[:n]))
 		return
 	}
 	h.source.Reset(h.buf[:end])
@@ -160,18 +161,18 @@ func (f *Front) greet(conn net.Conn) {
 	f.upgrade(conn, r, h.buf[end:n])
 }
 
-// read reads until it is known whose the request is: mine with the end of its head, or
-// the HTTP server's. n is what was read, 0 if the connection said nothing useful.
-func (f *Front) read(conn net.Conn, h *head) (n, end int, mine bool) {
-	defer f.end(conn)
-	if !f.begin(conn) {
+// readHead reads until it knows whether the request is for the WebSocket path. If so, isSocket is true and end is the
+// length of the head. n is the number of bytes read, or 0 if the connection should be closed.
+func (f *Front) readHead(conn net.Conn, h *head) (n, end int, isSocket bool) {
+	defer f.removePending(conn)
+	if !f.addPending(conn) {
 		return 0, 0, false
 	}
 	_ = conn.SetReadDeadline(time.Now().Add(headerTimeout))
 	for {
 		got, err := conn.Read(h.buf[n:])
 		n += got
-		if n > 0 && f.other(h.buf[:n]) || n == len(h.buf) {
+		if n > 0 && f.isOtherRequest(h.buf[:n]) || n == len(h.buf) {
 			_ = conn.SetReadDeadline(time.Time{})
 			return n, 0, false
 		}
@@ -184,7 +185,7 @@ func (f *Front) read(conn net.Conn, h *head) (n, end int, mine bool) {
 	}
 }
 
-// headEnd is where the head of a request ends, 0 if it does not yet. A line may end without \r.
+// headEnd returns the length of a request's head, or 0 if the head is incomplete. A line may end without \r.
 func headEnd(b []byte) int {
 	for i := 0; ; {
 		line := bytes.IndexByte(b[i:], '\n')
@@ -200,49 +201,49 @@ func headEnd(b []byte) int {
 	}
 }
 
-// other reports whether a request cannot be one for the WebSocket path.
-func (f *Front) other(b []byte) bool {
-	n := min(len(b), len(f.start))
-	if string(b[:n]) != f.start[:n] {
+// isOtherRequest reports whether a request that begins with b cannot be for the WebSocket path.
+func (f *Front) isOtherRequest(b []byte) bool {
+	n := min(len(b), len(f.socketPrefix))
+	if string(b[:n]) != f.socketPrefix[:n] {
 		return true
 	}
 	return len(b) > n && b[n] != ' ' && b[n] != '?'
 }
 
-// upgrade lets the socket handler answer; early is what came after the request.
+// upgrade calls the WebSocket handler. early holds the bytes that were read after the request.
 func (f *Front) upgrade(conn net.Conn, r *http.Request, early []byte) {
 	r.RemoteAddr = conn.RemoteAddr().String()
 	if secured, ok := conn.(*tlsconn.Conn); ok {
 		r.TLS = new(secured.ConnectionState())
 	}
-	w := &answer{conn: conn, header: http.Header{}, early: early}
+	w := &upgradeWriter{conn: conn, header: http.Header{}, early: early}
 	f.socket.ServeHTTP(w, r)
-	if !w.taken {
+	if !w.hijacked {
 		conn.Close()
 	}
 }
 
-// answer is the ResponseWriter of a handshake. Unless the connection is taken over, it
-// is closed after the answer.
-type answer struct {
-	conn   net.Conn
-	header http.Header
-	early  []byte
-	wrote  bool
-	taken  bool
+// upgradeWriter is the ResponseWriter for a WebSocket handshake. Unless the handler hijacks the connection, the front
+// closes it after the response.
+type upgradeWriter struct {
+	conn     net.Conn
+	header   http.Header
+	early    []byte
+	wrote    bool
+	hijacked bool
 }
 
-func (w *answer) Header() http.Header { return w.header }
+func (w *upgradeWriter) Header() http.Header { return w.header }
 
-// oneLine keeps a value from ending its header.
+// oneLine replaces line breaks, so that a value cannot inject a header.
 var oneLine = strings.NewReplacer("\r", " ", "\n", " ")
 
-func (w *answer) WriteHeader(code int) {
+func (w *upgradeWriter) WriteHeader(code int) {
 	if w.wrote {
 		return
 	}
 	w.wrote = true
-	if code != http.StatusSwitchingProtocols { // that fits any send buffer
+	if code != http.StatusSwitchingProtocols { // a 101 fits in any send buffer, so it needs no deadline
 		w.header.Set("Connection", "close")
 		_ = w.conn.SetWriteDeadline(time.Now().Add(headerTimeout))
 	}
@@ -256,27 +257,27 @@ func (w *answer) WriteHeader(code int) {
 	_, _ = w.conn.Write(append(b, "\r\n"...))
 }
 
-func (w *answer) Write(b []byte) (int, error) {
+func (w *upgradeWriter) Write(b []byte) (int, error) {
 	w.WriteHeader(http.StatusOK)
 	return w.conn.Write(b)
 }
 
-// Hijack implements http.Hijacker. As with net/http, no deadline is left.
-func (w *answer) Hijack() (net.Conn, *bufio.ReadWriter, error) {
-	w.taken = true
+// Hijack implements http.Hijacker. Like net/http, it leaves the connection without a deadline.
+func (w *upgradeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	w.hijacked = true
 	_ = w.conn.SetReadDeadline(time.Time{})
 	reader := bufio.NewReaderSize(bytes.NewReader(bytes.Clone(w.early)), max(16, len(w.early)))
 	_, _ = reader.Peek(len(w.early))
 	return w.conn, bufio.NewReadWriter(reader, bufio.NewWriterSize(w.conn, 16)), nil
 }
 
-// passed is the listener of the HTTP server that gets what is not for the front.
-type passed struct {
+// restListener hands the connections that are not for the WebSocket path to the HTTP server.
+type restListener struct {
 	front *Front
 	conns chan net.Conn
 }
 
-func (p *passed) pass(conn net.Conn) {
+func (p *restListener) handOver(conn net.Conn) {
 	select {
 	case p.conns <- conn:
 	case <-p.front.done:
@@ -285,7 +286,7 @@ func (p *passed) pass(conn net.Conn) {
 }
 
 // Accept implements net.Listener.
-func (p *passed) Accept() (net.Conn, error) {
+func (p *restListener) Accept() (net.Conn, error) {
 	select {
 	case conn := <-p.conns:
 		return conn, nil
@@ -295,13 +296,13 @@ func (p *passed) Accept() (net.Conn, error) {
 }
 
 // Close implements net.Listener.
-func (p *passed) Close() error {
+func (p *restListener) Close() error {
 	p.front.close()
 	return nil
 }
 
 // Addr implements net.Listener.
-func (p *passed) Addr() net.Addr { return p.front.ln.Addr() }
+func (p *restListener) Addr() net.Addr { return p.front.ln.Addr() }
 
 // unread returns a connection that reads b again, and then the rest of conn.
 func unread(conn net.Conn, b []byte) net.Conn {
@@ -309,23 +310,23 @@ func unread(conn net.Conn, b []byte) net.Conn {
 		secured.Unread(b) // a wrapper would hide its TLS from net/http and from the poller
 		return secured
 	}
-	return &begun{Conn: conn, read: bytes.Clone(b)}
+	return &prefixedConn{Conn: conn, prefix: bytes.Clone(b)}
 }
 
-// begun is a connection of which something was read already.
-type begun struct {
+// prefixedConn is a connection that first returns bytes that were already read from it.
+type prefixedConn struct {
 	net.Conn
-	read []byte
+	prefix []byte
 }
 
-// NetConn is the connection beneath, as with a tls.Conn.
-func (b *begun) NetConn() net.Conn { return b.Conn }
+// NetConn returns the underlying connection, like tls.Conn.NetConn.
+func (b *prefixedConn) NetConn() net.Conn { return b.Conn }
 
-func (b *begun) Read(into []byte) (int, error) {
-	if len(b.read) == 0 {
+func (b *prefixedConn) Read(into []byte) (int, error) {
+	if len(b.prefix) == 0 {
 		return b.Conn.Read(into)
 	}
-	n := copy(into, b.read)
-	b.read = b.read[n:]
+	n := copy(into, b.prefix)
+	b.prefix = b.prefix[n:]
 	return n, nil
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Proxies are the networks whose word on a client's address is believed.
+// Proxies are the networks that are trusted to report a client's address.
 type Proxies []netip.Prefix
 
-// ParseProxies reads networks (10.0.0.0/8, fd00::/8) and single addresses.
+// ParseProxies parses networks (10.0.0.0/8, fd00::/8) and single addresses.
 func ParseProxies(list []string) (Proxies, error) {
 	var p Proxies
 	for _, s := range list {
@@ -37,11 +37,12 @@ func (p Proxies) trusts(addr netip.Addr) bool {
 	return slices.ContainsFunc(p, func(prefix netip.Prefix) bool { return prefix.Contains(addr) })
 }
 
-// Client is the address of the client that a request comes from: the peer's, or, if
-// the peer is a trusted proxy, the last address in X-Forwarded-For or Forwarded that
-// is not one. Both headers are read from the right, as all to the left of the first
-// stranger is the stranger's invention. If both are there and do not agree neither
-// is believed: the proxy wrote one, and the client may have written the other.
+// Client returns the address of a request's client. That is the peer's address, unless the peer is a trusted proxy. In
+// that case it is the last untrusted address in X-Forwarded-For or Forwarded.
+//
+// Both headers are read from the right, because an untrusted host can forge everything to the left of its own address.
+// If both are present and disagree, Client ignores both: the proxy wrote one, and the client may have written the
+// other.
 func (p Proxies) Client(r *http.Request) netip.Addr {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
@@ -52,8 +53,8 @@ func (p Proxies) Client(r *http.Request) netip.Addr {
 		return addr
 	}
 	xff, forwarded := r.Header.Values("X-Forwarded-For"), r.Header.Values("Forwarded")
-	byXFF := p.stranger(addr, xff, bare)
-	byForwarded := p.stranger(addr, forwarded, forParam)
+	byXFF := p.lastUntrusted(addr, xff, bare)
+	byForwarded := p.lastUntrusted(addr, forwarded, forParam)
 	switch {
 	case len(forwarded) == 0:
 		return byXFF
@@ -65,9 +66,9 @@ func (p Proxies) Client(r *http.Request) netip.Addr {
 	return addr
 }
 
-// stranger walks a header from the right to the first address that is no trusted
-// proxy. An entry that is no address ends the walk at the proxy that wrote it.
-func (p Proxies) stranger(peer netip.Addr, lines []string, read func(string) string) netip.Addr {
+// lastUntrusted scans a header from the right, and returns the first address that is not a trusted proxy. If it reaches
+// an invalid entry, it returns the proxy that wrote the entry.
+func (p Proxies) lastUntrusted(peer netip.Addr, lines []string, read func(string) string) netip.Addr {
 	found := peer
 	for _, line := range slices.Backward(lines) {
 		for _, entry := range slices.Backward(strings.Split(line, ",")) {
@@ -86,7 +87,7 @@ func (p Proxies) stranger(peer netip.Addr, lines []string, read func(string) str
 
 func bare(entry string) string { return entry }
 
-// forParam is the value of for= in an element of Forwarded (RFC 7239).
+// forParam returns the value of for= in an element of Forwarded (RFC 7239).
 func forParam(element string) string {
 	for pair := range strings.SplitSeq(element, ";") {
 		name, value, _ := strings.Cut(strings.TrimSpace(pair), "=")
@@ -97,7 +98,7 @@ func forParam(element string) string {
 	return ""
 }
 
-// parseAddr reads an address with or without brackets and port.
+// parseAddr parses an address, with or without brackets and a port.
 func parseAddr(s string) (netip.Addr, bool) {
 	if ap, err := netip.ParseAddrPort(s); err == nil {
 		return ap.Addr().Unmap().WithZone(""), true
@@ -109,7 +110,7 @@ func parseAddr(s string) (netip.Addr, bool) {
 	return addr.Unmap().WithZone(""), err == nil
 }
 
-// Handler gives next requests whose RemoteAddr is the client's.
+// Handler returns middleware that sets a request's RemoteAddr to the client's address before it calls next.
 func (p Proxies) Handler(next http.Handler) http.Handler {
 	if len(p) == 0 {
 		return next

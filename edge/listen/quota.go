@@ -10,25 +10,29 @@ import (
 	"time"
 )
 
-// Files that each port leaves to what matters more. A store that can open none is as good as broken, and a node that
-// nobody can reach as good as dead. So clients are refused first, and the store's part no connection gets.
+// The number of file descriptors that each port leaves free for more important uses. A node is useless if its store
+// cannot open files or its peers cannot reach it. So clients are rejected first, and no connection may use the store's
+// share.
 const (
 	leftByCluster = 640
 	leftByAPI     = leftByCluster + 256
 	leftByClients = leftByAPI + 128
-	storeFiles    = 512 // of those left by all; the others are for what it opens for a moment
+	storeFiles    = 512 // part of leftByCluster; the rest is for files that are opened briefly
 )
 
-// part is how many of these files there are where the process may have few: then connections of clients get half.
-func part(files, limit int) int { return min(limit, 2*leftByClients) * files / (2 * leftByClients) }
+// scaleToLimit scales a reserve down if the process has a low limit on open files, so that clients still get half of
+// the limit.
+func scaleToLimit(files, limit int) int {
+	return min(limit, 2*leftByClients) * files / (2 * leftByClients)
+}
 
-// StoreFiles is how many files the store may keep open.
-func StoreFiles() int { return part(storeFiles, maxFiles()) }
+// StoreFiles returns how many files the store may keep open.
+func StoreFiles() int { return scaleToLimit(storeFiles, maxFiles()) }
 
-// Quotas divide the files that the process may have open.
+// Quotas divides the process's file descriptors among its ports.
 type Quotas struct{ Clients, API, Cluster *Quota }
 
-// NewQuotas makes the quotas of a process.
+// NewQuotas returns the quotas of a process.
 func NewQuotas(log *slog.Logger) Quotas {
 	return Quotas{
 		Clients: &Quota{Port: "listen", left: leftByClients, log: log},
@@ -37,38 +41,39 @@ func NewQuotas(log *slog.Logger) Quotas {
 	}
 }
 
-// Quota decides which connections a port may keep. A new one gets the lowest descriptor that is free: if that is among
-// the last ones, only files of others are left. The limit may change while the process runs. A nil Quota admits all.
+// Quota decides which connections a port may keep. The kernel gives a new connection the lowest free descriptor, so a
+// descriptor close to the limit means that only the reserve is left. The limit may change while the process runs. A nil
+// Quota admits every connection.
 type Quota struct {
 	Port    string
 	Refused atomic.Uint64
 
-	left int
-	log  *slog.Logger
-	said atomic.Int64 // Unix s
+	left        int
+	log         *slog.Logger
+	lastWarning atomic.Int64 // Unix seconds
 
 	mu   sync.Mutex
-	idle map[net.Conn]struct{} // HTTP connections between two requests
+	idle map[net.Conn]struct{} // HTTP connections that are between requests
 }
 
-// sayEvery is how often the log may say that connections are refused.
-const sayEvery = 10 // s
+// warnInterval is the minimum time between warnings about rejected connections.
+const warnInterval = 10 // seconds
 
-// Admit reports whether a connection that was just accepted may stay. One that may not is closed.
+// Admit reports whether a newly accepted connection is within the quota. If it is not, Admit closes it.
 func (q *Quota) Admit(conn net.Conn) bool {
 	if q == nil {
 		return true
 	}
 	limit := maxFiles()
-	if descriptor(conn) < limit-part(q.left, limit) || q.makeRoom() {
+	if descriptor(conn) < limit-scaleToLimit(q.left, limit) || q.closeIdleConn() {
 		return true
 	}
 	if t, ok := conn.(interface{ SetLinger(int) error }); ok {
 		_ = t.SetLinger(0)
 	}
 	_ = conn.Close()
-	refused, now, said := q.Refused.Add(1), time.Now().Unix(), q.said.Load()
-	if now-said >= sayEvery && q.said.CompareAndSwap(said, now) {
+	refused, now, warned := q.Refused.Add(1), time.Now().Unix(), q.lastWarning.Load()
+	if now-warned >= warnInterval && q.lastWarning.CompareAndSwap(warned, now) {
 		q.log.Warn("rejecting connections because the process is near its open file limit; raise the limit "+
 			"(LimitNOFILE, ulimit -n)",
 			"port", q.Port, "refused", refused, "limit", limit)
@@ -76,7 +81,8 @@ func (q *Quota) Admit(conn net.Conn) bool {
 	return false
 }
 
-// ConnState is for the HTTP server behind the port. What is idle there makes room for new connections.
+// ConnState is the http.Server.ConnState hook for the port. It tracks idle connections, which Admit closes to make room
+// for new ones.
 func (q *Quota) ConnState(conn net.Conn, state http.ConnState) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -90,8 +96,8 @@ func (q *Quota) ConnState(conn net.Conn, state http.ConnState) {
 	q.idle[conn] = struct{}{}
 }
 
-// makeRoom closes an idle connection, if there is one.
-func (q *Quota) makeRoom() bool {
+// closeIdleConn closes one idle connection, and reports whether there was one.
+func (q *Quota) closeIdleConn() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for conn := range q.idle {
@@ -113,15 +119,15 @@ func descriptor(conn net.Conn) (n int) {
 	return n
 }
 
-// Guard accepts only what q admits.
-func (q *Quota) Guard(ln net.Listener) net.Listener { return guarded{ln, q} }
+// Guard returns a listener that accepts only the connections that q admits.
+func (q *Quota) Guard(ln net.Listener) net.Listener { return quotaListener{ln, q} }
 
-type guarded struct {
+type quotaListener struct {
 	net.Listener
 	quota *Quota
 }
 
-func (g guarded) Accept() (net.Conn, error) {
+func (g quotaListener) Accept() (net.Conn, error) {
 	for {
 		conn, err := g.Listener.Accept()
 		if err != nil || g.quota.Admit(conn) {

@@ -11,21 +11,20 @@ import (
 	"time"
 )
 
-// Bounds of what a client may take before its request is known. They end with a
-// WebSocket handshake, which takes the connection over. Balancers keep connections for up to 600 s and answer 502
-// if the server ends one at the moment that they use it again, so it waits longer.
+// Limits on HTTP requests. They no longer apply once a connection is upgraded to a WebSocket. idleTimeout exceeds the
+// 600 s for which load balancers keep connections, because a balancer returns 502 if the server closes a connection
+// just as it is reused.
 const (
 	headerTimeout = 5 * time.Second   // TLS handshake, and request line with headers
 	readTimeout   = 15 * time.Second  // whole request
-	writeTimeout  = 30 * time.Second  // whole answer
-	idleTimeout   = 620 * time.Second // between two requests
+	writeTimeout  = 30 * time.Second  // whole response
+	idleTimeout   = 620 * time.Second // between requests
 	maxHeader     = 16 << 10          // bytes; a bearer token of 8 KiB fits
 )
 
-// Open listens on a TCP address. sendBuffer is SO_SNDBUF of each connection in
-// bytes, 0 the system's; it is set on the listening socket, which connections
-// inherit it from, so an accept costs no extra system call. TCP keep-alive is off:
-// WebSockets are pinged and idle HTTP connections are closed.
+// Open listens on a TCP address. sendBuffer is each connection's SO_SNDBUF in bytes, or 0 for the system default.
+// Connections inherit it from the listening socket, so an accept costs no extra system call. TCP keep-alive is off,
+// because WebSockets are pinged and idle HTTP connections are closed.
 func Open(ctx context.Context, addr string, sendBuffer int) (net.Listener, error) {
 	lc := net.ListenConfig{KeepAlive: -1, Control: control(sendBuffer)}
 	ln, err := lc.Listen(ctx, "tcp", addr)
@@ -35,9 +34,8 @@ func Open(ctx context.Context, addr string, sendBuffer int) (net.Listener, error
 	return ln, nil
 }
 
-// NewServer makes an HTTP/1.1 server with time-outs: WebSockets need 1.1, and the
-// API gains nothing from more. What net/http complains about is logged at debug
-// level, as strangers cause it.
+// NewServer returns an HTTP/1.1 server with timeouts. WebSockets need HTTP/1.1, and the API gains nothing from HTTP/2.
+// Errors from net/http are logged at debug level, because any client can cause them.
 func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	log = cmp.Or(log, slog.Default())
 	srv := &http.Server{
@@ -54,9 +52,8 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	return srv
 }
 
-// Serve runs srv until ctx is done, then lets requests end within grace and closes
-// what is left. It returns nil after an orderly
-// end, and the reason otherwise. Hijacked connections are not waited for.
+// Serve runs srv until ctx is done. It then waits up to grace for requests to finish, and closes the remaining
+// connections. It returns nil after an orderly shutdown. It does not wait for hijacked connections.
 func Serve(ctx context.Context, srv *http.Server, ln net.Listener, grace time.Duration) error {
 	failed := make(chan error, 1)
 	go func() { failed <- srv.Serve(ln) }()

@@ -15,10 +15,10 @@ func (f *Front) UseTLS(cert *Certificate) (err error) {
 	return err
 }
 
-// shakeHands runs the TLS handshake. It returns nil if that fails or the front is closed.
-func (f *Front) shakeHands(conn net.Conn) *tlsconn.Conn {
-	defer f.end(conn)
-	if !f.begin(conn) {
+// handshakeTLS runs the TLS handshake. It returns nil if that fails or the front is closed.
+func (f *Front) handshakeTLS(conn net.Conn) *tlsconn.Conn {
+	defer f.removePending(conn)
+	if !f.addPending(conn) {
 		return nil
 	}
 	secured, err := f.tls.Handshake(conn, headerTimeout)
