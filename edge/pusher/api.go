@@ -21,10 +21,10 @@ import (
 
 const (
 	maxBody = 1 << 20
-	maxSkew = 600 // seconds between the clocks of application and server
+	maxSkew = 600 // seconds of clock skew allowed between the backend and Muster
 )
 
-// call is a request whose signature is good.
+// call is an HTTP request with a verified signature.
 type call struct {
 	*http.Request
 	query url.Values
@@ -33,7 +33,7 @@ type call struct {
 
 type operation func(context.Context, call) (object, error)
 
-// refusal is an answer other than 200. Its body is a line of text.
+// refusal is a response with a status other than 200. Its body is a line of text.
 type refusal struct {
 	status int
 	why    string
@@ -41,11 +41,11 @@ type refusal struct {
 
 func (r refusal) Error() string { return r.why }
 
-func bad(format string, args ...any) error {
+func badRequest(format string, args ...any) error {
 	return refusal{http.StatusBadRequest, fmt.Sprintf(format, args...)}
 }
 
-// refused is a fault as an answer; nil stays nil.
+// refused converts a fault into a refusal. It returns nil for a nil fault.
 func refused(f *request.Fault) error {
 	if f == nil {
 		return nil
@@ -56,10 +56,10 @@ func refused(f *request.Fault) error {
 
 func unauthorized(why string) error { return refusal{http.StatusUnauthorized, why} }
 
-// signed serves an operation to those who have the secret.
-func (s *Server) signed(do operation) http.HandlerFunc {
+// requireSignature returns a handler that runs an operation only for correctly signed requests.
+func (s *Server) requireSignature(do operation) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		ctx, cancel := context.WithTimeout(r.Context(), askFor)
+		ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 		defer cancel()
 		var answer object
 		c, err := s.verify(w, r)
@@ -69,22 +69,22 @@ func (s *Server) signed(do operation) http.HandlerFunc {
 		if err == nil {
 			s.requests.WithLabelValues("200").Inc()
 			w.Header().Set("Content-Type", "application/json")
-			io.WriteString(w, text(answer))
+			io.WriteString(w, toJSON(answer))
 			return
 		}
-		no := refusal{http.StatusServiceUnavailable, err.Error()}
-		errors.As(err, &no)
-		s.requests.WithLabelValues(strconv.Itoa(no.status)).Inc()
-		http.Error(w, no.why, no.status)
+		failure := refusal{http.StatusServiceUnavailable, err.Error()}
+		errors.As(err, &failure)
+		s.requests.WithLabelValues(strconv.Itoa(failure.status)).Inc()
+		http.Error(w, failure.why, failure.status)
 	}
 }
 
 // verify checks the signature of a request, and only then reads its body.
 func (s *Server) verify(w http.ResponseWriter, r *http.Request) (c call, err error) {
 	c.Request = r
-	// Names of channels may have a semicolon, which not all libraries escape.
+	// Channel names may contain a semicolon, which some libraries do not escape.
 	if c.query, err = url.ParseQuery(strings.ReplaceAll(r.URL.RawQuery, ";", "%3B")); err != nil {
-		return c, bad("the query cannot be read: %v", err)
+		return c, badRequest("the query cannot be read: %v", err)
 	}
 	at, _ := strconv.ParseInt(c.query.Get("auth_timestamp"), 10, 64)
 	switch now := s.cfg.Now().Unix(); {
@@ -102,21 +102,22 @@ func (s *Server) verify(w http.ResponseWriter, r *http.Request) (c call, err err
 	case errors.As(err, new(*http.MaxBytesError)):
 		return c, refusal{http.StatusRequestEntityTooLarge, "the body is larger than 1 MiB"}
 	case err != nil || !utf8.Valid(c.body):
-		return c, bad("the body cannot be read as UTF-8")
+		return c, badRequest("the body cannot be read as UTF-8")
 	case len(c.body)+len(signed) > 0 && signed != hex.EncodeToString(sum[:]):
 		return c, unauthorized("body_md5 does not match the body")
 	}
 	return c, nil
 }
 
-// ask puts a question to a shard until it is answered or ctx ends. Each try needs a message of its own.
-func (s *Server) ask(ctx context.Context, question func() *link.Up) (*link.Down, error) {
+// callShard sends a request to a shard, and retries until the shard answers or ctx is done. Each attempt needs a new
+// message, which newRequest builds.
+func (s *Server) callShard(ctx context.Context, newRequest func() *link.Up) (*link.Down, error) {
 	for {
-		d, err := s.cfg.Edge.Call(ctx, question())
+		d, err := s.cfg.Edge.Call(ctx, newRequest())
 		if err == nil {
 			code, why := d.GetAnswer().GetCode(), d.GetAnswer().GetMessage()
-			if acted := d.GetResult(); acted != nil {
-				code, why = acted.Code, acted.Message
+			if result := d.GetResult(); result != nil {
+				code, why = result.Code, result.Message
 			}
 			if code == link.Code_OK || code == link.Code_NOT_FOUND {
 				return d, nil
@@ -127,7 +128,7 @@ func (s *Server) ask(ctx context.Context, question func() *link.Up) (*link.Down,
 			}
 		}
 		select {
-		case <-time.After(askAgain):
+		case <-time.After(retryDelay):
 		case <-ctx.Done():
 			return nil, err
 		}

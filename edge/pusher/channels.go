@@ -19,48 +19,49 @@ import (
 )
 
 const (
-	askAgain = 250 * time.Millisecond // up to twice as long
-	askFor   = 10 * time.Second       // longer than a shard is without a leader, and settles
+	retryDelay  = 250 * time.Millisecond // jitter may double it
+	callTimeout = 10 * time.Second       // longer than a shard takes to elect a leader and settle
 
 	infoTimeout = 5 * time.Second // how long a new subscriber waits for the list to show their user_info
 )
 
-// shard is the channels of one shard that have subscribers here. It belongs to the shard's turns, as all here does.
+// shard holds one shard's channels that have subscribers on this node. Like all state in this file, it is accessed only
+// in turns of the shard's hub.
 type shard struct {
-	channels map[string]*channel
-	passed   recent
+	channels  map[string]*channel
+	delivered recentIDs
 }
 
 type channel struct {
 	name    string
 	subs    map[*subscription]bool
-	waiting []*subscription   // have their place, and wait to be among the members
-	members map[string]listed // by user; nil: the core has not said yet
-	success []byte            // the frame that lists them; nil: not made since they have changed
+	waiting []*subscription          // accepted by the core, but not yet in the member list
+	members map[string]encodedMember // by user; nil until the core sends the list
+	success []byte                   // the cached subscription_succeeded frame; nil after the members change
 }
 
-// listed is a member as it stands in that frame: as JSON within a string.
-type listed struct{ id, info string }
+// encodedMember is a member as it appears in subscription_succeeded: JSON that is escaped for use inside a string.
+type encodedMember struct{ id, info string }
 
-func listing(user, info string) listed {
-	return listed{within(text(user)), within(string(infoOf(info)))}
+func encodeMember(user, info string) encodedMember {
+	return encodedMember{escapeJSON(toJSON(user)), escapeJSON(string(infoOf(info)))}
 }
 
-func within(json string) string {
-	quoted := text(json)
+func escapeJSON(json string) string {
+	quoted := toJSON(json)
 	return quoted[1 : len(quoted)-1]
 }
 
-// subscription is a socket's place in a channel.
+// subscription is one socket's subscription to a channel.
 type subscription struct {
 	client     *client
 	channel    string
 	shard      uint32
-	user, info string // of a member
+	user, info string // set in presence channels
 
-	ready bool               // it was told that it has succeeded
-	stale listed             // its member's previous listing, while it waits for that to change
-	last  *link.ChannelEvent // of a cache channel, until then
+	ready bool               // the client has been sent subscription_succeeded
+	stale encodedMember      // the member's previous entry, while the subscription waits for it to change
+	last  *link.ChannelEvent // a cache channel's last event, held until the subscription is ready
 }
 
 func (sub *subscription) caller() request.Caller {
@@ -70,11 +71,11 @@ func (sub *subscription) caller() request.Caller {
 	return from
 }
 
-func (sub *subscription) place() *link.Up {
+func (sub *subscription) subscribeRequest() *link.Up {
 	return request.Subscribe(sub.caller(), sub.channel, sub.user != "", sub.info)
 }
 
-// channelOf is nil if the subscription has ended.
+// channelOf returns a subscription's channel, or nil if the subscription has ended.
 func (s *Server) channelOf(sub *subscription) *channel {
 	if ch := s.shards[sub.shard].channels[sub.channel]; ch != nil && ch.subs[sub] {
 		return ch
@@ -82,17 +83,17 @@ func (s *Server) channelOf(sub *subscription) *channel {
 	return nil
 }
 
-// enter begins a subscription, which replaces the socket's old one for that channel unless that is nil. It may be
-// called from anywhere, as may leave and relay.
-func (s *Server) enter(sub, old *subscription) {
+// startSubscription starts a subscription. If old is not nil, it replaces that subscription of the same socket and
+// channel. It may be called from any goroutine, as may endSubscription and relayClientEvent.
+func (s *Server) startSubscription(sub, old *subscription) {
 	s.inTurn(sub.shard, func(h *hub.Hub) {
 		switch {
 		case old == nil:
-		case old.user == sub.user && s.channelOf(old) != nil: // it keeps the place, so nobody sees it leave
+		case old.user == sub.user && s.channelOf(old) != nil: // the core is not told, so nobody sees the member leave
 			sub.ready = old.ready
-			s.remove(s.channelOf(old), old)
+			s.forgetSubscription(s.channelOf(old), old)
 		default:
-			s.drop(h, old, link.Cause_BYE)
+			s.dropSubscription(h, old, link.Cause_BYE)
 		}
 		all := s.shards[sub.shard].channels
 		if all[sub.channel] == nil {
@@ -100,47 +101,49 @@ func (s *Server) enter(sub, old *subscription) {
 		}
 		all[sub.channel].subs[sub] = true
 		s.subscriptions.Inc()
-		s.askPlace(h, sub)
+		s.subscribeOnCore(h, sub)
 	})
 }
 
-// askPlace asks until a core has decided: a client does not ask twice.
-func (s *Server) askPlace(h *hub.Hub, sub *subscription) {
+// subscribeOnCore sends a subscription to the core. It retries until the core accepts or rejects it, because Pusher
+// clients do not retry.
+func (s *Server) subscribeOnCore(h *hub.Hub, sub *subscription) {
 	if s.channelOf(sub) == nil {
 		return
 	}
-	h.CallNow(sub.shard, sub.place(), nil, func(d *link.Down) {
+	h.CallNow(sub.shard, sub.subscribeRequest(), nil, func(d *link.Down) {
 		switch ch, r := s.channelOf(sub), d.GetRoom(); {
 		case ch == nil:
 		case r == nil || publish.Unsettled(r.Code):
-			time.AfterFunc(askAgain+rand.N(askAgain), func() {
-				s.inTurn(sub.shard, func(h *hub.Hub) { s.askPlace(h, sub) })
+			time.AfterFunc(retryDelay+rand.N(retryDelay), func() {
+				s.inTurn(sub.shard, func(h *hub.Hub) { s.subscribeOnCore(h, sub) })
 			})
 		case r.Code == link.Code_OK:
 			sub.last, ch.waiting = r.Last, append(ch.waiting, sub)
 			s.awaitInfo(ch, sub)
-			ch.welcome()
+			ch.confirmWaiting()
 		default:
-			s.drop(h, sub, link.Cause_BYE)
-			sub.client.forget(sub)
+			s.dropSubscription(h, sub, link.Cause_BYE)
+			sub.client.forgetRejected(sub)
 			sub.client.write(refusalOf(sub.channel, r))
 		}
 	})
 }
 
-// awaitInfo delays a member's success while the list has their previous info, because the core publishes changes in
-// batches. The wait is bounded, because another of their sockets may restore that info within the batch.
+// awaitInfo delays subscription_succeeded while the member list still has the user's previous info, because the core
+// publishes changes in batches. The wait is bounded, because another of the user's sockets may restore that info within
+// the batch.
 func (s *Server) awaitInfo(ch *channel, sub *subscription) {
 	m, is := ch.members[sub.user]
-	if !is || sub.ready || sub.info == "" || m == listing(sub.user, sub.info) {
+	if !is || sub.ready || sub.info == "" || m == encodeMember(sub.user, sub.info) {
 		return
 	}
 	sub.stale = m
 	time.AfterFunc(infoTimeout, func() {
 		s.inTurn(sub.shard, func(*hub.Hub) {
-			sub.stale = (listed{})
+			sub.stale = (encodedMember{})
 			if s.channelOf(sub) != nil {
-				ch.welcome()
+				ch.confirmWaiting()
 			}
 		})
 	})
@@ -153,34 +156,34 @@ func refusalOf(channel string, r *link.RoomReply) []byte {
 	return refusalFrame(channel, "ServerError", http.StatusInternalServerError, r.Message)
 }
 
-func (s *Server) leave(sub *subscription, cause link.Cause) {
-	s.inTurn(sub.shard, func(h *hub.Hub) { s.drop(h, sub, cause) })
+func (s *Server) endSubscription(sub *subscription, cause link.Cause) {
+	s.inTurn(sub.shard, func(h *hub.Hub) { s.dropSubscription(h, sub, cause) })
 }
 
-func (s *Server) drop(h *hub.Hub, sub *subscription, cause link.Cause) {
+func (s *Server) dropSubscription(h *hub.Hub, sub *subscription, cause link.Cause) {
 	ch := s.channelOf(sub)
 	if ch == nil {
 		return
 	}
-	s.remove(ch, sub)
+	s.forgetSubscription(ch, sub)
 	if len(ch.subs) == 0 {
 		delete(s.shards[sub.shard].channels, ch.name)
 	}
 	h.Notify(sub.shard, request.Unsubscribe(sub.caller(), sub.channel, cause))
 }
 
-// remove forgets a subscription without notifying the core.
-func (s *Server) remove(ch *channel, sub *subscription) {
+// forgetSubscription removes a subscription without notifying the core.
+func (s *Server) forgetSubscription(ch *channel, sub *subscription) {
 	s.subscriptions.Dec()
 	delete(ch.subs, sub)
 	ch.waiting = slices.DeleteFunc(ch.waiting, func(other *subscription) bool { return other == sub })
 }
 
-// relay gives a client's event to the core, which gives it to the edges.
-func (s *Server) relay(from *subscription, e *link.ChannelEvent) {
+// relayClientEvent sends a client event to the core, which forwards it to the edge nodes.
+func (s *Server) relayClientEvent(from *subscription, e *link.ChannelEvent) {
 	s.inTurn(from.shard, func(h *hub.Hub) {
 		if s.channelOf(from) == nil || !from.ready {
-			from.client.complain(0, "client events require a successful subscription")
+			from.client.sendError(0, "client events require a successful subscription")
 			return
 		}
 		s.events.WithLabelValues("client").Inc()
@@ -195,7 +198,7 @@ func (s *Server) announce(a *hub.Announcement) {
 	}
 	for _, ch := range s.shards[a.Shard].channels {
 		for sub := range ch.subs {
-			c := sub.place().GetRoom()
+			c := sub.subscribeRequest().GetRoom()
 			m := a.Reserve(128 + len(c.Room) + len(c.User) + len(c.Session) + len(c.GetEnter().GetInfo()))
 			m.Rooms = append(m.Rooms, c)
 		}
@@ -212,12 +215,12 @@ func (s *Server) receive(m *link.Down) bool {
 	switch ch := sh.channels[name]; {
 	case ch == nil:
 	case e == nil:
-		ch.change(m.GetRoomChange())
-		ch.welcome()
+		ch.applyChange(m.GetRoomChange())
+		ch.confirmWaiting()
 	case e.Name == link.MemberErased:
-		ch.close(e.User)
-	case e.Id == 0 || sh.passed.first(e.Id, time.Now()):
-		ch.tell(eventFrame(name, e), e.Except)
+		ch.disconnectUser(e.User)
+	case e.Id == 0 || sh.delivered.addIfNew(e.Id, time.Now()):
+		ch.broadcast(eventFrame(name, e), e.Except)
 		for _, sub := range ch.waiting {
 			if e.Id != 0 && link.IsCacheChannel(name) {
 				sub.last = e
@@ -227,8 +230,8 @@ func (s *Server) receive(m *link.Down) bool {
 	return true
 }
 
-// tell writes frames to the subscribers, but for one socket.
-func (ch *channel) tell(frames []byte, except string) {
+// broadcast writes frames to all ready subscribers, except for the socket with the given ID.
+func (ch *channel) broadcast(frames []byte, except string) {
 	for sub := range ch.subs {
 		if sub.ready && sub.client.id != except {
 			sub.client.write(frames)
@@ -236,8 +239,8 @@ func (ch *channel) tell(frames []byte, except string) {
 	}
 }
 
-// close ends the sockets of a member, for good.
-func (ch *channel) close(user string) {
+// disconnectUser closes a member's sockets, with a code that tells the clients not to reconnect.
+func (ch *channel) disconnectUser(user string) {
 	for sub := range ch.subs {
 		if sub.user == user {
 			sub.client.out.Fail(wire.CloseRevoked)
@@ -245,15 +248,15 @@ func (ch *channel) close(user string) {
 	}
 }
 
-// change takes over what the core says of the members.
-func (ch *channel) change(c *link.RoomChange) {
-	if ch.members == nil && !c.All { // of subscribers who have gone since
+// applyChange applies the core's change to the member list, and notifies the subscribers.
+func (ch *channel) applyChange(c *link.RoomChange) {
+	if ch.members == nil && !c.All { // a late change, meant for subscribers who have since left
 		return
 	}
-	gone := map[string]listed{}
+	gone := map[string]encodedMember{}
 	ch.success = nil
 	if c.All {
-		gone, ch.members = ch.members, make(map[string]listed, len(c.Enter))
+		gone, ch.members = ch.members, make(map[string]encodedMember, len(c.Enter))
 	}
 	var frames []byte
 	for _, o := range slices.Concat(c.Enter, c.Update) {
@@ -261,9 +264,9 @@ func (ch *channel) change(c *link.RoomChange) {
 		if !known {
 			before, known = gone[o.User]
 		}
-		now := listing(o.User, o.Info)
+		now := encodeMember(o.User, o.Info)
 		if known && before != now {
-			// The protocol has no event for new info, and many clients would list a member twice who is added twice.
+			// The protocol has no event for changed info, and many clients list a member twice if they are added twice.
 			frames = append(frames, ch.removedFrame(o.User)...)
 		}
 		if before != now {
@@ -283,7 +286,7 @@ func (ch *channel) change(c *link.RoomChange) {
 		frames = append(frames, ch.removedFrame(user)...)
 	}
 	if frames != nil {
-		ch.tell(frames, "")
+		ch.broadcast(frames, "")
 	}
 }
 
@@ -293,13 +296,14 @@ func (ch *channel) removedFrame(user string) []byte {
 
 func infoOf(info string) json.RawMessage { return json.RawMessage(cmp.Or(info, "null")) }
 
-// welcome tells those who wait, and need not any more, that they have succeeded.
-func (ch *channel) welcome() {
+// confirmWaiting sends subscription_succeeded to each waiting subscriber that no longer needs to wait for the member
+// list.
+func (ch *channel) confirmWaiting() {
 	ch.waiting = slices.DeleteFunc(ch.waiting, func(sub *subscription) bool {
 		if m, is := ch.members[sub.user]; sub.user != "" && (!is || m == sub.stale) {
 			return false
 		}
-		sub.client.write(ch.succeeded())
+		sub.client.write(ch.successFrame())
 		if sub.last != nil {
 			sub.client.write(eventFrame(ch.name, sub.last))
 		} else if link.IsCacheChannel(ch.name) {
@@ -310,9 +314,9 @@ func (ch *channel) welcome() {
 	})
 }
 
-// succeeded is the frame subscription_succeeded. When thousands join at once, to encode the list for each of them would
-// hold up all else in this shard's turns.
-func (ch *channel) succeeded() []byte {
+// successFrame returns the subscription_succeeded frame. It is cached, because encoding the member list for each of
+// thousands of simultaneous joins would stall the hub.
+func (ch *channel) successFrame() []byte {
 	if ch.success != nil {
 		return ch.success
 	}
@@ -331,16 +335,16 @@ func (ch *channel) succeeded() []byte {
 	return ch.success
 }
 
-// recent is the ids of events that may yet come again.
-type recent struct {
+// recentIDs holds the IDs of recent events, which a retry may deliver again.
+type recentIDs struct {
 	now, before map[uint64]bool
 	since       time.Time
 }
 
-// first notes an id, and reports whether it is new.
-func (r *recent) first(id uint64, now time.Time) bool {
-	if now.Sub(r.since) > 2*askFor {
-		*r = recent{now: map[uint64]bool{}, before: r.now, since: now}
+// addIfNew records an ID, and reports whether it is new.
+func (r *recentIDs) addIfNew(id uint64, now time.Time) bool {
+	if now.Sub(r.since) > 2*callTimeout {
+		*r = recentIDs{now: map[uint64]bool{}, before: r.now, since: now}
 	}
 	known := r.now[id] || r.before[id]
 	r.now[id] = true

@@ -21,18 +21,18 @@ import (
 
 const activityTimeout = 30 // seconds of silence after which a client pings
 
-// client is the protocol's side of one socket.
+// client is the Pusher protocol's state for one socket.
 type client struct {
 	server  *Server
 	id      string  // socket_id
-	refusal problem // why it is not let in, if it is not
+	refusal problem // why the connection is rejected; zero if it is accepted
 	out     *conn.Socket
-	events  *rate.Limiter // of Read
+	events  *rate.Limiter // limits client events; used only by Read
 
 	mu    sync.Mutex
 	subs  map[string]*subscription // by channel; nil before Begin and after End
 	ended bool
-	user  *user // nil: it has not signed in
+	user  *user // nil until the client signs in
 }
 
 func (s *Server) newClient(r *http.Request) *client {
@@ -69,7 +69,7 @@ func (c *client) Begin(out *conn.Socket) {
 
 // Farewell implements conn.Speaker.
 func (c *client) Farewell(why wire.CloseCode) ([]byte, uint16) {
-	p := cmp.Or(c.refusal, closing(why))
+	p := cmp.Or(c.refusal, closeProblem(why))
 	return p.frame(), p.code
 }
 
@@ -81,7 +81,7 @@ func (c *client) End(cause link.Cause) {
 		c.server.connections.Dec()
 	}
 	for _, sub := range c.subs {
-		c.server.leave(sub, cause)
+		c.server.endSubscription(sub, cause)
 	}
 	c.subs, c.ended = nil, true
 }
@@ -96,13 +96,13 @@ func (c *client) Shards() (set uint64) {
 	return set
 }
 
-// message is what a client says.
+// message is a frame received from a client.
 type message struct {
 	Event, Channel string
 	Data           json.RawMessage
 }
 
-// params is the data of a client's events of the protocol.
+// params is the data of the pusher: events that clients send.
 type params struct {
 	Channel, Auth string
 	ChannelData   string `json:"channel_data"`
@@ -114,36 +114,36 @@ func (c *client) Read(line []byte) {
 	var m message
 	switch {
 	case !utf8.Valid(line) || json.Unmarshal(line, &m) != nil:
-		c.complain(0, "a message must be a JSON object with event and data")
+		c.sendError(0, "a message must be a JSON object with event and data")
 	case m.Event == "pusher:ping":
 		c.write(frame("pusher:pong", "", object{}))
 	case m.Event == "pusher:pong":
 	case m.Event == "pusher:subscribe":
-		c.with(m, c.subscribe)
+		c.withParams(m, c.subscribe)
 	case m.Event == "pusher:unsubscribe":
-		c.with(m, c.unsubscribe)
+		c.withParams(m, c.unsubscribe)
 	case m.Event == "pusher:signin":
-		c.with(m, c.signIn)
+		c.withParams(m, c.signIn)
 	case strings.HasPrefix(m.Event, "client-"):
-		c.send(m)
+		c.handleClientEvent(m)
 	default:
-		c.complain(0, "the name of a client event must start with client-")
+		c.sendError(0, "the name of a client event must start with client-")
 	}
 }
 
-// write sends frames that are never modified afterwards.
+// write sends frames. The caller must not modify them afterwards.
 func (c *client) write(frames []byte) { c.out.WriteRaw(frames, true) }
 
-func (c *client) complain(code uint16, why string) { c.write(problem{code, why}.frame()) }
+func (c *client) sendError(code uint16, why string) { c.write(problem{code, why}.frame()) }
 
-// with goes on with the data of a message, which some clients put into a string.
-func (c *client) with(m message, do func(params)) {
+// withParams decodes a message's data and passes it to do. Some clients encode the data as a JSON string.
+func (c *client) withParams(m message, do func(params)) {
 	var r params
 	if within := ""; json.Unmarshal(m.Data, &within) == nil {
 		m.Data = []byte(within)
 	}
 	if json.Unmarshal(m.Data, &r) != nil {
-		c.complain(0, m.Event+": invalid data for this event")
+		c.sendError(0, m.Event+": invalid data for this event")
 		return
 	}
 	do(r)
@@ -158,16 +158,17 @@ func (c *client) subscribe(r params) {
 	case c.ended:
 	case refused != nil:
 		c.write(refused)
-	case old == nil && len(c.subs) >= c.mostChannels(r.Channel):
+	case old == nil && len(c.subs) >= c.channelLimit(r.Channel):
 		c.write(overLimit(r.Channel, fmt.Sprintf("a socket can subscribe to at most %d channels", maxSubscribed)))
 	default:
 		c.subs[r.Channel] = sub
-		c.server.enter(sub, old)
+		c.server.startSubscription(sub, old)
 	}
 }
 
-// mostChannels is how many the socket may have when it adds one. That of its user does not count.
-func (c *client) mostChannels(added string) int {
+// channelLimit returns how many channels the socket may have after subscribing to added. The signed-in user's own
+// channel does not count against maxSubscribed.
+func (c *client) channelLimit(added string) int {
 	if c.user != nil && (link.IsUserChannel(added) || c.subs[link.UserChannel(c.user.id)] != nil) {
 		return maxSubscribed + 1
 	}
@@ -178,7 +179,7 @@ func overLimit(channel, why string) []byte {
 	return refusalFrame(channel, "LimitReached", http.StatusTooManyRequests, why)
 }
 
-// authorize is the subscription that a request is good for, or the frame that says why it is not.
+// authorize checks a subscribe request, and returns either the subscription or an error frame.
 func (c *client) authorize(r params) (sub *subscription, refused []byte) {
 	sub = &subscription{client: c, channel: r.Channel, shard: shardOf(r.Channel)}
 	signed := []string{c.id, r.Channel}
@@ -197,14 +198,14 @@ func (c *client) authorize(r params) (sub *subscription, refused []byte) {
 		return nil, refusalFrame(r.Channel, "AuthError", http.StatusUnauthorized,
 			"auth is not a valid signature of this socket_id, channel and channel_data")
 	case isPresence(r.Channel):
-		if sub.user, sub.info, fault = c.member(r.ChannelData); fault != nil {
+		if sub.user, sub.info, fault = c.parseMember(r.ChannelData); fault != nil {
 			return nil, refusalFrame(r.Channel, "BadRequest", http.StatusBadRequest, fault.Message)
 		}
 	}
 	return sub, nil
 }
 
-// userID is an id that may be written as a number.
+// userID is a user ID that is given as a JSON string or as a number.
 type userID string
 
 func (id *userID) UnmarshalJSON(b []byte) error {
@@ -216,8 +217,8 @@ func (id *userID) UnmarshalJSON(b []byte) error {
 	return json.Unmarshal(b, (*string)(id))
 }
 
-// member returns the member that channel_data describes or, if that is empty, the signed-in user.
-func (c *client) member(channelData string) (user, info string, _ *request.Fault) {
+// parseMember returns the member that channel_data describes or, if that is empty, the signed-in user.
+func (c *client) parseMember(channelData string) (user, info string, _ *request.Fault) {
 	var m struct {
 		ID   userID          `json:"user_id"`
 		Info json.RawMessage `json:"user_info"`
@@ -242,12 +243,12 @@ func (c *client) unsubscribe(r params) {
 	defer c.mu.Unlock()
 	if sub := c.subs[r.Channel]; sub != nil {
 		delete(c.subs, r.Channel)
-		c.server.leave(sub, link.Cause_BYE)
+		c.server.endSubscription(sub, link.Cause_BYE)
 	}
 }
 
-// forget drops a subscription that the core has refused.
-func (c *client) forget(sub *subscription) {
+// forgetRejected removes a subscription that the core has rejected.
+func (c *client) forgetRejected(sub *subscription) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.subs[sub.channel] == sub {
@@ -255,8 +256,8 @@ func (c *client) forget(sub *subscription) {
 	}
 }
 
-// send takes a client's event for the other subscribers.
-func (c *client) send(m message) {
+// handleClientEvent validates a client event and relays it to the other subscribers.
+func (c *client) handleClientEvent(m message) {
 	if c.events == nil {
 		c.events = rate.NewLimiter(clientRate, clientRate)
 	}
@@ -264,15 +265,15 @@ func (c *client) send(m message) {
 	defer c.mu.Unlock()
 	switch sub, fault := c.subs[m.Channel], request.Event(m.Event, len(m.Data), c.server.cfg.MaxEvent); {
 	case !c.server.cfg.ClientEvents:
-		c.complain(0, "client events are disabled; set --pusher-client-events")
+		c.sendError(0, "client events are disabled; set --pusher-client-events")
 	case sub == nil || !isPrivate(m.Channel) && !isPresence(m.Channel) || isEncrypted(m.Channel):
-		c.complain(0, "client events require a subscribed private or presence channel that is not encrypted")
+		c.sendError(0, "client events require a subscribed private or presence channel that is not encrypted")
 	case fault != nil:
-		c.complain(0, fault.Message)
+		c.sendError(0, fault.Message)
 	case !c.events.Allow():
-		c.complain(codeClientRate, "at most 10 client events per second are allowed")
+		c.sendError(codeClientRate, "at most 10 client events per second are allowed")
 	default:
-		c.server.relay(sub, &link.ChannelEvent{
+		c.server.relayClientEvent(sub, &link.ChannelEvent{
 			Room: link.ChannelRoom(m.Channel), Name: m.Event, Data: string(m.Data), Except: c.id, User: sub.user,
 		})
 	}

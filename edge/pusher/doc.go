@@ -1,21 +1,24 @@
-// Package pusher speaks Pusher Channels: its WebSocket protocol 7, its HTTP API and its webhooks.
-// docs/reference/pusher.md is the guide.
+// Package pusher implements Pusher Channels: its WebSocket protocol 7, its HTTP API and its webhooks. See
+// docs/reference/pusher.md.
 //
-// Package request says what may be asked, and what cores are asked for it, as for sockets and the HTTP API.
+// Package request validates the requests and builds the messages to core nodes, as it does for Muster's own sockets and
+// HTTP API.
 //
-// It keeps nothing that outlives a socket. A socket is one of the edge's, with another dialect. A channel is a room
-// (link.ChannelRoom), a subscription a place in it, a member of a presence channel an occupant; so they are announced
-// to a new leader as all places are. A socket that signs in has a session of its user, which watches its watchlist.
+// This package keeps no state that outlives a socket. A Pusher socket is an ordinary edge socket with a different
+// protocol. A channel is a room (link.ChannelRoom), subscribing enters that room, and a member of a presence channel is
+// an occupant. Subscriptions are therefore announced to a new leader like those of any room. A socket that signs in
+// becomes a session of its user, and that session watches the users on the watchlist.
 //
-// The core tells each edge who the members of a channel are, once, and then what changes. The edge keeps that list:
-// from it new subscribers are answered, and a new leader's list becomes member_added and member_removed.
+// The core node sends each edge node a channel's full member list once, and then only changes. The edge node keeps the
+// list to answer new subscribers. When a new leader sends its list, the differences become member_added and
+// member_removed events.
 //
-// An event of the application is put to the channel's core until one has answered. Edges know it by an id, and
-// pass it on once.
+// An event that the backend triggers is retried until the channel's shard answers. Edge nodes deduplicate events by ID,
+// and deliver each once.
 //
-//	pusher.go, sign.go, metrics.go  the server, its signatures, what it counts
-//	conn.go, signin.go, frames.go   one socket: what it says, its user, what it is told
-//	channels.go                     the subscribers and members of channels, in the turns of their shards
+//	pusher.go, sign.go, metrics.go  the server, signatures and metrics
+//	conn.go, signin.go, frames.go   one socket: its requests, its user and outgoing frames
+//	channels.go                     the subscribers and members of channels
 //	api.go, trigger.go, query.go    the HTTP API
-//	webhook.go                      events of channels on their way to the application
+//	webhook.go                      delivery of channel events to the backend
 package pusher

@@ -8,23 +8,23 @@ import (
 	"muster/edge/conn"
 )
 
-// object is a JSON object that is written once.
+// object is a JSON object that is built only to be encoded.
 type object = map[string]any
 
-// text is a value as JSON. Nothing that cannot be is given to it.
-func text(v any) string {
+// toJSON encodes a value as JSON. Callers pass only values that can be encoded.
+func toJSON(v any) string {
 	b, _ := json.Marshal(v)
 	return string(b)
 }
 
-// eventFrame is an event as its subscribers get it. Its data stays as it came.
+// eventFrame encodes an event for its subscribers. The event's data is copied verbatim.
 func eventFrame(channel string, e *link.ChannelEvent) []byte {
-	line := `{"event":` + text(e.Name)
+	line := `{"event":` + toJSON(e.Name)
 	if channel != "" {
-		line += `,"channel":` + text(channel)
+		line += `,"channel":` + toJSON(channel)
 	}
 	if e.User != "" {
-		line += `,"user_id":` + text(e.User)
+		line += `,"user_id":` + toJSON(e.User)
 	}
 	if e.Data != "" {
 		line += `,"data":` + e.Data
@@ -32,12 +32,12 @@ func eventFrame(channel string, e *link.ChannelEvent) []byte {
 	return conn.TextFrame([]byte(line + "}"))
 }
 
-// frame is an event of the protocol itself, whose data is JSON within a string.
+// frame encodes one of the protocol's own events, whose data is JSON inside a string.
 func frame(event, channel string, data object) []byte {
-	return eventFrame(channel, &link.ChannelEvent{Name: event, Data: text(text(data))})
+	return eventFrame(channel, &link.ChannelEvent{Name: event, Data: toJSON(toJSON(data))})
 }
 
-// problem is a pusher:error. Its code is the status with which a socket is closed for it; 0: it has none.
+// problem is a pusher:error event. Its code, which may be 0, is also the close code if the error ends the connection.
 type problem struct {
 	code    uint16
 	message string
@@ -48,28 +48,29 @@ func (p problem) frame() []byte {
 	if p.code != 0 {
 		data["code"] = p.code
 	}
-	return eventFrame("", &link.ChannelEvent{Name: "pusher:error", Data: text(data)})
+	return eventFrame("", &link.ChannelEvent{Name: "pusher:error", Data: toJSON(data)})
 }
 
-// Codes of the protocol. Clients give up at 4000 to 4099, come back later at 4100, and at once from 4200.
+// Error codes of the protocol. Clients give up after 4000 to 4099, reconnect with a back-off after 4100 to 4199, and
+// reconnect immediately after 4200 to 4299.
 const (
 	codeUnknownKey   = 4001
 	codeOverQuota    = 4004
 	codeProtocol     = 4007
 	codeUnauthorized = 4009
 	codeLater        = 4100
-	codeAtOnce       = 4200
+	codeReconnectNow = 4200
 	codeNoPong       = 4201
 	codeClientRate   = 4301
 	codeWatchlist    = 4302
 )
 
-// closing is why Muster closes a socket, in the codes of the protocol.
-func closing(why wire.CloseCode) problem {
+// closeProblem translates a Muster close code into a Pusher error.
+func closeProblem(why wire.CloseCode) problem {
 	p := problem{codeLater, why.Reason()}
 	switch {
 	case why == wire.CloseDrain:
-		p.code = codeAtOnce
+		p.code = codeReconnectNow
 	case why == wire.CloseNoPong:
 		p.code = codeNoPong
 	case why == wire.CloseDeviceLimit:
@@ -80,7 +81,7 @@ func closing(why wire.CloseCode) problem {
 	return p
 }
 
-// refusalFrame says that a subscription has failed.
+// refusalFrame encodes a pusher:subscription_error event.
 func refusalFrame(channel, kind string, status int, why string) []byte {
 	return frame("pusher:subscription_error", channel, object{"type": kind, "status": status, "error": why})
 }

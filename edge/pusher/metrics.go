@@ -24,7 +24,7 @@ func newMetrics() *metrics {
 	}
 }
 
-// Collectors are what the server counts.
+// Collectors returns the server's metrics.
 func (m *metrics) Collectors() []prometheus.Collector {
 	return []prometheus.Collector{m.connections, m.subscriptions, m.events, m.requests}
 }

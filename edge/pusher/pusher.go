@@ -14,18 +14,18 @@ import (
 	"muster/edge/request"
 )
 
-// app is the application of Muster that Pusher's users and channels belong to.
+// app is the Muster app that Pusher users and channels belong to.
 const app = auth.DefaultApp
 
-// Bounds of the protocol.
+// Limits of the protocol.
 const (
-	maxTriggered  = 100 // channels of one event
+	maxTriggered  = 100 // channels per event
 	maxBatch      = 10
-	maxSubscribed = 100 // channels of one socket, beside that of its user
-	clientRate    = 10  // client events a second
+	maxSubscribed = 100 // channels per socket, not counting its user's own channel
+	clientRate    = 10  // client events per second
 )
 
-// Config is what a server is made with.
+// Config configures a Server.
 type Config struct {
 	Credentials
 	Edge         *edge.Edge
@@ -33,18 +33,18 @@ type Config struct {
 	MaxEvent     int              // bytes of an event's data
 	MaxUserInfo  int              // bytes of a member's user_info
 	Upgraded     func() bool      // all nodes know channels
-	Now          func() time.Time // that signed times are held against
-	Actions      *actions.Log     // is told of sessions that are ended
+	Now          func() time.Time // the clock for checking auth_timestamp
+	Actions      *actions.Log     // records terminate_connections calls
 }
 
-// Server is Pusher's protocol on one edge. Safe for concurrent use.
+// Server serves the Pusher protocol on one edge node. It is safe for concurrent use.
 type Server struct {
 	cfg    Config
 	shards [link.Shards]shard
 	*metrics
 }
 
-// New makes the server of an edge that has no link yet.
+// New returns a server and attaches it to the edge's hubs. Call it before the edge has any link to a core node.
 func New(cfg Config) *Server {
 	s := &Server{cfg: cfg, metrics: newMetrics()}
 	for i := range s.shards {
@@ -56,7 +56,7 @@ func New(cfg Config) *Server {
 	return s
 }
 
-// Handle adds the paths of sockets and of the HTTP API.
+// Handle registers the routes for sockets and the HTTP API.
 func (s *Server) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /app/{key}", func(w http.ResponseWriter, r *http.Request) {
 		s.cfg.Edge.Accept(w, r, s.newClient(r))
@@ -69,7 +69,7 @@ func (s *Server) Handle(mux *http.ServeMux) {
 		"GET /apps/{app}/channels/{channel}/users":            s.listUsers,
 		"POST /apps/{app}/users/{user}/terminate_connections": s.terminate,
 	} {
-		mux.Handle(pattern, s.signed(do))
+		mux.Handle(pattern, s.requireSignature(do))
 	}
 }
 
@@ -81,7 +81,7 @@ func (s *Server) inTurn(shard uint32, task func(*hub.Hub)) {
 
 var socketID = regexp.MustCompile(`^\d{1,20}\.\d{1,20}$`)
 
-// caller is a user, or the application on its behalf.
+// caller returns the identity for a request that a user makes, or that the backend makes on their behalf.
 func (s *Server) caller(user string) request.Caller {
 	return request.Caller{App: app, User: user, AnyUser: s.cfg.Upgraded}
 }

@@ -20,18 +20,18 @@ func TestRequestText(t *testing.T) {
 // Muster's own codes would make pusher-js give up where it should come back.
 func TestClientsComeBackWhereMustersDo(t *testing.T) {
 	for _, c := range wire.CloseCodes() {
-		if code := closing(c.Code).code; code <= 4000 || code >= 4300 || code >= codeLater != c.Code.Reconnect() {
+		if code := closeProblem(c.Code).code; code <= 4000 || code >= 4300 || code >= codeLater != c.Code.Reconnect() {
 			t.Errorf("%v becomes %d", c.Code, code)
 		}
 	}
 }
 
 func TestEventIsKnownWhileItMayComeAgain(t *testing.T) {
-	var r recent
+	var r recentIDs
 	began := time.Unix(1e9, 0)
 	at := func(second int) time.Time { return began.Add(time.Duration(second) * time.Second) }
 	for i := range 200 {
-		if !r.first(uint64(i), at(i)) || r.first(uint64(max(i-int(askFor.Seconds()), 0)), at(i)) {
+		if !r.addIfNew(uint64(i), at(i)) || r.addIfNew(uint64(max(i-int(callTimeout.Seconds()), 0)), at(i)) {
 			t.Fatalf("wrong in second %d", i)
 		}
 	}
@@ -41,7 +41,7 @@ func TestEventIsKnownWhileItMayComeAgain(t *testing.T) {
 }
 
 func TestWatchlistSaysWhatIsNew(t *testing.T) {
-	u := &user{watched: map[string]seen{}}
+	u := &user{watched: map[string]watchState{}}
 	const online, offline = `[{"name":"online","user_ids":["bob"]}]`, `[{"name":"offline","user_ids":["bob"]}]`
 	for i, c := range []struct {
 		view *wire.Presence
@@ -55,7 +55,7 @@ func TestWatchlistSaysWhatIsNew(t *testing.T) {
 		{&wire.Presence{State: wire.State_STATE_OFFLINE, Ver: []uint64{2, 1}}, offline},
 	} {
 		c.view.User = "bob"
-		if got := text(u.see([]*wire.Presence{c.view})); got != c.want {
+		if got := toJSON(u.applyViews([]*wire.Presence{c.view})); got != c.want {
 			t.Errorf("%d: got %s, want %s", i, got, c.want)
 		}
 	}
@@ -64,17 +64,17 @@ func TestWatchlistSaysWhatIsNew(t *testing.T) {
 func TestListOfMembersIsMadeOnceForEachChange(t *testing.T) {
 	const odd = `a"\<é`
 	ch := &channel{name: "presence-a"}
-	ch.change(&link.RoomChange{All: true, Enter: []*link.Occupant{{User: "gone"}, {User: "b"}}})
-	if first := ch.succeeded(); &first[0] != &ch.succeeded()[0] {
+	ch.applyChange(&link.RoomChange{All: true, Enter: []*link.Occupant{{User: "gone"}, {User: "b"}}})
+	if first := ch.successFrame(); &first[0] != &ch.successFrame()[0] {
 		t.Error("it is made for each subscriber")
 	}
-	ch.change(&link.RoomChange{
+	ch.applyChange(&link.RoomChange{
 		Enter: []*link.Occupant{{User: odd, Info: `{"name":"\"A\n"}`}}, Leave: []*link.Occupant{{User: "gone"}},
 	})
 	want := frame("pusher_internal:subscription_succeeded", ch.name, object{"presence": object{
 		"count": 2, "ids": []string{odd, "b"}, "hash": object{odd: object{"name": "\"A\n"}, "b": nil},
 	}})
-	if got := ch.succeeded(); !bytes.Equal(got, want) {
+	if got := ch.successFrame(); !bytes.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
 }

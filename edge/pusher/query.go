@@ -12,7 +12,7 @@ import (
 	"muster/edge/request"
 )
 
-// attributes are what the parameter info asks for.
+// attributes are the counts that the info parameter requests.
 type attributes struct{ users, subscriptions bool }
 
 func parseInfo(info string) (a attributes, err error) {
@@ -24,14 +24,14 @@ func parseInfo(info string) (a attributes, err error) {
 		case "subscription_count":
 			a.subscriptions = true
 		default:
-			return a, bad("info: must be user_count or subscription_count")
+			return a, badRequest("info: must be user_count or subscription_count")
 		}
 	}
 	return a, nil
 }
 
-// of are those of the attributes that a channel has.
-func (a attributes) of(name string, c *link.Channel) object {
+// valuesFor returns the requested attributes that apply to a channel.
+func (a attributes) valuesFor(name string, c *link.Channel) object {
 	switch {
 	case a.users && isPresence(name):
 		return object{"user_count": c.GetUsers()}
@@ -41,8 +41,8 @@ func (a attributes) of(name string, c *link.Channel) object {
 	return object{}
 }
 
-// only is the channel of an answer about one.
-func only(d *link.Down) *link.Channel {
+// firstChannel returns the channel in the answer to a single-channel query, or nil.
+func firstChannel(d *link.Down) *link.Channel {
 	for _, c := range d.GetAnswer().GetChannels() {
 		return c
 	}
@@ -50,7 +50,7 @@ func only(d *link.Down) *link.Channel {
 }
 
 func (s *Server) query(ctx context.Context, shard uint32, q *link.ChannelQuery) (*link.Down, error) {
-	return s.ask(ctx, func() *link.Up { return request.Channels(app, shard, q) })
+	return s.callShard(ctx, func() *link.Up { return request.Channels(app, shard, q) })
 }
 
 func (s *Server) listChannels(ctx context.Context, c call) (object, error) {
@@ -62,7 +62,7 @@ func (s *Server) listChannels(ctx context.Context, c call) (object, error) {
 	case prefix != "" && fault != nil:
 		return nil, refused(fault.In("filter_by_prefix"))
 	case wants.users && !isPresence(prefix):
-		return nil, bad("user_count requires filter_by_prefix=presence-")
+		return nil, badRequest("user_count requires filter_by_prefix=presence-")
 	}
 	var all errgroup.Group
 	var answers [link.Shards]*link.Down
@@ -82,7 +82,7 @@ func (s *Server) listChannels(ctx context.Context, c call) (object, error) {
 		}
 		for _, found := range d.GetAnswer().GetChannels() {
 			name, _ := link.ChannelOf(found.Room)
-			channels[name] = wants.of(name, found)
+			channels[name] = wants.valuesFor(name, found)
 		}
 	}
 	return object{"channels": channels}, nil
@@ -95,13 +95,13 @@ func (s *Server) getChannel(ctx context.Context, c call) (object, error) {
 	case err != nil:
 		return nil, err
 	case wants.users && !isPresence(name):
-		return nil, bad("user_count is only available for presence channels")
+		return nil, badRequest("user_count is only available for presence channels")
 	case wants.subscriptions && isPresence(name):
-		return nil, bad("subscription_count is not available for presence channels")
+		return nil, badRequest("subscription_count is not available for presence channels")
 	}
 	d, err := s.query(ctx, shardOf(name), &link.ChannelQuery{Room: link.ChannelRoom(name)})
-	found := only(d)
-	answer := wants.of(name, found)
+	found := firstChannel(d)
+	answer := wants.valuesFor(name, found)
 	answer["occupied"] = found.GetUsers()+found.GetSubscriptions() > 0
 	return answer, err
 }
@@ -109,11 +109,11 @@ func (s *Server) getChannel(ctx context.Context, c call) (object, error) {
 func (s *Server) listUsers(ctx context.Context, c call) (object, error) {
 	name := c.PathValue("channel")
 	if request.Channel(name) != nil || !isPresence(name) {
-		return nil, bad("users are only available for presence channels")
+		return nil, badRequest("users are only available for presence channels")
 	}
 	d, err := s.query(ctx, shardOf(name), &link.ChannelQuery{Room: link.ChannelRoom(name), Members: true})
 	users := []object{}
-	for _, id := range only(d).GetMembers() {
+	for _, id := range firstChannel(d).GetMembers() {
 		users = append(users, object{"id": id})
 	}
 	return object{"users": users}, err

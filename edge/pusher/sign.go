@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Credentials are what an application is known by.
+// Credentials identify and authenticate a Pusher app.
 type Credentials struct{ ID, Key, Secret string }
 
 func (c Credentials) sign(text string) string {
@@ -22,13 +22,13 @@ func (c Credentials) signed(text, signature string) bool {
 	return hmac.Equal([]byte(c.sign(text)), []byte(signature))
 }
 
-// authorizes reports whether auth is the application's word for the parts, as a socket brings it.
+// authorizes reports whether auth, which a client got from the backend, is a valid signature of parts.
 func (c Credentials) authorizes(auth string, parts ...string) bool {
 	signature, ok := strings.CutPrefix(auth, c.Key+":")
 	return ok && c.signed(strings.Join(parts, ":"), signature)
 }
 
-// requestText is what is signed of a request to the HTTP API. Nothing in it is escaped.
+// requestText returns the string that is signed for an HTTP API request. Nothing in it is escaped.
 func requestText(method, path string, query url.Values) string {
 	var pairs [][2]string
 	for key, values := range query {

@@ -16,7 +16,7 @@ import (
 	"muster/edge/request"
 )
 
-// event is what the application triggers.
+// event is an event that the backend triggers.
 type event struct {
 	Name, Channel, Info string
 	Channels            []string
@@ -26,7 +26,7 @@ type event struct {
 	wants attributes
 }
 
-// check says what is wrong with an event, and completes it.
+// check validates an event, and fills in Channels and wants.
 func (e *event) check(maxData int) (err error) {
 	if e.Channel != "" {
 		e.Channels = append(e.Channels, e.Channel)
@@ -36,11 +36,11 @@ func (e *event) check(maxData int) (err error) {
 	var data *string
 	switch {
 	case json.Unmarshal(e.Data, &data) != nil || data == nil:
-		return bad("data: must be a string")
+		return badRequest("data: must be a string")
 	case len(e.Channels) == 0 || len(e.Channels) > maxTriggered:
-		return bad("channels: must list 1 to %d channels", maxTriggered)
+		return badRequest("channels: must list 1 to %d channels", maxTriggered)
 	case e.Except != "" && !socketID.MatchString(e.Except):
-		return bad("socket_id: must have the form 123.456")
+		return badRequest("socket_id: must have the form 123.456")
 	}
 	e.wants, err = parseInfo(e.Info)
 	for _, name := range e.Channels {
@@ -51,23 +51,23 @@ func (e *event) check(maxData int) (err error) {
 	return cmp.Or(refused(request.Event(e.Name, len(*data), maxData)), err)
 }
 
-// publish gives an event to one channel, and returns what the application wants to know of that.
+// publish sends an event to one channel, and returns the channel's attributes that the backend requested.
 func (s *Server) publish(ctx context.Context, e *event, channel string) (object, error) {
 	m := &link.ChannelEvent{
 		Room: link.ChannelRoom(channel), Name: e.Name, Data: string(e.Data), Except: e.Except, Id: rand.Uint64() | 1,
 	}
-	d, err := s.ask(ctx, func() *link.Up { return request.Trigger(app, m) })
+	d, err := s.callShard(ctx, func() *link.Up { return request.Trigger(app, m) })
 	if err != nil {
 		return nil, err
 	}
 	s.events.WithLabelValues("api").Inc()
-	return e.wants.of(channel, only(d)), nil
+	return e.wants.valuesFor(channel, firstChannel(d)), nil
 }
 
 func (s *Server) trigger(ctx context.Context, c call) (object, error) {
 	var e event
 	if err := json.Unmarshal(c.body, &e); err != nil {
-		return nil, bad("the body is not a valid event: %v", err)
+		return nil, badRequest("the body is not a valid event: %v", err)
 	}
 	if err := e.check(s.cfg.MaxEvent); err != nil {
 		return nil, err
@@ -90,18 +90,18 @@ func (s *Server) trigger(ctx context.Context, c call) (object, error) {
 	return object{"channels": channels}, nil
 }
 
-// triggerBatch sends events in their order, and none if one is wrong.
+// triggerBatch sends events in order. If any event is invalid, it sends none.
 func (s *Server) triggerBatch(ctx context.Context, c call) (_ object, err error) {
 	var body struct{ Batch []event }
 	if err := json.Unmarshal(c.body, &body); err != nil {
-		return nil, bad("the body is not a valid batch: %v", err)
+		return nil, badRequest("the body is not a valid batch: %v", err)
 	}
 	if len(body.Batch) > maxBatch {
-		return nil, bad("batch: at most %d events are allowed", maxBatch)
+		return nil, badRequest("batch: at most %d events are allowed", maxBatch)
 	}
 	for i := range body.Batch {
 		if body.Batch[i].Channels != nil {
-			return nil, bad("batch: each event must use channel, not channels")
+			return nil, badRequest("batch: each event must use channel, not channels")
 		}
 		if err := body.Batch[i].check(s.cfg.MaxEvent); err != nil {
 			return nil, err
@@ -138,9 +138,9 @@ func (s *Server) terminate(ctx context.Context, c call) (object, error) {
 
 func (s *Server) kick(ctx context.Context, user string) error {
 	from := s.caller(user)
-	_, err := s.ask(ctx, func() *link.Up { return request.Settled(from) })
+	_, err := s.callShard(ctx, func() *link.Up { return request.Settled(from) })
 	if err == nil {
-		_, err = s.ask(ctx, func() *link.Up { return request.Terminate(from) })
+		_, err = s.callShard(ctx, func() *link.Up { return request.Terminate(from) })
 	}
 	return err
 }

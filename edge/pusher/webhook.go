@@ -15,18 +15,18 @@ import (
 	"muster/edge/hooks"
 )
 
-// WebhookEvents are all that a webhook can be sent.
+// WebhookEvents lists the events that a Pusher webhook can receive.
 var WebhookEvents = []string{
 	"channel_occupied", "channel_vacated", "member_added", "member_removed", "cache_miss", "client_event",
 }
 
 const (
-	tryFor      = 5 * time.Minute
+	giveUpAfter = 5 * time.Minute
 	hookTimeout = 15 * time.Second
 	hookConns   = 8
 )
 
-// WebhookConfig is what a webhook is made with.
+// WebhookConfig configures a Webhook.
 type WebhookConfig struct {
 	Credentials
 	URL    string
@@ -35,8 +35,8 @@ type WebhookConfig struct {
 	Log    *slog.Logger
 }
 
-// Webhook sends the application the events of the channels whose shards are led here: those of one channel in order,
-// and each at least once unless it is refused for five minutes.
+// Webhook sends the backend the channel events of the shards that this node leads. Each channel's events arrive in
+// order. An event is delivered at least once, unless delivery still fails when the event is five minutes old.
 type Webhook struct {
 	*hooks.Feed
 	cfg    WebhookConfig
@@ -44,7 +44,7 @@ type Webhook struct {
 	Events *prometheus.CounterVec
 }
 
-// NewWebhook makes one, which begins with the shards that are opened.
+// NewWebhook returns a Webhook, which is idle until a shard is opened.
 func NewWebhook(cfg WebhookConfig) *Webhook {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxIdleConnsPerHost, transport.MaxConnsPerHost = hookConns, hookConns
@@ -55,18 +55,18 @@ func NewWebhook(cfg WebhookConfig) *Webhook {
 	w.Events = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "muster_pusher_webhook_events_total", Help: "Pusher webhook events, delivered or dropped.",
 	}, []string{"outcome"})
-	w.Feed = hooks.NewFeed(cfg.Source, cfg.Log, w.take)
+	w.Feed = hooks.NewFeed(cfg.Source, cfg.Log, w.deliver)
 	return w
 }
 
-// Close ends all that is on the way.
+// Close cancels the requests in flight and waits for the workers to exit.
 func (w *Webhook) Close() {
 	w.Feed.Close()
 	w.client.CloseIdleConnections()
 }
 
-// take sends those of a shard's events that are of channels, and reports whether there were any.
-func (w *Webhook) take(ctx context.Context, events []*link.Event) bool {
+// deliver sends the channel events in a shard's batch, and reports whether there were any.
+func (w *Webhook) deliver(ctx context.Context, events []*link.Event) bool {
 	var list []string
 	var newest int64
 	for _, e := range events {
@@ -81,7 +81,7 @@ func (w *Webhook) take(ctx context.Context, events []*link.Event) bool {
 			w.Events.WithLabelValues("delivered").Add(float64(len(list)))
 			return true
 		case ctx.Err() != nil:
-		case w.cfg.Now().Sub(time.UnixMilli(newest)) >= tryFor:
+		case w.cfg.Now().Sub(time.UnixMilli(newest)) >= giveUpAfter:
 			w.cfg.Log.Error("pusher-webhook: delivery abandoned", "events", len(list), "error", err)
 			w.Events.WithLabelValues("dropped").Add(float64(len(list)))
 			return true
@@ -101,7 +101,7 @@ func (w *Webhook) post(ctx context.Context, body string) error {
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Content-Type", "application/json") // libraries refuse a charset
+	r.Header.Set("Content-Type", "application/json") // Pusher's libraries reject a charset
 	r.Header.Set("X-Pusher-Key", w.cfg.Key)
 	r.Header.Set("X-Pusher-Signature", w.cfg.sign(body))
 	answer, err := w.client.Do(r)
@@ -109,7 +109,7 @@ func (w *Webhook) post(ctx context.Context, body string) error {
 		return err
 	}
 	defer answer.Body.Close()
-	io.CopyN(io.Discard, answer.Body, 64<<10) // so that the connection can be used again
+	io.CopyN(io.Discard, answer.Body, 64<<10) // so that the connection can be reused
 	if answer.StatusCode/100 != 2 {
 		return fmt.Errorf("the receiver returned HTTP %d", answer.StatusCode)
 	}
