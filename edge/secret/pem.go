@@ -11,7 +11,7 @@ import (
 
 var pemBlock = regexp.MustCompile(`-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END ([A-Z0-9 ]+)-----`)
 
-// Blocks reads all PEM blocks of a text. Their lines may be indented, joined or end in a written \n.
+// Blocks returns all PEM blocks in a text. It tolerates lines that are indented, joined, or end in a literal \n.
 func Blocks(text string) (blocks []*pem.Block, err error) {
 	text = Plain(text)
 	for b, rest := pem.Decode([]byte(text)); b != nil && b.Headers["Proc-Type"] == ""; b, rest = pem.Decode(rest) {
@@ -35,7 +35,7 @@ func Blocks(text string) (blocks []*pem.Block, err error) {
 	return blocks, nil
 }
 
-// PEM is a file of keys or certificates as every reader of PEM takes it. What is none stays as it is.
+// PEM rewrites a file of keys or certificates as standard PEM. It returns any other file unchanged.
 func PEM(file []byte) []byte {
 	blocks, err := Blocks(string(file))
 	if err != nil || len(blocks) == 0 {
@@ -48,13 +48,13 @@ func PEM(file []byte) []byte {
 	return file
 }
 
-// writtenEnds are the ends of lines that .env files and JSON write out.
-var writtenEnds = strings.NewReplacer(`\r`, "", `\n`, "")
+// escapedNewlines removes line endings in the escaped form that .env files and JSON use.
+var escapedNewlines = strings.NewReplacer(`\r`, "", `\n`, "")
 
-// JoinLines removes the ends of lines that are written out.
-func JoinLines(text string) string { return writtenEnds.Replace(text) }
+// JoinLines removes each literal \n and \r from a text.
+func JoinLines(text string) string { return escapedNewlines.Replace(text) }
 
-// Base64 leaves the characters of base64, in its standard alphabet.
+// Base64 returns only the base64 characters of a text, converted to the standard alphabet.
 func Base64(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -69,7 +69,7 @@ func Base64(text string) string {
 	}, JoinLines(text))
 }
 
-// InBase64 tells whether base64 has the character, in one of its alphabets.
+// InBase64 reports whether r is in the standard or the URL-safe base64 alphabet.
 func InBase64(r rune) bool {
 	return 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z' || '0' <= r && r <= '9' || strings.ContainsRune("+/-_", r)
 }

@@ -1,7 +1,8 @@
-// Package secret reads secrets as people, editors and orchestrators write them: what stands around one means nothing.
+// Package secret reads secrets in the forms that people, editors and orchestrators write them. It ignores the quotes,
+// whitespace and similar characters around a secret.
 //
-// The first release took some of that for a part of the secret, and programs that share one with Muster may do so
-// still. Therefore a secret is used as it is written and believed in all its Spellings.
+// Release 0.1 treated some of those characters as part of the secret, and programs that share a secret with Muster may
+// still do so. Muster therefore keeps a secret as it is written, and accepts all of its Spellings.
 package secret
 
 import (
@@ -17,14 +18,14 @@ import (
 )
 
 const (
-	mark   = "\ufeff" // of byte order, which editors put before a text
-	around = mark + "\"'`“”‘’[],"
+	bom        = "\ufeff" // the byte order mark, which some editors put at the start of a file
+	delimiters = bom + "\"'`“”‘’[],"
 )
 
-// Plain is a text without what editors put before and between the characters: byte order marks and the zeros of UTF-16.
-func Plain(text string) string { return strings.TrimPrefix(narrow(text), mark) }
+// Plain removes a byte order mark and the zero bytes of UTF-16 from a text.
+func Plain(text string) string { return strings.TrimPrefix(stripUTF16(text), bom) }
 
-func narrow(text string) string {
+func stripUTF16(text string) string {
 	rest := strings.TrimPrefix(strings.TrimPrefix(text, "\xff\xfe"), "\xfe\xff")
 	if strings.Count(rest, "\x00") <= len(rest)/3 {
 		return text
@@ -32,34 +33,34 @@ func narrow(text string) string {
 	return strings.ReplaceAll(rest, "\x00", "")
 }
 
-// named is what .env files and shells write before a secret: JWT_KEY=, export MUSTER_API_KEY=. Base64 has = at its end
-// only.
-var named = regexp.MustCompile(`^(?:export\s+)?[\w-]*(?i:secret|key)[\w-]*=`)
+// assignment matches the prefix that .env files and shells put before a secret, such as JWT_KEY= or export
+// MUSTER_API_KEY=. It cannot match inside base64, which has = only at its end.
+var assignment = regexp.MustCompile(`^(?:export\s+)?[\w-]*(?i:secret|key)[\w-]*=`)
 
-// Clean is a secret without the blanks, ends of lines, invisible characters, quotes and signs of a list around it, and
-// without the name of its variable. Random bytes stay as they are.
+// Clean strips the whitespace, invisible characters, quotes and list punctuation around a secret, and a leading
+// variable name. It leaves a binary secret unchanged.
 func Clean(text string) string {
-	if text = narrow(text); !utf8.ValidString(text) {
+	if text = stripUTF16(text); !utf8.ValidString(text) {
 		return text
 	}
 	for was := ""; was != text; {
 		was = text
 		text = strings.TrimFunc(text, func(r rune) bool {
-			return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) || strings.ContainsRune(around, r)
+			return unicode.IsSpace(r) || unicode.In(r, unicode.Cc, unicode.Cf) || strings.ContainsRune(delimiters, r)
 		})
-		text = strings.TrimSuffix(strings.TrimSuffix(text, `\n`), `\r`) // as .env files and JSON write them
-		// Every API request comes here, and the expression is slow.
+		text = strings.TrimSuffix(strings.TrimSuffix(text, `\n`), `\r`) // escaped, as in .env files and JSON
+		// Skip the slow regular expression if possible, because Clean runs for every API request.
 		if !strings.Contains(text, "=") {
 			continue
 		}
-		if rest := text[len(named.FindString(text)):]; strings.Trim(rest, "=") != "" {
+		if rest := text[len(assignment.FindString(text)):]; strings.Trim(rest, "=") != "" {
 			text = rest
 		}
 	}
 	return text
 }
 
-// CleanAll is for those who know one spelling only.
+// CleanAll cleans each secret, for callers that can use only one spelling.
 func CleanAll(secrets []string) (list []string) {
 	for _, s := range secrets {
 		list = append(list, Clean(s))
@@ -67,25 +68,25 @@ func CleanAll(secrets []string) (list []string) {
 	return list
 }
 
-// listed are the characters of a line in which commas separate secrets. Among others, as in the passwords that programs
-// make, a comma is one of them.
-var listed = regexp.MustCompile(`^[\pL\pM\pN\s+/=_.:,"'-]*$`)
+// listLine matches a line in which commas may separate secrets. In a line with other characters, such as a generated
+// password, a comma is part of the secret.
+var listLine = regexp.MustCompile(`^[\pL\pM\pN\s+/=_.:,"'-]*$`)
 
-// Lines reads a file of secrets: one a line, or several with commas between them, or a JSON list. A comma between parts
-// that are no secrets by themselves belongs to the secret. Lines that begin with # are comments, unless one without
-// blanks is all there is.
+// Lines parses a file of secrets: one per line, several separated by commas, or a JSON array. A line is split at its
+// commas only if fits accepts every part. Lines that begin with # are comments, unless the file consists of one such
+// line without spaces.
 func Lines(text string, fits func(part string) bool) (list, comments []string) {
-	text = narrow(text)
+	text = stripUTF16(text)
 	if json.Unmarshal([]byte(text), &list) == nil {
 		return list, nil
 	}
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		switch parts := items(line); {
+		switch parts := splitCommas(line); {
 		case len(parts) == 0:
-		case strings.HasPrefix(strings.TrimPrefix(line, mark), "#"):
+		case strings.HasPrefix(strings.TrimPrefix(line, bom), "#"):
 			comments = append(comments, line)
-		case len(parts) > 1 && all(parts, fits) && listed.MatchString(Plain(line)):
+		case len(parts) > 1 && allFit(parts, fits) && listLine.MatchString(Plain(line)):
 			list = append(list, parts...)
 		default:
 			list = append(list, line)
@@ -97,14 +98,14 @@ func Lines(text string, fits func(part string) bool) (list, comments []string) {
 	return list, comments
 }
 
-// Split reads the secrets of a value that the first release took for one as a whole: so it is one still, and the last
-// of several. None: it holds nothing but comments.
+// Split returns the secrets in a value. Release 0.1 used the whole value as one secret, so the whole value is always
+// the last element. Split returns nothing if the value contains only comments.
 func Split(text string, fits func(part string) bool) []string {
-	if !utf8.ValidString(narrow(text)) { // random bytes
+	if !utf8.ValidString(stripUTF16(text)) { // a binary secret
 		return []string{text}
 	}
 	list, comments := Lines(text, fits)
-	if len(list) == 1 && len(comments) == 0 || len(list) > 1 && !all(list, fits) {
+	if len(list) == 1 && len(comments) == 0 || len(list) > 1 && !allFit(list, fits) {
 		return []string{text}
 	}
 	if len(list) > 0 {
@@ -113,11 +114,11 @@ func Split(text string, fits func(part string) bool) []string {
 	return list
 }
 
-func all(parts []string, fits func(string) bool) bool {
+func allFit(parts []string, fits func(string) bool) bool {
 	return !slices.ContainsFunc(parts, func(p string) bool { return !fits(p) })
 }
 
-func items(line string) (list []string) {
+func splitCommas(line string) (list []string) {
 	for part := range strings.SplitSeq(line, ",") {
 		if part = Clean(part); part != "" {
 			list = append(list, part)
@@ -126,11 +127,12 @@ func items(line string) (list []string) {
 	return list
 }
 
-// Spellings are a secret as it is written, clean, and with what others may take for a part of it; each once.
+// Spellings returns the distinct forms in which other programs may use a secret: as written, cleaned, and with a
+// newline, quotes or a byte order mark.
 func Spellings(text string) (list []string) {
 	clean := Clean(text)
 	for _, s := range []string{text, strings.TrimSpace(text), clean, clean + "\n", clean + "\r\n", `"` + clean + `"`,
-		"'" + clean + "'", mark + clean} {
+		"'" + clean + "'", bom + clean} {
 		if !slices.Contains(list, s) {
 			list = append(list, s)
 		}
@@ -139,16 +141,17 @@ func Spellings(text string) (list []string) {
 }
 
 var (
-	// unfilled are gaps of templates.
-	unfilled = regexp.MustCompile(
+	// placeholder matches a template variable that was not filled in.
+	placeholder = regexp.MustCompile(
 		`^(\$\{[^}]*\}|\$\(.*\)|\$[A-Z_]+|%[A-Z_]+%|\{\{.*\}\}|<[^>]* [^>]*>|<[A-Za-z_-]+>|\*+)$`)
 
-	// elsewhere says where a secret is: in a mounted file that is missing, or with a service that something should have
-	// asked.
-	elsewhere = regexp.MustCompile(`^(/run/|/var/run/|/etc/|vault:\w+/data/|arn:aws[a-z-]*:|[a-z][a-z0-9+.-]*://)`)
+	// location matches a reference to a secret that was not resolved: the path of a missing mounted file, or an address
+	// in a secret manager.
+	location = regexp.MustCompile(`^(/run/|/var/run/|/etc/|vault:\w+/data/|arn:aws[a-z-]*:|[a-z][a-z0-9+.-]*://)`)
 )
 
-// Check says why a text cannot be a secret, however long it is: it is written where everybody can read it.
+// Check returns an error if a text is evidently not a secret, whatever its length, such as a URL, a path or a
+// placeholder. Anyone could read or guess such a value.
 func Check(text string) error {
 	text = Clean(text)
 	if u, err := url.Parse(text); err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https") {
@@ -165,9 +168,9 @@ func Check(text string) error {
 		return errors.New("the value is empty")
 	case strings.Contains(text, "-----BEGIN "), strings.Contains(text, "-----END "):
 		return errors.New("the value is a line of a PEM file, not a secret")
-	case unfilled.MatchString(text):
+	case placeholder.MatchString(text):
 		return errors.New("the value is an unfilled placeholder, not a secret")
-	case elsewhere.MatchString(text):
+	case location.MatchString(text):
 		return errors.New("the value is the location of a secret; use the secret itself, or file:/PATH with an " +
 			"existing file")
 	}
