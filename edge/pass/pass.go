@@ -1,8 +1,9 @@
-// Package pass makes the tokens that Muster itself gives out: the join tokens that players show to a game server, and
-// the credential by which that server speaks to its lobby. Both are JWTs, signed with one Ed25519 key.
+// Package pass issues Muster's own tokens: the join tokens that players present to a game server, and the credential
+// with which that server connects to its lobby. Both are JWTs, signed with one Ed25519 key.
 //
-// That key is derived from a secret: the first of some that are given, or else the one that the cluster has made for
-// itself and keeps in a shard, so that nobody has to configure any. The keys of the other secrets are still good.
+// The key is derived from the first configured secret. By default that is a secret that the cluster generates and
+// stores in a shard, so no configuration is needed. Tokens signed with the keys of the other configured secrets remain
+// valid.
 package pass
 
 import (
@@ -26,22 +27,22 @@ import (
 )
 
 const (
-	issuer          = "muster"
-	credentialLasts = 30 * 24 * time.Hour // if its launch does
-	serverStay      = time.Minute         // after which the user of a server that has gone is erased
+	issuer         = "muster"
+	credentialTTL  = 30 * 24 * time.Hour // a credential is useful only while its launch lasts
+	serverGuestTTL = time.Minute         // a game server's user is erased after being offline this long
 )
 
-// credentialHead is the first segment of every credential. Its type keeps other tokens from being taken for one.
+// credentialHead is the first segment of every credential. Its typ distinguishes credentials from other tokens.
 var credentialHead = encode([]byte(`{"alg":"EdDSA","typ":"muster-server+jwt"}`)) + "."
 
 var encode = base64.RawURLEncoding.EncodeToString
 
-// Own stands for the cluster's own secret, among others.
+// Own stands for the cluster's generated secret in a list of secrets.
 const Own = "cluster"
 
 const shortestSecret = 32
 
-// Check says what is wrong with secrets.
+// Check validates a list of secrets.
 func Check(secrets []string) error {
 	for _, s := range secrets {
 		if s != Own && len(s) < shortestSecret {
@@ -51,16 +52,17 @@ func Check(secrets []string) error {
 	return nil
 }
 
-// Office signs and verifies them. Safe for concurrent use.
+// Office signs and verifies join tokens and credentials. It is safe for concurrent use.
 type Office struct {
-	secrets []string
-	call    func(context.Context, *link.Up) (*link.Down, error)
-	now     func() time.Time
-	derived atomic.Pointer[[]ed25519.PrivateKey]
-	asking  singleflight.Group
+	secrets  []string
+	call     func(context.Context, *link.Up) (*link.Down, error)
+	now      func() time.Time
+	derived  atomic.Pointer[[]ed25519.PrivateKey]
+	deriving singleflight.Group
 }
 
-// New makes one that asks the cluster by call, when it needs Own for the first time. No secrets are Own alone.
+// New returns an Office. It uses call to fetch the cluster's secret when it first needs it. An empty list of secrets
+// means Own.
 func New(secrets []string, call func(context.Context, *link.Up) (*link.Down, error), now func() time.Time) *Office {
 	if len(secrets) == 0 {
 		secrets = []string{Own}
@@ -68,21 +70,21 @@ func New(secrets []string, call func(context.Context, *link.Up) (*link.Down, err
 	return &Office{secrets: secrets, call: call, now: now}
 }
 
-// keys has one for each secret. The first signs.
+// keys returns one key per secret. The first key signs.
 func (o *Office) keys(ctx context.Context) ([]ed25519.PrivateKey, error) {
 	if keys := o.derived.Load(); keys != nil {
 		return *keys, nil
 	}
-	if _, err, _ := o.asking.Do("", func() (any, error) { return nil, o.derive(ctx) }); err != nil {
+	if _, err, _ := o.deriving.Do("", func() (any, error) { return nil, o.deriveKeys(ctx) }); err != nil {
 		return nil, fmt.Errorf("the signing key for game servers is not available: %w", err)
 	}
 	return *o.derived.Load(), nil
 }
 
-func (o *Office) derive(ctx context.Context) error {
+func (o *Office) deriveKeys(ctx context.Context) error {
 	var keys []ed25519.PrivateKey
 	for _, given := range o.secrets {
-		secret, err := o.resolve(ctx, given)
+		secret, err := o.resolveSecret(ctx, given)
 		if err != nil {
 			return err
 		}
@@ -96,11 +98,11 @@ func (o *Office) derive(ctx context.Context) error {
 	return nil
 }
 
-func (o *Office) resolve(ctx context.Context, given string) ([]byte, error) {
+func (o *Office) resolveSecret(ctx context.Context, given string) ([]byte, error) {
 	if given != Own {
 		return []byte(given), nil
 	}
-	d, err := o.call(context.WithoutCancel(ctx), link.AskVapid(true)) // others wait for it, too
+	d, err := o.call(context.WithoutCancel(ctx), link.AskVapid(true)) // other callers share this call
 	secret := d.GetAnswer().GetVapid().GetPrivate()
 	if err == nil && len(secret) == 0 {
 		err = errors.New(d.GetAnswer().GetMessage())
@@ -108,30 +110,30 @@ func (o *Office) resolve(ctx context.Context, given string) ([]byte, error) {
 	return secret, err
 }
 
-// KeySet is the public keys as RFC 7517 and RFC 8037 write them.
+// KeySet is a set of public keys in the format of RFC 7517 and RFC 8037.
 type KeySet struct {
 	Keys []map[string]string `json:"keys"`
 }
 
-// Keys is what game servers verify join tokens with.
+// Keys returns the public keys with which game servers verify join tokens.
 func (o *Office) Keys(ctx context.Context) (set KeySet, err error) {
 	keys, err := o.keys(ctx)
 	for _, key := range keys {
-		x, id := public(key)
+		x, id := encodePublicKey(key)
 		jwk := map[string]string{"kty": "OKP", "crv": "Ed25519", "alg": "EdDSA", "use": "sig", "x": x, "kid": id}
 		set.Keys = append(set.Keys, jwk)
 	}
 	return set, err
 }
 
-// public is the public half of a key, and its thumbprint (RFC 7638).
-func public(key ed25519.PrivateKey) (x, id string) {
+// encodePublicKey returns the encoded public half of a key, and its thumbprint (RFC 7638).
+func encodePublicKey(key ed25519.PrivateKey) (x, id string) {
 	x = encode(key.Public().(ed25519.PublicKey))
 	sum := sha256.Sum256(fmt.Appendf(nil, `{"crv":"Ed25519","kty":"OKP","x":%q}`, x))
 	return x, encode(sum[:])
 }
 
-// Sign completes a join token.
+// Sign signs a join token, and stores the result in t.Token.
 func (o *Office) Sign(ctx context.Context, app string, t *wire.JoinToken) error {
 	keys, err := o.keys(ctx)
 	if err != nil {
@@ -141,19 +143,20 @@ func (o *Office) Sign(ctx context.Context, app string, t *wire.JoinToken) error 
 		"iss": issuer, "aud": t.Launch, "sub": t.User, "exp": t.ExpiresAt / 1000,
 		"app": app, "room": t.Room, "seat": t.Seat, "type": t.Type,
 	})
-	_, token.Header["kid"] = public(keys[0])
+	_, token.Header["kid"] = encodePublicKey(keys[0])
 	t.Token, err = token.SignedString(keys[0])
 	return err
 }
 
-// credential is what one says. Its audience is no launch, so that no game server takes it for a join token.
+// credential holds the claims of a game server's credential. Its audience is not a launch, so no game server accepts it
+// as a join token.
 type credential struct {
 	jwt.RegisteredClaims
 	App  string `json:"app"`
 	Room string `json:"room"`
 }
 
-// Credential is the token of the game server of a launch.
+// Credential returns the credential for the game server of a launch.
 func (o *Office) Credential(ctx context.Context, app, room, launch string) (string, error) {
 	keys, err := o.keys(ctx)
 	if err != nil {
@@ -161,17 +164,17 @@ func (o *Office) Credential(ctx context.Context, app, room, launch string) (stri
 	}
 	c := credential{App: app, Room: room}
 	c.Issuer, c.Audience, c.Subject = issuer, []string{issuer}, wire.ServerUser(launch)
-	c.ExpiresAt = jwt.NewNumericDate(o.now().Add(credentialLasts))
+	c.ExpiresAt = jwt.NewNumericDate(o.now().Add(credentialTTL))
 	token := jwt.NewWithClaims(jwt.SigningMethodEdDSA, c)
 	token.Header["typ"] = "muster-server+jwt"
 	return token.SignedString(keys[0])
 }
 
-// IsCredential reports that a token says that it is one.
+// IsCredential reports whether a token has the header of a credential. It does not verify the token.
 func IsCredential(token string) bool { return strings.HasPrefix(token, credentialHead) }
 
-// Verify checks a credential, and returns it as the token of a guest who is confined to the lobby. What it may do
-// there, and for how long, the lobby decides. The error is an *auth.Error.
+// Verify checks a credential, and returns the claims of a guest who is confined to the lobby. The lobby decides what
+// the guest may do there, and for how long. The error is an *auth.Error.
 func (o *Office) Verify(ctx context.Context, token string) (auth.Claims, error) {
 	keys, err := o.keys(ctx)
 	if err != nil {
@@ -189,6 +192,6 @@ func (o *Office) Verify(ctx context.Context, token string) (auth.Claims, error) 
 	}
 	return auth.Claims{
 		User: c.Subject, App: c.App, Expires: c.ExpiresAt.Time, Caps: auth.All(), Only: []string{c.Room},
-		Guest: serverStay,
+		Guest: serverGuestTTL,
 	}, nil
 }

@@ -50,7 +50,7 @@ func TestCredential(t *testing.T) {
 		t.Fatal(err)
 	}
 	refuses(other, join.Token, auth.Signature)
-	now = now.Add(credentialLasts + time.Second)
+	now = now.Add(credentialTTL + time.Second)
 	refuses(other, token, auth.Signature)
 }
 
