@@ -15,33 +15,33 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// BackupOrigin is the first chunk of a backup: of which store it is and when it was taken.
+// BackupOrigin is the first chunk of a backup. It records the source store and the time of the backup.
 type BackupOrigin struct {
 	Identity
 	TakenAt int64 `json:"taken_at"` // Unix ms
 
-	ID   string    `json:"id,omitempty"`  // of a compressed backup
-	Base BackupRef `json:"base,omitzero"` // of an incremental backup
+	ID   string    `json:"id,omitempty"`  // set in a compressed backup
+	Base BackupRef `json:"base,omitzero"` // set in an incremental backup
 }
 
-// Summary is what a backup or a restore covered.
+// Summary describes the contents of a backup or a restore.
 type Summary struct {
 	BackupOrigin
 	Groups      int
-	Rows, Bytes int64 // Bytes of keys and values, without frames
+	Rows, Bytes int64 // Bytes counts keys and values, without framing
 }
 
-// Backup writes groups of the node, all if none is named, as they stand at one moment, beside normal work.
-// Each group is consistent: its rows are those of its applied index. The log is left out.
-// It writes the uncompressed format, which every release can read. WriteBackup writes the compressed one.
+// Backup writes a point-in-time copy of the given groups, or of all groups if none is given, while the store keeps
+// working. Each group is consistent: its rows are those of its applied index. The log is omitted. Backup writes the
+// uncompressed format, which every release can read. WriteBackup writes the compressed one.
 func (s *Store) Backup(w io.Writer, groups ...uint32) (Summary, error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceGroup}, UpperBound: []byte{spaceGroup + 1}})
 	if err != nil {
-		return Summary{}, s.read(err)
+		return Summary{}, s.checkRead(err)
 	}
 	sum, err := s.backup(w, it, groups)
 	if ierr := it.Close(); ierr != nil {
-		err = s.read(ierr)
+		err = s.checkRead(ierr)
 	}
 	if err == nil {
 		err = s.Err()
@@ -65,11 +65,11 @@ func (s *Store) backup(w io.Writer, it *pebble.Iterator, groups []uint32) (Summa
 	for ok := it.First(); ok; {
 		k, good := ParseKey(it.Key())
 		if !good {
-			return sum, s.broken(fail(ErrCorrupt, nil, "key %x does not match the storage layout",
+			return sum, s.failStore(fail(ErrCorrupt, nil, "key %x does not match the storage layout",
 				it.Key()), "reading")
 		}
 		if len(groups) == 0 || slices.Contains(groups, k.Group) {
-			if err := sw.group(k.Group, it, true); err != nil {
+			if err := sw.writeGroup(k.Group, it, true); err != nil {
 				return sum, err
 			}
 			sum.Groups++
@@ -81,19 +81,21 @@ func (s *Store) backup(w io.Writer, it *pebble.Iterator, groups []uint32) (Summa
 	return sum, sw.chunk(chunkLast, binary.AppendUvarint(nil, uint64(sum.Groups)))
 }
 
-// termLeap is how far a restored group's term is ahead of the stored one: the old
-// cluster, if it still runs, does not reach it by elections.
+// termLeap is added to a restored group's term, so that the old cluster, if it still runs, cannot reach that term
+// through elections.
 const termLeap = 1 << 20
 
-// Restore makes a new cluster of one node in an empty directory from a backup. The
-// identity is Options.Create's; what it leaves empty is new (cluster id, store) or the
-// backup's (node id, name). Every group begins as a group of one voter with a new replica
-// id and no log, under a term above the stored one, and in a generation of its own, so that
-// streams get a new epoch. Both follow the clock: a backup that is restored twice makes two
-// clusters, and clients that have seen the first must not take the second for it.
+// Restore creates a new single-node cluster from a backup, in an empty directory. The identity comes from
+// Options.Create. If that leaves them empty, the cluster ID and store ID are generated, and the node ID and name come
+// from the backup.
 //
-// ErrBackup and ErrNewer speak of the backup, all else of the directory: ErrNotEmpty, ErrLocked, ErrDiskFull. After an error
-// nothing is there that was not before. After a crash Open refuses what is there, and the next Restore replaces it.
+// Every group starts with one voter, a new replica ID, an empty log, a higher term and a new generation, which gives
+// its streams a new epoch. The term and the generation are derived from the clock, because restoring a backup twice
+// creates two clusters, and clients of the first must not mistake the second for it.
+//
+// ErrBackup and ErrNewer refer to the backup. Other errors, such as ErrNotEmpty, ErrLocked and ErrDiskFull, refer to
+// the directory. After an error, Restore removes everything that it created. After a crash, Open rejects the partial
+// directory, and the next Restore replaces it.
 func Restore(dir string, r io.Reader, o Options) (Summary, error) {
 	return RestoreChain(dir, []BackupFile{{Name: "the backup", Reader: r}}, o)
 }
@@ -101,20 +103,20 @@ func Restore(dir string, r io.Reader, o Options) (Summary, error) {
 // RestoreChain is Restore for a full backup followed by its increments, oldest first. An error that is caused by one
 // of the files, including ErrChain, is a BackupFileError.
 func RestoreChain(dir string, files []BackupFile, o Options) (Summary, error) {
-	s := &Store{dir: dir, o: o.withDefaults(), groups: map[uint32]*replicaLog{}, retire: map[uint32]uint64{}}
+	s := &Store{dir: dir, o: o.withDefaults(), groups: map[uint32]*replicaLog{}, tombstones: map[uint32]uint64{}}
 	s.fs, s.log = s.o.FS, s.o.Logger
 	if err := s.checkEmpty(); err != nil {
-		return Summary{}, s.explain(err)
+		return Summary{}, s.explainOpenError(err)
 	}
-	made, err := missing(s.fs, dir)
+	created, err := missingDirs(s.fs, dir)
 	if err != nil {
-		return Summary{}, s.explain(err)
+		return Summary{}, s.explainOpenError(err)
 	}
 	chain, err := openChain(files)
 	if err != nil {
 		return Summary{}, err
 	}
-	id, err := restored(chain.newest().origin, o.Create)
+	id, err := restoredIdentity(chain.newest().origin, o.Create)
 	if err != nil {
 		return Summary{}, err
 	}
@@ -124,19 +126,19 @@ func RestoreChain(dir string, files []BackupFile, o Options) (Summary, error) {
 	}
 	switch classify(err, "") {
 	case ErrBackup, ErrNewer:
-	case ErrLocked: // what is there now is another's
-		return Summary{}, s.explain(err)
+	case ErrLocked: // the directory's contents now belong to another process
+		return Summary{}, s.explainOpenError(err)
 	default:
 		if err == nil {
 			return sum, nil
 		}
-		err = s.explain(err)
+		err = s.explainOpenError(err)
 	}
-	return Summary{}, errors.Join(err, s.wipe(made))
+	return Summary{}, errors.Join(err, s.wipe(created))
 }
 
-// restored is the identity of the new cluster.
-func restored(from BackupOrigin, create *Identity) (Identity, error) {
+// restoredIdentity returns the identity of the new cluster.
+func restoredIdentity(from BackupOrigin, create *Identity) (Identity, error) {
 	id := Identity{Node: from.Node, Name: from.Name, Origin: from.Cluster}
 	if create != nil {
 		id.Cluster, id.Store = create.Cluster, create.Store
@@ -154,15 +156,15 @@ func restored(from BackupOrigin, create *Identity) (Identity, error) {
 	return id, nil
 }
 
-// ownNames are all that a directory may hold before it has an identity.
-var ownNames = []string{formatFile, creating, pebbleDir, stagedDir, markFile, ballastFile}
+// ownNames are the only names that a directory may contain before it has an identity.
+var ownNames = []string{formatFile, creatingFile, pebbleDir, stagedDir, markFile, ballastFile}
 
-// errUnfinished is why a directory with data and no identity is refused: Restore writes that last.
+// errUnfinished explains why a directory has data but no identity: Restore writes the identity last.
 var errUnfinished = errors.New("an earlier restore into this directory did not finish; run the restore again")
 
-// checkEmpty wants an empty directory. What is left of a restore that was killed is removed.
+// checkEmpty returns an error unless the directory is empty. It removes the remains of an interrupted restore.
 func (s *Store) checkEmpty() error {
-	names, err := s.contents()
+	names, err := s.listContents()
 	if len(names) == 0 || err != nil {
 		return err
 	}
@@ -173,22 +175,24 @@ func (s *Store) checkEmpty() error {
 	if classify(err, "") == ErrLocked {
 		return err
 	}
-	if !unfinished(names, err) {
+	if !isUnfinishedRestore(names, err) {
 		return fail(ErrNotEmpty, nil, "%s is not empty; restore the backup into an empty directory", s.dir)
 	}
 	s.log.Info("removing the remains of an unfinished restore", "dir", s.dir)
 	return s.wipe(nil)
 }
 
-// unfinished says that a directory holds nothing but what a restore writes before the identity, which comes last.
-func unfinished(names []string, refused error) bool {
-	ours := slices.Contains(names, formatFile) || slices.Contains(names, creating)
+// isUnfinishedRestore reports whether a directory holds only what a restore writes before the identity. openErr is the
+// error from opening the directory.
+func isUnfinishedRestore(names []string, openErr error) bool {
+	ours := slices.Contains(names, formatFile) || slices.Contains(names, creatingFile)
 	foreign := slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(ownNames, strings.TrimSuffix(n, ".new")) })
-	return ours && !foreign && (errors.Is(refused, errUnfinished) || errors.Is(refused, ErrNotBorn))
+	return ours && !foreign && (errors.Is(openErr, errUnfinished) || errors.Is(openErr, ErrNotBorn))
 }
 
-// contents are the names in the directory, but for what some file systems put into the root of a volume.
-func (s *Store) contents() ([]string, error) {
+// listContents returns the names in the directory, except for the lost+found that some file systems put in a volume's
+// root.
+func (s *Store) listContents() ([]string, error) {
 	names, err := s.fs.List(s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -221,11 +225,11 @@ func (s *Store) restoreGroup(h groupHead, rows rowSource, node uint64) error {
 	return s.Ingest(t, max(h.hard.GetTerm(), uint64(now.Unix()))+termLeap, 0, next)
 }
 
-// NextGeneration follows one whose history is lost in part: it is the Unix time, in seconds, or above the last one where that is
-// ahead. So two that follow the same one differ.
+// NextGeneration returns the generation that follows last after a loss of history. It is the Unix time in seconds, or
+// last+1 if that is greater. Using the time makes two successors of the same generation differ.
 func NextGeneration(last uint64, now time.Time) uint64 { return max(last+1, uint64(now.Unix())) }
 
-// lastReplica is the largest replica id the group has had, as far as its state knows.
+// lastReplica returns the largest replica ID that the group's state mentions.
 func (s *State) lastReplica() uint64 {
 	last := s.Replica
 	for _, m := range s.Members {
@@ -239,14 +243,14 @@ func (s *State) lastReplica() uint64 {
 	return last
 }
 
-// wipe empties the directory, which was empty before, and removes the directories that were made for it.
-func (s *Store) wipe(made []string) error {
-	names, err := s.contents()
+// wipe empties the directory, which was empty before the restore, and removes the directories that were created for it.
+func (s *Store) wipe(created []string) error {
+	names, err := s.listContents()
 	errs := []error{err}
 	for _, n := range names {
 		errs = append(errs, s.fs.RemoveAll(s.path(n)))
 	}
-	for _, dir := range made {
+	for _, dir := range created {
 		if ok, _ := exists(s.fs, dir); ok {
 			errs = append(errs, s.fs.Remove(dir))
 		}
@@ -254,8 +258,8 @@ func (s *Store) wipe(made []string) error {
 	return errors.Join(errs...)
 }
 
-// missing are the directories that makeDir would make, the innermost first.
-func missing(vs vfs.FS, dir string) (list []string, err error) {
+// missingDirs returns the directories that makeDir would create, innermost first.
+func missingDirs(vs vfs.FS, dir string) (list []string, err error) {
 	for {
 		ok, err := exists(vs, dir)
 		if ok || err != nil || vs.PathDir(dir) == dir {

@@ -8,7 +8,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// blockBytes is how much is compressed at once.
+// blockBytes is the amount of data that is compressed as one block.
 const blockBytes = 1 << 20
 
 // backupEncoder writes a compressed backup (see manifest.go). It compresses and writes each block in the background

@@ -98,14 +98,14 @@ func (s *Store) openLocalSource(groups []uint32) (*localSource, error) {
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceGroup}, UpperBound: []byte{spaceGroup + 1}})
 	if err != nil {
 		session.close()
-		return nil, s.read(err)
+		return nil, s.checkRead(err)
 	}
 	return &localSource{store: s, it: it, session: session}, nil
 }
 
 func (l *localSource) close() error {
 	l.session.close()
-	return l.store.read(l.it.Close())
+	return l.store.checkRead(l.it.Close())
 }
 
 // writeGroup reads only the chunks that have changed since the last backup from this store, or that the base lacks.
@@ -155,13 +155,13 @@ func (l *localSource) readChunk(group uint32) (c chunk, end []byte, err error) {
 	for ; end == nil && l.it.Valid() && bytes.HasPrefix(l.it.Key(), prefix); l.it.Next() {
 		value, err := l.it.ValueAndErr()
 		if err != nil {
-			return chunk{}, nil, l.store.read(err)
+			return chunk{}, nil, l.store.checkRead(err)
 		}
 		if key := l.it.Key()[len(prefix):]; l.chunker.add(key, value) {
 			end = slices.Concat(key, []byte{0})
 		}
 	}
-	return l.chunker.cut(), end, l.store.read(l.it.Error())
+	return l.chunker.cut(), end, l.store.checkRead(l.it.Error())
 }
 
 // remoteSource copies groups from another node's backup.

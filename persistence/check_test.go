@@ -9,7 +9,7 @@ import (
 func (s *Store) Check() error {
 	it, err := s.db.NewIter(nil)
 	if err != nil {
-		return s.read(err)
+		return s.checkRead(err)
 	}
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		err = checkPair(it)
@@ -18,7 +18,7 @@ func (s *Store) Check() error {
 		err = cerr
 	}
 	if err != nil {
-		return s.explain(err)
+		return s.explainOpenError(err)
 	}
 	gs, err := s.Groups()
 	if err != nil {
@@ -31,7 +31,7 @@ func (s *Store) Check() error {
 		}
 		for lo := first; lo <= last; lo += 256 {
 			if _, err := readLog(s.db, g, lo, min(lo+256, last+1), 1<<62); err != nil {
-				return s.explain(err)
+				return s.explainOpenError(err)
 			}
 		}
 	}

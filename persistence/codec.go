@@ -10,15 +10,14 @@ import (
 	"muster/persistence/packed"
 )
 
-// Every value begins with the version of its codec. A version this code does not know
-// is refused with ErrNewer, never guessed at.
+// Every value begins with the version of its codec. An unknown version is rejected with ErrNewer.
 const (
 	stateVersion = 1
 	hardVersion  = 1
 	entryVersion = 1
 )
 
-// Bounds of what a decoder accepts, so that damaged lengths allocate nothing large.
+// Limits for decoding, so that a damaged length cannot cause a large allocation.
 const (
 	maxMembers = 1 << 10
 	maxVoters  = 1 << 10
@@ -114,12 +113,12 @@ func appendEntry(b []byte, e *raftpb.Entry) []byte {
 	return append(b, e.GetData()...)
 }
 
-// entrySize is the length of what appendEntry appends.
+// entrySize returns the number of bytes that appendEntry appends.
 func entrySize(e *raftpb.Entry) int {
 	return 2 + (bits.Len64(e.GetTerm()|1)+6)/7 + len(e.GetData())
 }
 
-// decodeEntry copies what it keeps of b.
+// decodeEntry decodes a log entry. The result does not alias b.
 func decodeEntry(index uint64, b []byte) (*raftpb.Entry, error) {
 	d, err := decode(b, entryVersion, "log entry")
 	if err != nil {
@@ -162,7 +161,7 @@ func decodeTombstone(b []byte) (uint64, error) {
 	return next, d.end()
 }
 
-// decoder reads a value, and says in its error what that was.
+// decoder reads a stored value. what names the kind of value in errors.
 type decoder struct {
 	packed.Reader
 	what string

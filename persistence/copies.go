@@ -11,19 +11,20 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// A directory cannot tell by itself that it is an older copy of itself. Other nodes can: the file "marks" says how far
-// this node has seen theirs, and lists the starts on this directory. A copy lacks the start that another node's mark is
-// of, or ended that one earlier than the mark says.
+// A node cannot tell on its own that its directory is an older copy, but its peers can. The file "marks" lists the
+// processes that have started on this directory, and records how far each peer's directory had been synced. An older
+// copy either lacks the start that a peer's mark refers to, or has fewer writes from that process than the mark
+// records.
 const (
 	marksFile = "marks"
 	maxStarts = 256
 	maxPeers  = 128
 )
 
-// Mark is how far a node's disk had been synced in one of its processes.
+// Mark records how far a node's disk had been synced while one of its processes was running.
 type Mark struct {
-	Start uint64 `json:"start"` // incarnation of the process; 0: no mark
-	At    uint64 `json:"at"`    // number of the next write after the last synced one
+	Start uint64 `json:"start"` // the incarnation of the process; 0 means no mark
+	At    uint64 `json:"at"`    // the sequence number of the first write after the last sync
 }
 
 type peerMark struct {
@@ -31,19 +32,20 @@ type peerMark struct {
 	Mark
 }
 
-// copies is what tells copies of a directory apart.
-type copies struct {
+// copyDetector holds the state that distinguishes copies of a directory.
+type copyDetector struct {
 	mu      sync.Mutex
-	opened  uint64 // where the directory ended when this process began
-	changed bool   // the file is older
+	opened  uint64 // the sequence number of the next write when this process started
+	changed bool   // marks has changed since the file was written
 	marks   struct {
-		Starts []Mark     `json:"starts"` // oldest first; At: where the directory ended when the process began
-		Peers  []peerMark `json:"peers"`  // heard last comes last
+		Starts []Mark     `json:"starts"` // oldest first; At is the next sequence number when the process started
+		Peers  []peerMark `json:"peers"`  // the most recently updated is last
 	}
 }
 
-// loadCopies is called when Pebble has recovered all writes before at. Without the file nobody is accused.
-func (s *Store) loadCopies(at uint64) error {
+// loadMarks reads the marks file, after Pebble has recovered all writes before at. If the file is missing, the
+// directory is assumed not to be a copy.
+func (s *Store) loadMarks(at uint64) error {
 	s.copies.opened = at
 	b, err := readWhole(s.fs, s.path(marksFile))
 	if err != nil || b == nil {
@@ -56,7 +58,7 @@ func (s *Store) loadCopies(at uint64) error {
 	return nil
 }
 
-// readWhole returns nil for a file that is not there.
+// readWhole returns a file's contents, or nil if the file does not exist.
 func readWhole(vs vfs.FS, path string) ([]byte, error) {
 	f, err := vs.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -69,8 +71,9 @@ func readWhole(vs vfs.FS, path string) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Begin lists this process, whose incarnation is start, among those of the directory. It comes before another node
-// keeps a mark of it. What was recovered is synced first: a mark must not fall back behind that of the process before.
+// Begin adds this process, whose incarnation is start, to the directory's list of starts. Call it before any other node
+// records a mark of this process. It first syncs the recovered writes, so that this process's mark is never behind that
+// of its predecessor.
 func (s *Store) Begin(start uint64) error {
 	if err := s.Write(nil, true); err != nil {
 		return err
@@ -84,7 +87,7 @@ func (s *Store) Begin(start uint64) error {
 	return s.KeepMarks()
 }
 
-// KeepMarks writes what has changed of the marks. It must not overlap with itself or Begin.
+// KeepMarks writes the marks file if the marks have changed. It must not run concurrently with itself or Begin.
 func (s *Store) KeepMarks() error {
 	c := &s.copies
 	c.mu.Lock()
@@ -96,20 +99,23 @@ func (s *Store) KeepMarks() error {
 		err = s.writeFile(marksFile, string(b)+"\n")
 	}
 	if err != nil {
-		return s.broken(err, "writing "+marksFile)
+		return s.failStore(err, "writing "+marksFile)
 	}
 	return nil
 }
 
-// Synced is the number of the next write after the last synced one.
+// Synced returns the sequence number of the first write after the last sync.
 func (s *Store) Synced() uint64 { return s.mark.at.Load() }
 
-// Compare takes the mark that another node has of an earlier process; lives: that one answers the node now. If the
-// directory lacks what was synced then, the store fails with ErrOld or ErrCopied: such a node must neither vote nor
-// serve. ErrCopied alone, when nothing is lacking, may be of a process that has just ended: ask again.
+// Compare checks the directory against the mark that the node named witness holds for an earlier process of this node.
+// lives means that the earlier process still responds to the witness.
+//
+// If the directory lacks writes that the mark covers, the store fails with ErrOld or ErrCopied, because such a node
+// must neither vote nor serve. If nothing is missing but the process lives, Compare returns ErrCopied without failing
+// the store. That process may have just exited, so the caller should check again.
 func (s *Store) Compare(m Mark, lives bool, witness string) error {
-	whole := s.copies.holds(m)
-	if whole && !lives {
+	complete := s.copies.covers(m)
+	if complete && !lives {
 		return nil
 	}
 	e := &Error{Code: ErrOld,
@@ -119,25 +125,25 @@ func (s *Store) Compare(m Mark, lives bool, witness string) error {
 		e = &Error{Code: ErrCopied, Text: "the directory is a copy: this node is already running elsewhere, " +
 			"according to node " + witness}
 	}
-	if whole {
+	if complete {
 		return e
 	}
-	return s.fails(e)
+	return s.setFailure(e)
 }
 
-// holds says whether all that a mark covers is here.
-func (c *copies) holds(m Mark) bool {
+// covers reports whether the directory has all writes that a mark covers.
+func (c *copyDetector) covers(m Mark) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	starts, end := c.marks.Starts, c.opened
-	// A start that is not listed was before the first one, or on another copy.
+	// An unlisted start either precedes the first listed one, or happened on another copy.
 	if next := 1 + slices.IndexFunc(starts, func(own Mark) bool { return own.Start == m.Start }); next < len(starts) {
 		end = starts[next].At
 	}
 	return m.At <= end
 }
 
-// Peer is the last mark of another node.
+// Peer returns the latest mark of another node.
 func (s *Store) Peer(node uint64) Mark {
 	c := &s.copies
 	c.mu.Lock()
@@ -150,7 +156,7 @@ func (s *Store) Peer(node uint64) Mark {
 	return Mark{}
 }
 
-// SetPeer takes the mark of another node; KeepMarks writes it.
+// SetPeer records the mark of another node in memory. KeepMarks writes it to disk.
 func (s *Store) SetPeer(node uint64, m Mark) {
 	c := &s.copies
 	c.mu.Lock()

@@ -1,8 +1,8 @@
 package persistence
 
-// makeDB opens Pebble. What a power loss left while its files were first made is made again: nothing was ever
-// written to it.
-func (s *Store) makeDB() error {
+// openOrCreateDB opens Pebble. If a power loss interrupted the creation of Pebble's files, it recreates them. That is
+// safe, because they hold no data yet.
+func (s *Store) openOrCreateDB() error {
 	unfinished, err := s.creationUnfinished()
 	if err != nil {
 		return err
@@ -18,19 +18,19 @@ func (s *Store) makeDB() error {
 
 // finishCreation records that all of the required files exist.
 func (s *Store) finishCreation() error {
-	if ok, err := exists(s.fs, s.path(creating)); !ok || err != nil {
+	if ok, err := exists(s.fs, s.path(creatingFile)); !ok || err != nil {
 		return err
 	}
 	if err := syncDir(s.fs, s.dir); err != nil {
 		return err
 	}
-	if err := s.fs.Remove(s.path(creating)); err != nil {
+	if err := s.fs.Remove(s.path(creatingFile)); err != nil {
 		return err
 	}
 	return syncDir(s.fs, s.dir)
 }
 
-// clearPebble removes Pebble's files but the lock.
+// clearPebble removes all of Pebble's files except the lock.
 func (s *Store) clearPebble() error {
 	names, err := s.fs.List(s.path(pebbleDir))
 	if err != nil {

@@ -8,8 +8,9 @@ import (
 
 var polynomial = crc64.MakeTable(crc64.ECMA)
 
-// Digest is a hash (CRC-64) of a group's rows at State.Applied, and their number. Replicas that applied the same entries have the
-// same one. What is each replica's own, such as its log, is not part of it. It reads all rows, one after the other.
+// Digest returns a CRC-64 of a group's rows at State.Applied, and the number of rows. Replicas that have applied the
+// same entries have the same digest. Data that is specific to a replica, such as its log, is excluded. Digest reads
+// every row.
 func (p *Snapshot) Digest(ctx context.Context) (hash uint64, rows int64, err error) {
 	h := crc64.New(polynomial)
 	from, _ := partSpan(p.Group, partRow)
@@ -19,7 +20,7 @@ func (p *Snapshot) Digest(ctx context.Context) (hash uint64, rows int64, err err
 		}
 		value, err := p.it.ValueAndErr()
 		if err != nil {
-			return 0, 0, p.s.read(err)
+			return 0, 0, p.s.checkRead(err)
 		}
 		var sizes [16]byte
 		inner := p.it.Key()[len(from):]
@@ -30,5 +31,5 @@ func (p *Snapshot) Digest(ctx context.Context) (hash uint64, rows int64, err err
 		_, _ = h.Write(value)
 		rows++
 	}
-	return h.Sum64(), rows, p.s.read(p.it.Error())
+	return h.Sum64(), rows, p.s.checkRead(p.it.Error())
 }

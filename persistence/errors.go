@@ -10,37 +10,37 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Code is the stable name of a failure; errors.Is(err, persistence.ErrLocked) asks for it.
+// Code is the stable name of a failure. Test for it with errors.Is(err, persistence.ErrLocked).
 type Code string
 
 // Error makes a Code usable with errors.Is.
 func (c Code) Error() string { return string(c) }
 
-// What Open, Inspect, Backup and Restore refuse, and what reading and writing may meet.
+// The errors that the store's functions and methods return.
 const (
 	ErrLocked      Code = "STORE_LOCKED"    // another process holds the directory
 	ErrNewer       Code = "STORE_NEWER"     // written by a newer version
-	ErrForeign     Code = "STORE_FOREIGN"   // of another cluster
-	ErrNotBorn     Code = "STORE_NOT_BORN"  // no identity, and none to create
-	ErrNotEmpty    Code = "STORE_NOT_EMPTY" // Restore wants an empty directory
-	ErrCorrupt     Code = "STORE_CORRUPT"   // a checksum, a codec or a rule of the layout failed
+	ErrForeign     Code = "STORE_FOREIGN"   // the directory belongs to another cluster
+	ErrNotBorn     Code = "STORE_NOT_BORN"  // the directory has no identity, and Options.Create is nil
+	ErrNotEmpty    Code = "STORE_NOT_EMPTY" // Restore needs an empty directory
+	ErrCorrupt     Code = "STORE_CORRUPT"   // a checksum, a codec or a layout check failed
 	ErrLost        Code = "STORE_LOST"      // data that had been synced is gone
-	ErrOld         Code = "STORE_OLD"       // an older copy of the directory, as other nodes know
+	ErrOld         Code = "STORE_OLD"       // other nodes know that the directory is an older copy
 	ErrCopied      Code = "STORE_COPIED"    // the node runs on another copy of the directory
-	ErrReadOnly    Code = "STORE_READ_ONLY" // the disk, or the Store, takes no writes
+	ErrReadOnly    Code = "STORE_READ_ONLY" // the disk or the Store is read-only
 	ErrDiskFull    Code = "STORE_DISK_FULL" // no space left
 	ErrFailed      Code = "STORE_FAILED"    // a write failed; the process must end
 	ErrBackup      Code = "BACKUP_INVALID"  // a snapshot or backup stream is cut off or damaged
-	ErrRetired     Code = "REPLICA_RETIRED" // a replica id below the group's tombstone
+	ErrRetired     Code = "REPLICA_RETIRED" // the replica ID is below the group's tombstone
 	ErrInvalid     Code = "STORE_INVALID"   // the caller broke a rule of Write or Ingest
-	ErrCompacted   Code = "LOG_COMPACTED"   // the entry is not in the log any more
+	ErrCompacted   Code = "LOG_COMPACTED"   // the entry is no longer in the log
 	ErrUnavailable Code = "LOG_UNAVAILABLE" // the entry is not in the log yet
-	ErrNoGroup     Code = "STORE_NO_GROUP"  // no replica of the group is here
+	ErrNoGroup     Code = "STORE_NO_GROUP"  // the store has no replica of the group
 
 	ErrUnrecognized Code = "STORE_UNRECOGNIZED" // files, but no format file: an incomplete copy, or not Muster's
 )
 
-// Error is one failure: one line of text, its Code and its cause.
+// Error is a failure with a Code, one line of text and a cause.
 type Error struct {
 	Code Code
 	Text string
@@ -66,8 +66,7 @@ func fail(code Code, cause error, format string, args ...any) error {
 	return &Error{Code: code, Text: fmt.Sprintf(format, args...), Err: cause}
 }
 
-// classify names the failure behind an error of Pebble or the file system; other is
-// the code of what has no name of its own.
+// classify returns the Code for an error from Pebble or the file system, or other if no specific code applies.
 func classify(err error, other Code) Code {
 	var own *Error
 	switch {
@@ -83,7 +82,7 @@ func classify(err error, other Code) Code {
 	return other
 }
 
-// advice says what to do about a failure.
+// advice returns a hint for the operator, to append to an error's text.
 func (s *Store) advice(code Code) string {
 	switch code {
 	case ErrCorrupt, ErrLost:

@@ -8,14 +8,13 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// garbage is an estimate of the bytes in tables that a compaction of the keys from one to another, both included,
-// would free.
+// garbage estimates the bytes in tables that a compaction of the keys [from, to] would free.
 type garbage struct {
 	from, to []byte
 	bytes    int64
 }
 
-// maxSamples is how many written keys are looked up in one measurement, whatever the rate of writes.
+// maxSamples is the maximum number of written keys that one measurement looks up, regardless of the write rate.
 const maxSamples = 64
 
 // changes records the writes since the last measurement: every range deletion, and a uniform sample of the keys that
@@ -23,8 +22,8 @@ const maxSamples = 64
 type changes struct {
 	ranges  []garbage // not measured yet
 	samples []sample
-	keys    int // from which the samples were drawn
-	bytes   int // of all batches
+	keys    int // the number of keys from which the samples were drawn
+	bytes   int // the total size of all batches
 }
 
 type sample struct {
@@ -36,22 +35,22 @@ type sample struct {
 func (c *changes) record(b *pebble.Batch) {
 	c.bytes += b.Len()
 	for r := b.Reader(); ; {
-		kind, key, value, ok, _ := r.Next() // an error is for the commit to report
+		kind, key, value, ok, _ := r.Next() // the commit reports any error
 		switch {
 		case !ok:
 			return
 		case kind == pebble.InternalKeyKindRangeDelete:
 			c.ranges = append(c.ranges, garbage{from: bytes.Clone(key), to: bytes.Clone(value)})
 		case kind == pebble.InternalKeyKindDelete || kind == pebble.InternalKeyKindSingleDelete:
-			c.offer(key, 0)
+			c.sampleKey(key, 0)
 		case len(key) > groupPrefix && key[groupPrefix] == partRow:
-			c.offer(key, len(key)+len(value))
+			c.sampleKey(key, len(key)+len(value))
 		}
 	}
 }
 
-// offer is one step of reservoir sampling.
-func (c *changes) offer(key []byte, size int) {
+// sampleKey performs one step of reservoir sampling.
+func (c *changes) sampleKey(key []byte, size int) {
 	c.keys++
 	if len(c.samples) < maxSamples {
 		c.samples = append(c.samples, sample{bytes.Clone(key), size})
@@ -92,8 +91,8 @@ func (c *changes) measure(db *pebble.DB, busyBytes int) (found []garbage, err er
 	return found, tables.Close()
 }
 
-// flushedGarbage is what Pebble estimates from the deletions in its tables. It stands in for the measurements that a
-// restart has lost.
+// flushedGarbage returns Pebble's own estimate, based on the deletions in its tables. It replaces the measurements that
+// were lost in a restart.
 func flushedGarbage(levels [][]pebble.SSTableInfo) (found []garbage) {
 	for _, tables := range levels {
 		for _, t := range tables {

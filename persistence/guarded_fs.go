@@ -9,11 +9,12 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// guardedFS is the file system Pebble gets: the first change to a file or directory that
-// fails is the store's failure. Pebble itself would try some again, and panics on others,
-// at times on goroutines of its own or with a mutex in a state no recover can mend. So
-// Fatal hears of it first, and with a Fatal Pebble never hears of it: the goroutine waits
-// here for the process to end. Deleting and linking may fail: Pebble does without.
+// guardedFS is the file system that Pebble uses. The first failed change to a file or directory fails the store.
+//
+// Pebble itself would retry some errors and panic on others, sometimes on its own goroutines or with a mutex in an
+// unrecoverable state. So guardedFS reports the error to Options.Fatal first. If Fatal is set, Pebble never sees the
+// error, because the goroutine blocks here until the process exits. Deleting and linking may fail, because Pebble copes
+// with that.
 type guardedFS struct {
 	vfs.FS
 	s *Store
@@ -21,7 +22,7 @@ type guardedFS struct {
 
 func (w guardedFS) Unwrap() vfs.FS { return w.FS }
 
-// GetDiskUsage may fail without harm: Pebble paces deletions by it.
+// GetDiskUsage may fail harmlessly, because Pebble uses it only to pace deletions.
 func (w guardedFS) GetDiskUsage(path string) (vfs.DiskUsage, error) {
 	u, err := w.FS.GetDiskUsage(path)
 	if err != nil {
@@ -35,7 +36,7 @@ func (w guardedFS) check(err error, doing string) error {
 		return nil
 	}
 	w.s.stuck.Store(true)
-	w.s.broken(err, doing)
+	w.s.failStore(err, doing)
 	if w.s.o.Fatal != nil && !w.s.closing.Load() {
 		select {}
 	}
@@ -64,7 +65,7 @@ func (w guardedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File
 
 func (w guardedFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if w.s.purging.Load() { // a reused log keeps its old content until that is overwritten
-		_ = w.FS.Remove(oldname) // or else the purge does
+		_ = w.FS.Remove(oldname) // if this fails, the purge removes the file
 		return w.Create(newname, category)
 	}
 	f, err := w.FS.ReuseForWrite(oldname, newname, category)

@@ -7,10 +7,10 @@ import (
 	"slices"
 )
 
-// JoinBackups makes one backup of several that hold other groups of the same cluster, one after the other; the first says of
-// which store it is. Together they must hold each of the groups once, in any order, and no other.
+// JoinBackups concatenates backups of different groups of one cluster into a single backup, which gets the origin of
+// the first part. Together, the parts must contain exactly the given groups, each once and in any order.
 //
-// ErrBackup, ErrNewer, or what a part or w returns.
+// It returns ErrBackup, ErrNewer, or an error from a part or from w.
 func JoinBackups(w io.Writer, groups []uint32, parts ...func() (io.ReadCloser, error)) (Summary, error) {
 	j := &join{out: &streamWriter{w: w}, left: slices.Clone(groups)}
 	for _, open := range parts {
@@ -18,7 +18,7 @@ func JoinBackups(w io.Writer, groups []uint32, parts ...func() (io.ReadCloser, e
 		if err != nil {
 			return j.sum, err
 		}
-		err = j.part(&streamReader{r: r})
+		err = j.appendPart(&streamReader{r: r})
 		if cerr := r.Close(); err == nil {
 			err = cerr
 		}
@@ -38,7 +38,7 @@ type join struct {
 	left []uint32
 }
 
-func (j *join) part(in *streamReader) error {
+func (j *join) appendPart(in *streamReader) error {
 	origin, err := in.origin()
 	if err != nil {
 		return err

@@ -5,16 +5,16 @@ import (
 	"math"
 )
 
-// Outer keys. The table is in doc.go; the golden test pins the bytes.
+// The bytes of outer keys, which are the keys as Pebble stores them. doc.go has the layout, and a golden test pins it.
 const (
-	spaceStore     = 0x01 // rows of the directory itself
+	spaceStore     = 0x01 // data about the directory itself
 	spaceTombstone = 0x02 // retired replicas
-	spaceGroup     = 0x03 // everything of a group
+	spaceGroup     = 0x03 // all data of the groups
 
 	storeIdentity = 0x01
 
-	// Parts of a group. Rows are last, so that what a snapshot's receiver builds itself
-	// sorts before the rows it was sent.
+	// The parts of a group. Rows come last, so that the keys that a snapshot's receiver builds itself sort before the
+	// rows that it received.
 	partHard  = 0x01
 	partState = 0x02
 	partLog   = 0x03
@@ -54,7 +54,7 @@ func rowKey(group uint32, inner []byte) []byte {
 	return appendRowKey(make([]byte, 0, groupPrefix+1+len(inner)), group, inner)
 }
 
-// groupSpan is the half-open span of all keys of a group.
+// groupSpan returns the half-open range of all keys of a group.
 func groupSpan(group uint32) (from, to []byte) {
 	if group == math.MaxUint32 {
 		return appendGroup(nil, group), []byte{spaceGroup + 1}
@@ -62,21 +62,21 @@ func groupSpan(group uint32) (from, to []byte) {
 	return appendGroup(nil, group), appendGroup(nil, group+1)
 }
 
-// partSpan is the half-open span of one part of a group.
+// partSpan returns the half-open range of one part of a group.
 func partSpan(group uint32, part byte) (from, to []byte) {
 	p := appendGroup(nil, group)
 	return append(p, part), append(p[:len(p):len(p)], part+1)
 }
 
-// Key is an outer key taken apart.
+// Key is a parsed outer key.
 type Key struct {
 	Space, Part byte
 	Group       uint32
-	Index       uint64 // of a log entry
-	Inner       []byte // of a row; a view of the bytes parsed
+	Index       uint64 // set for a log entry
+	Inner       []byte // set for a row; aliases the parsed bytes
 }
 
-// ParseKey takes an outer key apart; false if the store never writes such a key.
+// ParseKey parses an outer key. It returns false if the store never writes such a key.
 func ParseKey(b []byte) (k Key, ok bool) {
 	if len(b) < 2 {
 		return Key{}, false

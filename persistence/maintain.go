@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// maintenance is the background work of a store that a server runs on.
+// maintenance is the background work of a running server's store.
 type maintenance struct {
 	reclaimer reclaimer
 	scrubber  scrubber
@@ -18,8 +18,9 @@ type maintenance struct {
 	running   sync.WaitGroup
 }
 
-// Maintain starts to reclaim the space of deleted data, to purge it and to scrub the tables, in the background until
-// Close. Each purge first calls dropLogs, which must truncate the Raft logs. Call Maintain at most once.
+// Maintain starts the background work, which runs until Close: reclaiming the space of deleted data, purging that data,
+// and scrubbing the tables. Each purge first calls dropLogs, which must truncate the Raft logs. Call Maintain at most
+// once.
 func (s *Store) Maintain(dropLogs func(context.Context) error) {
 	ctx, stop := context.WithCancel(context.Background())
 	m := &maintenance{scrubber: scrubber{s: s}, stop: stop}
@@ -37,7 +38,7 @@ func (s *Store) Maintain(dropLogs func(context.Context) error) {
 	}
 }
 
-// recordChanges shows the reclaimer a batch that is about to be committed. The caller holds mu.
+// recordChanges passes a batch that is about to be committed to the reclaimer. The caller holds mu.
 func (s *Store) recordChanges(b *pebble.Batch) {
 	if m := s.maintenance.Load(); m != nil {
 		m.reclaimer.changes.record(b)
@@ -46,25 +47,25 @@ func (s *Store) recordChanges(b *pebble.Batch) {
 }
 
 // foundDamage fails the store, because Pebble has read a damaged file. It first records the file, so that the next
-// process raises the alert and does not reclaim its way into the same failure.
+// process raises the alert and does not hit the same failure when it reclaims space.
 func (s *Store) foundDamage(info pebble.DataCorruptionInfo) {
 	number, err := strconv.ParseUint(strings.TrimSuffix(s.fs.PathBase(info.Path), ".sst"), 10, 64)
 	if m := s.maintenance.Load(); m != nil && err == nil {
 		m.scrubber.noteDamage(number)
 	}
-	s.broken(info.Details, "reading "+info.Path)
+	s.failStore(info.Details, "reading "+info.Path)
 }
 
-// runLoop makes an error of loop the store's failure. As in commit, Pebble may panic when it cannot write.
+// runLoop runs loop, and fails the store if it returns an error or panics. Pebble may panic when it cannot write.
 func (s *Store) runLoop(ctx context.Context, loop func(context.Context) error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.stuck.Store(true)
-			s.broken(asError(p), "in the background")
+			s.failStore(asError(p), "in the background")
 		}
 	}()
 	if err := loop(ctx); err != nil && ctx.Err() == nil {
-		s.broken(err, "in the background")
+		s.failStore(err, "in the background")
 	}
 }
 

@@ -9,10 +9,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// The file "synced" holds the number of the next write after the last synced one, as
-// Pebble counts them. It is written after each sync and not synced itself: it never
-// promises too much, and a process that is killed leaves it exact. Pebble takes a log
-// that ends early for one that was never synced further; the mark tells the difference.
+// The file "synced" holds the sync mark: Pebble's sequence number of the first write after the last sync. It is written
+// after each sync, but is not synced itself. It therefore never overstates what is durable, and is exact after the
+// process is killed. Pebble cannot tell a truncated write-ahead log from one that was never synced further, but the
+// mark can.
 const (
 	markFile = "synced"
 	markSize = 4 + 8 + 4 // magic with version, number, checksum
@@ -33,8 +33,8 @@ func encodeMark(at uint64) []byte {
 	return binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// decodeMark returns 0, which promises nothing, for what is not a mark: a power loss may
-// leave the file empty or torn.
+// decodeMark returns 0, which promises nothing, if b is not a valid mark. A power loss may leave the file empty or
+// torn.
 func decodeMark(b []byte) uint64 {
 	if len(b) != markSize || [4]byte(b[:4]) != markMagic ||
 		crc32.Checksum(b[:markSize-4], castagnoli) != binary.BigEndian.Uint32(b[markSize-4:]) {
@@ -48,7 +48,7 @@ func readMark(vs vfs.FS, path string) (uint64, error) {
 	return decodeMark(b), err
 }
 
-// open makes the file ready to be written.
+// open opens the file for writing.
 func (m *syncMark) open(vs vfs.FS, path string, at uint64) (err error) {
 	m.at.Store(at)
 	m.f, err = vs.OpenReadWrite(path, vfs.WriteCategoryUnspecified)
@@ -69,9 +69,9 @@ func (m *syncMark) close() error {
 	return m.f.Close()
 }
 
-// position is the number of the next write. Pebble reveals it as that of the oldest snapshot, and there is no other
-// while the store opens.
-func position(db *pebble.DB) (uint64, error) {
+// nextSeqNum returns the sequence number of the next write. Pebble exposes it only as the number of the oldest
+// snapshot, so this relies on there being no other pebble.Snapshot.
+func nextSeqNum(db *pebble.DB) (uint64, error) {
 	snapshot := db.NewSnapshot()
 	at := db.Metrics().Snapshots.EarliestSeqNum
 	return uint64(at), snapshot.Close()

@@ -1,6 +1,7 @@
 package persistence
 
-// HeapBytes is what caches and memtables take of Go's heap. Built with cgo they are outside of it, and this is 0.
+// HeapBytes returns how much of the Go heap the block cache and the memtables use. With cgo they are allocated outside
+// the heap, and it returns 0.
 func (s *Store) HeapBytes() int64 {
 	if !buffersOnHeap {
 		return 0

@@ -17,15 +17,15 @@ import (
 // formatVersion is the version of the directory: its files, key layout and codecs.
 const formatVersion = 1
 
-// pebbleFormat is set when the directory is made; excise needs FormatVirtualSSTables or later.
+// pebbleFormat is set when the directory is created. Excise needs FormatVirtualSSTables or later.
 const pebbleFormat = pebble.FormatTableFormatV6
 
 // Names in the directory.
 const (
-	formatFile = "FORMAT"
-	creating   = "CREATING" // there until Pebble's files have been made
-	pebbleDir  = "pebble"
-	stagedDir  = "staged"
+	formatFile   = "FORMAT"
+	creatingFile = "CREATING" // exists until Pebble's files have been created
+	pebbleDir    = "pebble"
+	stagedDir    = "staged"
 )
 
 func (s *Store) path(name ...string) string {
@@ -37,8 +37,8 @@ func newer(format int) error {
 		format, formatVersion)
 }
 
-// Open opens the data directory, which it creates if Options.Create says so. At most
-// one process has it open. Staged files of snapshots that were never ingested are deleted.
+// Open opens the data directory, and creates it if Options.Create is set. Only one process can have it open. Open
+// deletes the staged files of snapshots that were never ingested.
 //
 // A directory that fails a check is left as it was: ErrNotBorn, ErrUnrecognized, ErrLocked, ErrNewer, ErrForeign,
 // ErrCorrupt, ErrLost. The disk may cause ErrReadOnly and ErrDiskFull.
@@ -49,8 +49,8 @@ func Open(dir string, o Options) (*Store, error) {
 	return open(dir, o, false)
 }
 
-// Inspect opens the data directory to read only, for a look from outside while no
-// process runs on it. Nothing on the disk changes.
+// Inspect opens the data directory read-only, for tools that examine it while no server is running. It changes nothing
+// on disk.
 func Inspect(dir string, o Options) (*Store, error) { return open(dir, o, true) }
 
 func open(dir string, o Options, readOnly bool) (s *Store, err error) {
@@ -59,7 +59,7 @@ func open(dir string, o Options, readOnly bool) (s *Store, err error) {
 	defer func() {
 		if err != nil {
 			_ = s.Close()
-			err = s.explain(err)
+			err = s.explainOpenError(err)
 			s = nil
 		}
 	}()
@@ -95,10 +95,10 @@ func (s *Store) openPebble(create bool) error {
 	if s.readOnly {
 		return s.openReadOnly()
 	}
-	if err := s.prepare(born); err != nil {
+	if err := s.prepareDir(born); err != nil {
 		return err
 	}
-	if err := s.makeDB(); err != nil {
+	if err := s.openOrCreateDB(); err != nil {
 		return err
 	}
 	if err := s.checkMark(); err != nil {
@@ -159,8 +159,8 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// explain turns what stopped Open into one line that names the directory.
-func (s *Store) explain(err error) error {
+// explainOpenError converts an error from opening the store into a one-line error that names the directory.
+func (s *Store) explainOpenError(err error) error {
 	var own *Error
 	if errors.As(err, &own) {
 		if !strings.Contains(own.Text, s.dir) {
@@ -207,7 +207,7 @@ func (s *Store) takeLock() (err error) {
 	}
 	s.lock, err = pebble.LockDirectory(s.path(pebbleDir), locker)
 	if s.readOnly && classify(err, "") == ErrReadOnly {
-		// Nobody can run on a disk that takes no writes, so nobody need be kept out.
+		// No server can run on a read-only disk, so no lock is needed.
 		s.lock, err = pebble.LockDirectory(s.path(pebbleDir), withoutLock{s.fs})
 	}
 	if err == nil || classify(err, "") != "" {
@@ -220,8 +220,8 @@ type withoutLock struct{ vfs.FS }
 
 func (withoutLock) Lock(string) (io.Closer, error) { return io.NopCloser(nil), nil }
 
-// prepare makes the directory's own files and forgets what was staged.
-func (s *Store) prepare(born bool) error {
+// prepareDir creates the directory's own files and deletes staged snapshots.
+func (s *Store) prepareDir(born bool) error {
 	if err := s.fs.RemoveAll(s.path(stagedDir)); err != nil {
 		return err
 	}
@@ -243,17 +243,17 @@ func (s *Store) prepare(born bool) error {
 	if born {
 		return nil
 	}
-	// Again for a process that was killed between making the directory and syncing it.
+	// Sync the parent again, in case an earlier process was killed between creating the directory and syncing it.
 	if err := syncDir(s.fs, s.fs.PathDir(s.dir)); err != nil {
 		return err
 	}
-	if err := s.writeFile(creating, ""); err != nil {
+	if err := s.writeFile(creatingFile, ""); err != nil {
 		return err
 	}
 	return s.writeFile(formatFile, fmt.Sprintf("muster data directory, format %d\n", formatVersion))
 }
 
-// writeFile makes a file that is there whole, after a power loss too.
+// writeFile writes a file atomically and durably.
 func (s *Store) writeFile(name, text string) error {
 	tmp := s.path(name + ".new")
 	f, err := s.fs.Create(tmp, vfs.WriteCategoryUnspecified)
@@ -270,8 +270,8 @@ func (s *Store) writeFile(name, text string) error {
 	return syncDir(s.fs, s.dir)
 }
 
-// makeDir makes a directory that survives a power loss: each parent that was missing,
-// and the one that was there, is synced.
+// makeDir creates a directory and any missing parents. It syncs the parent of each one, so that they survive a power
+// loss.
 func makeDir(vs vfs.FS, dir string) error {
 	if ok, err := exists(vs, dir); ok || err != nil {
 		return err
@@ -302,7 +302,7 @@ func (s *Store) pebbleOptions() *pebble.Options {
 		Lock:               s.lock,
 		ReadOnly:           s.readOnly,
 		FormatMajorVersion: pebbleFormat,
-		// Pebble takes its memtables, of which two are kept, out of the cache.
+		// Pebble counts its two memtables against the cache size.
 		CacheSize:    s.o.Cache + 2*int64(s.o.Memtable),
 		MemTableSize: uint64(s.o.Memtable),
 		MaxOpenFiles: s.o.Files,
@@ -314,20 +314,20 @@ func (s *Store) pebbleOptions() *pebble.Options {
 			DataCorruption:  s.foundDamage,
 		},
 	}
-	s.pressure.options(o)
+	s.pressure.configure(o)
 	configureLevels(o)
 	return o
 }
 
-// backgroundError is told of errors while Pebble flushes and compacts. One that gives way to a snapshot, which replaces
-// what it was about to write, is begun anew.
+// backgroundError handles errors from Pebble's flushes and compactions. It ignores a compaction that was canceled
+// because a snapshot replaced its key range, since Pebble starts a new one.
 func (s *Store) backgroundError(err error) {
 	if !errors.Is(err, pebble.ErrCancelledCompaction) {
-		s.broken(err, "in the background")
+		s.failStore(err, "in the background")
 	}
 }
 
-// pebbleLogger is Pebble's logger: errors pass, a fatal error fails the store and returns.
+// pebbleLogger is Pebble's logger. Errorf logs the error. Fatalf fails the store and returns.
 type pebbleLogger struct{ s *Store }
 
 func (pebbleLogger) Infof(string, ...any) {}
@@ -339,11 +339,11 @@ func (q pebbleLogger) Errorf(format string, args ...any) {
 func (q pebbleLogger) Fatalf(format string, args ...any) {
 	for _, a := range args {
 		if err, ok := a.(error); ok {
-			q.s.broken(err, strings.TrimSuffix(format, ": %v"))
+			q.s.failStore(err, strings.TrimSuffix(format, ": %v"))
 			return
 		}
 	}
-	q.s.broken(errors.New(oneLine(fmt.Sprintf(format, args...))), "in Pebble")
+	q.s.failStore(errors.New(oneLine(fmt.Sprintf(format, args...))), "in Pebble")
 }
 
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
@@ -354,7 +354,7 @@ func (s *Store) checkMark() error {
 	if err != nil {
 		return err
 	}
-	at, err := position(s.db)
+	at, err := nextSeqNum(s.db)
 	if err != nil {
 		return err
 	}
@@ -367,10 +367,10 @@ func (s *Store) checkMark() error {
 	if err := s.mark.open(s.fs, s.path(markFile), marked); err != nil {
 		return err
 	}
-	return s.loadCopies(at)
+	return s.loadMarks(at)
 }
 
-// checkIdentity reads the identity, or writes it in a directory that has none and no data.
+// checkIdentity reads the identity. If the directory has neither an identity nor data, it writes one.
 func (s *Store) checkIdentity() error {
 	v, ok, err := s.get(identityKey())
 	if err != nil {
@@ -431,9 +431,9 @@ func (s *Store) writeIdentity(id Identity) error {
 	return nil
 }
 
-// loadReplicas learns the bounds of all logs.
+// loadReplicas reads the tombstones and the bounds of all logs.
 func (s *Store) loadReplicas() (err error) {
-	if s.retire, err = s.Tombstones(); err != nil {
+	if s.tombstones, err = s.Tombstones(); err != nil {
 		return err
 	}
 	gs, err := s.Groups()
@@ -441,7 +441,7 @@ func (s *Store) loadReplicas() (err error) {
 		return err
 	}
 	for _, g := range gs {
-		_, st, first, last, err := load(s.db, g)
+		_, st, first, last, err := loadReplica(s.db, g)
 		if classify(err, "") == ErrNoGroup {
 			err = fail(ErrCorrupt, nil, "group %d has no state row", g)
 		}
@@ -455,8 +455,8 @@ func (s *Store) loadReplicas() (err error) {
 	return nil
 }
 
-// Close ends the use of the directory; what Write did not sync may be lost. No other
-// method may run or be called again. After a failure it may leave the directory locked.
+// Close closes the store. Writes that were not synced may be lost. No other method may run during or after Close. After
+// a failure, the directory may stay locked.
 func (s *Store) Close() error {
 	s.closing.Store(true)
 	defer s.pacer.hurry()()

@@ -13,8 +13,8 @@ import (
 // from commands in bursts, which get longer as the store grows.
 //
 // Compactions work for a share of the time and pause for the rest. The pacer looks for the lowest share at which they
-// keep up: it grows while level 0 is deep, and shrinks while there is nothing to compact. Pauses end altogether before
-// the store counts as behind.
+// keep up: the share grows while level 0 is deep, and shrinks while there is nothing to compact. The pauses stop
+// altogether before the store counts as behind.
 type compactionPacer struct {
 	pause  atomic.Int64 // for each millisecond of work, in ns
 	urgent atomic.Int64 // callers who are waiting for a compaction
@@ -32,8 +32,8 @@ const (
 	fastGrowth = 5 * time.Second
 	shrinkage  = 10 * time.Second
 
-	minWork = time.Millisecond     // between two pauses
-	maxWork = 5 * time.Millisecond // counted for one pause; the rest was probably spent waiting
+	minWork = time.Millisecond     // the minimum work between two pauses
+	maxWork = 5 * time.Millisecond // the most work that counts toward a pause; the rest was probably waiting
 
 	compactionWrites vfs.DiskWriteCategory = "pebble-compaction"
 )
@@ -43,9 +43,9 @@ func (p *compactionPacer) adjust(m *pebble.Metrics, now time.Time) {
 	depth, running := m.Levels[0].Sublevels, float64(m.Compact.NumInProgress)
 	elapsed := float64(min(now.Sub(p.adjusted), time.Second))
 	switch {
-	case depth > earlyHelp:
+	case depth > busySublevels:
 		p.share *= math.Exp2(elapsed / float64(fastGrowth))
-	case depth == earlyHelp:
+	case depth == busySublevels:
 		p.share *= math.Exp2(elapsed / float64(slowGrowth))
 	case running == 0:
 		p.share /= math.Exp2(elapsed / float64(shrinkage))
@@ -53,7 +53,7 @@ func (p *compactionPacer) adjust(m *pebble.Metrics, now time.Time) {
 	p.share = min(max(p.share, minShare), 2)
 
 	pause := max(running, 1)/p.share - 1
-	if idle := m.WAL.BytesIn == p.written; idle || pause < 0 || depth >= fewOverlaps {
+	if idle := m.WAL.BytesIn == p.written; idle || pause < 0 || depth >= fewSublevels {
 		pause = 0
 	}
 	p.pause.Store(int64(pause * float64(time.Millisecond)))

@@ -95,10 +95,10 @@ func TestPacedCompactionsKeepUp(t *testing.T) {
 			m.Levels[0].Sublevels, m.Compact.NumInProgress = int32(depth), min(int64(depth/3), 1)
 			p.adjust(&m, time.Unix(0, 0).Add(time.Duration(i)*tick))
 			speed := float64(m.Compact.NumInProgress) * minWork.Seconds() / (minWork + p.pauseAfter(minWork)).Seconds()
-			if depth += (1 - speed/need) * tick.Seconds() / 2; depth >= fewOverlaps+1 {
+			if depth += (1 - speed/need) * tick.Seconds() / 2; depth >= fewSublevels+1 {
 				t.Fatalf("need %v: level 0 has %.1f sublevels after %d ticks", need, depth, i)
 			}
-			if depth >= fewOverlaps && i > 600 {
+			if depth >= fewSublevels && i > 600 {
 				unpaced++
 			}
 		}

@@ -7,81 +7,83 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Pebble writes to memory, flushes that to files of level 0, and compacts these into the levels below. Where writes
-// come faster than that it holds them up, for seconds at a time. Long before, Behind says so, and the caller can refuse
-// what is new while there is still room for what it has taken already. Others' entries must wait only when it is far
-// behind: their leaders refuse what is new by then, if their own disks are no better.
+// Pebble writes to memtables, flushes them to level 0, and compacts level 0 into the lower levels. If writes arrive
+// faster than that, Pebble stalls them for seconds at a time. Behind reports the backlog much earlier, so that the
+// caller can reject new work while there is still room for the work that it has accepted. Entries from other leaders
+// have to wait only when the store is far behind. By then those leaders reject new work too, unless their disks are
+// faster.
 const (
-	stopMemtables = 4  // Pebble holds writes up from so many full ones on
-	stopOverlaps  = 22 // and from so many files over each other in level 0: each makes reads slower
+	stopMemtables = 4  // Pebble stalls writes at this many full memtables
+	stopSublevels = 22 // or at this many sublevels in level 0, each of which slows reads
 	manyMemtables = 3
-	manyOverlaps  = 10
-	fewOverlaps   = 8 // with which the store is not behind any more
-	farOverlaps   = 14
-	earlyHelp     = 6 // a second compaction runs from so many on
+	manySublevels = 10
+	fewSublevels  = 8 // at or below this, the store is no longer behind
+	farSublevels  = 14
+	busySublevels = 6 // at this many sublevels, a second compaction runs
 
-	snapshotYields = time.Second // at most: under steady load a replica must still catch up
+	maxSnapshotDelay = time.Second // bounded, because a replica must catch up even under steady load
 )
 
-// pressure notes how far behind the store is.
+// pressure tracks how far the store's flushes and compactions are behind its writes.
 type pressure struct {
-	behind  bool // as said last, and far
-	far     bool
-	ingests atomic.Bool // since all was flushed last
-	holding atomic.Bool
-	holds   atomic.Uint64 // how often Pebble held writes up
-	held    atomic.Int64  // for how long, ns
-	since   time.Time     // of the hold under way
+	behind     bool // the last result of Behind, as is far
+	far        bool
+	ingested   atomic.Bool // a snapshot was ingested since the memtables were last all flushed
+	stalled    atomic.Bool
+	stalls     atomic.Uint64 // the number of write stalls
+	stallTime  atomic.Int64  // their total duration in ns
+	stallStart time.Time     // the start of the current stall
 }
 
-func (p *pressure) options(o *pebble.Options) {
-	o.MemTableStopWritesThreshold, o.L0StopWritesThreshold = stopMemtables, stopOverlaps
+func (p *pressure) configure(o *pebble.Options) {
+	o.MemTableStopWritesThreshold, o.L0StopWritesThreshold = stopMemtables, stopSublevels
 	o.CompactionConcurrencyRange = func() (int, int) { return 1, 2 }
-	o.Experimental.L0CompactionConcurrency = earlyHelp
-	o.EventListener.WriteStallBegin = func(pebble.WriteStallBeginInfo) { // one at a time
-		p.holds.Add(1)
-		p.since = time.Now()
-		p.holding.Store(true)
+	o.Experimental.L0CompactionConcurrency = busySublevels
+	o.EventListener.WriteStallBegin = func(pebble.WriteStallBeginInfo) { // stalls never overlap
+		p.stalls.Add(1)
+		p.stallStart = time.Now()
+		p.stalled.Store(true)
 	}
 	o.EventListener.WriteStallEnd = func() {
-		p.held.Add(int64(time.Since(p.since)))
-		p.holding.Store(false)
+		p.stallTime.Add(int64(time.Since(p.stallStart)))
+		p.stalled.Store(false)
 	}
 }
 
-// Behind says that the disk does not keep up with what is written, and whether so far that Pebble holds writes up soon.
-// It may have to wait for the disk. One goroutine at a time may ask.
-// It also adjusts the pace of compactions, so a store that serves commands must be asked regularly.
+// Behind reports whether the disk is not keeping up with writes. far means that Pebble will soon stall writes. Behind
+// may block on the disk, and only one goroutine at a time may call it. It also adjusts the pace of compactions, so a
+// server must call it regularly.
 func (s *Store) Behind() (behind, far bool) {
 	m := s.db.Metrics()
 	s.pacer.adjust(m, time.Now())
-	// not their number: small ones wait for others
-	over, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable)
+	// Measure memtables by size, not by count, because small ones wait to be flushed with others.
+	sublevels, memtables := m.Levels[0].Sublevels, m.MemTable.Size/uint64(s.o.Memtable)
 	p := &s.pressure
 	if m.MemTable.Count == 1 {
-		p.ingests.Store(false)
-	} else if p.ingests.Load() && memtables > 0 {
-		memtables-- // each snapshot ends one, however empty, and two may come at once
+		p.ingested.Store(false)
+	} else if p.ingested.Load() && memtables > 0 {
+		memtables-- // each ingestion ends a memtable, even an empty one, and two may coincide
 	}
-	p.behind = memtables >= manyMemtables || over >= manyOverlaps || over > fewOverlaps && p.behind
-	p.far = over >= farOverlaps || over > manyOverlaps && p.far // full memtables pass sooner than what waits for them
+	p.behind = memtables >= manyMemtables || sublevels >= manySublevels || sublevels > fewSublevels && p.behind
+	// Full memtables do not count as far behind, because they clear sooner than the work that would wait for them.
+	p.far = sublevels >= farSublevels || sublevels > manySublevels && p.far
 	return p.behind, p.far
 }
 
-// awaitCompactions has a snapshot wait while level 0 is deep. Each one adds to that, however small it is, and cancels
-// the compactions that it overlaps: a row of them would put the store behind, and have commands refused.
+// awaitCompactions delays a snapshot while level 0 is deep. Even a small snapshot deepens level 0 and cancels the
+// compactions that it overlaps, so a series of them would put the store behind and cause commands to be rejected.
 func (s *Store) awaitCompactions() {
 	defer s.pacer.hurry()()
-	end := time.Now().Add(snapshotYields)
-	for s.db.Metrics().Levels[0].Sublevels >= earlyHelp && time.Now().Before(end) {
+	end := time.Now().Add(maxSnapshotDelay)
+	for s.db.Metrics().Levels[0].Sublevels >= busySublevels && time.Now().Before(end) {
 		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-// Holding says that writes are being held up because the disk does not keep up: it works all the same.
-func (s *Store) Holding() bool { return s.pressure.holding.Load() }
+// Holding reports whether Pebble is stalling writes. The disk is then slow, but still works.
+func (s *Store) Holding() bool { return s.pressure.stalled.Load() }
 
-// Held says how often and for how long writes were held up because the disk did not keep up.
+// Held returns the number of write stalls and their total duration.
 func (s *Store) Held() (times uint64, took time.Duration) {
-	return s.pressure.holds.Load(), time.Duration(s.pressure.held.Load())
+	return s.pressure.stalls.Load(), time.Duration(s.pressure.stallTime.Load())
 }

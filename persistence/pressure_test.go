@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"muster/lab/testkit/wait"
 )
 
 // gated is a file system on which no table can be written while the gate is shut.
@@ -72,12 +74,12 @@ func TestBehind(t *testing.T) {
 		}
 		done <- nil
 	}()
-	until(t, "writes are held up", s.Holding)
+	wait.Until(t, "writes to be held up", s.Holding)
 	gate.Unlock()
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	until(t, "the disk has caught up", func() bool { behind, far := s.Behind(); return !behind && !far })
+	wait.Until(t, "the disk to catch up", func() bool { behind, far := s.Behind(); return !behind && !far })
 	if times, took := s.Held(); times == 0 || took == 0 || s.Holding() {
 		t.Errorf("held up %d times, for %v", times, took)
 	}
@@ -137,18 +139,9 @@ func TestSnapshotsYieldToCompactions(t *testing.T) {
 		if behind, _ := s.Behind(); behind || err != nil {
 			t.Fatalf("after %d snapshots, of which none has waited: behind %v, %v", group, behind, err)
 		}
-		if waited >= snapshotYields {
+		if waited >= maxSnapshotDelay {
 			return
 		}
 	}
 	t.Fatal("level 0 has never been deep")
-}
-
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(20 * time.Second); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("not true after 20 s: " + what)
-		}
-	}
 }

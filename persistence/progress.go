@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// storedBytesTTL is how long StoredBytes reuses an estimate. It is asked ten times a second while shards move.
+// storedBytesTTL is how long StoredBytes reuses an estimate. It is called ten times a second while shards move.
 const storedBytesTTL = 5 * time.Second
 
 // transferSizes holds the sizes from which the progress of a snapshot transfer is derived.

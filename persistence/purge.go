@@ -19,16 +19,16 @@ const (
 	// purgePeriod is the time from the start of one purge to the start of the next. It leaves half a day for the purge
 	// itself, and for the sweeps that precede it.
 	purgePeriod = 12 * time.Hour
-	purgeDelay  = time.Minute      // after a start, which has more urgent work
+	purgeDelay  = time.Minute      // after startup, which has more urgent work
 	purgeRetry  = 10 * time.Minute // after a failure
 	purgePoll   = 20 * time.Millisecond
 )
 
-// purger removes deleted and overwritten data from all files, regardless of what that costs. The reclaimer alone leaves
-// small deletions on disk for good. Such data can be in five places:
+// purger removes deleted and overwritten data from all files, regardless of the cost. The reclaimer alone would leave
+// small deletions on disk indefinitely. Such data can be in five places:
 //
 //   - Raft log entries, which the caller truncates first.
-//   - Tables in which a newer one shadows it, and deletion markers, which contain keys.
+//   - Tables in which a newer value shadows it, and deletion markers, which contain keys.
 //   - Write-ahead logs, including reused ones.
 //   - The manifest, which contains the first and last key of every table since it was started.
 //   - Obsolete tables that a backup or a snapshot is still reading.
@@ -106,7 +106,7 @@ func (p *purger) loop(ctx context.Context) error {
 	}
 }
 
-// purge runs one purge. A paced one leaves the disk alone for half of the time.
+// purge runs one purge. If paced is set, it pauses for as long as it works.
 func (p *purger) purge(ctx context.Context, paced bool) error {
 	s := p.s
 	if len(p.damaged()) > 0 {
@@ -121,7 +121,7 @@ func (p *purger) purge(ctx context.Context, paced bool) error {
 	if err := s.flush(ctx); err != nil {
 		return err
 	}
-	flushed, err := position(s.db)
+	flushed, err := nextSeqNum(s.db)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (p *purger) purge(ctx context.Context, paced bool) error {
 		if err != nil {
 			return err
 		}
-		for paced && sleep(ctx, time.Since(began)) && s.db.Metrics().Levels[0].Sublevels >= manyOverlaps {
+		for paced && sleep(ctx, time.Since(began)) && s.db.Metrics().Levels[0].Sublevels >= manySublevels {
 			began = time.Now().Add(-time.Second)
 		}
 	}
@@ -144,8 +144,8 @@ func (p *purger) purge(ctx context.Context, paced bool) error {
 	return errors.Join(syncDir(s.fs, s.path(pebbleDir)), s.Err())
 }
 
-// compactFrom purges the writes before a position from the tables from a key on, as many as fit one compaction. It
-// returns the key to continue with, or nil after the last.
+// compactFrom purges the writes with sequence numbers below before. It starts at the key from, and covers as many
+// tables as fit in one compaction. It returns the key to continue with, or nil at the end.
 func (p *purger) compactFrom(ctx context.Context, from []byte, before uint64) (next []byte, err error) {
 	db := p.s.db
 	levels, err := db.SSTables()
@@ -167,8 +167,8 @@ func (p *purger) compactFrom(ctx context.Context, from []byte, before uint64) (n
 	if err := db.Compact(ctx, from, to, false); err != nil {
 		return nil, err
 	}
-	// That has only moved the tables which overlap no others. They keep their deletion markers, and a table that a
-	// snapshot has replaced in part keeps the rest of its file.
+	// That compaction moved tables that overlap no others without rewriting them. They keep their deletion markers, and
+	// a table that a snapshot has partly replaced keeps its whole file.
 	if levels, err = db.SSTables(pebble.WithKeyRangeFilter(from, to), pebble.WithProperties()); err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func (p *purger) compactFrom(ctx context.Context, from []byte, before uint64) (n
 		return uint64(t.SmallestSeqNum) >= before || !t.Virtual && t.Properties.NumDeletions == 0
 	})
 	for _, t := range stale {
-		if err := p.overlap(t.Smallest.UserKey, t.Largest.UserKey); err != nil {
+		if err := p.forceRewrite(t.Smallest.UserKey, t.Largest.UserKey); err != nil {
 			return nil, err
 		}
 	}
@@ -186,9 +186,9 @@ func (p *purger) compactFrom(ctx context.Context, from []byte, before uint64) (n
 	return next, err
 }
 
-// overlap makes the next compaction rewrite the tables between two keys, both included. It deletes their range keys,
-// of which the store has none. It shortens both keys, so that it does not store an ID itself.
-func (p *purger) overlap(first, last []byte) error {
+// forceRewrite makes the next compaction rewrite the tables in [first, last]. It does so by deleting the range keys
+// there, of which the store has none. It truncates both keys, so that the deletion itself stores no ID.
+func (p *purger) forceRewrite(first, last []byte) error {
 	const length = groupPrefix + 2
 	to := append(bytes.Clone(last[:min(len(last), length)]), bytes.Repeat([]byte{0xff}, 9)...)
 	p.s.mu.Lock()
@@ -201,8 +201,8 @@ func (p *purger) overlap(first, last []byte) error {
 	return p.s.commit(b, false)
 }
 
-// replaceManifest has Pebble start a new manifest, and deletes the earlier ones. Pebble cannot be asked for that, so it
-// is given edits until it does; see MaxManifestFileSize.
+// replaceManifest makes Pebble start a new manifest, and deletes the earlier ones. Pebble has no API for that, so this
+// causes manifest edits until Pebble switches; see MaxManifestFileSize.
 func (p *purger) replaceManifest(ctx context.Context) error {
 	var old []string
 	for first := true; ; first = false {
@@ -220,7 +220,7 @@ func (p *purger) replaceManifest(ctx context.Context) error {
 		}
 		p.s.awaitCompactions()
 		// This flush also waits for a switch that is in progress, so the new marker is durable afterwards.
-		if err := errors.Join(p.overlap([]byte{0}, []byte{0}), p.s.flush(ctx)); err != nil {
+		if err := errors.Join(p.forceRewrite([]byte{0}, []byte{0}), p.s.flush(ctx)); err != nil {
 			return err
 		}
 		if current != "" && !slices.Contains(old, current) {

@@ -20,17 +20,16 @@ func (s *Store) get(key []byte) ([]byte, bool, error) {
 		if errors.Is(err, pebble.ErrNotFound) {
 			return nil, false, s.Err()
 		}
-		return nil, false, s.read(err)
+		return nil, false, s.checkRead(err)
 	}
 	value := append(make([]byte, 0, len(v)), v...)
-	return value, true, s.read(closer.Close())
+	return value, true, s.checkRead(closer.Close())
 }
 
-// Scan visits the rows [from, to) of a shard in key order until visit returns false;
-// an empty to means to the end. Keys are inner keys; key and value are valid only during
-// the call of visit.
+// Scan visits a shard's rows [from, to) in key order, until visit returns false. An empty to means the end of the
+// shard. Keys are inner keys. key and value are valid only during the call of visit.
 func (s *Store) Scan(shard uint32, from, to []byte, visit func(key, value []byte) bool) error {
-	return s.read(scanRows(s.db, shard+1, from, to, visit))
+	return s.checkRead(scanRows(s.db, shard+1, from, to, visit))
 }
 
 func scanRows(r pebble.Reader, group uint32, from, to []byte, visit func(key, value []byte) bool) error {
@@ -54,22 +53,21 @@ func scanRows(r pebble.Reader, group uint32, from, to []byte, visit func(key, va
 	return it.Close()
 }
 
-// Load reads what a replica needs to start: its hard state, its state row and the
-// bounds of its log [first, last]; last is first-1 when the log is empty. It checks
-// that what was committed or applied is in the log: ErrCorrupt or ErrLost otherwise.
+// Load returns what a replica needs to start: its hard state, its state row and the bounds [first, last] of its log. If
+// the log is empty, last is first-1. Load returns ErrCorrupt or ErrLost if the log lacks committed or applied entries.
 func (s *Store) Load(group uint32) (*raftpb.HardState, State, uint64, uint64, error) {
-	hard, st, first, last, err := load(s.db, group)
+	hard, st, first, last, err := loadReplica(s.db, group)
 	if err != nil {
 		var own *Error
 		if errors.As(err, &own) && own.Code == ErrNoGroup {
 			return nil, State{}, 0, 0, err
 		}
-		return nil, State{}, 0, 0, s.read(err)
+		return nil, State{}, 0, 0, s.checkRead(err)
 	}
 	return hard, st, first, last, s.Err()
 }
 
-func load(r pebble.Reader, group uint32) (hard *raftpb.HardState, st State, first, last uint64, err error) {
+func loadReplica(r pebble.Reader, group uint32) (hard *raftpb.HardState, st State, first, last uint64, err error) {
 	v, ok, err := getCopy(r, stateKey(group))
 	switch {
 	case err != nil:
@@ -103,7 +101,7 @@ func load(r pebble.Reader, group uint32) (hard *raftpb.HardState, st State, firs
 	return hard, st, first, last, err
 }
 
-// logBounds finds the ends of a group's log and checks that they join.
+// logBounds finds the ends of a group's log, and checks that the log begins right after truncated.
 func logBounds(r pebble.Reader, group uint32, truncated uint64) (first, last uint64, err error) {
 	from, to := partSpan(group, partLog)
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
@@ -137,18 +135,18 @@ func getCopy(r pebble.Reader, key []byte) ([]byte, bool, error) {
 	return v, true, closer.Close()
 }
 
-// Entries reads the log [lo, hi), at least one entry and then no more than maxBytes of
-// data. ErrCompacted and ErrUnavailable as raft's Storage means them.
+// Entries returns the log entries [lo, hi), limited to maxBytes, but at least one. ErrCompacted and ErrUnavailable mean
+// the same as in raft.Storage.
 func (s *Store) Entries(group uint32, lo, hi, maxBytes uint64) ([]*raftpb.Entry, error) {
-	if err := s.inLog(group, lo, hi); err != nil {
+	if err := s.checkInLog(group, lo, hi); err != nil {
 		return nil, err
 	}
 	es, err := readLog(s.db, group, lo, hi, maxBytes)
-	return es, s.read(err)
+	return es, s.checkRead(err)
 }
 
-// inLog says whether [lo, hi) is in the log.
-func (s *Store) inLog(group uint32, lo, hi uint64) error {
+// checkInLog returns an error unless the log contains [lo, hi).
+func (s *Store) checkInLog(group uint32, lo, hi uint64) error {
 	r := s.replica(group)
 	switch {
 	case r == nil:
@@ -202,12 +200,12 @@ func readLog(r pebble.Reader, group uint32, lo, hi, maxBytes uint64) ([]*raftpb.
 	return es, err
 }
 
-// Term is the term of entry i; also of the last truncated one.
+// Term returns the term of entry i, which may also be the last truncated entry.
 func (s *Store) Term(group uint32, i uint64) (uint64, error) {
 	if r := s.replica(group); r != nil && i == r.first-1 {
 		return r.truncatedTerm, nil
 	}
-	if err := s.inLog(group, i, i+1); err != nil {
+	if err := s.checkInLog(group, i, i+1); err != nil {
 		return 0, err
 	}
 	var term uint64
@@ -222,5 +220,5 @@ func (s *Store) Term(group uint32, i uint64) (uint64, error) {
 		}
 		err = errors.Join(err, closer.Close())
 	}
-	return term, s.read(err)
+	return term, s.checkRead(err)
 }

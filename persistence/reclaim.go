@@ -14,20 +14,20 @@ import (
 
 const (
 	measureEvery    = 250 * time.Millisecond // while there are writes
-	reclaimEvery    = time.Second            // while they leave garbage
-	reconsiderEvery = 10 * time.Second       // otherwise: the free space or the load may have changed
+	reclaimEvery    = time.Second            // while writes leave garbage
+	reconsiderEvery = 10 * time.Second       // otherwise, in case the free space or the load has changed
 
 	maxReclaimCost    = 8 // garbage stays below about an eighth of the tables
 	maxReclaimCostLow = 64
-	reclaimRest       = 4 // after an unpaced compaction that freed little, pause for so many times its duration
+	reclaimRest       = 4 // after an unpaced compaction that freed little, pause for this multiple of its duration
 )
 
 // reclaimer returns the space of deleted data to the file system. Pebble compacts only when new writes fill its
 // levels, so a quiet or full node would never shrink.
 //
-// One goroutine measures the garbage that writes leave (garbage.go). Another compacts the key ranges in which it pays
-// (reclaim_plan.go). Since a compaction must free a fixed part of what it reads, steady deletions cost a bounded
-// multiple of their size.
+// One goroutine measures the garbage that writes leave (garbage.go). Another compacts the key ranges where that is
+// worth the cost (reclaim_plan.go). A compaction must free a fixed fraction of what it reads, so the cost of steady
+// deletions is a bounded multiple of their size.
 type reclaimer struct {
 	s       *Store
 	damaged func() []uint64
@@ -154,7 +154,7 @@ func (r *reclaimer) reclaim(ctx context.Context) error {
 	}
 }
 
-// compact compacts the range of some garbage, at full speed if the disk is low on space.
+// compact compacts the key range of run, at full speed if the disk is low on space.
 func (r *reclaimer) compact(ctx context.Context, run garbage) error {
 	if _, low := r.s.FreeSpace(); low {
 		defer r.s.pacer.hurry()()
@@ -162,8 +162,8 @@ func (r *reclaimer) compact(ctx context.Context, run garbage) error {
 	return r.s.db.Compact(ctx, run.from, run.to, false)
 }
 
-// plan returns the regions to compact next and their garbage, which it forgets. It merges the other garbage, so that
-// there is at most one item for each table.
+// plan returns the regions to compact next and their garbage, which it removes from the list. It merges the remaining
+// garbage, so that there is at most one item per table.
 func (r *reclaimer) plan() (chosen regions, run garbage, err error) {
 	levels, err := r.s.db.SSTables()
 	if err != nil {
@@ -197,7 +197,7 @@ func (r *reclaimer) plan() (chosen regions, run garbage, err error) {
 	return rs[from:to], run, nil
 }
 
-// policy returns the limits for the next compaction, and whether there may be one now. all is the size of all tables.
+// policy returns the limits for the next compaction, and whether one may run now. all is the size of all tables.
 func (r *reclaimer) policy(all int64) (p reclaimPolicy, allowed bool) {
 	unit := r.s.o.Memtable
 	p = reclaimPolicy{minGarbage: unit / 4, maxSize: 16 * unit, overhead: 4 * unit, maxCost: maxReclaimCost}
@@ -206,7 +206,7 @@ func (r *reclaimer) policy(all int64) (p reclaimPolicy, allowed bool) {
 		p.maxCost, p.maxSize = maxReclaimCostLow, min(p.maxSize, int64(free/4))
 	}
 	fits := free > uint64(min(all, 8*unit)) // a compaction writes before it deletes
-	busy := r.s.db.Metrics().Levels[0].Sublevels >= manyOverlaps
+	busy := r.s.db.Metrics().Levels[0].Sublevels >= manySublevels
 	return p, fits && !busy && len(r.damaged()) == 0
 }
 

@@ -7,14 +7,14 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// region is the keys from its start to the start of the next region.
+// region is the key range from start to the start of the next region.
 type region struct {
 	start   []byte
 	size    int64 // its share of the tables that overlap it
 	garbage garbage
 }
 
-// regions cut the key space at the first key of each table. The first region starts at the empty key.
+// regions divides the key space at the first key of each table. The first region starts at the empty key.
 type regions []region
 
 func newRegions(levels [][]pebble.SSTableInfo) regions {
@@ -83,10 +83,10 @@ func (g *garbage) merge(other garbage) {
 	g.bytes += other.bytes
 }
 
-// reclaimPolicy says which compactions are worth their cost.
+// reclaimPolicy decides which compactions are worth their cost.
 type reclaimPolicy struct {
-	minGarbage int64 // that a compaction must free
-	maxSize    int64 // of the regions in one compaction, unless it has only one
+	minGarbage int64 // the minimum that a compaction must free
+	maxSize    int64 // the maximum size of a compaction that covers several regions
 	overhead   int64 // what a compaction rewrites besides its regions, on its way through the levels
 	maxCost    int64 // bytes read for each byte freed
 }

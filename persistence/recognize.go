@@ -18,8 +18,8 @@ const (
 	bootstrapFile = "birth"
 )
 
-// verify runs all checks of a start on a read-only store. It returns ErrNotBorn only for a directory in which a
-// store may be created.
+// verify runs all startup checks on a read-only store. It returns ErrNotBorn only for a directory in which a store may
+// be created.
 func verify(dir string, o Options) error {
 	o.Fatal, o.Logger = nil, slog.New(slog.DiscardHandler) // the caller reports the error
 	s, err := Inspect(dir, o)
@@ -33,7 +33,7 @@ func (s *Store) notBorn() error {
 	return fail(ErrNotBorn, nil, "%s is not a Muster data directory", s.dir)
 }
 
-// checkUnused is for a directory without a format file. It accepts only what an interrupted creation leaves behind.
+// checkUnused checks a directory that has no format file. It accepts only what an interrupted creation leaves behind.
 func (s *Store) checkUnused() error {
 	names, err := s.list()
 	if err != nil {
@@ -41,7 +41,7 @@ func (s *Store) checkUnused() error {
 	}
 	for _, name := range names {
 		switch strings.TrimSuffix(name, ".new") {
-		case formatFile, creating, ballastFile, bootstrapFile, "lost+found":
+		case formatFile, creatingFile, ballastFile, bootstrapFile, "lost+found":
 		case pebbleDir, stagedDir:
 			inner, err := s.list(name)
 			if err != nil {
@@ -51,7 +51,7 @@ func (s *Store) checkUnused() error {
 				return s.unrecognized(s.fs.PathJoin(name, inner[i]))
 			}
 		default:
-			if !strings.HasPrefix(name, ".") { // volumes come with such files as .snapshot
+			if !strings.HasPrefix(name, ".") { // some volumes contain files such as .snapshot
 				return s.unrecognized(name)
 			}
 		}
@@ -66,7 +66,7 @@ func (s *Store) unrecognized(name string) error {
 
 // creationUnfinished reports whether a crash interrupted the creation of the store, which then holds no data.
 func (s *Store) creationUnfinished() (bool, error) {
-	if ok, err := exists(s.fs, s.path(creating)); !ok || err != nil {
+	if ok, err := exists(s.fs, s.path(creatingFile)); !ok || err != nil {
 		return false, err
 	}
 	marked, err := readMark(s.fs, s.path(markFile))
@@ -78,8 +78,8 @@ func (s *Store) creationUnfinished() (bool, error) {
 	return marked == 0 && !hasTables, err
 }
 
-// requiredFiles exist in every store, and their absence would not stop Pebble. It checks the manifest and the tables
-// itself.
+// requiredFiles exist in every store, but Pebble would not notice their absence. Pebble itself checks the manifest and
+// the tables.
 var requiredFiles = []struct {
 	dir, prefix, suffix string
 	code                Code
@@ -90,7 +90,7 @@ var requiredFiles = []struct {
 	{"", markFile, "", ErrCorrupt},
 }
 
-// checkComplete is for a directory with a format file.
+// checkComplete checks that a directory with a format file has all required files.
 func (s *Store) checkComplete() error {
 	if unfinished, err := s.creationUnfinished(); err != nil {
 		return err

@@ -135,7 +135,7 @@ func TestIncompleteCopy(t *testing.T) {
 					rest[path] = files[path][:len(files[path])/2]
 					expectRefused(t, rest, backedUp)
 					delete(rest, path)
-					rest["data/"+creating] = "" // does not permit starting over
+					rest["data/"+creatingFile] = "" // does not permit starting over
 					expectRefused(t, rest, backedUp)
 				}
 			})

@@ -15,11 +15,11 @@ import (
 )
 
 const (
-	scrubFile   = "scrub"
-	scrubRate   = 4 << 20          // bytes per second
-	scrubPeriod = 24 * time.Hour   // from the start of one pass to the start of the next, at least
-	scrubDelay  = time.Minute      // after a start, which has more urgent things to read
-	scrubSaves  = 10 * time.Second // how often progress is saved
+	scrubFile         = "scrub"
+	scrubRate         = 4 << 20          // bytes per second
+	scrubPeriod       = 24 * time.Hour   // the minimum time between the starts of two passes
+	scrubDelay        = time.Minute      // after startup, which has more urgent reads
+	scrubSaveInterval = 10 * time.Second // how often progress is saved
 )
 
 // ScrubStatus reports on the background verification of checksums.
@@ -33,7 +33,7 @@ type ScrubStatus struct {
 type scrubProgress struct {
 	Next      uint64    `json:"next"`  // the pass covers the table files numbered [Next, End), oldest first
 	End       uint64    `json:"end"`   // 0 between passes
-	Begun     time.Time `json:"begun"` // the current or last pass
+	Begun     time.Time `json:"begun"` // when the current or last pass began
 	Completed time.Time `json:"completed"`
 	Damaged   []uint64  `json:"damaged"`
 }
@@ -43,7 +43,7 @@ type scrubProgress struct {
 // damage does not fail the store, which can go on serving everything else.
 type scrubber struct {
 	s    *Store
-	owed time.Duration // the pause that the reads so far call for
+	owed time.Duration // the pause needed to keep the reads so far within scrubRate
 
 	mu       sync.Mutex
 	progress scrubProgress
@@ -58,11 +58,11 @@ func (c *scrubber) load() {
 	}
 }
 
-// save writes the progress. It is not worth failing the store for.
+// save writes the progress. An error is only logged, and does not fail the store.
 func (c *scrubber) save() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	b, _ := json.Marshal(&c.progress) // no type in it can fail
+	b, _ := json.Marshal(&c.progress) // these types always encode
 	if err := c.s.writeFile(scrubFile, string(b)+"\n"); err != nil {
 		c.s.log.Warn("cannot save the progress of the scrub", "dir", c.s.dir, "error", err)
 	}
@@ -116,14 +116,14 @@ func (c *scrubber) loop(ctx context.Context) error {
 	for ctx.Err() == nil {
 		p := c.update(func(*scrubProgress) {})
 		if p.End != 0 || sleep(ctx, min(scrubPeriod, time.Until(p.Begun.Add(scrubPeriod)))) {
-			c.pass(ctx)
+			c.runPass(ctx)
 		}
 	}
 	return nil
 }
 
-// pass resumes the current pass, or runs a new one.
-func (c *scrubber) pass(ctx context.Context) {
+// runPass resumes the current pass, or runs a new one.
+func (c *scrubber) runPass(ctx context.Context) {
 	tables := c.s.tables()
 	p := c.update(func(p *scrubProgress) {
 		if p.End == 0 {
@@ -141,7 +141,7 @@ func (c *scrubber) pass(ctx context.Context) {
 			return
 		}
 		c.update(func(p *scrubProgress) { p.Next = table + 1 })
-		if time.Since(saved) >= scrubSaves {
+		if time.Since(saved) >= scrubSaveInterval {
 			c.save()
 			saved = time.Now()
 		}

@@ -18,22 +18,22 @@ import (
 
 type raftHard = raftpb.HardState
 
-// Snapshot is one group as it stood when it was taken: State with the ConfState of
-// that moment, and the rows.
+// Snapshot is a point-in-time view of one group: its State, including the ConfState, and its rows.
 type Snapshot struct {
 	Group uint32
 	State State
 
 	s  *Store
-	it *pebble.Iterator // not a pebble.Snapshot: an excise beside it would take rows from one
+	it *pebble.Iterator // not a pebble.Snapshot, from which a concurrent excise would remove rows
 }
 
-// Snapshot freezes a group. Close it soon, and before the store: it keeps deleted data.
+// Snapshot returns a snapshot of a group. Close it promptly, because it keeps deleted data on disk, and close it before
+// the store.
 func (s *Store) Snapshot(group uint32) (*Snapshot, error) {
 	from, to := groupSpan(group)
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {
-		return nil, s.read(err)
+		return nil, s.checkRead(err)
 	}
 	p := &Snapshot{Group: group, s: s, it: it}
 	if p.State, _, err = readHead(it, group); err != nil {
@@ -41,7 +41,7 @@ func (s *Store) Snapshot(group uint32) (*Snapshot, error) {
 		if classify(err, "") == ErrNoGroup {
 			return nil, err
 		}
-		return nil, s.read(err)
+		return nil, s.checkRead(err)
 	}
 	return p, s.Err()
 }
@@ -53,20 +53,20 @@ func (p *Snapshot) WriteTo(w io.Writer) (int64, error) {
 	if err := sw.begin(streamSnapshot); err != nil {
 		return sw.n, err
 	}
-	err := sw.group(p.Group, p.it, false)
+	err := sw.writeGroup(p.Group, p.it, false)
 	if ierr := p.it.Error(); ierr != nil {
-		err = p.s.read(ierr)
+		err = p.s.checkRead(ierr)
 	}
 	return sw.n, err
 }
 
-// Close lets the snapshot go.
-func (p *Snapshot) Close() error { return p.s.read(p.it.Close()) }
+// Close releases the snapshot.
+func (p *Snapshot) Close() error { return p.s.checkRead(p.it.Close()) }
 
 // stagedTarget is the size at which a staged file is finished and the next begun.
 const stagedTarget = 32 << 20
 
-// Staged is a received snapshot: checked, in files of its own, not yet part of the store.
+// Staged is a snapshot that has been received, verified and written to its own files, but is not yet part of the store.
 type Staged struct {
 	Group uint32
 	State State // the sender's: Applied, AppliedTerm, Conf, Members, Hash, At, Generation
@@ -82,9 +82,9 @@ type Staged struct {
 	size     atomic.Uint64 // bytes in all files
 }
 
-// Receive reads a snapshot's stream, no byte more, and stages its rows. ErrBackup if
-// the stream is cut off, damaged or cannot be read: nothing stays on the disk then. A disk that fails fails the store.
-// It may wait a second for compactions.
+// Receive reads a snapshot stream and stages its rows. It reads nothing beyond the end of the stream. If the stream is
+// truncated, damaged or unreadable, it returns ErrBackup and leaves nothing on disk. A disk error fails the store.
+// Receive may wait up to a second for compactions.
 func (s *Store) Receive(r io.Reader) (*Staged, error) {
 	sr := &streamReader{r: r}
 	if err := sr.begin(streamSnapshot); err != nil {
@@ -123,25 +123,25 @@ func (s *Store) stage(h groupHead, sr rowSource) (*Staged, error) {
 }
 
 func (t *Staged) write(sr rowSource) error {
-	if err := t.s.staging(t.s.fs.MkdirAll(t.dir, 0o750)); err != nil {
+	if err := t.s.checkStaging(t.s.fs.MkdirAll(t.dir, 0o750)); err != nil {
 		return err
 	}
-	if err := sr.rows(func(inner, value []byte) error { return t.s.staging(t.put(inner, value)) }); err != nil {
+	if err := sr.rows(func(inner, value []byte) error { return t.s.checkStaging(t.put(inner, value)) }); err != nil {
 		return err
 	}
-	return t.s.staging(t.finish())
+	return t.s.checkStaging(t.finishFile())
 }
 
-func (s *Store) staging(err error) error {
+func (s *Store) checkStaging(err error) error {
 	if err == nil {
 		return nil
 	}
-	return s.broken(err, "staging a snapshot")
+	return s.failStore(err, "staging a snapshot")
 }
 
 func (t *Staged) put(inner, value []byte) error {
 	if t.w == nil {
-		if err := t.create("rows"); err != nil {
+		if err := t.createFile("rows"); err != nil {
 			return err
 		}
 	}
@@ -154,10 +154,10 @@ func (t *Staged) put(inner, value []byte) error {
 		return nil
 	}
 	t.finished += size
-	return t.finish()
+	return t.finishFile()
 }
 
-func (t *Staged) create(name string) error {
+func (t *Staged) createFile(name string) error {
 	path := t.s.fs.PathJoin(t.dir, fmt.Sprintf("%s-%d.sst", name, len(t.paths)))
 	f, err := t.s.fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -170,8 +170,8 @@ func (t *Staged) create(name string) error {
 	return nil
 }
 
-// finish closes the file being written and syncs it.
-func (t *Staged) finish() error {
+// finishFile syncs and closes the file that is being written.
+func (t *Staged) finishFile() error {
 	if t.w == nil {
 		return nil
 	}
@@ -195,24 +195,22 @@ func (t *Staged) Discard() error {
 	return t.s.fs.RemoveAll(t.dir)
 }
 
-// Ingest replaces everything the group has here, log included, by the staged rows in
-// one step: after a crash the old replica is there or the new one. The receiver's own
-// rows are built here: hard state with the given term and vote and the snapshot's index
-// as commit, an empty log after that index, the sender's ConfState, the given replica id.
-// No Write to the group may run meanwhile. The Staged is used up, also by a failure.
+// Ingest atomically replaces all of a group's data, including its log, with the staged rows. After a crash, either the
+// old or the new replica is present. The new replica has the given term, vote and replica ID, and the sender's
+// ConfState. Its commit index is the snapshot's index, and its log is empty. No Write to the group may run
+// concurrently. Ingest consumes t, even if it fails.
 //
-// ErrInvalid and ErrRetired say that nothing changed. After any other error the store
-// has failed.
+// After ErrInvalid or ErrRetired, nothing has changed. After any other error, the store has failed.
 func (s *Store) Ingest(t *Staged, term, vote, replica uint64) (err error) {
 	st := t.State
 	st.Replica = replica
 	st.Truncated, st.TruncatedTerm = st.Applied, st.AppliedTerm
-	defer t.Discard() // what stays is deleted by the next Open
-	if err := s.mayIngest(t.Group, &st, term); err != nil {
+	defer t.Discard() // if this fails, the next Open deletes the files
+	if err := s.checkIngest(t.Group, &st, term); err != nil {
 		return err
 	}
-	if err := t.own(&st, hardState(term, vote, st.Applied)); err != nil {
-		return s.staging(err)
+	if err := t.stageState(&st, hardState(term, vote, st.Applied)); err != nil {
+		return s.checkStaging(err)
 	}
 	if err := s.excise(t); err != nil {
 		return err
@@ -223,7 +221,7 @@ func (s *Store) Ingest(t *Staged, term, vote, replica uint64) (err error) {
 	return s.commitSynced()
 }
 
-func (s *Store) mayIngest(group uint32, st *State, term uint64) error {
+func (s *Store) checkIngest(group uint32, st *State, term uint64) error {
 	if err := s.Err(); err != nil {
 		return err
 	}
@@ -233,8 +231,8 @@ func (s *Store) mayIngest(group uint32, st *State, term uint64) error {
 	switch {
 	case st.Replica == 0:
 		return fail(ErrInvalid, nil, "group %d: a snapshot is ingested without a replica id", group)
-	case st.Replica < s.retire[group]:
-		return checkReplicaID(group, st.Replica, s.retire[group])
+	case st.Replica < s.tombstones[group]:
+		return retiredError(group, st.Replica, s.tombstones[group])
 	case term < st.AppliedTerm:
 		return fail(ErrInvalid, nil, "group %d: term %d is older than the snapshot's entry (%d)", group, term, st.AppliedTerm)
 	case old != nil && old.id != 0 && old.id != st.Replica:
@@ -245,28 +243,28 @@ func (s *Store) mayIngest(group uint32, st *State, term uint64) error {
 	return nil
 }
 
-// own stages the receiver's own rows; they sort before the sender's.
-func (t *Staged) own(st *State, hard *raftHard) error {
-	if err := t.create("own"); err != nil {
+// stageState stages the receiver's hard state and state row, which sort before the sender's rows.
+func (t *Staged) stageState(st *State, hard *raftHard) error {
+	if err := t.createFile("own"); err != nil {
 		return err
 	}
 	return errors.Join(
 		t.w.Set(hardKey(t.Group), encodeHard(hard)),
 		t.w.Set(stateKey(t.Group), encodeState(st)),
-		t.finish())
+		t.finishFile())
 }
 
 func (s *Store) excise(t *Staged) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = s.broken(asError(p), "ingesting a snapshot")
+			err = s.failStore(asError(p), "ingesting a snapshot")
 		}
 	}()
 	defer s.chunks.beginReplace(t.Group)()
-	s.pressure.ingests.Store(true)
+	s.pressure.ingested.Store(true)
 	from, to := groupSpan(t.Group)
 	if _, err := s.db.IngestAndExcise(context.Background(), t.paths, nil, nil, pebble.KeyRange{Start: from, End: to}); err != nil {
-		return s.broken(err, "ingesting a snapshot")
+		return s.failStore(err, "ingesting a snapshot")
 	}
 	return s.Err()
 }

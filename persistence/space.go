@@ -11,22 +11,23 @@ import (
 
 const (
 	ballastFile = "ballast"
-	// lowBytes and lowPart bound the free disk below which a node takes no more writes.
-	lowBytes  = 1 << 30
-	lowPart   = 20      // 5 %, …
-	lowEnough = 5 << 30 // … but no more than this: a large disk that is nearly full still has room for days
+	// The disk is low, and a node accepts no more writes, if its free space is below a reserve. That is
+	// 1/reserveDivisor of the disk, limited to between minReserve and maxReserve.
+	minReserve     = 1 << 30
+	reserveDivisor = 20      // 5 %
+	maxReserve     = 5 << 30 // a large disk that is nearly full still has room for days
 )
 
-// ballast is a file whose only use is to be deleted when the disk is full.
+// ballast is a file that reserves space, so that it can be deleted when the disk is full.
 type ballast struct {
-	mu      sync.Mutex
-	held    bool
-	refused bool // the file system cannot give it
+	mu          sync.Mutex
+	held        bool
+	unavailable bool // the file could not be allocated
 }
 
-// FreeSpace says how many bytes the disk has left and whether that is low: below 5 % of the
-// disk, but at least 1 and at most 5 GiB (Options.Reserve changes it). It costs one system
-// call. When there is room again it takes the ballast back.
+// FreeSpace returns the disk's free bytes and whether the disk is low. It is low below Options.Reserve, which defaults
+// to 5 % of the disk, but at least 1 GiB and at most 5 GiB. FreeSpace costs one system call. When there is room again,
+// it recreates the ballast.
 func (s *Store) FreeSpace() (free uint64, low bool) {
 	u, err := s.fs.GetDiskUsage(s.dir)
 	if err != nil {
@@ -35,7 +36,7 @@ func (s *Store) FreeSpace() (free uint64, low bool) {
 	reserve := s.reserve(u.TotalBytes)
 	low = u.AvailBytes < reserve
 	if !low && !s.readOnly && u.AvailBytes-reserve > uint64(max(0, s.o.Ballast)) {
-		s.holdBallast()
+		s.allocateBallast()
 	}
 	return u.AvailBytes, low
 }
@@ -53,11 +54,11 @@ func (s *Store) reserve(diskSize uint64) uint64 {
 	if s.o.Reserve != 0 {
 		return uint64(s.o.Reserve)
 	}
-	return max(lowBytes, min(diskSize/lowPart, lowEnough))
+	return max(minReserve, min(diskSize/reserveDivisor, maxReserve))
 }
 
-// Release deletes the ballast, so that a full disk takes a few more writes. It returns
-// the bytes set free; 0 if there was no ballast.
+// Release deletes the ballast, so that a full disk accepts a few more writes. It returns the number of bytes freed, or
+// 0 if there was no ballast.
 func (s *Store) Release() (int64, error) {
 	s.ballast.mu.Lock()
 	defer s.ballast.mu.Unlock()
@@ -71,16 +72,16 @@ func (s *Store) Release() (int64, error) {
 	return s.o.Ballast, nil
 }
 
-// holdBallast takes the ballast if it is not held. A disk that cannot give it is no
-// error: the node works without, and does not ask again until its next start.
-func (s *Store) holdBallast() {
+// allocateBallast creates the ballast file if it does not exist. If that fails, the node runs without one, and does not
+// try again until it restarts.
+func (s *Store) allocateBallast() {
 	s.ballast.mu.Lock()
 	defer s.ballast.mu.Unlock()
-	if s.ballast.held || s.ballast.refused || s.o.Ballast < 0 {
+	if s.ballast.held || s.ballast.unavailable || s.o.Ballast < 0 {
 		return
 	}
 	if err := allocate(s.fs, s.path(ballastFile), s.o.Ballast); err != nil {
-		s.ballast.refused = true
+		s.ballast.unavailable = true
 		s.log.Warn("cannot create the ballast file that reserves disk space",
 			"dir", s.dir, "bytes", s.o.Ballast, "error", err)
 		_ = s.fs.Remove(s.path(ballastFile))

@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Defaults of Options.
+// Default values for Options.
 const (
 	DefaultCache    = 32 << 20
 	DefaultMemtable = 16 << 20
@@ -18,30 +18,30 @@ const (
 	DefaultFiles    = 512
 )
 
-// Options of Open. The zero value opens an existing directory on the real file system.
+// Options configures Open. The zero value opens an existing directory on the real file system.
 type Options struct {
 	FS      vfs.FS    // default vfs.Default
-	Create  *Identity // who to be if the directory has no identity yet; nil: such a directory is refused
-	Cluster string    // the cluster the directory must be of; empty: any
+	Create  *Identity // the identity for a directory that has none yet; nil rejects such a directory
+	Cluster string    // the cluster that the directory must belong to; empty accepts any
 
 	Cache    int64 // bytes of the block cache; 0: DefaultCache
-	Memtable int64 // bytes of one memtable, two may exist, four while the disk does not keep up; 0: DefaultMemtable
-	Files    int   // that may be open at once, more or less; 0: DefaultFiles
-	Ballast  int64 // bytes kept aside for a full disk; 0: DefaultBallast, < 0: none
-	Reserve  int64 // free bytes below which FreeSpace says low; 0: 5 % of the disk, but 1 to 5 GiB
+	Memtable int64 // bytes per memtable, of which there are two, or four under pressure; 0: DefaultMemtable
+	Files    int   // the approximate limit on open files; 0: DefaultFiles
+	Ballast  int64 // bytes reserved for a full disk; 0: DefaultBallast, < 0: none
+	Reserve  int64 // free bytes below which the disk is low; 0: 5 % of the disk, but 1 to 5 GiB
 
 	Logger *slog.Logger // default slog.Default
-	// Fatal is told once that the store has failed for good, on any goroutine, also while
-	// Open runs. It logs the error, which is one line, and ends the process; methods that
-	// run meanwhile may never return. Without it Pebble may panic where nobody can recover.
+	// Fatal is called once when the store has failed permanently. It may be called on any goroutine, even during Open.
+	// It should log the error, which is one line, and exit the process. Methods that are running at that time may never
+	// return. Without Fatal, Pebble may panic on a goroutine where nothing can recover.
 	Fatal func(error)
 }
 
-// Store is one node's disk. Get, Scan, Entries, Term, Load, Snapshot and Backup may run
-// beside Write and each other. Write and Ingest of one group must not overlap.
+// Store is one node's storage. Get, Scan, Entries, Term, Load, Snapshot and Backup may run concurrently with Write and
+// with each other. Write and Ingest must not run concurrently for the same group.
 //
-// After a failed write every method returns that failure: what is on the disk is not
-// known any more, so the process must end and read the directory again.
+// After a failed write, every method returns that failure. The disk's contents are then unknown, so the process must
+// exit and read the directory again.
 type Store struct {
 	dir      string
 	o        Options
@@ -53,19 +53,19 @@ type Store struct {
 	readOnly bool
 
 	failure atomic.Pointer[Error]
-	stuck   atomic.Bool // a failure left Pebble in the middle of something: it cannot be closed
+	stuck   atomic.Bool // a failure interrupted Pebble, so it cannot be closed
 	closing atomic.Bool
 	purging atomic.Bool
 	pacer   compactionPacer
 
-	mu   sync.Mutex // one Write at a time; guards mark
+	mu   sync.Mutex // serializes writes; guards mark
 	mark syncMark
 
-	logs   sync.RWMutex // guards what follows; written only with mu held
-	groups map[uint32]*replicaLog
-	retire map[uint32]uint64
+	logs       sync.RWMutex // guards the next two fields, which are written only with mu held too
+	groups     map[uint32]*replicaLog
+	tombstones map[uint32]uint64
 
-	copies copies
+	copies copyDetector
 	chunks chunkCache
 
 	staged   atomic.Uint64 // numbers the directories of staged snapshots
@@ -76,12 +76,11 @@ type Store struct {
 	maintenance atomic.Pointer[maintenance] // nil until Maintain
 }
 
-// replicaLog is what the store keeps in memory of a replica. It is never changed, only
-// replaced.
+// replicaLog is the store's in-memory summary of a replica. It is immutable once it is in Store.groups.
 type replicaLog struct {
 	first, last   uint64 // the log holds [first, last]; empty when last == first-1
 	truncatedTerm uint64 // term of first-1
-	id            uint64 // replica id
+	id            uint64 // replica ID
 	applied       uint64
 	generation    uint64
 }
@@ -92,7 +91,7 @@ func (s *Store) replica(group uint32) *replicaLog {
 	return s.groups[group]
 }
 
-// setReplica is called with mu held; nil forgets the group.
+// setReplica replaces a group's summary, or removes it if r is nil. The caller holds mu.
 func (s *Store) setReplica(group uint32, r *replicaLog) {
 	s.logs.Lock()
 	defer s.logs.Unlock()
@@ -103,10 +102,10 @@ func (s *Store) setReplica(group uint32, r *replicaLog) {
 	s.groups[group] = r
 }
 
-// Identity says whose the directory is.
+// Identity returns the directory's identity.
 func (s *Store) Identity() Identity { return s.identity }
 
-// Err is the failure that ended the store, or nil.
+// Err returns the error with which the store has failed, or nil.
 func (s *Store) Err() error {
 	if e := s.failure.Load(); e != nil {
 		return e
@@ -114,13 +113,13 @@ func (s *Store) Err() error {
 	return nil
 }
 
-// broken makes err the store's failure, once, and tells the caller.
-func (s *Store) broken(err error, doing string) error {
+// failStore fails the store with err, unless it has already failed, and returns the store's first failure.
+func (s *Store) failStore(err error, doing string) error {
 	code := classify(err, ErrFailed)
-	return s.fails(&Error{Code: code, Text: s.dir + ": " + doing + s.advice(code), Err: err})
+	return s.setFailure(&Error{Code: code, Text: s.dir + ": " + doing + s.advice(code), Err: err})
 }
 
-func (s *Store) fails(e *Error) error {
+func (s *Store) setFailure(e *Error) error {
 	if s.failure.CompareAndSwap(nil, e) && !s.closing.Load() {
 		s.log.Error("the store has failed", "error", e)
 		if s.o.Fatal != nil {
@@ -130,29 +129,30 @@ func (s *Store) fails(e *Error) error {
 	return s.failure.Load()
 }
 
-// read wraps what a read of Pebble returned. A damaged file fails the store.
-func (s *Store) read(err error) error {
+// checkRead takes the error of a read from Pebble, which may be nil, and returns the store's failure, if any. A read
+// error fails the store.
+func (s *Store) checkRead(err error) error {
 	if f := s.Err(); f != nil {
 		return f
 	}
 	if err == nil {
 		return nil
 	}
-	return s.broken(err, "reading")
+	return s.failStore(err, "reading")
 }
 
-// Groups lists the groups that have a replica here, ascending.
+// Groups returns the groups that have a replica in this store, in ascending order.
 func (s *Store) Groups() ([]uint32, error) {
 	var out []uint32
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceGroup}, UpperBound: []byte{spaceGroup + 1}})
 	if err != nil {
-		return nil, s.read(err)
+		return nil, s.checkRead(err)
 	}
 	for ok := it.First(); ok; {
 		k, good := ParseKey(it.Key())
 		if !good {
 			_ = it.Close()
-			return nil, s.broken(fail(ErrCorrupt, nil, "key %x does not match the storage layout",
+			return nil, s.failStore(fail(ErrCorrupt, nil, "key %x does not match the storage layout",
 				it.Key()), "reading")
 		}
 		out = append(out, k.Group)
@@ -161,16 +161,16 @@ func (s *Store) Groups() ([]uint32, error) {
 		}
 		ok = it.SeekGE(appendGroup(nil, k.Group+1))
 	}
-	return out, s.read(it.Close())
+	return out, s.checkRead(it.Close())
 }
 
-// Tombstones says, for each group that had a replica here, the smallest replica id it
-// may come back with.
+// Tombstones returns, for each group whose replica was destroyed here, the smallest replica ID that a new replica may
+// have.
 func (s *Store) Tombstones() (map[uint32]uint64, error) {
 	out := map[uint32]uint64{}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceTombstone}, UpperBound: []byte{spaceTombstone + 1}})
 	if err != nil {
-		return nil, s.read(err)
+		return nil, s.checkRead(err)
 	}
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		k, good := ParseKey(it.Key())
@@ -183,5 +183,5 @@ func (s *Store) Tombstones() (map[uint32]uint64, error) {
 	if cerr := it.Close(); err == nil {
 		err = cerr
 	}
-	return out, s.read(err)
+	return out, s.checkRead(err)
 }

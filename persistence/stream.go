@@ -12,25 +12,24 @@ import (
 	"muster/persistence/packed"
 )
 
-// A stream carries rows between stores: one group's (a snapshot) or all groups' (a
-// backup). It does not depend on Pebble's formats.
+// A stream carries rows between stores: those of one group in a snapshot, or those of all groups in a backup. It does
+// not depend on Pebble's formats.
 //
 //	stream  = 'm' 'u' 's' kind version chunk…
 //	chunk   = type(1) length(4, big-endian) payload checksum(4)
 //
-// The checksum is CRC-32C over everything before it since the stream began, so a chunk
-// that is damaged, missing, doubled or out of place is found at once. A stream that has
-// no last chunk was cut off.
+// The checksum is a CRC-32C of the whole stream up to that point, so a damaged, missing, duplicated or reordered chunk
+// is detected immediately. A stream without a last chunk has been truncated.
 const (
 	streamSnapshot = 's'
 	streamBackup   = 'b'
 	streamVersion  = 1
 
-	chunkOrigin = 'B' // backup: the identity as JSON, when it was taken
+	chunkOrigin = 'B' // starts a backup: BackupOrigin as JSON
 	chunkGroup  = 'G' // group, state row, hard state (empty in a snapshot)
 	chunkRows   = 'R' // rows in key order: key length, inner key, value length, value, …
-	chunkEnd    = 'E' // of a group: how many rows it has
-	chunkLast   = 'Z' // backup: how many groups it has
+	chunkEnd    = 'E' // ends a group: its number of rows
+	chunkLast   = 'Z' // ends a backup: its number of groups
 
 	chunkTarget = 256 << 10 // a chunk of rows is sent at this size
 	maxChunk    = 64 << 20
@@ -69,22 +68,22 @@ func (s *streamWriter) chunk(kind byte, payload []byte) error {
 	return s.write(binary.BigEndian.AppendUint32(nil, s.sum))
 }
 
-// group writes a group as the iterator sees it: the iterator's bounds hold the group.
-func (s *streamWriter) group(group uint32, it *pebble.Iterator, withHard bool) error {
-	st, hard, err := readHead(it, group)
+// writeGroup writes a group as the iterator sees it. The iterator's bounds must include the group.
+func (s *streamWriter) writeGroup(writeGroup uint32, it *pebble.Iterator, withHard bool) error {
+	st, hard, err := readHead(it, writeGroup)
 	if err != nil {
 		return err
 	}
 	if !withHard {
 		hard = nil
 	}
-	if err := s.chunk(chunkGroup, groupHead{group, st, hard}.encode()); err != nil {
+	if err := s.chunk(chunkGroup, groupHead{writeGroup, st, hard}.encode()); err != nil {
 		return err
 	}
 	var rows uint64
 	s.buf = s.buf[:0]
-	_, end := partSpan(group, partRow)
-	for ok := it.SeekGE(rowKey(group, nil)); ok && bytes.Compare(it.Key(), end) < 0; ok = it.Next() {
+	_, end := partSpan(writeGroup, partRow)
+	for ok := it.SeekGE(rowKey(writeGroup, nil)); ok && bytes.Compare(it.Key(), end) < 0; ok = it.Next() {
 		v, err := it.ValueAndErr()
 		if err != nil {
 			return err
@@ -112,7 +111,7 @@ func (s *streamWriter) group(group uint32, it *pebble.Iterator, withHard bool) e
 	return s.chunk(chunkEnd, binary.AppendUvarint(nil, rows))
 }
 
-// readHead reads a group's state row and hard state at the iterator's moment.
+// readHead reads a group's state row and hard state as the iterator sees them.
 func readHead(it *pebble.Iterator, group uint32) (st State, hard *raftHard, err error) {
 	hard = hardState(0, 0, 0)
 	if key := hardKey(group); it.SeekGE(key) && bytes.Equal(it.Key(), key) {
@@ -135,8 +134,8 @@ func appendBytes(b, v []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(v))), v...)
 }
 
-// streamReader reads no byte beyond the last chunk asked for. All its errors are
-// ErrBackup, around the reader's own if it has one, or ErrNewer.
+// streamReader reads a stream, and never reads beyond the requested chunk. Its errors are ErrNewer or ErrBackup, which
+// wraps any error of the underlying reader.
 type streamReader struct {
 	r       io.Reader
 	version byte
@@ -167,7 +166,7 @@ func (s *streamReader) begin(kind byte) error {
 	return nil
 }
 
-// next returns a chunk; the payload is valid until the next call.
+// next returns the next chunk. The payload is valid until the next call.
 func (s *streamReader) next() (kind byte, payload []byte, err error) {
 	var head [5]byte
 	if _, err := io.ReadFull(s.r, head[:]); err != nil {
@@ -177,7 +176,7 @@ func (s *streamReader) next() (kind byte, payload []byte, err error) {
 	if n > maxChunk {
 		return 0, nil, damaged("invalid chunk size of %d bytes", n)
 	}
-	s.buf.Reset() // grows with what arrives, not with what a damaged length says
+	s.buf.Reset() // grows only as data arrives, so a damaged length allocates nothing
 	if _, err := io.CopyN(&s.buf, s.r, int64(n)+4); err != nil {
 		return 0, nil, cutOff(err)
 	}
@@ -238,7 +237,7 @@ type rowSource interface {
 	rows(put func(inner, value []byte) error) error
 }
 
-// rows reads chunks up to the end of a group and passes each row on. Keys ascend.
+// rows reads chunks up to the end of a group, and passes each row to put in ascending key order.
 func (s *streamReader) rows(put func(inner, value []byte) error) error {
 	rows := rowDecoder{stream: s, put: put}
 	for {

@@ -17,7 +17,7 @@ func (s *Store) VoterApplied(shard uint32) (applied uint64, ok bool, err error) 
 	}
 	state, err := decodeState(value)
 	if err != nil {
-		return 0, false, s.read(err)
+		return 0, false, s.checkRead(err)
 	}
 	return state.Applied, slices.Contains(state.Conf.GetVoters(), state.Replica), nil
 }
@@ -28,13 +28,13 @@ func (s *Store) SkipScan(shard uint32, from, to []byte, visit func(key, value []
 	group := shard + 1
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: rowKey(group, from), UpperBound: rowKey(group, to)})
 	if err != nil {
-		return s.read(err)
+		return s.checkRead(err)
 	}
 	var seek []byte
 	for ok := it.First(); ok; ok = it.SeekGE(seek) {
 		value, err := it.ValueAndErr()
 		if err != nil {
-			return s.read(errors.Join(err, it.Close()))
+			return s.checkRead(errors.Join(err, it.Close()))
 		}
 		next := visit(it.Key()[groupPrefix+1:], value)
 		if next == nil {
@@ -42,7 +42,7 @@ func (s *Store) SkipScan(shard uint32, from, to []byte, visit func(key, value []
 		}
 		seek = appendRowKey(seek[:0], group, next)
 	}
-	return s.read(it.Close())
+	return s.checkRead(it.Close())
 }
 
 // EstimateRows estimates the disk space of a shard's rows [from, to) from the indexes of Pebble's tables. It counts
@@ -50,13 +50,13 @@ func (s *Store) SkipScan(shard uint32, from, to []byte, visit func(key, value []
 // memtable.
 func (s *Store) EstimateRows(shard uint32, from, to []byte) (uint64, error) {
 	size, err := s.db.EstimateDiskUsage(rowKey(shard+1, from), rowKey(shard+1, to))
-	return size, s.read(err)
+	return size, s.checkRead(err)
 }
 
 // EstimateShard is like EstimateRows for a whole replica, including its Raft log.
 func (s *Store) EstimateShard(shard uint32) (uint64, error) {
 	size, err := s.db.EstimateDiskUsage(groupSpan(shard + 1))
-	return size, s.read(err)
+	return size, s.checkRead(err)
 }
 
 // UsedSpace returns the disk space of Pebble's files, as du counts it. Pebble's own figure misses preallocated space

@@ -10,28 +10,28 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// waitingFS is a file system that waits while the process, or the machine, has as many files open as it may. That says
-// nothing about the disk, and passes.
+// waitingFS is a file system that waits and retries while the process or the machine is at its limit of open files.
+// That condition is temporary, and does not indicate a disk failure.
 type waitingFS struct {
 	vfs.FS
 	log *slog.Logger
 }
 
 const (
-	firstWait = time.Millisecond
-	mostWait  = 100 * time.Millisecond
-	sayAgain  = 10 * time.Second
+	firstWait    = time.Millisecond
+	maxWait      = 100 * time.Millisecond
+	warnInterval = 10 * time.Second
 )
 
 func waitForFiles[T any](p waitingFS, open func() (T, error)) (T, error) {
-	said := time.Time{}
-	for wait := firstWait; ; wait = min(2*wait, mostWait) {
+	warned := time.Time{}
+	for wait := firstWait; ; wait = min(2*wait, maxWait) {
 		v, err := open()
 		if !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) {
 			return v, err
 		}
-		if time.Since(said) > sayAgain {
-			said = time.Now()
+		if time.Since(warned) > warnInterval {
+			warned = time.Now()
 			p.log.Warn("storage is blocked by the open file limit; raise the limit (LimitNOFILE, ulimit -n)",
 				"error", oneLine(err.Error()))
 		}
@@ -58,7 +58,7 @@ func (p waitingFS) OpenDir(name string) (vfs.File, error) {
 	return waitForFiles(p, func() (vfs.File, error) { return p.FS.OpenDir(name) })
 }
 
-// ReuseForWrite is a Rename and an open: only the second waits.
+// ReuseForWrite renames a file and opens it. Only the open is retried.
 func (p waitingFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	if err := p.Rename(oldname, newname); err != nil {
 		return nil, err

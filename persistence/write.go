@@ -10,14 +10,13 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Write applies the updates as one Pebble batch: after a crash all of it is there or
-// none, and nothing of a later Write without the earlier ones. With sync it and every
-// earlier Write are on the disk when it returns; without, a kill -9 may lose it.
+// Write applies the updates as one atomic Pebble batch. A crash never preserves a later Write without the earlier ones.
+// If sync is set, this Write and all earlier ones are durable when it returns. Otherwise even a kill -9 may lose it.
 //
-// A replica keeps its id until it is destroyed, unless its generation grows.
+// A replica keeps its ID until it is destroyed, unless its generation increases.
 //
-// ErrInvalid and ErrRetired say that the updates break a rule and nothing was written.
-// After any other error the store has failed and the process must end.
+// ErrInvalid and ErrRetired mean that the updates break a rule, and that nothing was written. After any other error,
+// the store has failed and the process must exit.
 func (s *Store) Write(us []Update, sync bool) error {
 	if s.readOnly {
 		return fail(ErrReadOnly, nil, "%s is open read-only", s.dir)
@@ -32,9 +31,9 @@ func (s *Store) Write(us []Update, sync bool) error {
 	}
 	b := s.db.NewBatch()
 	defer b.Close()
-	after := outcome{logs: make(map[uint32]*replicaLog, len(us)), retire: map[uint32]uint64{}}
+	after := outcome{logs: make(map[uint32]*replicaLog, len(us)), tombstones: map[uint32]uint64{}}
 	for i := range us {
-		if err := s.add(b, &us[i], &after); err != nil {
+		if err := s.addUpdate(b, &us[i], &after); err != nil {
 			return err
 		}
 	}
@@ -47,10 +46,10 @@ func (s *Store) Write(us []Update, sync bool) error {
 	return nil
 }
 
-// outcome is what a batch, once committed, changes in memory.
+// outcome holds the changes to in-memory state that take effect once a batch is committed.
 type outcome struct {
-	logs   map[uint32]*replicaLog // nil: the replica is gone
-	retire map[uint32]uint64
+	logs       map[uint32]*replicaLog // nil means that the replica is destroyed
+	tombstones map[uint32]uint64
 }
 
 func (s *Store) noteWritten(after *outcome) {
@@ -59,23 +58,23 @@ func (s *Store) noteWritten(after *outcome) {
 	}
 	s.logs.Lock()
 	defer s.logs.Unlock()
-	maps.Copy(s.retire, after.retire)
+	maps.Copy(s.tombstones, after.tombstones)
 }
 
-// commitSynced makes every earlier write durable and moves the mark.
+// commitSynced makes every earlier write durable and advances the sync mark.
 func (s *Store) commitSynced() error {
 	b := s.db.NewBatch()
 	defer b.Close()
 	return s.commit(b, true)
 }
 
-// commit applies b and, when synced, moves the mark. Pebble panics or logs a fatal line
-// when its log cannot be written; both become the store's failure.
+// commit applies b and, if sync is set, advances the sync mark. When Pebble cannot write its log, it panics or logs a
+// fatal error. Both fail the store.
 func (s *Store) commit(b *pebble.Batch, sync bool) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.stuck.Store(true)
-			err = s.broken(asError(p), "writing")
+			err = s.failStore(asError(p), "writing")
 		}
 	}()
 	o := pebble.NoSync
@@ -87,18 +86,18 @@ func (s *Store) commit(b *pebble.Batch, sync bool) (err error) {
 			return nil
 		}
 		if err := b.LogData(nil, nil); err != nil {
-			return s.broken(err, "writing")
+			return s.failStore(err, "writing")
 		}
 	}
 	if err := s.db.Apply(b, o); err != nil {
-		return s.broken(err, "writing")
+		return s.failStore(err, "writing")
 	}
 	if err := s.Err(); err != nil {
 		return err
 	}
 	if sync {
 		if err := s.mark.set(uint64(b.SeqNum()) + uint64(b.Count())); err != nil {
-			return s.broken(err, "writing")
+			return s.failStore(err, "writing")
 		}
 	}
 	return nil
@@ -111,19 +110,19 @@ func asError(p any) error {
 	return fmt.Errorf("%v", p)
 }
 
-// add puts one update into the batch and notes its outcome.
-func (s *Store) add(b *pebble.Batch, u *Update, after *outcome) error {
+// addUpdate adds one update to the batch and records its outcome.
+func (s *Store) addUpdate(b *pebble.Batch, u *Update, after *outcome) error {
 	r, touched := after.logs[u.Group]
 	if old := s.groups[u.Group]; !touched && old != nil {
 		c := *old
 		r = &c
 	}
-	next := max(s.retire[u.Group], after.retire[u.Group])
+	next := max(s.tombstones[u.Group], after.tombstones[u.Group])
 	if u.Destroy != 0 {
 		if u.State != nil || u.Hard != nil || len(u.Entries) > 0 || len(u.Ops) > 0 {
 			return fail(ErrInvalid, nil, "group %d: an update that destroys has other changes", u.Group)
 		}
-		after.logs[u.Group], after.retire[u.Group] = nil, max(u.Destroy, next)
+		after.logs[u.Group], after.tombstones[u.Group] = nil, max(u.Destroy, next)
 		return destroy(b, u.Group, max(u.Destroy, next))
 	}
 	if r == nil {
@@ -159,7 +158,7 @@ func addState(b *pebble.Batch, u *Update, r *replicaLog, next uint64) error {
 	case st.Replica == 0:
 		return fail(ErrInvalid, nil, "group %d: the state has no replica id", u.Group)
 	case st.Replica < next:
-		return checkReplicaID(u.Group, st.Replica, next)
+		return retiredError(u.Group, st.Replica, next)
 	case r.id != 0 && r.id != st.Replica && st.Generation <= r.generation:
 		return fail(ErrInvalid, nil, "group %d: replica %d becomes %d without being destroyed, in generation %d", u.Group, r.id, st.Replica, r.generation)
 	case st.Truncated != r.first-1:
@@ -171,7 +170,7 @@ func addState(b *pebble.Batch, u *Update, r *replicaLog, next uint64) error {
 	return b.Set(stateKey(u.Group), encodeState(st), nil)
 }
 
-func checkReplicaID(group uint32, id, next uint64) error {
+func retiredError(group uint32, id, next uint64) error {
 	return fail(ErrRetired, nil, "group %d: replica %d was destroyed here; the next may be %d", group, id, next)
 }
 
@@ -211,12 +210,13 @@ func addLog(b *pebble.Batch, u *Update, r *replicaLog) error {
 	return nil
 }
 
-// fewKeys is up to how many keys a deletion is written key by key: every range deletion
-// in a memtable makes all reads beside it slower until the memtable is flushed.
+// fewKeys is the largest range that is deleted key by key. Each range deletion in a memtable slows down all reads until
+// the memtable is flushed.
 const fewKeys = 64
 
 // clearLog deletes the entries [lo, hi]. An entry is always deleted before its key is set again, which allows
-// SingleDelete: that vanishes together with the entry, where an ordinary tombstone is written to every level.
+// SingleDelete. Its tombstone vanishes together with the entry, whereas an ordinary one is compacted through every
+// level.
 func clearLog(b *pebble.Batch, group uint32, lo, hi uint64) error {
 	if hi-lo < fewKeys {
 		for i := lo; i <= hi; i++ {
@@ -248,15 +248,15 @@ func setEntries(b *pebble.Batch, group uint32, es []*raftpb.Entry) error {
 	return nil
 }
 
-// addOps adds the ops of an update. again: an earlier update of the batch may have
-// written rows of the group.
-func (s *Store) addOps(b *pebble.Batch, u *Update, again bool) (err error) {
+// addOps adds an update's ops to the batch. touched means that an earlier update in the batch may have written rows of
+// the group.
+func (s *Store) addOps(b *pebble.Batch, u *Update, touched bool) (err error) {
 	buf := make([]byte, 0, 128)
 	for i := range u.Ops {
 		op := &u.Ops[i]
 		buf = appendRowKey(buf[:0], u.Group, op.Key)
 		switch {
-		case op.End != nil && again:
+		case op.End != nil && touched:
 			err = b.DeleteRange(buf, rowKey(u.Group, op.End), nil)
 		case op.End != nil:
 			err = s.deleteRows(b, bytes.Clone(buf), rowKey(u.Group, op.End), u.Ops[:i])
@@ -272,21 +272,21 @@ func (s *Store) addOps(b *pebble.Batch, u *Update, again bool) (err error) {
 	return nil
 }
 
-// deleteRows deletes the rows [from, to): those in the store and those that earlier ops
-// of the same batch put. Few are deleted one by one.
+// deleteRows deletes the rows [from, to), both those in the store and those that earlier ops of the batch wrote. Up to
+// fewKeys rows are deleted one by one.
 func (s *Store) deleteRows(b *pebble.Batch, from, to []byte, earlier []Op) error {
 	if bytes.Compare(from, to) >= 0 {
 		return nil
 	}
 	it, err := s.db.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 	if err != nil {
-		return s.read(err)
+		return s.checkRead(err)
 	}
 	var keys [][]byte
 	for ok := it.First(); ok && len(keys) <= fewKeys; ok = it.Next() {
 		keys = append(keys, bytes.Clone(it.Key()))
 	}
-	if err := s.read(it.Close()); err != nil {
+	if err := s.checkRead(it.Close()); err != nil {
 		return err
 	}
 	for i := range earlier {

@@ -1,8 +1,7 @@
-// Package memdisk is the disk of tests: a file system in memory whose power can be cut.
+// Package memdisk provides an in-memory file system for tests that can simulate a power loss.
 //
-// It is Pebble's crashable MemFS, but for a fault of that one (pebble v2.1.7, mended there
-// after it by pull request 5993): Link, Lock and ReuseForWrite take a read lock twice, so
-// that a CrashClone that begins in between waits for them and they for it, for ever.
+// It wraps Pebble's crashable MemFS to avoid a deadlock in Pebble v2.1.7, which pull request 5993 later fixed. Link,
+// Lock and ReuseForWrite take a read lock twice, so they deadlock with a CrashClone that starts in between.
 package memdisk
 
 import (
@@ -12,7 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Disk is safe for concurrent use; the zero value is not ready.
+// Disk is a crashable in-memory file system. It is safe for concurrent use. Create one with New.
 type Disk struct {
 	*vfs.MemFS
 	cut sync.RWMutex // taken before any lock of MemFS
@@ -20,8 +19,8 @@ type Disk struct {
 
 func New() *Disk { return &Disk{MemFS: vfs.NewCrashableMem()} }
 
-// CrashClone is what a power cut at this moment leaves: all that was synced and, of each write
-// and each change of a directory that was not, what c says. The disk itself goes on.
+// CrashClone returns the disk as a power loss at this moment would leave it. The clone has all synced data, and c
+// determines which unsynced writes and directory changes survive. The original disk remains usable.
 func (d *Disk) CrashClone(c vfs.CrashCloneCfg) *Disk {
 	d.cut.Lock()
 	defer d.cut.Unlock()

@@ -3,7 +3,7 @@ package packed
 
 import "encoding/binary"
 
-// Reader takes a value apart, front to back. Once something is missing, all that it gives is zero.
+// Reader decodes a value from front to back. After the first error, all of its methods return zero values.
 type Reader struct {
 	Rest []byte
 	Bad  bool
@@ -12,10 +12,10 @@ type Reader struct {
 // Fail marks the value as damaged.
 func (r *Reader) Fail() { r.Bad, r.Rest = true, nil }
 
-// Done reports that nothing was missing and nothing is left.
+// Done reports whether the value was read completely and without errors.
 func (r *Reader) Done() bool { return !r.Bad && len(r.Rest) == 0 }
 
-// Take is the next n bytes, in the value's memory.
+// Take returns the next n bytes. The result aliases the value.
 func (r *Reader) Take(n uint64) []byte {
 	if n > uint64(len(r.Rest)) {
 		r.Fail()
@@ -26,10 +26,10 @@ func (r *Reader) Take(n uint64) []byte {
 	return b
 }
 
-// Bytes takes a length, and so many bytes. They are nil only if the value is damaged.
+// Bytes reads a length-prefixed byte string. It returns nil only if the value is damaged.
 func (r *Reader) Bytes() []byte { return r.Take(r.Uvarint()) }
 
-// Byte takes one byte.
+// Byte reads one byte.
 func (r *Reader) Byte() byte {
 	if b := r.Take(1); b != nil {
 		return b[0]
@@ -37,7 +37,7 @@ func (r *Reader) Byte() byte {
 	return 0
 }
 
-// Uint64 takes eight bytes, the highest first.
+// Uint64 reads a big-endian uint64.
 func (r *Reader) Uint64() uint64 {
 	if b := r.Take(8); b != nil {
 		return binary.BigEndian.Uint64(b)
@@ -45,7 +45,7 @@ func (r *Reader) Uint64() uint64 {
 	return 0
 }
 
-// Uvarint takes what binary.AppendUvarint wrote.
+// Uvarint reads what binary.AppendUvarint wrote.
 func (r *Reader) Uvarint() uint64 {
 	v, n := binary.Uvarint(r.Rest)
 	if n <= 0 {
@@ -56,13 +56,13 @@ func (r *Reader) Uvarint() uint64 {
 	return v
 }
 
-// Varint takes what binary.AppendVarint wrote: the sign is the lowest bit.
+// Varint reads what binary.AppendVarint wrote, which has the sign in the lowest bit.
 func (r *Reader) Varint() int64 {
 	v := r.Uvarint()
 	return int64(v>>1) ^ -int64(v&1)
 }
 
-// Count takes a length of at most limit, so that a damaged one allocates nothing large.
+// Count reads a length and fails if it exceeds limit, so that a damaged length cannot cause a large allocation.
 func (r *Reader) Count(limit int) int {
 	n := r.Uvarint()
 	if n > uint64(limit) {
