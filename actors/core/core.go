@@ -1,5 +1,6 @@
-// Package core has the words that the pure cores share: who is meant, over which socket, and why that ended. It decides
-// nothing, so that a new kind of actor needs no other.
+// Package core defines the types that the state machines share: the identities of actors, edge nodes and connections,
+// presence states, result codes and access to rows. It has no feature logic, so a new kind of actor can use it without
+// depending on another kind.
 package core
 
 import (
@@ -8,21 +9,21 @@ import (
 	"time"
 )
 
-// Key names a user: its application (tenant) and its id there.
+// Key identifies a user, a room or another actor of a known kind by its app (tenant) and its ID within that app.
 type Key struct{ App, ID string }
 
-// Compare orders keys by application, and then by ID.
+// Compare orders keys by app, and then by ID.
 func (k Key) Compare(other Key) int {
 	return cmp.Or(cmp.Compare(k.App, other.App), cmp.Compare(k.ID, other.ID))
 }
 
-// Actor names an actor of any kind. Without a kind it is a user, as in all that was stored before others had rows.
+// Actor identifies an actor of any kind. An empty Kind means a user, which is also how stored rows identify users.
 type Actor struct {
 	Kind string
 	Key
 }
 
-// Edge names one edge process. A restarted edge is a new incarnation.
+// Edge identifies one process of an edge node. Each restart has a new incarnation.
 type Edge struct {
 	Name        string
 	Incarnation uint64
@@ -36,17 +37,17 @@ func (e Edge) Compare(other Edge) int {
 	return cmp.Or(cmp.Compare(e.Name, other.Name), cmp.Compare(e.Incarnation, other.Incarnation))
 }
 
-// Conn names one live socket: the edge process that holds it and its number there.
+// Conn identifies a client connection by the edge process that holds it and its ID within that process.
 type Conn struct {
 	Edge        string
 	Incarnation uint64
 	ID          uint64
 }
 
-// Holder is the edge that holds the conn.
+// Holder returns the edge process that holds the connection.
 func (c Conn) Holder() Edge { return Edge{c.Edge, c.Incarnation} }
 
-// Version orders what a user shows. Term is the shard's; Number comes from the shard's counter.
+// Version orders the views of a user. Term is the shard's term, and Number comes from the shard's version counter.
 type Version struct {
 	Term   uint64
 	Number uint64
@@ -57,7 +58,7 @@ func (v Version) Less(w Version) bool {
 	return v.Term < w.Term || v.Term == w.Term && v.Number < w.Number
 }
 
-// State is what a user or a device shows. Public states are Offline, Away, DND and Online.
+// State is the presence state of a user or a device.
 type State uint8
 
 const (
@@ -67,26 +68,26 @@ const (
 	Online
 )
 
-// Cause says why a conn ended; it decides the grace.
+// Cause is the reason why a connection ended. It determines the grace period.
 type Cause uint8
 
 const (
 	NoCause  Cause = iota
-	Bye            // goodbye or close code 1000
+	Bye            // a goodbye, or close code 1000
 	Gone           // close code 1001, or TCP closed without a goodbye
-	Silence        // no answer to a ping; slow, rate limited, cut off
-	Drain          // the edge is going down in good order
-	Kicked         // ended by the application or another device
+	Silence        // no response to a ping, too slow, rate limited or cut off
+	Drain          // the edge node is draining
+	Kicked         // ended by the backend or another device
 	Revoked        // its token was revoked
-	NodeLost       // its edge died
-	Replaced       // a newer conn of the session took over
+	NodeLost       // its edge node died
+	Replaced       // a newer connection of the session took over
 	Expired        // its token expired
 )
 
-// Goodbye reports that the session ends with its conn and cannot be resumed.
+// Goodbye reports whether the session ends together with its connection, and cannot be resumed.
 func (c Cause) Goodbye() bool { return c == Bye || c == Kicked || c == Revoked }
 
-// Reason is what others are told about going offline or leaving.
+// Reason is the explanation that others see when a user goes offline or leaves a room.
 type Reason uint8
 
 const (
@@ -98,7 +99,7 @@ const (
 	ReasonExpired
 )
 
-// Reason is what others are told.
+// Reason returns the public reason for the cause.
 func (c Cause) Reason() Reason {
 	switch c {
 	case Bye:
@@ -113,7 +114,7 @@ func (c Cause) Reason() Reason {
 	return ReasonTimeout
 }
 
-// Words on the wire.
+// The names of states, causes and reasons on the wire.
 var (
 	States = [...]string{"offline", "away", "dnd", "online"}
 	causes = [...]string{
@@ -122,7 +123,7 @@ var (
 	reasons = [...]string{"", "explicit", "timeout", "kicked", "node_lost", "expired"}
 )
 
-// Word is the one of a number, "?" if it has none.
+// Word returns the name of the enum value i, or "?" if it is out of range.
 func Word[T ~uint8](words []string, i T) string {
 	if int(i) < len(words) {
 		return words[i]
@@ -133,28 +134,28 @@ func Word[T ~uint8](words []string, i T) string {
 // String returns the state's name on the wire.
 func (s State) String() string { return Word(States[:], s) }
 
-// String returns the cause in one word; NoCause is empty.
+// String returns the cause's name, which is empty for NoCause.
 func (c Cause) String() string { return Word(causes[:], c) }
 
 // String returns the reason's name on the wire.
 func (r Reason) String() string { return Word(reasons[:], r) }
 
-// Code says how an input ended. The numbers are those of the link's schema.
+// Code is the result of an input. The values match Code in link.proto.
 type Code uint8
 
 const (
 	OK         Code = 0
 	BadRequest Code = 1
-	Limit      Code = 2 // a bound was reached; the message names it
+	Limit      Code = 2 // a limit was reached; the message names it
 	NotFound   Code = 5
 	Denied     Code = 6
-	Busy       Code = 7  // for now
-	IDExpired  Code = 13 // the client id is older than the dedupe window, or too far ahead
-	IDReused   Code = 14 // the client id came with another body
-	Conflict   Code = 17 // somebody has changed it meanwhile
-	Slow       Code = 18 // too soon after the last one
-	Ended      Code = 19 // it was there, and is not any more
-	Full       Code = 20 // the codes of lobbies, as clients have them
+	Busy       Code = 7  // temporary; the caller can retry
+	IDExpired  Code = 13 // the client ID is older than the dedupe window, or too far in the future
+	IDReused   Code = 14 // the client ID was already used with a different body
+	Conflict   Code = 17 // someone else has changed the target in the meantime
+	Slow       Code = 18 // too soon after the previous request
+	Ended      Code = 19 // the target no longer exists
+	Full       Code = 20 // this and the following codes match the protocol's lobby errors
 	Locked     Code = 21
 	Banned     Code = 22
 	NotMember  Code = 23
@@ -162,14 +163,15 @@ const (
 	WrongBuild Code = 25
 )
 
-// Hash stands for a user in a row that an erasure of that user does not visit. It is stored, so it never changes.
+// Hash replaces a user's ID in rows that the user's erasure does not visit. The result is stored, so the function must
+// never change.
 func Hash(user string) uint64 {
 	h := fnv.New64a()
 	h.Write([]byte(user))
 	return h.Sum64()
 }
 
-// Earlier is the earlier of two times; 0 is never.
+// Earlier returns the earlier of two times, where 0 means never.
 func Earlier(a, b int64) int64 {
 	if a == 0 || b != 0 && b < a {
 		return b

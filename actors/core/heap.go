@@ -2,13 +2,13 @@ package core
 
 import "container/heap"
 
-// Heap has its least item first. Items keep their own place in it, so that a change needs no search.
+// Heap is a min-heap. Each item stores its own position, so moving or removing it needs no search.
 type Heap[T interface {
 	Before(T) bool
-	Place() *int32 // from 1; 0: not in the heap
+	Place() *int32 // the 1-based position; 0 if the item is not in the heap
 }] []T
 
-// Put adds an item, or moves one whose order has changed.
+// Put adds an item, or moves one whose sort key has changed.
 func (h *Heap[T]) Put(item T) {
 	if at := *item.Place(); at != 0 {
 		heap.Fix(h, int(at-1))
@@ -17,7 +17,7 @@ func (h *Heap[T]) Put(item T) {
 	}
 }
 
-// Remove takes an item out, if it is there.
+// Remove removes an item if it is in the heap.
 func (h *Heap[T]) Remove(item T) {
 	if at := *item.Place(); at != 0 {
 		heap.Remove(h, int(at-1))

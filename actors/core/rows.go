@@ -6,27 +6,27 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Row names one row of an actor that does not hold all it has in memory.
+// Row identifies one stored row of a durable actor.
 type Row struct {
-	Kind   byte     // its letter
-	ID     string   // of whom it is about, …
-	Offset uint64   // … or its place in a log, …
-	Client [16]byte // … or with ID: an id that a client gave, which is known for 25 hours
+	Kind   byte     // the row's letter in storage keys
+	ID     string   // the row's subject, such as a user ID
+	Offset uint64   // instead of ID: a position in a log
+	Client [16]byte // with ID: the client ID of a dedupe row, which is kept for 25 hours
 }
 
-// Put sets a row; without a value it removes it.
+// Put writes a row, or deletes it if Value is nil.
 type Put struct {
 	Row
 	Value   proto.Message
-	Through Row // without a value: all rows from this one to there go
+	Through Row // if Value is nil: delete all rows from Row through this one
 }
 
-// Rows are the rows of one actor. For a core they are a part of its input: equal rows give equal outputs.
+// Rows reads the rows of one actor. They are part of a state machine's input: equal rows give equal outputs.
 type Rows interface {
-	// Get reads a row as it is or, if a change of it is under way, will be. false: there is none.
+	// Get reads a row, including any change that is not committed yet. It returns false if the row does not exist.
 	Get(at Row, into proto.Message) bool
-	// Each visits the rows from one to another of the same kind, both included, in their order and as Get has them,
-	// until visit says no. read is good until visit returns.
+	// Each visits an inclusive range of rows of one kind in order, until visit returns false. Like Get, it includes
+	// uncommitted changes. read is valid only until visit returns.
 	Each(from, to Row, visit func(at Row, read func(into proto.Message)) bool)
 }
 
