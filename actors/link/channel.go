@@ -2,17 +2,17 @@ package link
 
 import "strings"
 
-// A channel of Pusher's protocol is a room whose id is its name behind a sign that no other room's id has.
+// A Pusher channel is a room whose ID is the channel's name after a prefix that no other room ID has.
 const (
-	channelSign = "#"
+	channelPrefix = "#"
 
-	MaxChannel        = 200    // bytes of a name
-	MaxChannelMembers = 10_000 // with infos of 1 KiB; see ChannelMembers
-	MaxChannelsListed = 10_000 // of one shard
+	MaxChannel        = 200    // the length of a name in bytes
+	MaxChannelMembers = 10_000 // if each info has at most 1 KiB; see ChannelMembers
+	MaxChannelsListed = 10_000 // per shard
 
-	// ChannelEventType stands before Pusher's name of a webhook event, in the type of an Event.
+	// ChannelEventType is the prefix of an Event's type that is followed by the name of a Pusher webhook event.
 	ChannelEventType = "pusher."
-	// MemberErased names the ChannelEvent by which a core has edges close the sockets of its User.
+	// MemberErased is the name of the ChannelEvent that makes edge nodes close the sockets of its User.
 	MemberErased = "pusher_internal:member_erased"
 )
 
@@ -20,12 +20,12 @@ const (
 // fit into one message.
 func ChannelMembers(maxInfo int) int { return MaxChannelMembers * 1024 / max(maxInfo, 1024) }
 
-// ChannelRoom is the id of a channel's room.
-func ChannelRoom(name string) string { return channelSign + name }
+// ChannelRoom returns the ID of a channel's room.
+func ChannelRoom(name string) string { return channelPrefix + name }
 
-// ChannelOf is the name of the channel that a room is, if it is one.
+// ChannelOf returns the name of a room's channel. ok is false if the room is not a channel.
 func ChannelOf(room string) (name string, ok bool) {
-	name, ok = strings.CutPrefix(room, channelSign)
+	name, ok = strings.CutPrefix(room, channelPrefix)
 	return name, ok && len(name) <= MaxChannel
 }
 
@@ -35,10 +35,11 @@ func IsChannel(room string) bool {
 	return ok
 }
 
-// IsUserChannel reports whether a channel is the one on which a user is sent events. It is in no list and no webhook.
+// IsUserChannel reports whether a channel carries the events for a single user. Such channels appear in no list and
+// cause no webhooks.
 func IsUserChannel(name string) bool { return strings.HasPrefix(name, UserChannel("")) }
 
-// UserChannel is the name of that channel.
+// UserChannel returns the name of the channel that carries a user's events.
 func UserChannel(user string) string { return "#server-to-user-" + user }
 
 // IsCacheChannel reports whether a channel keeps its last event.

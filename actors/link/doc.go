@@ -1,20 +1,22 @@
-// Package link is what an edge and a core say to each other, and the link that
-// carries it.
+// Package link defines the messages between edge nodes and core nodes, and the link that carries them. [Up] messages go
+// from an edge node to a core node, and [Down] messages go the other way.
 //
-// A link has an epoch, new per connection, and a sequence per direction. Whoever
-// receives a number that does not follow the last one, or a beat that names a
-// higher one, resets the link: a new epoch. On a new epoch the core's first Beat
-// lists (shard, term); the edge announces each of these shards (sessions, watches,
-// done) before it sends anything else for it. So start, loss, failover and repair
-// are one mechanism, and nothing is ever resent.
+// Each connection of a link has a new epoch, and a sequence number for each direction. If a receiver detects a gap, in
+// a message or in a [Beat], the link is reset and starts a new epoch. The core node's first Beat in an epoch lists the
+// shards that it leads, with their terms. The edge node announces its sessions and watches for each of these shards
+// before it sends the shard anything else. This one mechanism handles startup, message loss and failover, so the link
+// never retransmits.
 //
-// Pipe is the link between an edge and a core in one process. Remote is the end of a link with another process, over a
-// stream with three classes of traffic. There the messages of a class are cut into numbered frames, many messages in
-// one: a frame that does not follow the last one is a gap. Announcements are a class of their own, so that they do not
-// hold up commands; a message for a shard waits at the core for the announcement that was sent before it. A queue that
-// is full costs the epoch. What follows is announced and answered in full, which is no less than what the queue did not
-// take, so its bound doubles. A message that cannot be encoded is lost alone, and logged.
+// [Pipe] links an edge and a core in the same process. [Remote] is one end of a link between two processes, over a
+// stream with three classes of traffic. It packs the messages of each class into numbered frames, and a missing frame
+// is a gap. Announcements have their own class so that they do not delay commands. To keep the order, the core node
+// holds a message until any earlier announcement for its shard has arrived.
 //
-// The stream has epochs and keeps order, too, but cannot stand in for this: its epoch is that of all that two nodes say
-// to each other, where a full queue must cost one link alone. And builds of the version before expect the numbers.
+// If a send queue overflows, the epoch ends. The next epoch announces and answers everything again, which is at least
+// as much data, so the queue's limit doubles. A message that cannot be encoded is logged and dropped, without ending
+// the epoch.
+//
+// The underlying stream has its own epochs and ordering, but they cannot replace the link's. They cover all traffic
+// between two nodes, whereas a full queue must reset only one link. The link's numbers are also part of the format
+// between nodes.
 package link

@@ -10,94 +10,94 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// edgeEnd is the end that begins epochs.
+// edgeEnd is the edge node's end of a remote link. It starts the epochs.
 type edgeEnd struct {
 	remote *Remote
 	edge   Edge
 	queue  sendQueue
 	reader classReader
 
-	mu    sync.Mutex // of what follows, and held while the edge is told something
-	up    bool       // there is a stream
-	last  uint64     // the last epoch that was used
-	began time.Time
-	again *time.Timer // begins the next epoch
+	mu        sync.Mutex // guards the next four fields, and is held during calls to edge
+	up        bool       // the stream is up
+	lastEpoch uint64
+	began     time.Time
+	restart   *time.Timer // starts the next epoch
 
-	epoch    atomic.Uint64 // 0: down
+	epoch    atomic.Uint64 // 0 while the link is down
 	received atomic.Uint64
-	batch    []*Down // scratch of the class
+	batch    []*Down // a reusable buffer, guarded by reader.mu
 }
 
 func (e *edgeEnd) connect() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.up = true
-	e.begin()
+	e.beginEpoch()
 }
 
 func (e *edgeEnd) disconnect() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.up = false
-	e.end()
+	e.endEpoch()
 }
 
-// begin begins an epoch, ending the present one.
-func (e *edgeEnd) begin() {
-	e.end()
+// beginEpoch ends the current epoch, and starts a new one if the stream is up.
+func (e *edgeEnd) beginEpoch() {
+	e.endEpoch()
 	if !e.up {
 		return
 	}
-	e.last++
+	e.lastEpoch++
 	e.began = time.Now()
-	e.queue.open(e.last)
+	e.queue.setEpoch(e.lastEpoch)
 	e.received.Store(0)
-	e.epoch.Store(e.last)
-	e.edge.LinkUp(remoteUplink{e, e.last}, e.last)
-	e.queue.control(kindHello, binary.AppendUvarint(nil, e.last))
+	e.epoch.Store(e.lastEpoch)
+	e.edge.LinkUp(remoteUplink{e, e.lastEpoch}, e.lastEpoch)
+	e.queue.enqueueControl(kindHello, binary.AppendUvarint(nil, e.lastEpoch))
 }
 
-// end ends the present epoch, if there is one.
-func (e *edgeEnd) end() {
-	if e.again != nil {
-		e.again.Stop()
-		e.again = nil
+// endEpoch ends the current epoch, if there is one.
+func (e *edgeEnd) endEpoch() {
+	if e.restart != nil {
+		e.restart.Stop()
+		e.restart = nil
 	}
 	if epoch := e.epoch.Swap(0); epoch != 0 {
-		e.queue.open(0)
+		e.queue.setEpoch(0)
 		e.edge.LinkDown(epoch)
 	}
 }
 
-// repair begins a new epoch after one that missed something, not more often than once a second.
-func (e *edgeEnd) repair(epoch uint64) {
+// restartEpoch replaces an epoch that has lost messages. It starts at most one epoch per retryInterval.
+func (e *edgeEnd) restartEpoch(epoch uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.epoch.Load() != epoch {
 		return
 	}
-	wait := patience - time.Since(e.began)
+	wait := retryInterval - time.Since(e.began)
 	if wait <= 0 {
-		e.begin()
+		e.beginEpoch()
 		return
 	}
-	e.end()
-	e.again = time.AfterFunc(wait, func() {
+	e.endEpoch()
+	e.restart = time.AfterFunc(wait, func() {
 		e.mu.Lock()
 		defer e.mu.Unlock()
 		if e.up && e.epoch.Load() == 0 {
-			e.begin()
+			e.beginEpoch()
 		}
 	})
 }
 
-func (e *edgeEnd) reset(payload []byte) {
+func (e *edgeEnd) handleReset(payload []byte) {
 	if n, _ := binary.Uvarint(payload); n != 0 {
-		e.repair(n)
+		e.restartEpoch(n)
 	}
 }
 
-func (e *edgeEnd) beat(payload []byte) {
+func (e *edgeEnd) handleBeat(payload []byte) {
 	b := new(Beat)
 	if err := proto.Unmarshal(payload, b); err != nil {
 		return
@@ -105,18 +105,18 @@ func (e *edgeEnd) beat(payload []byte) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if b.Epoch != 0 && b.Epoch == e.epoch.Load() {
-		e.queue.heard()
+		e.queue.stopHello()
 		e.edge.Beat(b)
 	}
 }
 
-// take takes a frame of messages.
-func (e *edgeEnd) take(payload []byte) {
+// handleFrame decodes a frame of messages and delivers them to the edge.
+func (e *edgeEnd) handleFrame(payload []byte) {
 	e.reader.mu.Lock()
 	defer e.reader.mu.Unlock()
 	epoch := e.epoch.Load()
 	e.batch = e.batch[:0]
-	v := e.reader.take(payload, epoch, false, func(_ uint64, b []byte) bool {
+	v := e.reader.readFrame(payload, epoch, false, func(_ uint64, b []byte) bool {
 		m := new(Down)
 		if proto.Unmarshal(b, m) != nil {
 			return false
@@ -134,12 +134,12 @@ func (e *edgeEnd) take(payload []byte) {
 	}
 	e.mu.Unlock()
 	clear(e.batch)
-	if v == gap && epoch != 0 {
-		e.repair(epoch)
+	if v == frameGap && epoch != 0 {
+		e.restartEpoch(epoch)
 	}
 }
 
-// remoteUplink is the edge's handle for an epoch.
+// remoteUplink is the Uplink of a Remote for one epoch.
 type remoteUplink struct {
 	e     *edgeEnd
 	epoch uint64
@@ -150,7 +150,7 @@ func (u remoteUplink) Up(m *Up) error {
 	if a, ok := m.Body.(*Up_Announce); ok && a != nil {
 		class = Bulk
 	}
-	if !u.e.queue.message(class, u.epoch, m.Shard, m) {
+	if !u.e.queue.enqueueMessage(class, u.epoch, m.Shard, m) {
 		return ErrDown
 	}
 	return nil
@@ -158,10 +158,10 @@ func (u remoteUplink) Up(m *Up) error {
 
 func (u remoteUplink) Beat(b *Beat) {
 	b.Received = u.e.received.Load()
-	u.e.queue.beat(u.epoch, kindUpBeat, b)
+	u.e.queue.enqueueBeat(u.epoch, kindUpBeat, b)
 }
 
-// coreEnd is the end that is told of epochs.
+// coreEnd is the core node's end of a remote link. It follows the epochs that the edge node starts.
 type coreEnd struct {
 	core        Core
 	name        string
@@ -169,21 +169,21 @@ type coreEnd struct {
 	queue       sendQueue
 	readers     [classes]classReader
 
-	mu        sync.Mutex // of what follows, and held while the core is told something
-	up        bool       // there is a stream
-	last      uint64     // the last epoch
-	bulk      uint64     // messages that have come on Bulk
-	held      map[uint32][]heldUp
-	heldCount int // messages held
+	mu        sync.Mutex // guards the next five fields, and is held during calls to core
+	up        bool       // the stream is up
+	lastEpoch uint64
+	bulk      uint64              // the number of messages received on Bulk
+	held      map[uint32][]heldUp // by shard
+	heldCount int                 // the total number of messages in held
 
-	epoch    atomic.Uint64 // 0: down, or something was missing
+	epoch    atomic.Uint64 // 0 while the link is down, or after a gap
 	received atomic.Uint64
-	batches  [classes][]heldUp // scratch of each class
+	batches  [classes][]heldUp // a reusable buffer for each class
 }
 
-// heldUp is a message that has come before an announcement that goes before it.
+// heldUp is a received message that must not be delivered until an earlier announcement has arrived.
 type heldUp struct {
-	after uint64
+	after uint64 // the number of the Bulk message that must be delivered first
 	up    *Up
 }
 
@@ -193,7 +193,7 @@ const maxHeld = 1 << 18
 func (c *coreEnd) connect() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.end()
+	c.endEpoch()
 	c.up = true
 }
 
@@ -201,48 +201,48 @@ func (c *coreEnd) disconnect(dead bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.up = false
-	c.end()
+	c.endEpoch()
 	if dead {
-		c.core.EdgeDown(c.name, c.incarnation, c.last, true)
+		c.core.EdgeDown(c.name, c.incarnation, c.lastEpoch, true)
 	}
 }
 
-// end ends the present epoch, if there is one.
-func (c *coreEnd) end() {
+// endEpoch ends the current epoch, if there is one.
+func (c *coreEnd) endEpoch() {
 	c.held, c.heldCount = nil, 0
 	c.epoch.Store(0)
-	if c.queue.isOpen(c.last) && c.last != 0 {
-		c.queue.open(0)
-		c.core.EdgeDown(c.name, c.incarnation, c.last, false)
+	if c.queue.isOpen(c.lastEpoch) && c.lastEpoch != 0 {
+		c.queue.setEpoch(0)
+		c.core.EdgeDown(c.name, c.incarnation, c.lastEpoch, false)
 	}
 }
 
-func (c *coreEnd) hello(payload []byte) {
+func (c *coreEnd) handleHello(payload []byte) {
 	epoch, _ := binary.Uvarint(payload)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if epoch == 0 || !c.up || epoch == c.epoch.Load() {
 		return
 	}
-	c.end()
-	c.last, c.bulk = epoch, 0
-	c.queue.open(epoch)
+	c.endEpoch()
+	c.lastEpoch, c.bulk = epoch, 0
+	c.queue.setEpoch(epoch)
 	c.received.Store(0)
 	c.epoch.Store(epoch)
 	c.core.EdgeUp(c.name, c.incarnation, epoch, remoteDownlink{c, epoch})
 }
 
-// missing stops an epoch in which something was lost, and asks for another.
-func (c *coreEnd) missing(epoch uint64) {
+// failEpoch stops accepting messages in an epoch that has lost some, and asks the edge node for a new one.
+func (c *coreEnd) failEpoch(epoch uint64) {
 	c.epoch.CompareAndSwap(epoch, 0)
 	c.askReset(epoch)
 }
 
 func (c *coreEnd) askReset(epoch uint64) {
-	c.queue.control(kindReset, binary.AppendUvarint(nil, epoch))
+	c.queue.enqueueControl(kindReset, binary.AppendUvarint(nil, epoch))
 }
 
-func (c *coreEnd) beat(payload []byte) {
+func (c *coreEnd) handleBeat(payload []byte) {
 	b := new(Beat)
 	if err := proto.Unmarshal(payload, b); err != nil {
 		return
@@ -253,7 +253,7 @@ func (c *coreEnd) beat(payload []byte) {
 	case !c.up || b.Epoch == 0:
 	case b.Epoch == c.epoch.Load():
 		c.core.Beat(c.name, c.incarnation, b)
-	default: // of an epoch that is over here, or unknown
+	default: // the epoch has ended here, or is unknown
 		c.askReset(b.Epoch)
 	}
 }
@@ -262,14 +262,14 @@ func (c *coreEnd) beat(payload []byte) {
 // heartbeats must not wait behind all of them for a processor.
 var decodingBulk = make(chan struct{}, max(runtime.GOMAXPROCS(0)/2, 1))
 
-// take takes a frame of messages.
-func (c *coreEnd) take(class Class, payload []byte) {
+// handleFrame decodes a frame of messages and delivers them to the core.
+func (c *coreEnd) handleFrame(class Class, payload []byte) {
 	l := &c.readers[class]
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	epoch := c.epoch.Load()
 	batch := c.batches[class][:0]
-	v := l.take(payload, epoch, true, func(after uint64, b []byte) bool {
+	v := l.readFrame(payload, epoch, true, func(after uint64, b []byte) bool {
 		if class == Bulk {
 			decodingBulk <- struct{}{}
 			defer func() { <-decodingBulk }()
@@ -291,16 +291,17 @@ func (c *coreEnd) take(class Class, payload []byte) {
 		if class == Bulk {
 			c.bulk++
 		}
-		c.inOrder(class, h, epoch)
+		c.deliverInOrder(class, h, epoch)
 	}
 	clear(batch)
-	if epoch != 0 && c.epoch.Load() == epoch && (v == gap || c.heldCount > maxHeld) {
-		c.missing(epoch)
+	if epoch != 0 && c.epoch.Load() == epoch && (v == frameGap || c.heldCount > maxHeld) {
+		c.failEpoch(epoch)
 	}
 }
 
-// inOrder gives a message to the core, or keeps it until the announcement before it is there.
-func (c *coreEnd) inOrder(class Class, h heldUp, epoch uint64) {
+// deliverInOrder delivers a message, or holds it until the announcement that precedes it has arrived. After an
+// announcement, it delivers the messages that were waiting for it.
+func (c *coreEnd) deliverInOrder(class Class, h heldUp, epoch uint64) {
 	n := h.up.Shard
 	if class != Bulk && h.after > c.bulk {
 		if c.held == nil {
@@ -310,13 +311,13 @@ func (c *coreEnd) inOrder(class Class, h heldUp, epoch uint64) {
 		c.heldCount++
 		return
 	}
-	c.give(h.up, epoch)
+	c.deliver(h.up, epoch)
 	if class != Bulk || len(c.held) == 0 {
 		return
 	}
 	list := c.held[n]
 	for len(list) > 0 && list[0].after <= c.bulk {
-		c.give(list[0].up, epoch)
+		c.deliver(list[0].up, epoch)
 		list = list[1:]
 		c.heldCount--
 	}
@@ -326,23 +327,23 @@ func (c *coreEnd) inOrder(class Class, h heldUp, epoch uint64) {
 	}
 }
 
-func (c *coreEnd) give(m *Up, epoch uint64) {
+func (c *coreEnd) deliver(m *Up, epoch uint64) {
 	m.Edge, m.Incarnation, m.Epoch, m.Seq = c.name, c.incarnation, epoch, c.received.Add(1)
 	c.core.Up(m)
 }
 
-// remoteDownlink is the core's handle for an epoch.
+// remoteDownlink is the Downlink of a Remote for one epoch.
 type remoteDownlink struct {
 	c     *coreEnd
 	epoch uint64
 }
 
 func (d remoteDownlink) Down(m *Down) {
-	m.Node = "" // the other end knows it
-	d.c.queue.message(Commands, d.epoch, Shards, m)
+	m.Node = "" // the receiver fills it in
+	d.c.queue.enqueueMessage(Commands, d.epoch, Shards, m)
 }
 
 func (d remoteDownlink) Beat(b *Beat) {
 	b.Received = d.c.received.Load()
-	d.c.queue.beat(d.epoch, kindDownBeat, b)
+	d.c.queue.enqueueBeat(d.epoch, kindDownBeat, b)
 }

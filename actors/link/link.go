@@ -2,7 +2,7 @@ package link
 
 import "github.com/cespare/xxhash/v2"
 
-// Shards is the number of shards of a cluster; it is fixed at birth.
+// Shards is the number of shards in a cluster. It cannot change once the cluster exists.
 const Shards = 64
 
 // Kinds of actors that a shard holds.
@@ -11,8 +11,8 @@ const (
 	KindRoom = "room"
 )
 
-// ShardOf places an actor. The hash runs over the length-prefixed components, the
-// application first, so that no two identities share an encoding.
+// ShardOf returns the shard of an actor. It hashes app, kind and ID with a length prefix each, so that no two
+// identities have the same encoding.
 func ShardOf(app, kind, id string) uint32 {
 	var buf [3 + 3*128]byte
 	b := buf[:0]

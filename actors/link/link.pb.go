@@ -30,7 +30,7 @@ type Code int32
 const (
 	Code_OK              Code = 0
 	Code_BAD_REQUEST     Code = 1
-	Code_LIMIT           Code = 2 // a bound was reached; message names it
+	Code_LIMIT           Code = 2 // a limit was reached; message names it
 	Code_DEVICE_LIMIT    Code = 3
 	Code_REVOKED         Code = 4
 	Code_NOT_FOUND       Code = 5
@@ -38,17 +38,17 @@ const (
 	Code_BUSY            Code = 7
 	Code_MOVING          Code = 8
 	Code_STALE_ATTEMPT   Code = 9  // a newer socket of the session is attached
-	Code_NOT_ATTACHED    Code = 10 // the conn is not the session's current one
+	Code_NOT_ATTACHED    Code = 10 // the connection is not the session's current one
 	Code_UNAVAILABLE     Code = 11
 	Code_OUTBOX_FULL     Code = 12
-	Code_ID_EXPIRED      Code = 13 // the client id is older than the dedupe window, or too far ahead
-	Code_ID_REUSED       Code = 14 // the client id came with another body
+	Code_ID_EXPIRED      Code = 13 // the client ID is older than the dedupe window, or too far in the future
+	Code_ID_REUSED       Code = 14 // the client ID was already used with a different body
 	Code_BLOCKED         Code = 15
-	Code_UNKNOWN_OUTCOME Code = 16 // the shard closed before it was known; the same client id is safe to send again
-	Code_CONFLICT        Code = 17 // somebody has changed it meanwhile
-	Code_SLOW            Code = 18 // too soon after the last one
-	Code_ENDED           Code = 19 // it was there, and is not any more
-	Code_FULL            Code = 20 // the codes of lobbies, as clients have them
+	Code_UNKNOWN_OUTCOME Code = 16 // the shard closed before the outcome was known; a retry with the same client ID is safe
+	Code_CONFLICT        Code = 17 // someone else has changed the target in the meantime
+	Code_SLOW            Code = 18 // too soon after the previous request
+	Code_ENDED           Code = 19 // the target no longer exists
+	Code_FULL            Code = 20 // this and the following codes match the protocol's lobby errors
 	Code_LOCKED          Code = 21
 	Code_BANNED          Code = 22
 	Code_NOT_MEMBER      Code = 23
@@ -149,13 +149,13 @@ const (
 	Cause_CAUSE_UNSPECIFIED Cause = 0
 	Cause_BYE               Cause = 1 // bye command, or close code 1000
 	Cause_GONE              Cause = 2 // close code 1001, or TCP closed without a goodbye
-	Cause_SILENCE           Cause = 3 // no answer to a ping; slow, rate limited or cut off
+	Cause_SILENCE           Cause = 3 // no response to a ping, too slow, rate limited or cut off
 	Cause_DRAIN             Cause = 4
 	Cause_KICKED            Cause = 5
 	Cause_REVOKED_TOKEN     Cause = 6
 	Cause_NODE_LOST         Cause = 7
 	Cause_REPLACED          Cause = 8
-	Cause_EXPIRED           Cause = 9 // token expired and not refreshed
+	Cause_EXPIRED           Cause = 9 // the token expired and was not refreshed
 )
 
 // Enum value maps for Cause.
@@ -213,8 +213,8 @@ func (Cause) EnumDescriptor() ([]byte, []int) {
 	return file_actors_link_link_proto_rawDescGZIP(), []int{1}
 }
 
-// Up is one message from an edge to a shard's gateway. (edge, incarnation) names
-// the process; epoch and seq are the link's.
+// Up is a message to a shard, usually from an edge node. edge and incarnation identify the sending process. The link
+// fills in those, epoch and seq.
 type Up struct {
 	state       protoimpl.MessageState `protogen:"open.v1"`
 	Edge        string                 `protobuf:"bytes,1,opt,name=edge,proto3" json:"edge,omitempty"`
@@ -223,8 +223,8 @@ type Up struct {
 	Seq         uint64                 `protobuf:"varint,4,opt,name=seq,proto3" json:"seq,omitempty"`
 	Shard       uint32                 `protobuf:"varint,5,opt,name=shard,proto3" json:"shard,omitempty"`
 	Trace       *Trace                 `protobuf:"bytes,6,opt,name=trace,proto3" json:"trace,omitempty"`
-	// If set, the shard may answer the request BUSY for having waited too long, and does so after this many ms, when the
-	// edge node has given up on it.
+	// If set, the shard may reject the request with BUSY when it has waited too long. It always does so after this many
+	// ms, because the edge node has given up by then.
 	TimeoutMs uint32 `protobuf:"varint,7,opt,name=timeout_ms,json=timeoutMs,proto3" json:"timeout_ms,omitempty"`
 	Heavy     bool   `protobuf:"varint,8,opt,name=heavy,proto3" json:"heavy,omitempty"` // the request is from a user who sends many, so an overloaded shard rejects it first
 	// Types that are valid to be assigned to Body:
@@ -556,7 +556,7 @@ type Up_Ack struct {
 }
 
 type Up_Transfer struct {
-	Transfer *Transfer `protobuf:"bytes,21,opt,name=transfer,proto3,oneof"` // from another shard's gateway, as what follows
+	Transfer *Transfer `protobuf:"bytes,21,opt,name=transfer,proto3,oneof"` // from another shard, as are transfer_done and handover
 }
 
 type Up_TransferDone struct {
@@ -576,7 +576,7 @@ type Up_ProfileLookup struct {
 }
 
 type Up_Listed struct {
-	Listed *Listed `protobuf:"bytes,40,opt,name=listed,proto3,oneof"` // from another shard, too
+	Listed *Listed `protobuf:"bytes,40,opt,name=listed,proto3,oneof"` // from another shard, as is list_wanted
 }
 
 type Up_ListWanted struct {
@@ -619,7 +619,7 @@ func (*Up_Listed) isUp_Body() {}
 
 func (*Up_ListWanted) isUp_Body() {}
 
-// Down is one message from a shard's gateway to an edge.
+// Down is a message from a shard to an edge node.
 type Down struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
@@ -1070,7 +1070,7 @@ func (*Down_ChannelEvent) isDown_Body() {}
 
 func (*Down_Relay) isDown_Body() {}
 
-// Trace names the span that has caused a message. Most messages have none.
+// Trace identifies the span that caused a message. Most messages have none.
 type Trace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	TraceId       []byte                 `protobuf:"bytes,1,opt,name=trace_id,json=traceId,proto3" json:"trace_id,omitempty"`
@@ -1123,16 +1123,16 @@ func (x *Trace) GetSpanId() []byte {
 	return nil
 }
 
-// Beat goes both ways on a link each second, outside any shard.
+// Beat is the heartbeat that each side of a link sends every second. It belongs to no shard.
 type Beat struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Epoch    uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Sent     uint64                 `protobuf:"varint,2,opt,name=sent,proto3" json:"sent,omitempty"`
 	Received uint64                 `protobuf:"varint,3,opt,name=received,proto3" json:"received,omitempty"`
-	// From an edge.
+	// From an edge node.
 	Sessions uint64 `protobuf:"varint,4,opt,name=sessions,proto3" json:"sessions,omitempty"`
 	Draining bool   `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
-	// From a core: what it leads, and the cluster-wide counts of the storm guard.
+	// From a core node: the shards that it leads with their terms, and the cluster-wide counts for the storm guard.
 	Shards        []uint32 `protobuf:"varint,6,rep,packed,name=shards,proto3" json:"shards,omitempty"`
 	Terms         []uint64 `protobuf:"varint,7,rep,packed,name=terms,proto3" json:"terms,omitempty"`
 	AllSessions   uint64   `protobuf:"varint,8,opt,name=all_sessions,json=allSessions,proto3" json:"all_sessions,omitempty"`
@@ -1234,6 +1234,7 @@ func (x *Beat) GetDetached_5S() uint64 {
 	return 0
 }
 
+// Attach binds a connection to a session. The shard replies with Attached.
 type Attach struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
@@ -1241,22 +1242,22 @@ type Attach struct {
 	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
 	Device        string                 `protobuf:"bytes,4,opt,name=device,proto3" json:"device,omitempty"`
 	Class         uint32                 `protobuf:"varint,5,opt,name=class,proto3" json:"class,omitempty"`    // presence.Class
-	Session       string                 `protobuf:"bytes,6,opt,name=session,proto3" json:"session,omitempty"` // the session to resume, or the fresh id to use
+	Session       string                 `protobuf:"bytes,6,opt,name=session,proto3" json:"session,omitempty"` // the session to resume, or the ID for a new one
 	Resume        bool                   `protobuf:"varint,7,opt,name=resume,proto3" json:"resume,omitempty"`
 	Conn          uint64                 `protobuf:"varint,8,opt,name=conn,proto3" json:"conn,omitempty"`
 	Attempt       uint64                 `protobuf:"varint,9,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	Away          bool                   `protobuf:"varint,10,opt,name=away,proto3" json:"away,omitempty"`
-	ActiveAt      int64                  `protobuf:"varint,11,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"` // Unix ms of the last user input; 0: as the core knows it
-	GraceMs       int64                  `protobuf:"varint,12,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"`    // -1: default
+	ActiveAt      int64                  `protobuf:"varint,11,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"` // the last user input in Unix ms; 0 keeps the time that the core node knows
+	GraceMs       int64                  `protobuf:"varint,12,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"`    // -1 for the default
 	Inactive      bool                   `protobuf:"varint,13,opt,name=inactive,proto3" json:"inactive,omitempty"`
 	Jti           string                 `protobuf:"bytes,14,opt,name=jti,proto3" json:"jti,omitempty"`
 	Iat           int64                  `protobuf:"varint,15,opt,name=iat,proto3" json:"iat,omitempty"` // Unix seconds, 0 if absent
 	Client        string                 `protobuf:"bytes,16,opt,name=client,proto3" json:"client,omitempty"`
-	Node          string                 `protobuf:"bytes,17,opt,name=node,proto3" json:"node,omitempty"`                                     // edge's node name, for explain
-	Claims        []*Claim               `protobuf:"bytes,18,rep,name=claims,proto3" json:"claims,omitempty"`                                 // the session's own, when announced
-	Outbox        *OutboxPosition        `protobuf:"bytes,19,opt,name=outbox,proto3" json:"outbox,omitempty"`                                 // the device reads the outbox from after this; absent: it does not
-	AwayAfterMs   int64                  `protobuf:"varint,20,opt,name=away_after_ms,json=awayAfterMs,proto3" json:"away_after_ms,omitempty"` // with active_at 0: a device is away so long after its last input
-	GuestMs       int64                  `protobuf:"varint,21,opt,name=guest_ms,json=guestMs,proto3" json:"guest_ms,omitempty"`               // the user is erased so long after its last session; 0: never
+	Node          string                 `protobuf:"bytes,17,opt,name=node,proto3" json:"node,omitempty"`                                     // the edge node's name, for explain
+	Claims        []*Claim               `protobuf:"bytes,18,rep,name=claims,proto3" json:"claims,omitempty"`                                 // in an announcement: the session's claims
+	Outbox        *OutboxPosition        `protobuf:"bytes,19,opt,name=outbox,proto3" json:"outbox,omitempty"`                                 // the device reads the outbox after this position; absent if it does not read it
+	AwayAfterMs   int64                  `protobuf:"varint,20,opt,name=away_after_ms,json=awayAfterMs,proto3" json:"away_after_ms,omitempty"` // if active_at is 0, the device is away this long after its last input
+	GuestMs       int64                  `protobuf:"varint,21,opt,name=guest_ms,json=guestMs,proto3" json:"guest_ms,omitempty"`               // erase the user this long after their last session; 0 for never
 	Attributes    string                 `protobuf:"bytes,215,opt,name=attributes,proto3" json:"attributes,omitempty"`                        // for matchmaking, from the token
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1448,7 +1449,7 @@ func (x *Attach) GetAttributes() string {
 
 type OutboxPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"` // 0: none yet
+	Epoch         uint64                 `protobuf:"varint,1,opt,name=epoch,proto3" json:"epoch,omitempty"` // 0 if the device has read nothing yet
 	Offset        uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1508,10 +1509,10 @@ type Attached struct {
 	Message       string                 `protobuf:"bytes,6,opt,name=message,proto3" json:"message,omitempty"`
 	Session       string                 `protobuf:"bytes,7,opt,name=session,proto3" json:"session,omitempty"`
 	Resumed       bool                   `protobuf:"varint,8,opt,name=resumed,proto3" json:"resumed,omitempty"`
-	Hidden        uint32                 `protobuf:"varint,9,opt,name=hidden,proto3" json:"hidden,omitempty"` // reciprocity: fields whose rule is "nobody"
+	Hidden        uint32                 `protobuf:"varint,9,opt,name=hidden,proto3" json:"hidden,omitempty"` // the fields that the user hides from everyone
 	Self          *SelfView              `protobuf:"bytes,10,opt,name=self,proto3" json:"self,omitempty"`
-	Outbox        *OutboxBatch           `protobuf:"bytes,11,opt,name=outbox,proto3" json:"outbox,omitempty"`                      // if the attach named a position
-	ActiveAt      int64                  `protobuf:"varint,12,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"` // Unix ms of the last user input, as it counts
+	Outbox        *OutboxBatch           `protobuf:"bytes,11,opt,name=outbox,proto3" json:"outbox,omitempty"`                      // set if Attach had an outbox position
+	ActiveAt      int64                  `protobuf:"varint,12,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"` // the effective time of the last user input, in Unix ms
 	Away          bool                   `protobuf:"varint,13,opt,name=away,proto3" json:"away,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1746,7 +1747,7 @@ func (x *Detach) GetActiveAt() int64 {
 	return 0
 }
 
-// Report carries transitions of the away and inactive flags, and the first input in each minute.
+// Report carries changes of the away and inactive flags, and the first user input in each minute.
 type Report struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Rows          []*Active              `protobuf:"bytes,1,rep,name=rows,proto3" json:"rows,omitempty"`
@@ -1799,7 +1800,7 @@ type Active struct {
 	Conn          uint64                 `protobuf:"varint,4,opt,name=conn,proto3" json:"conn,omitempty"`
 	Away          bool                   `protobuf:"varint,5,opt,name=away,proto3" json:"away,omitempty"`
 	ActiveAt      int64                  `protobuf:"varint,6,opt,name=active_at,json=activeAt,proto3" json:"active_at,omitempty"`
-	Inactive      *bool                  `protobuf:"varint,7,opt,name=inactive,proto3,oneof" json:"inactive,omitempty"` // the application is in the background; absent: as known
+	Inactive      *bool                  `protobuf:"varint,7,opt,name=inactive,proto3,oneof" json:"inactive,omitempty"` // the app is in the background; absent keeps the known value
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1883,7 +1884,8 @@ func (x *Active) GetInactive() bool {
 	return false
 }
 
-// Act is a command that changes what a user shows. conn 0: the HTTP API.
+// Act is a command for a user, their conversation list or a persistent room. The shard replies with Result. conn is 0
+// for the HTTP API.
 type Act struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Call    uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
@@ -1913,27 +1915,27 @@ type Act struct {
 	//	*Act_ImportBatch
 	//	*Act_Veto
 	What             isAct_What        `protobuf_oneof:"what"`
-	Id               []byte            `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // of command: its client_id, 16 bytes
-	List             bool              `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // command is for the user's list of conversations
-	Room             string            `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // command is for this room that lasts; user is who asks, "": the application
-	Naming           []string          `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: who else must forget the user, …
-	Messages         bool              `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // … and what it has said in rooms goes, too
-	NoConsent        []string          `protobuf:"bytes,31,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"`                       // with room: whom command must not make members, as their shards have said, …
-	Friends          []string          `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // … and who has approved user as a contact
-	Pages            uint32            `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the answer is one of so many pages in a frame
-	Viewers          *Viewers          `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the receipts of user; absent: not known
-	Body             string            `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`                                                  // what the application's check has put in the place of that of command, …
-	Preview          string            `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`                                            // … and of this
+	Id               []byte            `protobuf:"bytes,28,opt,name=id,proto3" json:"id,omitempty"`                                                      // the command's client_id, 16 bytes
+	List             bool              `protobuf:"varint,29,opt,name=list,proto3" json:"list,omitempty"`                                                 // the command is for the user's conversation list
+	Room             string            `protobuf:"bytes,27,opt,name=room,proto3" json:"room,omitempty"`                                                  // the command is for this persistent room; user is the caller, or empty for the backend
+	Naming           []string          `protobuf:"bytes,25,rep,name=naming,proto3" json:"naming,omitempty"`                                              // with erase: more users who must forget the user
+	Messages         bool              `protobuf:"varint,30,opt,name=messages,proto3" json:"messages,omitempty"`                                         // with erase: also erase the user's messages in rooms
+	NoConsent        []string          `protobuf:"bytes,31,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"`                       // with room: users whom the command must not add as members; see Consent
+	Friends          []string          `protobuf:"bytes,32,rep,name=friends,proto3" json:"friends,omitempty"`                                            // with room: users who have approved the caller as a contact
+	Pages            uint32            `protobuf:"varint,33,opt,name=pages,proto3" json:"pages,omitempty"`                                               // with room: the number of pages that share a frame with the reply
+	Viewers          *Viewers          `protobuf:"bytes,34,opt,name=viewers,proto3" json:"viewers,omitempty"`                                            // with room: who may see the caller's receipts; absent if unknown
+	Body             string            `protobuf:"bytes,35,opt,name=body,proto3" json:"body,omitempty"`                                                  // the moderation hook's replacement for the command's body
+	Preview          string            `protobuf:"bytes,36,opt,name=preview,proto3" json:"preview,omitempty"`                                            // the moderation hook's replacement for the command's preview
 	RoomsExhausted   bool              `protobuf:"varint,40,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"`       // with room: user has reached the quota of created rooms
 	LobbiesExhausted bool              `protobuf:"varint,41,opt,name=lobbies_exhausted,json=lobbiesExhausted,proto3" json:"lobbies_exhausted,omitempty"` // with room: user has reached the quota of created lobbies
-	Reported         *wire.RoomMessage `protobuf:"bytes,175,opt,name=reported,proto3" json:"reported,omitempty"`                                         // with the command report: the entry that the room's history has at its offset
-	Attributes       string            `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // of user, as its token says them
-	Party            []*Companion      `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // who is in the party that command names, as its shard has said
+	Reported         *wire.RoomMessage `protobuf:"bytes,175,opt,name=reported,proto3" json:"reported,omitempty"`                                         // with the command report: the reported entry, from the room's history
+	Attributes       string            `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                      // the caller's attributes, from their token
+	Party            []*Companion      `protobuf:"bytes,61,rep,name=party,proto3" json:"party,omitempty"`                                                // the members of the party that the command names; see Party
 	IdempotentId     []byte            `protobuf:"bytes,81,opt,name=idempotent_id,json=idempotentId,proto3" json:"idempotent_id,omitempty"`              // instead of id, for a command that is not deduplicated: only a rejection is recorded
 	SessionFull      bool              `protobuf:"varint,82,opt,name=session_full,json=sessionFull,proto3" json:"session_full,omitempty"`                // the caller's session cannot enter the room, so a lobby must not seat them
 	Resender         *Resender         `protobuf:"bytes,83,opt,name=resender,proto3" json:"resender,omitempty"`                                          // set for every message of a client; empty unless it resends rejected ones on purpose
 	Sessionless      bool              `protobuf:"varint,90,opt,name=sessionless,proto3" json:"sessionless,omitempty"`                                   // the client has sent the command over HTTP, so session is not attached
-	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied; an older core node executes it
+	Cancel           bool              `protobuf:"varint,140,opt,name=cancel,proto3" json:"cancel,omitempty"`                                            // record a rejection, unless another copy has been applied
 	Enter            *RoomCommand      `protobuf:"bytes,210,opt,name=enter,proto3" json:"enter,omitempty"`                                               // with room: an enter to apply with the reply, if the command seats user in a lobby
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
@@ -2341,7 +2343,7 @@ type isAct_What interface {
 }
 
 type Act_Claim struct {
-	Claim *Claim `protobuf:"bytes,10,opt,name=claim,proto3,oneof"` // status is the claim "manual"
+	Claim *Claim `protobuf:"bytes,10,opt,name=claim,proto3,oneof"` // a user's own status is the claim "manual"
 }
 
 type Act_EndClaim struct {
@@ -2385,11 +2387,11 @@ type Act_Device struct {
 }
 
 type Act_Erase struct {
-	Erase bool `protobuf:"varint,21,opt,name=erase,proto3,oneof"` // all that is stored of the user
+	Erase bool `protobuf:"varint,21,opt,name=erase,proto3,oneof"` // delete all of the user's stored data
 }
 
 type Act_Purge struct {
-	Purge uint64 `protobuf:"varint,22,opt,name=purge,proto3,oneof"` // drop the outbox; the new epoch
+	Purge uint64 `protobuf:"varint,22,opt,name=purge,proto3,oneof"` // empty the outbox; the value is its new epoch
 }
 
 type Act_Import struct {
@@ -2397,7 +2399,7 @@ type Act_Import struct {
 }
 
 type Act_Regraph struct {
-	Regraph bool `protobuf:"varint,24,opt,name=regraph,proto3,oneof"` // the contacts that the application keeps have changed: ask for them again
+	Regraph bool `protobuf:"varint,24,opt,name=regraph,proto3,oneof"` // the user's contacts have changed in the backend, so fetch them again
 }
 
 type Act_Command struct {
@@ -2413,7 +2415,7 @@ type Act_ImportBatch struct {
 }
 
 type Act_Veto struct {
-	Veto *Veto `protobuf:"bytes,80,opt,name=veto,proto3,oneof"` // instead of command, so that a core node that does not know it executes nothing
+	Veto *Veto `protobuf:"bytes,80,opt,name=veto,proto3,oneof"` // a command that the edge node has rejected
 }
 
 func (*Act_Claim) isAct_What() {}
@@ -2576,11 +2578,11 @@ type Result struct {
 	Conn          uint64                 `protobuf:"varint,4,opt,name=conn,proto3" json:"conn,omitempty"`
 	Published     *Published             `protobuf:"bytes,5,opt,name=published,proto3" json:"published,omitempty"`
 	Contact       *ContactRow            `protobuf:"bytes,6,opt,name=contact,proto3" json:"contact,omitempty"`
-	Refused       []string               `protobuf:"bytes,7,rep,name=refused,proto3" json:"refused,omitempty"`              // users whose rows met a limit, which message names
-	Reply         *wire.Reply            `protobuf:"bytes,8,opt,name=reply,proto3" json:"reply,omitempty"`                  // to command; absent if the reply is empty
-	WaitMs        uint64                 `protobuf:"varint,9,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a refusal: the same may succeed then
-	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a refusal: JSON for the client
-	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL, if all get the same answer but some: Mark of each of those
+	Refused       []string               `protobuf:"bytes,7,rep,name=refused,proto3" json:"refused,omitempty"`              // the users whose rows exceeded the limit that message names
+	Reply         *wire.Reply            `protobuf:"bytes,8,opt,name=reply,proto3" json:"reply,omitempty"`                  // the reply to Act.command; absent if it is empty
+	WaitMs        uint64                 `protobuf:"varint,9,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a rejection: a retry may succeed after this time
+	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a rejection: JSON details for the client
+	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL: the lobby is full for everyone but the users with these UserHash values
 	Work          uint32                 `protobuf:"varint,40,opt,name=work,proto3" json:"work,omitempty"`                  // what the command has cost the shard; see work.go
 	Entered       *RoomReply             `protobuf:"bytes,210,opt,name=entered,proto3" json:"entered,omitempty"`            // Act.enter was applied, and every change after the state in reply follows this message
 	unknownFields protoimpl.UnknownFields
@@ -2760,14 +2762,14 @@ func (x *ContactAct) GetAction() uint32 {
 	return 0
 }
 
-// Import sets relations without asking anybody: both sides must be imported.
+// Import sets relations without a handshake, so both sides of each relation must be imported.
 type Import struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Replace       bool                   `protobuf:"varint,1,opt,name=replace,proto3" json:"replace,omitempty"` // relations that are not named end
+	Replace       bool                   `protobuf:"varint,1,opt,name=replace,proto3" json:"replace,omitempty"` // end all relations that rows does not list
 	Rows          []*ContactRow          `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
-	Add           bool                   `protobuf:"varint,3,opt,name=add,proto3" json:"add,omitempty"`     // rows add to what there is; one that says nothing ends it
-	Each          bool                   `protobuf:"varint,4,opt,name=each,proto3" json:"each,omitempty"`   // rows that fit are taken, and Result names the others
-	Check         bool                   `protobuf:"varint,5,opt,name=check,proto3" json:"check,omitempty"` // with each: only says which do not fit
+	Add           bool                   `protobuf:"varint,3,opt,name=add,proto3" json:"add,omitempty"`     // add to the existing relations; a row without flags still ends its relation
+	Each          bool                   `protobuf:"varint,4,opt,name=each,proto3" json:"each,omitempty"`   // apply the rows that fit the limits, and list the others in Result.refused
+	Check         bool                   `protobuf:"varint,5,opt,name=check,proto3" json:"check,omitempty"` // with each: a dry run that changes nothing
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2844,7 +2846,7 @@ type ContactRow struct {
 	From          bool                   `protobuf:"varint,3,opt,name=from,proto3" json:"from,omitempty"` // the contact may see this user
 	PendingOut    bool                   `protobuf:"varint,4,opt,name=pending_out,json=pendingOut,proto3" json:"pending_out,omitempty"`
 	PendingIn     bool                   `protobuf:"varint,5,opt,name=pending_in,json=pendingIn,proto3" json:"pending_in,omitempty"`
-	Approved      bool                   `protobuf:"varint,6,opt,name=approved,proto3" json:"approved,omitempty"` // in advance
+	Approved      bool                   `protobuf:"varint,6,opt,name=approved,proto3" json:"approved,omitempty"` // the contact's next request is approved automatically
 	Blocked       bool                   `protobuf:"varint,7,opt,name=blocked,proto3" json:"blocked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2929,7 +2931,7 @@ func (x *ContactRow) GetBlocked() bool {
 	return false
 }
 
-// ContactsChanged goes to edges with conns of the user.
+// ContactsChanged goes to the edge nodes that hold the user's connections.
 type ContactsChanged struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -2992,14 +2994,14 @@ func (x *ContactsChanged) GetRows() []*ContactRow {
 
 type Publish struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Sender        string                 `protobuf:"bytes,1,opt,name=sender,proto3" json:"sender,omitempty"`                     // user id; "": the application
-	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`                             // client id, 16 bytes: UUIDv7 or ULID
+	Sender        string                 `protobuf:"bytes,1,opt,name=sender,proto3" json:"sender,omitempty"`                     // a user ID, or empty for the backend
+	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`                             // the client ID, 16 bytes: a UUIDv7 or ULID
 	ClientId      string                 `protobuf:"bytes,3,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"` // as the client wrote it
 	Body          string                 `protobuf:"bytes,4,opt,name=body,proto3" json:"body,omitempty"`                         // JSON
 	Class         uint32                 `protobuf:"varint,5,opt,name=class,proto3" json:"class,omitempty"`                      // presence.Urgency
-	TtlMs         int64                  `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`         // 0: default
+	TtlMs         int64                  `protobuf:"varint,6,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`         // 0 for the default
 	Collapse      string                 `protobuf:"bytes,7,opt,name=collapse,proto3" json:"collapse,omitempty"`
-	AnyDevice     bool                   `protobuf:"varint,8,opt,name=any_device,json=anyDevice,proto3" json:"any_device,omitempty"` // the first ack is enough
+	AnyDevice     bool                   `protobuf:"varint,8,opt,name=any_device,json=anyDevice,proto3" json:"any_device,omitempty"` // drop the entry once any one device has acknowledged it
 	Type          uint32                 `protobuf:"varint,9,opt,name=type,proto3" json:"type,omitempty"`                            // presence.EntryType; only in a transfer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3168,10 +3170,10 @@ func (x *Published) GetDuplicate() bool {
 
 type NotifyWhen struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // whom to wait for; Act.user is who asks
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // the user to wait for; Act.user is the requester
 	TtlMs         int64                  `protobuf:"varint,2,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
 	End           bool                   `protobuf:"varint,3,opt,name=end,proto3" json:"end,omitempty"`
-	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"`  // in a transfer: fields that the asker hides from everyone
+	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"`  // in a transfer: the fields that the requester hides from everyone
 	Client        bool                   `protobuf:"varint,40,opt,name=client,proto3" json:"client,omitempty"` // a client sent the command, so its quota applies
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3248,7 +3250,7 @@ type DeviceSet struct {
 	Provider      string                 `protobuf:"bytes,2,opt,name=provider,proto3" json:"provider,omitempty"`
 	Token         string                 `protobuf:"bytes,3,opt,name=token,proto3" json:"token,omitempty"`
 	Forget        bool                   `protobuf:"varint,4,opt,name=forget,proto3" json:"forget,omitempty"`
-	Dead          string                 `protobuf:"bytes,5,opt,name=dead,proto3" json:"dead,omitempty"` // nothing else but: this token ends, on whichever device
+	Dead          string                 `protobuf:"bytes,5,opt,name=dead,proto3" json:"dead,omitempty"` // if set, remove this push token from any device, and ignore the other fields
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3402,7 +3404,7 @@ func (x *OutboxAck) GetOffset() uint64 {
 	return 0
 }
 
-// DeviceAck is an ack without a session.
+// DeviceAck acknowledges outbox entries for a device without a session.
 type DeviceAck struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Device        string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -3463,7 +3465,7 @@ func (x *DeviceAck) GetOffset() uint64 {
 	return 0
 }
 
-// OutboxBatch is for one conn.
+// OutboxBatch carries outbox entries for one connection.
 type OutboxBatch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -3732,16 +3734,16 @@ func (x *OutboxEntry) GetBody() string {
 	return ""
 }
 
-// Transfer tells a user of another shard what a change here means for it. The sending shard keeps it until
-// TransferDone; (source, generation, seq) makes it idempotent.
+// Transfer carries the effect of a change to an actor in another shard. The source shard keeps it until it receives
+// TransferDone. The recipient deduplicates it by source, generation and seq.
 type Transfer struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Source     uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"`         // shard
 	Generation uint64                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // of the source shard
 	Seq        uint64                 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
 	App        string                 `protobuf:"bytes,4,opt,name=app,proto3" json:"app,omitempty"`
-	User       string                 `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"` // whom it is for
-	From       string                 `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"` // the user whose change it is
+	User       string                 `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"` // the recipient's ID
+	From       string                 `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"` // the sender's ID
 	At         int64                  `protobuf:"varint,7,opt,name=at,proto3" json:"at,omitempty"`
 	// Types that are valid to be assigned to What:
 	//
@@ -3752,13 +3754,13 @@ type Transfer struct {
 	//	*Transfer_Erased
 	//	*Transfer_ActorMessage
 	What     isTransfer_What `protobuf_oneof:"what"`
-	Serial   uint64          `protobuf:"varint,15,opt,name=serial,proto3" json:"serial,omitempty"` // of the contact request that the stanza is about
-	Floor    uint64          `protobuf:"varint,16,opt,name=floor,proto3" json:"floor,omitempty"`   // all of the source below it have an outcome
-	Kind     string          `protobuf:"bytes,17,opt,name=kind,proto3" json:"kind,omitempty"`      // of what user names; none: a user
+	Serial   uint64          `protobuf:"varint,15,opt,name=serial,proto3" json:"serial,omitempty"` // identifies the contact request that the stanza refers to
+	Floor    uint64          `protobuf:"varint,16,opt,name=floor,proto3" json:"floor,omitempty"`   // all transfers from the source with a lower seq have an outcome
+	Kind     string          `protobuf:"bytes,17,opt,name=kind,proto3" json:"kind,omitempty"`      // the recipient's kind of actor; empty for a user
 	FromKind string          `protobuf:"bytes,18,opt,name=from_kind,json=fromKind,proto3" json:"from_kind,omitempty"`
 	// A transfer can outlive a generation of its source. These are 0 if they equal generation.
-	OriginGeneration uint64 `protobuf:"varint,20,opt,name=origin_generation,json=originGeneration,proto3" json:"origin_generation,omitempty"` // in which this transfer was created
-	FloorGeneration  uint64 `protobuf:"varint,21,opt,name=floor_generation,json=floorGeneration,proto3" json:"floor_generation,omitempty"`    // in which the transfer at floor was created
+	OriginGeneration uint64 `protobuf:"varint,20,opt,name=origin_generation,json=originGeneration,proto3" json:"origin_generation,omitempty"` // the generation in which this transfer was created
+	FloorGeneration  uint64 `protobuf:"varint,21,opt,name=floor_generation,json=floorGeneration,proto3" json:"floor_generation,omitempty"`    // the generation in which the transfer at floor was created
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -3962,11 +3964,11 @@ type Transfer_NotifyWhen struct {
 }
 
 type Transfer_Publish struct {
-	Publish *Publish `protobuf:"bytes,13,opt,name=publish,proto3,oneof"` // into the outbox of user
+	Publish *Publish `protobuf:"bytes,13,opt,name=publish,proto3,oneof"` // into the recipient's outbox
 }
 
 type Transfer_Erased struct {
-	Erased bool `protobuf:"varint,14,opt,name=erased,proto3,oneof"` // from is gone: forget it
+	Erased bool `protobuf:"varint,14,opt,name=erased,proto3,oneof"` // the sender was erased, so the recipient must forget them
 }
 
 type Transfer_ActorMessage struct {
@@ -3990,7 +3992,7 @@ type TransferDone struct {
 	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"`
 	Generation    uint64                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"`
 	Seq           uint64                 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
-	Code          Code                   `protobuf:"varint,4,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"` // OK: stored; what cannot be stored ever is an outcome, too; MOVING is none
+	Code          Code                   `protobuf:"varint,4,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"` // OK if applied; a permanent rejection is also an outcome, but MOVING is not
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4053,11 +4055,11 @@ func (x *TransferDone) GetCode() Code {
 	return Code_OK
 }
 
-// Handover tells the node that will lead the shard next which sessions have no conn, and which places in rooms are
-// kept for such: no edge will announce them. Messages of one term add up.
+// Handover gives a shard's next leader the sessions that are in their grace period, and their places in rooms. No edge
+// node will announce those. The messages of one term are cumulative.
 type Handover struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"` // which ends; what follows must be the next one
+	Term          uint64                 `protobuf:"varint,1,opt,name=term,proto3" json:"term,omitempty"` // the term that is ending; the handover applies only to the next term
 	Users         []*HandedUser          `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
 	Places        []*HandedPlace         `protobuf:"bytes,3,rep,name=places,proto3" json:"places,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4119,7 +4121,7 @@ type HandedUser struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Live          bool                   `protobuf:"varint,3,opt,name=live,proto3" json:"live,omitempty"` // there is a session with a conn, too
+	Live          bool                   `protobuf:"varint,3,opt,name=live,proto3" json:"live,omitempty"` // the user also has a session with a connection
 	Sessions      []*HandedSession       `protobuf:"bytes,4,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4185,12 +4187,12 @@ func (x *HandedUser) GetSessions() []*HandedSession {
 
 type HandedSession struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Attach        *Attach                `protobuf:"bytes,1,opt,name=attach,proto3" json:"attach,omitempty"` // what an announcement would say; session empty: presumed only
-	Edge          string                 `protobuf:"bytes,2,opt,name=edge,proto3" json:"edge,omitempty"`     // of the last conn
+	Attach        *Attach                `protobuf:"bytes,1,opt,name=attach,proto3" json:"attach,omitempty"` // as in an announcement; session is empty for a presumed session
+	Edge          string                 `protobuf:"bytes,2,opt,name=edge,proto3" json:"edge,omitempty"`     // the edge node of the last connection
 	Incarnation   uint64                 `protobuf:"varint,3,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	Cause         Cause                  `protobuf:"varint,4,opt,name=cause,proto3,enum=muster.link.Cause" json:"cause,omitempty"`
-	AgoMs         int64                  `protobuf:"varint,5,opt,name=ago_ms,json=agoMs,proto3" json:"ago_ms,omitempty"`    // it has been without a conn for so long
-	LeftMs        int64                  `protobuf:"varint,6,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"` // of its grace
+	AgoMs         int64                  `protobuf:"varint,5,opt,name=ago_ms,json=agoMs,proto3" json:"ago_ms,omitempty"`    // the time since it lost its connection
+	LeftMs        int64                  `protobuf:"varint,6,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"` // the rest of its grace period
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4269,11 +4271,11 @@ func (x *HandedSession) GetLeftMs() int64 {
 
 type HandedPlace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Enter         *RoomCommand           `protobuf:"bytes,1,opt,name=enter,proto3" json:"enter,omitempty"` // what an announcement would say
-	Edge          string                 `protobuf:"bytes,2,opt,name=edge,proto3" json:"edge,omitempty"`   // of the last conn
+	Enter         *RoomCommand           `protobuf:"bytes,1,opt,name=enter,proto3" json:"enter,omitempty"` // as in an announcement
+	Edge          string                 `protobuf:"bytes,2,opt,name=edge,proto3" json:"edge,omitempty"`   // the edge node of the last connection
 	Incarnation   uint64                 `protobuf:"varint,3,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
-	Reason        uint32                 `protobuf:"varint,4,opt,name=reason,proto3" json:"reason,omitempty"`               // why it leaves when its grace is over
-	LeftMs        int64                  `protobuf:"varint,5,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"` // of its grace
+	Reason        uint32                 `protobuf:"varint,4,opt,name=reason,proto3" json:"reason,omitempty"`               // the reason to report when its grace period ends
+	LeftMs        int64                  `protobuf:"varint,5,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"` // the rest of its grace period
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4351,10 +4353,10 @@ type Claim struct {
 	Text          string                 `protobuf:"bytes,4,opt,name=text,proto3" json:"text,omitempty"`
 	Emoji         string                 `protobuf:"bytes,5,opt,name=emoji,proto3" json:"emoji,omitempty"`
 	Activity      string                 `protobuf:"bytes,6,opt,name=activity,proto3" json:"activity,omitempty"`
-	Priority      int32                  `protobuf:"varint,7,opt,name=priority,proto3" json:"priority,omitempty"`        // -1: the source's
-	TtlMs         int64                  `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"` // 0: none
+	Priority      int32                  `protobuf:"varint,7,opt,name=priority,proto3" json:"priority,omitempty"`        // -1 for the source's default
+	TtlMs         int64                  `protobuf:"varint,8,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"` // 0 for no expiry
 	Durable       bool                   `protobuf:"varint,9,opt,name=durable,proto3" json:"durable,omitempty"`          // belongs to the user, not to the session
-	Session       string                 `protobuf:"bytes,10,opt,name=session,proto3" json:"session,omitempty"`          // in SelfView: whose it is, if it is not the user's
+	Session       string                 `protobuf:"bytes,10,opt,name=session,proto3" json:"session,omitempty"`          // in SelfView: the owning session, or empty if the claim is durable
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4631,7 +4633,7 @@ func (x *Audience) GetGrants() []*Grant {
 	return nil
 }
 
-// Relations adds and removes contacts and blocks.
+// Relations blocks and unblocks users. Shards read only block, unblock and each.
 type Relations struct {
 	state          protoimpl.MessageState `protogen:"open.v1"`
 	ContactsAdd    []string               `protobuf:"bytes,1,rep,name=contacts_add,json=contactsAdd,proto3" json:"contacts_add,omitempty"`
@@ -4640,7 +4642,7 @@ type Relations struct {
 	Unblock        []string               `protobuf:"bytes,4,rep,name=unblock,proto3" json:"unblock,omitempty"`
 	BlockedBy      []string               `protobuf:"bytes,5,rep,name=blocked_by,json=blockedBy,proto3" json:"blocked_by,omitempty"`
 	UnblockedBy    []string               `protobuf:"bytes,6,rep,name=unblocked_by,json=unblockedBy,proto3" json:"unblocked_by,omitempty"`
-	Each           bool                   `protobuf:"varint,7,opt,name=each,proto3" json:"each,omitempty"` // blocks that fit are taken, and Result names the others
+	Each           bool                   `protobuf:"varint,7,opt,name=each,proto3" json:"each,omitempty"` // apply the blocks that fit the limit, and list the others in Result.refused
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -4726,7 +4728,7 @@ func (x *Relations) GetEach() bool {
 
 type Kick struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"` // empty: all
+	Device        string                 `protobuf:"bytes,1,opt,name=device,proto3" json:"device,omitempty"` // empty for all devices
 	Session       string                 `protobuf:"bytes,2,opt,name=session,proto3" json:"session,omitempty"`
 	Reason        string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
 	Close         uint32                 `protobuf:"varint,4,opt,name=close,proto3" json:"close,omitempty"` // close code
@@ -4796,7 +4798,7 @@ type Revoke struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Before        int64                  `protobuf:"varint,1,opt,name=before,proto3" json:"before,omitempty"` // tokens issued before this Unix second
 	Jti           string                 `protobuf:"bytes,2,opt,name=jti,proto3" json:"jti,omitempty"`
-	Until         int64                  `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"` // forget the jti at this Unix second
+	Until         int64                  `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"` // the token's expiry, in Unix seconds
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4852,13 +4854,13 @@ func (x *Revoke) GetUntil() int64 {
 	return 0
 }
 
-// Interest adds and removes rows (edge incarnation, watcher, watched).
+// Interest adds and removes one watcher's watches on the sending edge node.
 type Interest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"` // answered by Views with the same call; 0: no answer
+	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"` // the shard replies with Views that have the same call; 0 if no reply is needed
 	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
 	Watcher       string                 `protobuf:"bytes,3,opt,name=watcher,proto3" json:"watcher,omitempty"`
-	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // the watcher's reciprocity bits
+	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"` // the fields that the watcher hides from everyone
 	Add           []string               `protobuf:"bytes,5,rep,name=add,proto3" json:"add,omitempty"`
 	Remove        []string               `protobuf:"bytes,6,rep,name=remove,proto3" json:"remove,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -4937,7 +4939,7 @@ func (x *Interest) GetRemove() []string {
 	return nil
 }
 
-// Query answers once. watcher "" sees everything (the HTTP API).
+// Query reads presence once. An empty watcher, as the HTTP API uses, sees everything.
 type Query struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
@@ -4945,7 +4947,7 @@ type Query struct {
 	Watcher       string                 `protobuf:"bytes,3,opt,name=watcher,proto3" json:"watcher,omitempty"`
 	Hidden        uint32                 `protobuf:"varint,4,opt,name=hidden,proto3" json:"hidden,omitempty"`
 	Users         []string               `protobuf:"bytes,5,rep,name=users,proto3" json:"users,omitempty"`
-	Linearizable  bool                   `protobuf:"varint,6,opt,name=linearizable,proto3" json:"linearizable,omitempty"` // as in Ask; pending rows if it cannot be confirmed
+	Linearizable  bool                   `protobuf:"varint,6,opt,name=linearizable,proto3" json:"linearizable,omitempty"` // as in Ask, but the rows are pending if leadership cannot be confirmed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5074,7 +5076,7 @@ func (x *Device) GetState() uint32 {
 	return 0
 }
 
-// View is what one audience sees of a user.
+// View is a user's presence, filtered by a mask.
 type View struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Mask          uint32                 `protobuf:"varint,1,opt,name=mask,proto3" json:"mask,omitempty"`
@@ -5199,14 +5201,14 @@ func (x *View) GetJoinable() bool {
 	return false
 }
 
-// Row is the answer for one watched user.
+// Row is a watcher's view of one user.
 type Row struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
 	Mask          uint32                 `protobuf:"varint,2,opt,name=mask,proto3" json:"mask,omitempty"`
 	Version       uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	Pending       bool                   `protobuf:"varint,4,opt,name=pending,proto3" json:"pending,omitempty"`
-	View          *View                  `protobuf:"bytes,5,opt,name=view,proto3" json:"view,omitempty"` // absent: offline with nothing to show
+	View          *View                  `protobuf:"bytes,5,opt,name=view,proto3" json:"view,omitempty"` // absent if the user is offline with nothing to show
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5344,15 +5346,15 @@ func (x *Views) GetRows() []*Row {
 	return nil
 }
 
-// Change is a visible change of one user: one view per distinct mask among the
-// rows of the edge that receives it.
+// Change reports a visible change of one user. It has one view for each distinct mask among the receiving edge node's
+// watches.
 type Change struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
 	Version       uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	Views         []*View                `protobuf:"bytes,4,rep,name=views,proto3" json:"views,omitempty"`
-	Again         bool                   `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"` // answers an announcement: the edge may know the version, but not have told everybody
+	Again         bool                   `protobuf:"varint,5,opt,name=again,proto3" json:"again,omitempty"` // answers an announcement: the version may not be new, but some sockets may lack it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5422,7 +5424,7 @@ func (x *Change) GetAgain() bool {
 	return false
 }
 
-// Remask tells new masks of rows together with what they now show.
+// Remask carries the new masks of some watches, and the views for those masks.
 type Remask struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -5507,7 +5509,7 @@ func (x *Remask) GetViews() []*View {
 	return nil
 }
 
-// SelfView is the user's own, exact view; it goes to edges with conns of the user.
+// SelfView is the user's own, unfiltered view. It goes to the edge nodes that hold the user's connections.
 type SelfView struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -5517,7 +5519,7 @@ type SelfView struct {
 	Invisible     bool                   `protobuf:"varint,5,opt,name=invisible,proto3" json:"invisible,omitempty"`
 	Claims        []*Claim               `protobuf:"bytes,6,rep,name=claims,proto3" json:"claims,omitempty"`
 	Audience      *Audience              `protobuf:"bytes,7,opt,name=audience,proto3" json:"audience,omitempty"`
-	Everyone      uint32                 `protobuf:"varint,8,opt,name=everyone,proto3" json:"everyone,omitempty"` // the mask of a stranger; rooms show this
+	Everyone      uint32                 `protobuf:"varint,8,opt,name=everyone,proto3" json:"everyone,omitempty"` // the mask of a stranger, which rooms use
 	Hidden        uint32                 `protobuf:"varint,9,opt,name=hidden,proto3" json:"hidden,omitempty"`
 	Sight         uint64                 `protobuf:"varint,10,opt,name=sight,proto3" json:"sight,omitempty"` // as in Occupant
 	unknownFields protoimpl.UnknownFields
@@ -5624,7 +5626,7 @@ func (x *SelfView) GetSight() uint64 {
 	return 0
 }
 
-// Resight goes to edges with conns of a user whom others see in rooms differently now, though it sees the same of itself.
+// Resight notifies a user's edge nodes that the user's visibility in rooms has changed while their own view has not.
 type Resight struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -5937,12 +5939,12 @@ func (x *CloseConn) GetReason() string {
 	return ""
 }
 
-// Announce carries all that an edge holds of one shard, sessions first. Chunks of
-// one announcement share an id; the receiver replaces what it had when done.
+// Announce lists all of an edge node's state for one shard, sessions first. The chunks of an announcement share an id.
+// When the last one arrives, the announcement replaces the shard's previous state for that node.
 type Announce struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"` // the (shard, term) it answers
+	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"` // the term of the shard that this announcement is for
 	Sessions      []*Attach              `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
 	SessionsDone  bool                   `protobuf:"varint,4,opt,name=sessions_done,json=sessionsDone,proto3" json:"sessions_done,omitempty"`
 	Watched       []*Watched             `protobuf:"bytes,5,rep,name=watched,proto3" json:"watched,omitempty"`
@@ -5950,7 +5952,7 @@ type Announce struct {
 	Rooms         []*RoomCommand         `protobuf:"bytes,7,rep,name=rooms,proto3" json:"rooms,omitempty"`
 	Follows       []*Follow              `protobuf:"bytes,11,rep,name=follows,proto3" json:"follows,omitempty"`
 	Done          bool                   `protobuf:"varint,8,opt,name=done,proto3" json:"done,omitempty"`
-	User          string                 `protobuf:"bytes,9,opt,name=user,proto3" json:"user,omitempty"` // not empty: only this user is announced again
+	User          string                 `protobuf:"bytes,9,opt,name=user,proto3" json:"user,omitempty"` // if set, only this user is announced
 	App           string                 `protobuf:"bytes,10,opt,name=app,proto3" json:"app,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6063,15 +6065,15 @@ func (x *Announce) GetApp() string {
 	return ""
 }
 
-// Watched is an edge's interest in one user, by watcher. It is answered by a Change that says again, if anything is known,
-// and before it by a Remask if any mask is another.
+// Watched lists the watchers of one user on an edge node. Unless the user is pending, the shard responds with a Remask
+// if any mask is outdated, and then with a Change that has again set.
 type Watched struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
 	Watchers      []string               `protobuf:"bytes,3,rep,name=watchers,proto3" json:"watchers,omitempty"`
-	Masks         []uint32               `protobuf:"varint,4,rep,packed,name=masks,proto3" json:"masks,omitempty"`   // of the watchers, as the edge was told them; 0: not yet
-	Hidden        []uint32               `protobuf:"varint,5,rep,packed,name=hidden,proto3" json:"hidden,omitempty"` // the watchers' reciprocity bits; fewer than watchers: the others are 0
+	Masks         []uint32               `protobuf:"varint,4,rep,packed,name=masks,proto3" json:"masks,omitempty"`   // the mask that the edge node has for each watcher; 0 if it has none yet
+	Hidden        []uint32               `protobuf:"varint,5,rep,packed,name=hidden,proto3" json:"hidden,omitempty"` // the fields that each watcher hides from everyone; missing values are 0
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6141,7 +6143,7 @@ func (x *Watched) GetHidden() []uint32 {
 	return nil
 }
 
-// Seen: watched users whose last view on this edge was not offline.
+// Seen lists the watched users whom this edge node last saw in a state other than offline.
 type Seen struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -6194,7 +6196,7 @@ func (x *Seen) GetUsers() []string {
 	return nil
 }
 
-// AnnounceAgain asks the edge for an announcement: of the shard, or of one user.
+// AnnounceAgain asks an edge node to announce the shard again, or only one user if user is set.
 type AnnounceAgain struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -6255,7 +6257,7 @@ type RoomCommand struct {
 	User    string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`
 	Session string                 `protobuf:"bytes,5,opt,name=session,proto3" json:"session,omitempty"`
 	Conn    uint64                 `protobuf:"varint,6,opt,name=conn,proto3" json:"conn,omitempty"`
-	Attempt uint64                 `protobuf:"varint,7,opt,name=attempt,proto3" json:"attempt,omitempty"` // of the conn; the highest of a session wins
+	Attempt uint64                 `protobuf:"varint,7,opt,name=attempt,proto3" json:"attempt,omitempty"` // the connection's attempt; the highest of a session wins
 	// Types that are valid to be assigned to What:
 	//
 	//	*RoomCommand_Enter
@@ -6263,9 +6265,9 @@ type RoomCommand struct {
 	//	*RoomCommand_List
 	//	*RoomCommand_Update
 	What          isRoomCommand_What `protobuf_oneof:"what"`
-	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"`  // with leave: what the grace of the session goes by, too; absent: only by the cause
-	After         string             `protobuf:"bytes,15,opt,name=after,proto3" json:"after,omitempty"`  // with list: the page begins behind this user, …
-	Limit         uint32             `protobuf:"varint,16,opt,name=limit,proto3" json:"limit,omitempty"` // … and has at most so many; 0: as many as a page may have
+	Grace         *SessionGrace      `protobuf:"bytes,14,opt,name=grace,proto3" json:"grace,omitempty"`  // with leave: more inputs for the grace period; if absent, only the cause counts
+	After         string             `protobuf:"bytes,15,opt,name=after,proto3" json:"after,omitempty"`  // with list: the page starts after this user
+	Limit         uint32             `protobuf:"varint,16,opt,name=limit,proto3" json:"limit,omitempty"` // with list: the page size; 0 for the maximum
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6422,7 +6424,7 @@ type RoomCommand_Enter struct {
 }
 
 type RoomCommand_Leave struct {
-	Leave Cause `protobuf:"varint,11,opt,name=leave,proto3,enum=muster.link.Cause,oneof"` // BYE with conn 0: the session is back by another conn, and does not want its place again
+	Leave Cause `protobuf:"varint,11,opt,name=leave,proto3,enum=muster.link.Cause,oneof"` // BYE with conn 0: the session has reconnected without re-entering the room
 }
 
 type RoomCommand_List struct {
@@ -6445,7 +6447,7 @@ type SessionGrace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Class         uint32                 `protobuf:"varint,1,opt,name=class,proto3" json:"class,omitempty"` // as in Attach
 	Inactive      bool                   `protobuf:"varint,2,opt,name=inactive,proto3" json:"inactive,omitempty"`
-	GraceMs       int64                  `protobuf:"varint,3,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"` // asked for; negative: the server's
+	GraceMs       int64                  `protobuf:"varint,3,opt,name=grace_ms,json=graceMs,proto3" json:"grace_ms,omitempty"` // the period that the client requested; negative for the default
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6508,7 +6510,7 @@ type RoomEnter struct {
 	Info          string                 `protobuf:"bytes,3,opt,name=info,proto3" json:"info,omitempty"`
 	Occupant      *Occupant              `protobuf:"bytes,4,opt,name=occupant,proto3" json:"occupant,omitempty"` // public state and version at the time of entering
 	Announced     bool                   `protobuf:"varint,5,opt,name=announced,proto3" json:"announced,omitempty"`
-	InfoAt        int64                  `protobuf:"varint,6,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"` // of a place that is not new: as RoomReply said; 0: now
+	InfoAt        int64                  `protobuf:"varint,6,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"` // when re-entering: the value from RoomReply; 0 for now
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6586,17 +6588,19 @@ func (x *RoomEnter) GetInfoAt() int64 {
 }
 
 type Occupant struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	State         uint32                 `protobuf:"varint,2,opt,name=state,proto3" json:"state,omitempty"`
-	Term          uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"` // version of the state
-	Version       uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
-	Info          string                 `protobuf:"bytes,5,opt,name=info,proto3" json:"info,omitempty"`
-	EnteredAt     int64                  `protobuf:"varint,6,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // of RoomEnter: of a place that is not new; 0: now
-	Hidden        bool                   `protobuf:"varint,7,opt,name=hidden,proto3" json:"hidden,omitempty"`                        // invisible: counted and listed nowhere
-	Reason        uint32                 `protobuf:"varint,8,opt,name=reason,proto3" json:"reason,omitempty"`                        // when it left
-	Sight         uint64                 `protobuf:"varint,9,opt,name=sight,proto3" json:"sight,omitempty"`                          // not 0: who else is in a room does not see the user alike; it changes when what somebody sees may have
-	Same          bool                   `protobuf:"varint,10,opt,name=same,proto3" json:"same,omitempty"`                           // of an update: nothing but sight has changed
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	User      string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	State     uint32                 `protobuf:"varint,2,opt,name=state,proto3" json:"state,omitempty"`
+	Term      uint64                 `protobuf:"varint,3,opt,name=term,proto3" json:"term,omitempty"` // term and version order the changes of state
+	Version   uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
+	Info      string                 `protobuf:"bytes,5,opt,name=info,proto3" json:"info,omitempty"`
+	EnteredAt int64                  `protobuf:"varint,6,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // in RoomEnter, when re-entering: the original time; 0 for now
+	Hidden    bool                   `protobuf:"varint,7,opt,name=hidden,proto3" json:"hidden,omitempty"`                        // the user is invisible, and is neither counted nor listed
+	Reason    uint32                 `protobuf:"varint,8,opt,name=reason,proto3" json:"reason,omitempty"`                        // why the user left
+	// The user's visibility hash. It is 0 if everyone sees the same of the user. Otherwise it changes whenever someone's
+	// view of the user may have changed.
+	Sight         uint64 `protobuf:"varint,9,opt,name=sight,proto3" json:"sight,omitempty"`
+	Same          bool   `protobuf:"varint,10,opt,name=same,proto3" json:"same,omitempty"` // in an update: only sight has changed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6712,12 +6716,12 @@ type RoomReply struct {
 	Version       uint64                 `protobuf:"varint,7,opt,name=version,proto3" json:"version,omitempty"`
 	Occupants     []*Occupant            `protobuf:"bytes,8,rep,name=occupants,proto3" json:"occupants,omitempty"`
 	Count         uint32                 `protobuf:"varint,9,opt,name=count,proto3" json:"count,omitempty"`
-	Partial       bool                   `protobuf:"varint,10,opt,name=partial,proto3" json:"partial,omitempty"`                      // some who are there may not have been announced yet; a RoomChange with all follows
-	InfoAt        int64                  `protobuf:"varint,11,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"`          // after enter: since when the place says its info, Unix ms; the next leader is told it
-	Mode          string                 `protobuf:"bytes,12,opt,name=mode,proto3" json:"mode,omitempty"`                             // as of wire.RoomPush. After enter, occupants are then as RoomChange has them with all
+	Partial       bool                   `protobuf:"varint,10,opt,name=partial,proto3" json:"partial,omitempty"`                      // some occupants may not be announced yet; a RoomChange with all set will follow
+	InfoAt        int64                  `protobuf:"varint,11,opt,name=info_at,json=infoAt,proto3" json:"info_at,omitempty"`          // after enter: when info was set, in Unix ms, to be announced to the next leader
+	Mode          string                 `protobuf:"bytes,12,opt,name=mode,proto3" json:"mode,omitempty"`                             // after enter, it decides whom occupants lists; see RoomChange.mode
 	More          bool                   `protobuf:"varint,13,opt,name=more,proto3" json:"more,omitempty"`                            // after list: there is another page
-	EnteredAt     int64                  `protobuf:"varint,14,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // after enter: since when the user is an occupant, Unix ms
-	Last          *ChannelEvent          `protobuf:"bytes,90,opt,name=last,proto3" json:"last,omitempty"`                             // after enter, of a channel that keeps its last event
+	EnteredAt     int64                  `protobuf:"varint,14,opt,name=entered_at,json=enteredAt,proto3" json:"entered_at,omitempty"` // after enter: when the user became an occupant, in Unix ms
+	Last          *ChannelEvent          `protobuf:"bytes,90,opt,name=last,proto3" json:"last,omitempty"`                             // after enter: the last event of a cache channel
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6858,16 +6862,18 @@ func (x *RoomReply) GetLast() *ChannelEvent {
 }
 
 type RoomChange struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
-	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
-	Version       uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
-	Enter         []*Occupant            `protobuf:"bytes,4,rep,name=enter,proto3" json:"enter,omitempty"`
-	Update        []*Occupant            `protobuf:"bytes,5,rep,name=update,proto3" json:"update,omitempty"`
-	Leave         []*Occupant            `protobuf:"bytes,6,rep,name=leave,proto3" json:"leave,omitempty"`
-	Count         uint32                 `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
-	All           bool                   `protobuf:"varint,8,opt,name=all,proto3" json:"all,omitempty"`  // enter lists every occupant; replaces what was known
-	Mode          string                 `protobuf:"bytes,9,opt,name=mode,proto3" json:"mode,omitempty"` // as of wire.RoomPush. With all, merged lists only those with a sight, counted nobody
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	App     string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	Room    string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
+	Version uint64                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	Enter   []*Occupant            `protobuf:"bytes,4,rep,name=enter,proto3" json:"enter,omitempty"`
+	Update  []*Occupant            `protobuf:"bytes,5,rep,name=update,proto3" json:"update,omitempty"`
+	Leave   []*Occupant            `protobuf:"bytes,6,rep,name=leave,proto3" json:"leave,omitempty"`
+	Count   uint32                 `protobuf:"varint,7,opt,name=count,proto3" json:"count,omitempty"`
+	All     bool                   `protobuf:"varint,8,opt,name=all,proto3" json:"all,omitempty"` // enter lists every occupant, and replaces the previous list
+	// As in wire.RoomPush. If all is set, enter lists only the occupants with a nonzero sight in the mode merged, and
+	// nobody in the mode counted.
+	Mode          string `protobuf:"bytes,9,opt,name=mode,proto3" json:"mode,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6965,17 +6971,17 @@ func (x *RoomChange) GetMode() string {
 	return ""
 }
 
-// RoomEntries are new entries of the log of a room that lasts. It goes to edges with subscribers of the room.
+// RoomEntries carries new entries of a persistent room's log to the edge nodes with subscribers of the room.
 type RoomEntries struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
-	Push          *wire.Push             `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`                                         // absent with joined or withheld
-	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`                                         // only for this member; without a room from its list of conversations
-	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`                                     // a room that the user belongs to now
-	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`                                      // those who only follow the room are told how it stands now and then instead
-	FetchRequired bool                   `protobuf:"varint,7,opt,name=fetch_required,json=fetchRequired,proto3" json:"fetch_required,omitempty"` // there is an entry that not all may see: everybody has to read the log
-	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`                                       // with user: and for these
+	Push          *wire.Push             `protobuf:"bytes,3,opt,name=push,proto3" json:"push,omitempty"`                                         // absent if joined or fetch_required is set
+	User          string                 `protobuf:"bytes,4,opt,name=user,proto3" json:"user,omitempty"`                                         // only for this member; if room is empty, the push is from their conversation list
+	Joined        string                 `protobuf:"bytes,5,opt,name=joined,proto3" json:"joined,omitempty"`                                     // a room of which the user has become a member
+	Large         bool                   `protobuf:"varint,6,opt,name=large,proto3" json:"large,omitempty"`                                      // subscribers who are not occupants get periodic summaries instead
+	FetchRequired bool                   `protobuf:"varint,7,opt,name=fetch_required,json=fetchRequired,proto3" json:"fetch_required,omitempty"` // not everyone may see one of the entries, so each client must fetch the log
+	Users         []string               `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`                                       // with user: more members to send it to
 	Redacted      *wire.Push             `protobuf:"bytes,45,opt,name=redacted,proto3" json:"redacted,omitempty"`                                // if set, subscribers who are not insiders receive these entries instead of push
 	Insiders      []string               `protobuf:"bytes,46,rep,name=insiders,proto3" json:"insiders,omitempty"`                                // sorted
 	unknownFields protoimpl.UnknownFields
@@ -7082,14 +7088,14 @@ func (x *RoomEntries) GetInsiders() []string {
 	return nil
 }
 
-// Follow asks to be told what is said in rooms that last, on behalf of a member. An edge asks for each user that it has.
+// Follow subscribes an edge node to persistent rooms on behalf of a member. The node sends one for each of its users.
 type Follow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
 	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
-	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"` // none: nobody here follows these rooms any more
+	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"` // empty to unsubscribe the edge node from these rooms
 	Rooms         []string               `protobuf:"bytes,4,rep,name=rooms,proto3" json:"rooms,omitempty"`
-	Once          bool                   `protobuf:"varint,5,opt,name=once,proto3" json:"once,omitempty"` // only say how they stand
+	Once          bool                   `protobuf:"varint,5,opt,name=once,proto3" json:"once,omitempty"` // only return the rooms' current state, without subscribing
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7159,10 +7165,10 @@ func (x *Follow) GetOnce() bool {
 	return false
 }
 
-// Following says how the rooms stand for the member.
+// Following is the reply to Follow. It has the member's current state of each room.
 type Following struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"` // 0: it answers an announcement
+	Call          uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"` // 0 in the response to an announcement
 	App           string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
 	Push          *wire.Push             `protobuf:"bytes,4,opt,name=push,proto3" json:"push,omitempty"` // holds the conversations
@@ -7244,7 +7250,8 @@ func (x *Following) GetMessage() string {
 	return ""
 }
 
-// Admission says whose places in a room that lasts hold: after an announcement, and when that has changed.
+// Admission reports which users may remain occupants of a persistent room. It is sent after an announcement, and
+// whenever that changes.
 type Admission struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -7464,7 +7471,7 @@ func (x *TokenProfile) GetIat() int64 {
 	return 0
 }
 
-// ProfileLookup requests a profile from another shard, or answers that request. Either can get lost.
+// ProfileLookup requests a profile from another shard, or answers that request. Either message can be lost.
 type ProfileLookup struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // the shard that asks
@@ -7594,7 +7601,7 @@ func (x *ShownUsers) GetUsers() []string {
 	return nil
 }
 
-// EphemeralCast is a cast in an ephemeral room. It is not a RoomEntries, because older edge nodes would ignore has_sight.
+// EphemeralCast is a cast in an ephemeral room.
 type EphemeralCast struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
@@ -7655,11 +7662,12 @@ func (x *EphemeralCast) GetHasSight() bool {
 	return false
 }
 
-// ListWanted is a directory's wish to hear of a shard's listed lobbies, once a second. Listed answers it.
+// ListWanted is a directory's request for a shard's listed lobbies. It is repeated every second, and the shard replies
+// with Listed.
 type ListWanted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	By            uint32                 `protobuf:"varint,1,opt,name=by,proto3" json:"by,omitempty"`   // the directory's shard
-	All           bool                   `protobuf:"varint,2,opt,name=all,proto3" json:"all,omitempty"` // not only what changes
+	All           bool                   `protobuf:"varint,2,opt,name=all,proto3" json:"all,omitempty"` // send all lobbies, not only the changes
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7711,11 +7719,11 @@ func (x *ListWanted) GetAll() bool {
 // Listed announces lobbies to a directory.
 type Listed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // their shard
+	Source        uint32                 `protobuf:"varint,1,opt,name=source,proto3" json:"source,omitempty"` // the lobbies' shard
 	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
 	Seq           uint64                 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
-	Begins        bool                   `protobuf:"varint,4,opt,name=begins,proto3" json:"begins,omitempty"` // all of them follow, …
-	Ends          bool                   `protobuf:"varint,5,opt,name=ends,proto3" json:"ends,omitempty"`     // … and have
+	Begins        bool                   `protobuf:"varint,4,opt,name=begins,proto3" json:"begins,omitempty"` // this message starts a complete list
+	Ends          bool                   `protobuf:"varint,5,opt,name=ends,proto3" json:"ends,omitempty"`     // this message ends a complete list
 	Lobbies       []*Listing             `protobuf:"bytes,6,rep,name=lobbies,proto3" json:"lobbies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7798,7 +7806,7 @@ type Listing struct {
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	Room          string                 `protobuf:"bytes,2,opt,name=room,proto3" json:"room,omitempty"`
 	Row           *wire.ListedLobby      `protobuf:"bytes,3,opt,name=row,proto3" json:"row,omitempty"`       // absent if the lobby is no longer listed
-	Seated        []string               `protobuf:"bytes,4,rep,name=seated,proto3" json:"seated,omitempty"` // users whose seats it counts, perhaps for the first time
+	Seated        []string               `protobuf:"bytes,4,rep,name=seated,proto3" json:"seated,omitempty"` // users whose seats row includes, possibly for the first time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7861,10 +7869,10 @@ func (x *Listing) GetSeated() []string {
 	return nil
 }
 
-// Find asks for lobbies.
+// Find looks up lobbies.
 type Find struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // who asks
+	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"` // the caller
 	// Types that are valid to be assigned to What:
 	//
 	//	*Find_List
@@ -7979,23 +7987,23 @@ type isFind_What interface {
 }
 
 type Find_List struct {
-	List *wire.LobbyList `protobuf:"bytes,2,opt,name=list,proto3,oneof"` // of the directory
+	List *wire.LobbyList `protobuf:"bytes,2,opt,name=list,proto3,oneof"` // sent to the directory
 }
 
 type Find_Quick struct {
-	Quick *Quick `protobuf:"bytes,3,opt,name=quick,proto3,oneof"` // of the directory
+	Quick *Quick `protobuf:"bytes,3,opt,name=quick,proto3,oneof"` // sent to the directory
 }
 
 type Find_Code struct {
-	Code string `protobuf:"bytes,4,opt,name=code,proto3,oneof"` // of the shard that a room with this id would have
+	Code string `protobuf:"bytes,4,opt,name=code,proto3,oneof"` // sent to the shard that a room with this ID would have
 }
 
 type Find_Friend struct {
-	Friend string `protobuf:"bytes,5,opt,name=friend,proto3,oneof"` // of the shard of that user
+	Friend string `protobuf:"bytes,5,opt,name=friend,proto3,oneof"` // sent to that user's shard
 }
 
 type Find_Try struct {
-	Try bool `protobuf:"varint,6,opt,name=try,proto3,oneof"` // of the shard of user: count a wrong code; false: it was none
+	Try bool `protobuf:"varint,6,opt,name=try,proto3,oneof"` // sent to the caller's shard: true counts a wrong guess of a code, and false undoes that
 }
 
 func (*Find_List) isFind_What() {}
@@ -8012,7 +8020,7 @@ type Quick struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Join          *wire.RoomJoin         `protobuf:"bytes,1,opt,name=join,proto3" json:"join,omitempty"`       // without room
 	Id            []byte                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`           // its client_id, 16 bytes
-	Refused       string                 `protobuf:"bytes,3,opt,name=refused,proto3" json:"refused,omitempty"` // the lobby that was named last has refused it
+	Refused       string                 `protobuf:"bytes,3,opt,name=refused,proto3" json:"refused,omitempty"` // the previously suggested lobby, which rejected the join
 	Backend       bool                   `protobuf:"varint,4,opt,name=backend,proto3" json:"backend,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8080,7 +8088,7 @@ type Found struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	Page          *wire.LobbyPage        `protobuf:"bytes,2,opt,name=page,proto3" json:"page,omitempty"`
-	WaitMs        uint64                 `protobuf:"varint,3,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a refusal: the same may succeed then
+	WaitMs        uint64                 `protobuf:"varint,3,opt,name=wait_ms,json=waitMs,proto3" json:"wait_ms,omitempty"` // with a rejection: a retry may succeed after this time
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8136,16 +8144,16 @@ func (x *Found) GetWaitMs() uint64 {
 	return 0
 }
 
-// ChannelEvent is an event of Pusher's protocol. It goes to the edges with subscribers of its channel.
+// ChannelEvent is an event of the Pusher protocol. It goes to the edge nodes with subscribers of its channel.
 type ChannelEvent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	Name          string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Data          string                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`     // JSON, as it came
-	Except        string                 `protobuf:"bytes,4,opt,name=except,proto3" json:"except,omitempty"` // the socket_id that is not given it
-	User          string                 `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`     // the member who has sent it
-	Id            uint64                 `protobuf:"varint,6,opt,name=id,proto3" json:"id,omitempty"`        // by which an edge knows one that comes again; 0: it does not come again
-	Until         int64                  `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`  // as a row: when it ends, Unix ms
+	Data          string                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`     // JSON, unchanged
+	Except        string                 `protobuf:"bytes,4,opt,name=except,proto3" json:"except,omitempty"` // the socket_id that does not receive the event
+	User          string                 `protobuf:"bytes,5,opt,name=user,proto3" json:"user,omitempty"`     // the member who sent the event
+	Id            uint64                 `protobuf:"varint,6,opt,name=id,proto3" json:"id,omitempty"`        // lets edge nodes drop duplicates; 0 if the event is never resent
+	Until         int64                  `protobuf:"varint,7,opt,name=until,proto3" json:"until,omitempty"`  // in a stored row: when it expires, in Unix ms
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8229,12 +8237,12 @@ func (x *ChannelEvent) GetUntil() int64 {
 	return 0
 }
 
-// ChannelQuery asks how a channel stands, or all that are in use.
+// ChannelQuery asks for the state of one channel, or of all channels in use.
 type ChannelQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`        // none: all …
-	Prefix        string                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`    // … whose names begin so
-	Members       bool                   `protobuf:"varint,3,opt,name=members,proto3" json:"members,omitempty"` // with room: name them
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`        // empty for all channels
+	Prefix        string                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`    // without room: only the channels whose names have this prefix
+	Members       bool                   `protobuf:"varint,3,opt,name=members,proto3" json:"members,omitempty"` // with room: also list the members
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8358,12 +8366,12 @@ func (x *Channel) GetMembers() []string {
 	return nil
 }
 
-// Ask is a read of the HTTP API.
+// Ask is a query to a shard, for example from the HTTP API. The shard replies with Answer.
 type Ask struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	Call         uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
 	App          string                 `protobuf:"bytes,2,opt,name=app,proto3" json:"app,omitempty"`
-	Linearizable bool                   `protobuf:"varint,3,opt,name=linearizable,proto3" json:"linearizable,omitempty"` // answer when the shard has confirmed that it is led here still; else MOVING
+	Linearizable bool                   `protobuf:"varint,3,opt,name=linearizable,proto3" json:"linearizable,omitempty"` // confirm first that this node still leads the shard, and answer MOVING if not
 	// Types that are valid to be assigned to What:
 	//
 	//	*Ask_Online
@@ -8766,7 +8774,7 @@ type Ask_Explain struct {
 }
 
 type Ask_User struct {
-	User string `protobuf:"bytes,13,opt,name=user,proto3,oneof"` // sessions and public view of a user, exact
+	User string `protobuf:"bytes,13,opt,name=user,proto3,oneof"` // this user's sessions and unfiltered public view
 }
 
 type Ask_Contacts struct {
@@ -8778,7 +8786,7 @@ type Ask_Events struct {
 }
 
 type Ask_Outbox struct {
-	Outbox string `protobuf:"bytes,16,opt,name=outbox,proto3,oneof"` // user: state of the outbox, devices and cursors, as JSON
+	Outbox string `protobuf:"bytes,16,opt,name=outbox,proto3,oneof"` // this user's outbox, devices and cursors, as JSON
 }
 
 type Ask_DeadLetters struct {
@@ -8798,7 +8806,7 @@ type Ask_Consent struct {
 }
 
 type Ask_Viewers struct {
-	Viewers string `protobuf:"bytes,21,opt,name=viewers,proto3,oneof"` // of this user's receipts
+	Viewers string `protobuf:"bytes,21,opt,name=viewers,proto3,oneof"` // who may see this user's receipts
 }
 
 type Ask_Vapid struct {
@@ -8826,7 +8834,7 @@ type Ask_Channels struct {
 }
 
 type Ask_Trigger struct {
-	Trigger *ChannelEvent `protobuf:"bytes,91,opt,name=trigger,proto3,oneof"` // answered with its channel. It may be put twice; call 0: it is a client's
+	Trigger *ChannelEvent `protobuf:"bytes,91,opt,name=trigger,proto3,oneof"` // safe to retry; the answer has its channel; call is 0 for a client's event
 }
 
 type Ask_Erased struct {
@@ -8842,7 +8850,7 @@ type Ask_Uploads struct {
 }
 
 type Ask_Lobby struct {
-	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // how it stands and why, as JSON
+	Lobby string `protobuf:"bytes,31,opt,name=lobby,proto3,oneof"` // this lobby's state with an explanation, as JSON
 }
 
 type Ask_Find struct {
@@ -8854,7 +8862,7 @@ type Ask_Party struct {
 }
 
 type Ask_Relay struct {
-	Relay *Relay `protobuf:"bytes,110,opt,name=relay,proto3,oneof"` // of any shard
+	Relay *Relay `protobuf:"bytes,110,opt,name=relay,proto3,oneof"` // sent to any shard
 }
 
 type Ask_Bearer struct {
@@ -8866,7 +8874,7 @@ type Ask_Census struct {
 }
 
 type Ask_Pools struct {
-	Pools bool `protobuf:"varint,125,opt,name=pools,proto3,oneof"` // of any shard: the names of the matchmaking pools, as JSON
+	Pools bool `protobuf:"varint,125,opt,name=pools,proto3,oneof"` // sent to any shard: the names of the matchmaking pools, as JSON
 }
 
 type Ask_Rooms struct {
@@ -9077,11 +9085,12 @@ func (x *Uploads) GetFiles() []string {
 	return nil
 }
 
-// Relay is a question of one edge to another, or its answer. Edges have links with cores only.
+// Relay is a request from one edge node to another, or its response. A core node forwards it, because edge nodes have
+// no links with each other.
 type Relay struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Edge  string                 `protobuf:"bytes,1,opt,name=edge,proto3" json:"edge,omitempty"`  // on the way up: whom it is for; on the way down: who asks
-	Call  uint64                 `protobuf:"varint,2,opt,name=call,proto3" json:"call,omitempty"` // on the way down: of who asks
+	Edge  string                 `protobuf:"bytes,1,opt,name=edge,proto3" json:"edge,omitempty"`  // in Up: the destination; in Down: the requester
+	Call  uint64                 `protobuf:"varint,2,opt,name=call,proto3" json:"call,omitempty"` // in Down: the requester's call
 	// Types that are valid to be assigned to What:
 	//
 	//	*Relay_Answer
@@ -9183,7 +9192,7 @@ type Relay_Post struct {
 }
 
 type Relay_Census struct {
-	Census *Census `protobuf:"bytes,5,opt,name=census,proto3,oneof"` // of the shard that passes it on
+	Census *Census `protobuf:"bytes,5,opt,name=census,proto3,oneof"` // a census of the users of the shard that forwards the request
 }
 
 func (*Relay_Answer) isRelay_What() {}
@@ -9192,14 +9201,14 @@ func (*Relay_Post) isRelay_What() {}
 
 func (*Relay_Census) isRelay_What() {}
 
-// Post is a frame that a client has sent by HTTP, for the edge that has its stream.
+// Post is a frame that a client has sent over HTTP. It is relayed to the edge node that holds the client's stream.
 type Post struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
-	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"` // whose token came with it
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"` // the user whose token authenticated the request
 	Conn          uint64                 `protobuf:"varint,3,opt,name=conn,proto3" json:"conn,omitempty"`
 	Secret        string                 `protobuf:"bytes,4,opt,name=secret,proto3" json:"secret,omitempty"`
-	Number        uint64                 `protobuf:"varint,5,opt,name=number,proto3" json:"number,omitempty"` // of the stream's frames, from 1
+	Number        uint64                 `protobuf:"varint,5,opt,name=number,proto3" json:"number,omitempty"` // the frame's position in the stream, starting at 1
 	Frame         []byte                 `protobuf:"bytes,6,opt,name=frame,proto3" json:"frame,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9277,10 +9286,10 @@ func (x *Post) GetFrame() []byte {
 	return nil
 }
 
-// Census asks a shard for its users who are there, or an edge for those who have sockets.
+// Census asks a shard for its users who are present, or an edge node for its users who have sockets.
 type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"` // see Has
+	Part          uint32                 `protobuf:"varint,1,opt,name=part,proto3" json:"part,omitempty"` // see Census.Has
 	Parts         uint32                 `protobuf:"varint,2,opt,name=parts,proto3" json:"parts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -9334,11 +9343,11 @@ type Counted struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	App           string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
 	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
-	Shown         bool                   `protobuf:"varint,3,opt,name=shown,proto3" json:"shown,omitempty"` // not offline; of an edge: should not be
-	Live          uint32                 `protobuf:"varint,4,opt,name=live,proto3" json:"live,omitempty"`   // sessions with a conn
+	Shown         bool                   `protobuf:"varint,3,opt,name=shown,proto3" json:"shown,omitempty"` // from a shard: the user is not offline; from an edge node: the user should not be
+	Live          uint32                 `protobuf:"varint,4,opt,name=live,proto3" json:"live,omitempty"`   // sessions with a connection
 	InGrace       bool                   `protobuf:"varint,5,opt,name=in_grace,json=inGrace,proto3" json:"in_grace,omitempty"`
-	Unsure        bool                   `protobuf:"varint,6,opt,name=unsure,proto3" json:"unsure,omitempty"` // something is under way
-	Stamp         uint64                 `protobuf:"varint,7,opt,name=stamp,proto3" json:"stamp,omitempty"`   // is another after each change
+	Unsure        bool                   `protobuf:"varint,6,opt,name=unsure,proto3" json:"unsure,omitempty"` // a change is in flight
+	Stamp         uint64                 `protobuf:"varint,7,opt,name=stamp,proto3" json:"stamp,omitempty"`   // differs after each change
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9422,7 +9431,7 @@ func (x *Counted) GetStamp() uint64 {
 	return 0
 }
 
-// Bearer asks whether a token may be used without a session. Answered with self, which says hidden and invisible.
+// Bearer asks whether a token may be used without a session. Answer.self has the user's hidden and invisible values.
 type Bearer struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -9491,11 +9500,11 @@ func (x *Bearer) GetGuest() bool {
 	return false
 }
 
-// Erased has the lobbies of a shard forget a user, whose own shard does not know of them.
+// Erased notifies a shard that a user was erased. The user's own shard does not know all the rooms that refer to them.
 type Erased struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Messages      bool                   `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"` // and all that it has said
+	Messages      bool                   `protobuf:"varint,2,opt,name=messages,proto3" json:"messages,omitempty"` // also erase the user's messages
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9651,10 +9660,10 @@ func (x *PushTest) GetId() uint64 {
 	return 0
 }
 
-// Vapid asks VapidShard for the cluster's key of Web Push.
+// Vapid asks VapidShard for the cluster's Web Push key.
 type Vapid struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Private       bool                   `protobuf:"varint,1,opt,name=private,proto3" json:"private,omitempty"` // too
+	Private       bool                   `protobuf:"varint,1,opt,name=private,proto3" json:"private,omitempty"` // include the private key
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9748,12 +9757,12 @@ func (x *VapidKey) GetPrivate() []byte {
 	return nil
 }
 
-// Viewers are who may see something of a user.
+// Viewers describes who may see one of a user's fields.
 type Viewers struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Everyone      bool                   `protobuf:"varint,1,opt,name=everyone,proto3" json:"everyone,omitempty"`   // else nobody, …
-	But           []string               `protobuf:"bytes,2,rep,name=but,proto3" json:"but,omitempty"`              // … but for these, sorted
-	Invisible     bool                   `protobuf:"varint,3,opt,name=invisible,proto3" json:"invisible,omitempty"` // nothing new is shown for now
+	Everyone      bool                   `protobuf:"varint,1,opt,name=everyone,proto3" json:"everyone,omitempty"`   // the default: everyone if true, and nobody if false
+	But           []string               `protobuf:"bytes,2,rep,name=but,proto3" json:"but,omitempty"`              // the exceptions to the default, sorted
+	Invisible     bool                   `protobuf:"varint,3,opt,name=invisible,proto3" json:"invisible,omitempty"` // the user is invisible, so nobody sees updates for now
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9809,12 +9818,13 @@ func (x *Viewers) GetInvisible() bool {
 	return false
 }
 
-// Consent asks which users do not want somebody to make them members of a room, or have too many conversations.
+// Consent asks which of some users cannot be added to a room by the user in by, because their rules forbid it or they
+// have too many conversations.
 type Consent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	By            string                 `protobuf:"bytes,1,opt,name=by,proto3" json:"by,omitempty"`
 	Users         []string               `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
-	Friends       bool                   `protobuf:"varint,3,opt,name=friends,proto3" json:"friends,omitempty"` // also say who has approved by as a contact
+	Friends       bool                   `protobuf:"varint,3,opt,name=friends,proto3" json:"friends,omitempty"` // also return the users who have approved by as a contact
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9870,7 +9880,7 @@ func (x *Consent) GetFriends() bool {
 	return false
 }
 
-// Party asks who is in a lobby that a user wants to take along.
+// Party asks for the members of the party that a user wants to bring along.
 type Party struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -9983,11 +9993,12 @@ func (x *Companion) GetAttributes() string {
 	return ""
 }
 
-// Naming asks who names a user that has not been told so: as contact, in rules, grants, or waiting for it. Answered with contacts.
+// Naming searches a shard for users who refer to user, without user having a record of it: as a contact, in a rule or
+// grant, or as a waiter. The result is in Answer.contacts.
 type Naming struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	After         string                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"` // of the answer before, if that says more
+	After         string                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"` // Answer.after from the previous page, if that had more set
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10041,7 +10052,7 @@ type Sights struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Users         []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
 	Watchers      []string               `protobuf:"bytes,2,rep,name=watchers,proto3" json:"watchers,omitempty"`
-	Hidden        []uint32               `protobuf:"varint,3,rep,packed,name=hidden,proto3" json:"hidden,omitempty"` // the watchers' reciprocity bits
+	Hidden        []uint32               `protobuf:"varint,3,rep,packed,name=hidden,proto3" json:"hidden,omitempty"` // the fields that each watcher hides from everyone
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10159,9 +10170,9 @@ func (x *ContactsPage) GetLimit() uint32 {
 
 type EventsPage struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	After         uint64                 `protobuf:"varint,1,opt,name=after,proto3" json:"after,omitempty"` // sequence in the shard
+	After         uint64                 `protobuf:"varint,1,opt,name=after,proto3" json:"after,omitempty"` // a sequence number in the shard
 	Limit         uint32                 `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"`
-	Wait          bool                   `protobuf:"varint,3,opt,name=wait,proto3" json:"wait,omitempty"` // answer when there is one, at most 25 s later
+	Wait          bool                   `protobuf:"varint,3,opt,name=wait,proto3" json:"wait,omitempty"` // wait up to 25 s for an event
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -10217,7 +10228,7 @@ func (x *EventsPage) GetWait() bool {
 	return false
 }
 
-// DeadLettersPage lists what the webhook refused for good.
+// DeadLettersPage lists the events that the webhook has permanently rejected.
 type DeadLettersPage struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	After         uint64                 `protobuf:"varint,1,opt,name=after,proto3" json:"after,omitempty"`
@@ -10278,9 +10289,9 @@ type Event struct {
 	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"` // the subject
 	Type          string                 `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"` // user.online, user.offline, user.state, outbox.expired
 	At            int64                  `protobuf:"varint,5,opt,name=at,proto3" json:"at,omitempty"`
-	Json          string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"` // data
+	Json          string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"` // the payload
 	Generation    uint64                 `protobuf:"varint,7,opt,name=generation,proto3" json:"generation,omitempty"`
-	Room          string                 `protobuf:"bytes,8,opt,name=room,proto3" json:"room,omitempty"` // of the event of an entry, whose author is user
+	Room          string                 `protobuf:"bytes,8,opt,name=room,proto3" json:"room,omitempty"` // for an event about an entry: its room; user is then the entry's author
 	Offset        uint64                 `protobuf:"varint,9,opt,name=offset,proto3" json:"offset,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -10496,17 +10507,17 @@ type Answer struct {
 	Call               uint64                 `protobuf:"varint,1,opt,name=call,proto3" json:"call,omitempty"`
 	Code               Code                   `protobuf:"varint,2,opt,name=code,proto3,enum=muster.link.Code" json:"code,omitempty"`
 	Message            string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	Rows               []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online page, in id order
-	Counts             map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, rows …
-	Json               string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // explain: a document
+	Rows               []*Row                 `protobuf:"bytes,4,rep,name=rows,proto3" json:"rows,omitempty"`                                                                                // online: one page, in ID order
+	Counts             map[string]uint64      `protobuf:"bytes,5,rep,name=counts,proto3" json:"counts,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"` // users by public state, sessions, watches and other totals
+	Json               string                 `protobuf:"bytes,6,opt,name=json,proto3" json:"json,omitempty"`                                                                                // the result of a query that returns JSON, such as explain
 	Contacts           []*ContactRow          `protobuf:"bytes,7,rep,name=contacts,proto3" json:"contacts,omitempty"`
 	More               bool                   `protobuf:"varint,8,opt,name=more,proto3" json:"more,omitempty"`
 	Events             []*Event               `protobuf:"bytes,9,rep,name=events,proto3" json:"events,omitempty"`
-	First              uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`                         // the oldest event kept; a cursor before it has missed some
-	Last               uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`                           // events: the newest there is, 0: none ever
-	Generation         uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"`               // events: the shard's now; the seqs of a cursor of another mean nothing
+	First              uint64                 `protobuf:"varint,10,opt,name=first,proto3" json:"first,omitempty"`                         // events: the oldest one kept; an earlier cursor has missed events
+	Last               uint64                 `protobuf:"varint,11,opt,name=last,proto3" json:"last,omitempty"`                           // events: the newest one; 0 if there has never been any
+	Generation         uint64                 `protobuf:"varint,12,opt,name=generation,proto3" json:"generation,omitempty"`               // events: the shard's current generation; cursors from other generations are invalid
 	Sights             []uint32               `protobuf:"varint,13,rep,packed,name=sights,proto3" json:"sights,omitempty"`                // presence.Sight, by user, then by watcher
-	After              string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`                          // naming, with more: those up to here are done
+	After              string                 `protobuf:"bytes,14,opt,name=after,proto3" json:"after,omitempty"`                          // with more: where the next page starts
 	NoConsent          []string               `protobuf:"bytes,15,rep,name=no_consent,json=noConsent,proto3" json:"no_consent,omitempty"` // consent
 	Friends            []string               `protobuf:"bytes,16,rep,name=friends,proto3" json:"friends,omitempty"`
 	Viewers            *Viewers               `protobuf:"bytes,17,opt,name=viewers,proto3" json:"viewers,omitempty"`
@@ -10514,7 +10525,7 @@ type Answer struct {
 	Files              []*wire.Attachment     `protobuf:"bytes,190,rep,name=files,proto3" json:"files,omitempty"`                                                       // uploads
 	Profiles           []*wire.Profile        `protobuf:"bytes,155,rep,name=profiles,proto3" json:"profiles,omitempty"`                                                 // one for each requested user
 	Shown              []string               `protobuf:"bytes,156,rep,name=shown,proto3" json:"shown,omitempty"`                                                       // see ShownUsers
-	ShownUnlessBlocked []string               `protobuf:"bytes,157,rep,name=shown_unless_blocked,json=shownUnlessBlocked,proto3" json:"shown_unless_blocked,omitempty"` // occupants who have a sight
+	ShownUnlessBlocked []string               `protobuf:"bytes,157,rep,name=shown_unless_blocked,json=shownUnlessBlocked,proto3" json:"shown_unless_blocked,omitempty"` // occupants whose sight is not 0
 	Found              *Found                 `protobuf:"bytes,40,opt,name=found,proto3" json:"found,omitempty"`
 	Work               uint32                 `protobuf:"varint,41,opt,name=work,proto3" json:"work,omitempty"`                                           // what the query has cost the shard; see work.go
 	RoomsExhausted     bool                   `protobuf:"varint,42,opt,name=rooms_exhausted,json=roomsExhausted,proto3" json:"rooms_exhausted,omitempty"` // consent: see Act
@@ -10524,7 +10535,7 @@ type Answer struct {
 	Channels           []*Channel             `protobuf:"bytes,90,rep,name=channels,proto3" json:"channels,omitempty"`
 	Self               *SelfView              `protobuf:"bytes,110,opt,name=self,proto3" json:"self,omitempty"`
 	Counted            []*Counted             `protobuf:"bytes,111,rep,name=counted,proto3" json:"counted,omitempty"`
-	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: those that it has links with
+	Edges              []string               `protobuf:"bytes,112,rep,name=edges,proto3" json:"edges,omitempty"` // census of a shard: the edge nodes with which it has links
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -10788,7 +10799,7 @@ func (x *Answer) GetEdges() []string {
 type Export struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
-	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`     // with room: only what belongs to this user; without: the data that their shard has
+	User          string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`     // with room: only this user's content; otherwise the data in the user's shard
 	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`   // Page.Next of the previous page
 	Erased        []string               `protobuf:"bytes,4,rep,name=erased,proto3" json:"erased,omitempty"` // for an import: which of these users has the backend erased?
 	unknownFields protoimpl.UnknownFields

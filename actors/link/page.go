@@ -2,8 +2,9 @@ package link
 
 import "sort"
 
-// Page is the part of a list of occupants, by user, that lies after a user: at most limit, unless that is 0. A core
-// does not cut the list of a room that fits into one page, as the count that somebody is told follows from all of it.
+// Page returns up to limit occupants whose IDs are greater than after, from a list sorted by user. A limit of 0 means
+// no limit. A core node returns the whole list if it fits into one page, because the count that a viewer sees depends
+// on all occupants. The edge node then applies Page.
 func Page(all []*Occupant, after string, limit uint32) (page []*Occupant, more bool) {
 	page = all[sort.Search(len(all), func(i int) bool { return all[i].User > after }):]
 	if limit > 0 && int64(limit) < int64(len(page)) {

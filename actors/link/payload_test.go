@@ -64,11 +64,11 @@ func TestPayloadsAreBounded(t *testing.T) {
 		{"\xff", 1000, false, false},
 	} {
 		q := sendQueue{remote: &Remote{cfg: RemoteConfig{Queue: c.bound, Log: slog.New(slog.DiscardHandler)}}}
-		q.open(1)
+		q.setEpoch(1)
 		said := &RoomEntries{Push: &wire.Push{Messages: []*wire.RoomMessage{{Body: c.body}}}}
-		q.message(Commands, 1, 0, &Down{Body: &Down_Entries{Entries: said}})
-		if l := &q.classes[Commands]; bytes.Contains(l.open, []byte(c.body)) != c.queued || l.lost != c.lost {
-			t.Errorf("a body of %d bytes: %d bytes queued, lost: %v", len(c.body), len(l.open), l.lost)
+		q.enqueueMessage(Commands, 1, 0, &Down{Body: &Down_Entries{Entries: said}})
+		if l := &q.classes[Commands]; bytes.Contains(l.current, []byte(c.body)) != c.queued || l.overflowed != c.lost {
+			t.Errorf("a body of %d bytes: %d bytes queued, lost: %v", len(c.body), len(l.current), l.overflowed)
 		}
 	}
 }

@@ -6,136 +6,130 @@ import (
 	"sync/atomic"
 )
 
-// ErrDown is returned by Up on a handle whose epoch is over. What was to be sent
-// is covered by the announcement of the next epoch.
+// ErrDown is returned by Uplink.Up after the epoch has ended. The next epoch's announcement makes up for the lost
+// message.
 var ErrDown = errors.New("link: down")
 
-// Core is what a link needs of a core node.
+// Core is the interface through which a link calls a core node.
 //
-// No method may block, nor call Down or Beat of a Downlink before it returns,
-// except EdgeUp.
+// Its methods must not block. Only EdgeUp may call the methods of a Downlink before it returns.
 type Core interface {
-	// EdgeUp begins an epoch. The core answers with a Beat that lists what it leads.
+	// EdgeUp starts an epoch. The core responds with a Beat that lists the shards that it leads.
 	EdgeUp(edge string, incarnation, epoch uint64, down Downlink)
-	// Up takes one message, in order per link.
+	// Up delivers one message. The messages of a link arrive in order.
 	Up(m *Up)
-	// Beat takes an edge's beat, one a second.
+	// Beat delivers the edge node's heartbeat, once per second.
 	Beat(edge string, incarnation uint64, b *Beat)
-	// EdgeDown ends an epoch. dead: the edge's process is known to be gone;
-	// false: only the link is lost.
+	// EdgeDown ends an epoch. If dead is true, the edge process is known to be gone. Otherwise only the link is lost.
 	EdgeDown(edge string, incarnation, epoch uint64, dead bool)
 }
 
-// Downlink is a core's handle on a link for one epoch. After the epoch it drops.
+// Downlink is a core node's handle for sending on a link in one epoch. After the epoch has ended, it drops everything.
 type Downlink interface {
-	// Down sends m, which must not be changed nor sent again: the link numbers it.
-	// The body may be shared.
+	// Down sends m, and fills in its epoch and sequence number. The caller must not modify or resend m, but other
+	// messages may share its body.
 	Down(m *Down)
 	Beat(b *Beat)
 }
 
-// Edge is what a link needs of an edge. No method may block. Down and Beat may
-// send Up before they return.
+// Edge is the interface through which a link calls an edge node. Its methods must not block. Down and Beat may call
+// Uplink.Up before they return.
 type Edge interface {
-	// LinkUp begins an epoch. Nothing may be sent before the core's first Beat of it.
+	// LinkUp starts an epoch. The edge must send nothing until the core's first Beat in that epoch.
 	LinkUp(up Uplink, epoch uint64)
-	// Down takes one message, in order per link.
+	// Down delivers one message. The messages of a link arrive in order.
 	Down(m *Down)
 	Beat(b *Beat)
 	// LinkDown ends an epoch.
 	LinkDown(epoch uint64)
 }
 
-// Uplink is an edge's handle on a link for one epoch.
+// Uplink is an edge node's handle for sending on a link in one epoch.
 type Uplink interface {
-	// Up sends m, which must not be changed nor sent again: the link fills in edge,
-	// incarnation, epoch and seq. It returns ErrDown when the epoch is over.
+	// Up sends m, and fills in its edge, incarnation, epoch and sequence number. The caller must not modify or resend
+	// m. Up returns ErrDown if the epoch has ended.
 	Up(m *Up) error
 	Beat(b *Beat)
 }
 
-// Pipe links one edge and one core in one process. It has no goroutine of its own
-// but the one that resets it after a gap, and no timer: edge and core send their
-// beats through it. Safe for concurrent use.
+// Pipe links an edge and a core in the same process. It has no timer, because the edge and the core send their own
+// heartbeats, and it starts a goroutine only to reset the link after a gap. It is safe for concurrent use.
 //
-// A pipe loses nothing by itself. Cut, DropUp, DropDown and Mute let it fail as a Remote does, but within the call,
-// which simulators need to replay a seed.
+// A Pipe never loses messages by itself. Cut, DropUp, DropDown and Mute inject the failures of a Remote. They take
+// effect synchronously, so that simulators can replay a seed.
 type Pipe struct {
 	edgeName    string
 	incarnation uint64
 	edge        Edge
 	core        Core
 
-	life   sync.Mutex // one change of epoch at a time; taken before up and down
-	closed bool
-	resets sync.WaitGroup
+	epochMu sync.Mutex // serializes changes of epoch
+	closed  bool
+	resets  sync.WaitGroup
 
-	// Lock order: life, down, up.
+	// Lock order: epochMu, down, up.
 	down, up direction
 }
 
-// direction is one way of a pipe. Sending and receiving are one step in process, so
-// both counts live here.
+// direction is one direction of a Pipe. Sending and receiving are a single step, so it holds the counts of both sides.
 type direction struct {
 	sync.Mutex
-	epoch    uint64 // 0: down
-	last     uint64 // the last epoch that was used
-	sent     uint64
-	received atomic.Uint64
-	lose     int  // messages still to lose
-	mute     bool // everything is lost, beats too
-	gap      bool // the receiver asked for a reset
+	epoch     uint64 // 0 while the link is down
+	lastEpoch uint64
+	sent      uint64
+	received  atomic.Uint64
+	lose      int  // the number of upcoming messages to drop
+	mute      bool // drop everything, including heartbeats
+	gap       bool // a gap was detected, and a reset is pending
 }
 
-// NewPipe makes a pipe that is down. Dial brings it up.
+// NewPipe returns a Pipe that is down. Call Dial to bring it up.
 func NewPipe(edgeName string, incarnation uint64, edge Edge, core Core) *Pipe {
 	return &Pipe{edgeName: edgeName, incarnation: incarnation, edge: edge, core: core}
 }
 
-// Dial begins a new epoch, ending the present one if there is one. It does nothing
-// after Close.
+// Dial ends the current epoch, if any, and starts a new one. It does nothing after Close.
 func (p *Pipe) Dial() {
-	p.life.Lock()
-	defer p.life.Unlock()
+	p.epochMu.Lock()
+	defer p.epochMu.Unlock()
 	p.redial()
 }
 
-// Cut ends the epoch: edge and core learn that the link is lost, the edge lives on.
+// Cut ends the epoch. Both sides learn that the link is lost, but the core does not consider the edge dead.
 func (p *Pipe) Cut() {
-	p.life.Lock()
-	defer p.life.Unlock()
+	p.epochMu.Lock()
+	defer p.epochMu.Unlock()
 	p.hangUp(false)
 }
 
-// Close ends the epoch for good. dead: the core is told that the edge's process is
-// gone, so it detaches its sessions.
+// Close ends the link permanently. If dead is true, the core learns that the edge process is gone, and detaches its
+// sessions.
 func (p *Pipe) Close(dead bool) {
-	p.life.Lock()
+	p.epochMu.Lock()
 	if !p.closed {
 		p.closed = true
 		p.hangUp(dead)
 	}
-	p.life.Unlock()
+	p.epochMu.Unlock()
 	p.resets.Wait()
 }
 
-// DropUp loses the next n messages from the edge. The core sees the gap at the next
-// message or beat.
-func (p *Pipe) DropUp(n int) { p.up.set(func() { p.up.lose = n }) }
+// DropUp drops the next n messages from the edge. The core detects the gap at the next message or heartbeat.
+func (p *Pipe) DropUp(n int) { p.up.withLock(func() { p.up.lose = n }) }
 
-// DropDown loses the next n messages from the core.
-func (p *Pipe) DropDown(n int) { p.down.set(func() { p.down.lose = n }) }
+// DropDown drops the next n messages from the core.
+func (p *Pipe) DropDown(n int) { p.down.withLock(func() { p.down.lose = n }) }
 
-// Mute loses everything in both directions, beats too, and tells nobody: a link that
-// hangs.
+// Mute simulates a link that hangs. It drops everything in both directions, including heartbeats, and notifies neither
+// side.
 func (p *Pipe) Mute(on bool) {
-	p.down.set(func() { p.down.mute = on })
-	p.up.set(func() { p.up.mute = on })
+	p.down.withLock(func() { p.down.mute = on })
+	p.up.withLock(func() { p.up.mute = on })
 }
 
-// Epoch is the present epoch, 0 when the link is down.
+// Epoch returns the current epoch, or 0 if the link is down.
 func (p *Pipe) Epoch() (epoch uint64) {
-	p.up.set(func() { epoch = p.up.epoch })
+	p.up.withLock(func() { epoch = p.up.epoch })
 	return epoch
 }
 
@@ -144,7 +138,7 @@ func (p *Pipe) redial() {
 		return
 	}
 	p.hangUp(false)
-	epoch := p.up.last + 1
+	epoch := p.up.lastEpoch + 1
 	p.down.open(epoch)
 	p.up.open(epoch)
 	p.edge.LinkUp(uplink{p, epoch}, epoch)
@@ -160,21 +154,21 @@ func (p *Pipe) hangUp(dead bool) {
 	if epoch != 0 {
 		p.edge.LinkDown(epoch)
 	}
-	p.core.EdgeDown(p.edgeName, p.incarnation, max(epoch, p.up.last), dead)
+	p.core.EdgeDown(p.edgeName, p.incarnation, max(epoch, p.up.lastEpoch), dead)
 }
 
-// reset redials unless the epoch with the gap is over already.
+// reset redials, unless the epoch that had the gap has already ended.
 func (p *Pipe) reset(epoch uint64) {
-	p.life.Lock()
-	defer p.life.Unlock()
+	p.epochMu.Lock()
+	defer p.epochMu.Unlock()
 	if p.Epoch() == epoch {
 		p.redial()
 	}
 }
 
-// carry numbers a message or beat (n = 1 or 0) and hands it over by give, unless the
-// epoch is over or the message is lost. It reports false when the epoch is over.
-func (p *Pipe) carry(d *direction, epoch, n uint64, give func()) bool {
+// transmit counts a message (n = 1) or a heartbeat (n = 0) and calls deliver, unless it is dropped or reveals a gap. It
+// returns false if the epoch has ended.
+func (p *Pipe) transmit(d *direction, epoch, n uint64, deliver func()) bool {
 	d.Lock()
 	defer d.Unlock()
 	if d.epoch != epoch {
@@ -193,25 +187,25 @@ func (p *Pipe) carry(d *direction, epoch, n uint64, give func()) bool {
 		return true
 	}
 	d.received.Store(d.sent)
-	give()
+	deliver()
 	return true
 }
 
-func (d *direction) set(f func()) {
+func (d *direction) withLock(f func()) {
 	d.Lock()
 	defer d.Unlock()
 	f()
 }
 
 func (d *direction) open(epoch uint64) {
-	d.set(func() {
-		d.epoch, d.last, d.sent, d.gap = epoch, epoch, 0, false
+	d.withLock(func() {
+		d.epoch, d.lastEpoch, d.sent, d.gap = epoch, epoch, 0, false
 		d.received.Store(0)
 	})
 }
 
 func (d *direction) shut() (epoch uint64) {
-	d.set(func() { epoch, d.epoch = d.epoch, 0 })
+	d.withLock(func() { epoch, d.epoch = d.epoch, 0 })
 	return epoch
 }
 
@@ -222,7 +216,7 @@ type uplink struct {
 
 func (u uplink) Up(m *Up) error {
 	p := u.p
-	ok := p.carry(&p.up, u.epoch, 1, func() {
+	ok := p.transmit(&p.up, u.epoch, 1, func() {
 		m.Edge, m.Incarnation, m.Epoch, m.Seq = p.edgeName, p.incarnation, u.epoch, p.up.sent
 		p.core.Up(m)
 	})
@@ -234,7 +228,7 @@ func (u uplink) Up(m *Up) error {
 
 func (u uplink) Beat(b *Beat) {
 	p := u.p
-	p.carry(&p.up, u.epoch, 0, func() {
+	p.transmit(&p.up, u.epoch, 0, func() {
 		b.Epoch, b.Sent, b.Received = u.epoch, p.up.sent, p.down.received.Load()
 		p.core.Beat(p.edgeName, p.incarnation, b)
 	})
@@ -247,7 +241,7 @@ type downlink struct {
 
 func (d downlink) Down(m *Down) {
 	p := d.p
-	p.carry(&p.down, d.epoch, 1, func() {
+	p.transmit(&p.down, d.epoch, 1, func() {
 		m.Epoch, m.Seq = d.epoch, p.down.sent
 		p.edge.Down(m)
 	})
@@ -255,7 +249,7 @@ func (d downlink) Down(m *Down) {
 
 func (d downlink) Beat(b *Beat) {
 	p := d.p
-	p.carry(&p.down, d.epoch, 0, func() {
+	p.transmit(&p.down, d.epoch, 0, func() {
 		b.Epoch, b.Sent, b.Received = d.epoch, p.down.sent, p.up.received.Load()
 		p.edge.Beat(b)
 	})

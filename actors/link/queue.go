@@ -10,41 +10,42 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// The messages of a class are a stream of records, uvarint length and bytes, cut into frames anywhere. A frame begins
-// with its epoch and its number in it, so that a frame that is missing is noticed at the next. An empty frame a second
-// shows what was lost last.
+// The messages of a class form a stream of length-prefixed records, which is split into frames at arbitrary points.
+// Each frame starts with its epoch and its number, so the receiver detects a missing frame when the next one arrives.
+// An empty frame is sent every second, so that the loss of the last frame is detected too.
 const (
-	maxFrame   = 256<<10 - 32 // bytes of records
-	maxMessage = 16 << 20     // bytes of a message
-	startFrame = 512          // capacity of a frame at first
+	maxFrame   = 256<<10 - 32 // bytes per frame
+	maxMessage = 16 << 20     // bytes per message
+	startFrame = 512          // the initial capacity of a frame
 )
 
-// sendQueue is what one end sends.
+// sendQueue holds the outgoing frames of one end of a link.
 type sendQueue struct {
 	remote *Remote
-	kind   byte // of frames of messages
+	kind   byte // the kind of the frames that carry messages
 
 	mu        sync.Mutex
-	epoch     uint64 // 0: down
-	sent      uint64 // messages
-	hello     []byte // until it has been heard
+	epoch     uint64 // 0 while the link is down
+	sent      uint64 // the number of messages in this epoch
+	hello     []byte // resent until the core node responds
 	classes   [classes]classQueue
 	lastBulk  [Shards]uint64 // the number of the last message on Bulk, by shard
-	bulk      uint64         // messages on Bulk
-	doublings int            // how often the bound of the queues was doubled
+	bulk      uint64         // the number of messages on Bulk
+	doublings int            // how many times the queues' limit has doubled
 }
 
-// maxDoublings is how often the bound of the queues is doubled at most: 64 MiB becomes 1 GiB.
+// maxDoublings caps the growth of the queues' limit: the default of 64 MiB grows to at most 1 GiB.
 const maxDoublings = 4
 
+// classQueue holds the outgoing frames of one class.
 type classQueue struct {
-	wake   chan struct{}
-	queue  []frame
-	queued int // bytes
-	open   []byte
-	number uint64 // of the frame that is open, or will be
-	lost   bool   // the queue was full
-	due    bool   // a frame is to be sent even if it is empty
+	wake       chan struct{}
+	queue      []frame
+	queued     int    // bytes
+	current    []byte // the frame that is being filled
+	number     uint64 // the number of that frame, or of the next one
+	overflowed bool   // the queue has overflowed in this epoch
+	due        bool   // send a frame even if it is empty
 }
 
 type frame struct {
@@ -57,12 +58,12 @@ func (q *sendQueue) start(ctx context.Context, r *Remote, kind byte, on ...Class
 	for _, class := range on {
 		wake := make(chan struct{}, 1)
 		q.classes[class].wake = wake
-		r.writers.Go(func() { q.write(ctx, class, wake) })
+		r.writers.Go(func() { q.writeLoop(ctx, class, wake) })
 	}
 }
 
-// open begins an epoch; what waits of an older one is dropped.
-func (q *sendQueue) open(epoch uint64) {
+// setEpoch starts an epoch, or ends it if epoch is 0. It drops all queued frames.
+func (q *sendQueue) setEpoch(epoch uint64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.epoch, q.sent, q.bulk, q.lastBulk, q.hello = epoch, 0, 0, [Shards]uint64{}, nil
@@ -77,27 +78,27 @@ func (q *sendQueue) isOpen(epoch uint64) bool {
 	return q.epoch == epoch
 }
 
-// control queues a frame of its own.
-func (q *sendQueue) control(kind byte, payload []byte) {
+// enqueueControl queues a frame on the Control class.
+func (q *sendQueue) enqueueControl(kind byte, payload []byte) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if kind == kindHello {
 		q.hello = payload
 	}
-	if l := &q.classes[Control]; len(l.queue) < 64 { // more can only be beats
+	if l := &q.classes[Control]; len(l.queue) < 64 { // any excess consists of heartbeats, which can be dropped
 		l.push(frame{kind, payload})
 	}
 }
 
-// heard ends the repetition of hello.
-func (q *sendQueue) heard() {
+// stopHello stops resending the hello frame.
+func (q *sendQueue) stopHello() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.hello = nil
 }
 
-// beat queues a beat, and an empty frame on each class.
-func (q *sendQueue) beat(epoch uint64, kind byte, b *Beat) {
+// enqueueBeat queues a heartbeat, and makes each of the other classes send a frame even if it is empty.
+func (q *sendQueue) enqueueBeat(epoch uint64, kind byte, b *Beat) {
 	q.mu.Lock()
 	if q.epoch != epoch {
 		q.mu.Unlock()
@@ -112,12 +113,13 @@ func (q *sendQueue) beat(epoch uint64, kind byte, b *Beat) {
 	}
 	q.mu.Unlock()
 	if payload, err := proto.Marshal(b); err == nil {
-		q.control(kind, payload)
+		q.enqueueControl(kind, payload)
 	}
 }
 
-// message queues a message. after: whether the receiver is to wait for what was sent for the shard on Bulk.
-func (q *sendQueue) message(class Class, epoch uint64, shard uint32, m proto.Message) bool {
+// enqueueMessage queues a message, and returns false if the epoch has ended. A message that is not on Bulk carries the
+// number of its shard's last Bulk message, which the receiver must deliver first.
+func (q *sendQueue) enqueueMessage(class Class, epoch uint64, shard uint32, m proto.Message) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.epoch != epoch {
@@ -128,8 +130,8 @@ func (q *sendQueue) message(class Class, epoch uint64, shard uint32, m proto.Mes
 		after = q.lastBulk[shard]
 	}
 	l := &q.classes[class]
-	if !l.lost && !q.encode(l, after, m) {
-		return true // the other end does not wait for it: the next epoch could not bring it either
+	if !l.overflowed && !q.encode(l, after, m) {
+		return true // drop it without causing a gap, because a new epoch could not send it either
 	}
 	q.sent++
 	if class == Bulk && shard < Shards {
@@ -140,50 +142,51 @@ func (q *sendQueue) message(class Class, epoch uint64, shard uint32, m proto.Mes
 	return true
 }
 
-// encode writes a record straight into the frame that is open; false if m has none.
+// encode appends a record for m to the current frame. If the queue is full or m is too large, it discards the queue and
+// skips a frame number, so that the receiver sees a gap. It returns false only if m cannot be marshaled.
 func (q *sendQueue) encode(l *classQueue, after uint64, m proto.Message) bool {
 	size := proto.Size(m)
-	full := l.queued+len(l.open)+size > q.remote.cfg.Queue<<q.doublings
+	full := l.queued+len(l.current)+size > q.remote.cfg.Queue<<q.doublings
 	if full || size > maxMessage {
-		if full && q.doublings < maxDoublings { // or the next epoch, which sends as much, would end so too
+		if full && q.doublings < maxDoublings { // otherwise the next epoch would overflow too
 			q.doublings++
 		}
-		*l = classQueue{wake: l.wake, number: l.number + 1, lost: true, due: true}
+		*l = classQueue{wake: l.wake, number: l.number + 1, overflowed: true, due: true}
 		return true
 	}
-	if l.open == nil {
-		l.begin(q.epoch, size)
+	if l.current == nil {
+		l.beginFrame(q.epoch, size)
 	}
-	before := len(l.open)
-	l.open = binary.AppendUvarint(l.open, uint64(size))
+	before := len(l.current)
+	l.current = binary.AppendUvarint(l.current, uint64(size))
 	if q.kind == kindUp {
-		l.open = binary.AppendUvarint(l.open, after)
+		l.current = binary.AppendUvarint(l.current, after)
 	}
-	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(l.open, m)
-	if err != nil { // text that is not UTF-8: nothing of it may remain
+	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(l.current, m)
+	if err != nil { // a string is not valid UTF-8; remove the partial record
 		q.remote.cfg.Log.Error("link: cannot encode a message", "peer", q.remote.cfg.Peer, "error", err)
-		l.open = l.open[:before]
+		l.current = l.current[:before]
 		return false
 	}
-	for l.open = b; len(l.open) > maxFrame; {
-		rest := l.open[maxFrame:]
-		l.seal(q.kind, l.open[:maxFrame:maxFrame])
-		l.begin(q.epoch, len(rest))
-		l.open = append(l.open, rest...)
+	for l.current = b; len(l.current) > maxFrame; {
+		rest := l.current[maxFrame:]
+		l.sealFrame(q.kind, l.current[:maxFrame:maxFrame])
+		l.beginFrame(q.epoch, len(rest))
+		l.current = append(l.current, rest...)
 	}
 	return true
 }
 
-func (l *classQueue) begin(epoch uint64, size int) {
-	l.open = make([]byte, 0, max(startFrame, min(size+64, maxFrame+64)))
-	l.open = binary.AppendUvarint(l.open, epoch)
-	l.open = binary.AppendUvarint(l.open, l.number)
+func (l *classQueue) beginFrame(epoch uint64, size int) {
+	l.current = make([]byte, 0, max(startFrame, min(size+64, maxFrame+64)))
+	l.current = binary.AppendUvarint(l.current, epoch)
+	l.current = binary.AppendUvarint(l.current, l.number)
 }
 
-// seal queues a frame that is full.
-func (l *classQueue) seal(kind byte, b []byte) {
+// sealFrame queues a finished frame.
+func (l *classQueue) sealFrame(kind byte, b []byte) {
 	l.number++
-	l.open = nil
+	l.current = nil
 	l.push(frame{kind, b})
 }
 
@@ -200,17 +203,17 @@ func (l *classQueue) signal() {
 	}
 }
 
-// next is the next frame to send of a class.
-func (q *sendQueue) next(class Class) (f frame, ok bool) {
+// nextFrame removes and returns the next frame to send on a class.
+func (q *sendQueue) nextFrame(class Class) (f frame, ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	l := &q.classes[class]
 	if len(l.queue) == 0 && q.epoch != 0 {
-		if l.open == nil && l.due {
-			l.begin(q.epoch, 0)
+		if l.current == nil && l.due {
+			l.beginFrame(q.epoch, 0)
 		}
-		if l.open != nil {
-			l.seal(q.kind, l.open)
+		if l.current != nil {
+			l.sealFrame(q.kind, l.current)
 		}
 	}
 	if len(l.queue) == 0 {
@@ -224,10 +227,10 @@ func (q *sendQueue) next(class Class) (f frame, ok bool) {
 	return f, true
 }
 
-// write sends what is queued on a class. What gathers while one frame is being sent goes as the next.
-func (q *sendQueue) write(ctx context.Context, class Class, wake <-chan struct{}) {
+// writeLoop sends the frames of a class. Messages that are queued while it sends one frame are batched into the next.
+func (q *sendQueue) writeLoop(ctx context.Context, class Class, wake <-chan struct{}) {
 	for ctx.Err() == nil {
-		if f, ok := q.next(class); ok {
+		if f, ok := q.nextFrame(class); ok {
 			q.remote.send(class, f.kind, f.payload)
 			continue
 		}
@@ -236,7 +239,7 @@ func (q *sendQueue) write(ctx context.Context, class Class, wake <-chan struct{}
 		hello := q.hello
 		q.mu.Unlock()
 		if class == Control && hello != nil {
-			again = time.After(patience)
+			again = time.After(retryInterval)
 		}
 		select {
 		case <-wake:
@@ -247,69 +250,70 @@ func (q *sendQueue) write(ctx context.Context, class Class, wake <-chan struct{}
 	}
 }
 
-// classReader puts the records of one class together again.
+// classReader reassembles the records of one class from its frames.
 type classReader struct {
-	mu     sync.Mutex
-	epoch  uint64
-	number uint64 // of the next frame
-	part   []byte // a record whose end is yet to come
+	mu      sync.Mutex
+	epoch   uint64
+	number  uint64 // the number of the next frame
+	partial []byte // the start of a record that continues in the next frame
 }
 
-// verdict on a frame.
-type verdict uint8
+// frameResult is the outcome of reading a frame.
+type frameResult uint8
 
 const (
-	good verdict = iota
-	old          // of an epoch that is over, or not known
-	gap
+	frameOK    frameResult = iota
+	frameStale             // its epoch has ended or is unknown
+	frameGap
 )
 
-// take cuts a frame of the present epoch into records. before: each has the number of a
-// message on Bulk that goes before. A record that each does not take is a gap.
-func (l *classReader) take(payload []byte, present uint64, before bool,
-	each func(after uint64, record []byte) bool) verdict {
+// readFrame splits a frame of the current epoch into records, and calls each for every complete one. If ordered is
+// true, each record carries the number of the Bulk message that precedes it. If each returns false, that counts as a
+// gap.
+func (l *classReader) readFrame(payload []byte, current uint64, ordered bool,
+	each func(after uint64, record []byte) bool) frameResult {
 	epoch, n := binary.Uvarint(payload)
 	number, k := binary.Uvarint(payload[max(n, 0):])
 	if n <= 0 || k <= 0 {
-		return gap
+		return frameGap
 	}
-	if epoch != present || epoch == 0 {
-		return old
+	if epoch != current || epoch == 0 {
+		return frameStale
 	}
 	if l.epoch != epoch {
-		l.epoch, l.number, l.part = epoch, 0, nil
+		l.epoch, l.number, l.partial = epoch, 0, nil
 	}
 	if number != l.number {
-		return gap
+		return frameGap
 	}
 	l.number++
 	b := payload[n+k:]
-	joined := len(l.part) > 0
+	joined := len(l.partial) > 0
 	if joined {
-		b = append(l.part, b...)
-		l.part = nil
+		b = append(l.partial, b...)
+		l.partial = nil
 	}
 	for len(b) > 0 {
 		size, n := binary.Uvarint(b)
 		after, k := uint64(0), 0
-		if before && n > 0 {
+		if ordered && n > 0 {
 			after, k = binary.Uvarint(b[n:])
 		}
 		if n < 0 || k < 0 || size > maxMessage {
-			return gap
+			return frameGap
 		}
-		if head := n + k; n > 0 && (k > 0 || !before) && uint64(len(b)-head) >= size {
+		if head := n + k; n > 0 && (k > 0 || !ordered) && uint64(len(b)-head) >= size {
 			if !each(after, b[head:head+int(size)]) {
-				return gap
+				return frameGap
 			}
 			b = b[head+int(size):]
 			continue
 		}
-		l.part = b
+		l.partial = b
 		if !joined {
-			l.part = bytes.Clone(b)
+			l.partial = bytes.Clone(b)
 		}
 		break
 	}
-	return good
+	return frameOK
 }

@@ -8,25 +8,25 @@ import (
 	"time"
 )
 
-// Class of traffic between two nodes. Each is in order in itself, and may overtake the others.
+// Class is a class of traffic between two nodes. Frames of one class arrive in order, but may overtake other classes.
 type Class uint8
 
 // Classes of a link.
 const (
-	Control  Class = iota // beats, and where epochs begin and end
+	Control  Class = iota // heartbeats, and the starts and resets of epochs
 	Commands              // commands and views
 	Bulk                  // announcements
 	classes
 )
 
-// Kinds of frames; those up to LastKind belong to links.
+// Kinds of frames. The values up to LastKind are reserved for links.
 const (
-	kindHello    byte = 1 + iota // edge: an epoch begins
-	kindUpBeat                   // edge
-	kindUp                       // edge: a part of what it sends on Commands or Bulk
-	kindReset                    // core: begin a new epoch
-	kindDownBeat                 // core
-	kindDown                     // core: a part of what it sends on Commands
+	kindHello    byte = 1 + iota // from the edge: an epoch starts
+	kindUpBeat                   // from the edge: a heartbeat
+	kindUp                       // from the edge: messages on Commands or Bulk
+	kindReset                    // from the core: a request for a new epoch
+	kindDownBeat                 // from the core: a heartbeat
+	kindDown                     // from the core: messages on Commands
 
 	LastKind byte = 15
 )
@@ -34,37 +34,37 @@ const (
 // RemoteConfig configures a Remote.
 type RemoteConfig struct {
 	Peer        string // the other node's name
-	Incarnation uint64 // of the other process
-	Edge        Edge   // this process's edge, if the peer is a core; nil: none
-	Core        Core   // this process's core, if the peer is an edge; nil: none
+	Incarnation uint64 // the other process's incarnation
+	Edge        Edge   // this process's edge if the peer is a core node, or nil
+	Core        Core   // this process's core if the peer is an edge node, or nil
 
-	// Send sends one frame to the peer, of at most 256 KiB. It may block while the peer is slow, until ctx ends, and
-	// may keep the payload. It is called by one goroutine for each class. Required.
+	// Send sends one frame of at most 256 KiB to the peer. It may block until ctx ends if the peer is slow, and may
+	// retain the payload. Each class calls it from its own goroutine. Required.
 	Send func(ctx context.Context, class Class, kind byte, payload []byte) error
-	// Queue is how many bytes may wait to be sent on one class [64 MiB]. More are lost, and with them the epoch; each
-	// time the bound doubles, up to 16 times what it was.
+	// Queue limits the bytes waiting to be sent on one class. The default is 64 MiB. An overflow ends the epoch and
+	// doubles the limit, up to 16 times its initial value.
 	Queue int
-	Log   *slog.Logger // [slog.Default()]
+	Log   *slog.Logger // the default is slog.Default()
 }
 
-// Remote is this process's ends of the links with one other process: of its edge with the peer's core, of its core with
-// the peer's edge, or both. It acts as a Pipe does, over a stream that loses nothing while it is up. Safe for
+// Remote holds this process's ends of the links with one other process: from its edge to the peer's core, from its core
+// to the peer's edge, or both. It behaves like a Pipe, over a stream that loses nothing while it is up. It is safe for
 // concurrent use.
 type Remote struct {
 	cfg  RemoteConfig
-	edge *edgeEnd // nil: none
-	core *coreEnd // nil: none
+	edge *edgeEnd // nil if there is no such link
+	core *coreEnd // nil if there is no such link
 
 	stop    context.CancelFunc
 	writers sync.WaitGroup
 
 	mu     sync.Mutex
-	ctx    context.Context // of what is sent while the stream is up
+	ctx    context.Context // for sending; canceled while the stream is down
 	down   context.CancelFunc
 	closed bool
 }
 
-// NewRemote makes ends that are down. Up brings them up when there is a stream; Close frees them.
+// NewRemote returns a Remote that is down. Call Up once there is a stream, and Close to release it.
 func NewRemote(cfg RemoteConfig) *Remote {
 	cfg.Queue = cmp.Or(cfg.Queue, 64<<20)
 	cfg.Log = cmp.Or(cfg.Log, slog.Default())
@@ -83,8 +83,8 @@ func NewRemote(cfg RemoteConfig) *Remote {
 	return r
 }
 
-// Up says that a stream with the peer is up. It begins a new epoch, ending the present one if there is one. It does
-// nothing after Close.
+// Up reports that a stream to the peer is up. It ends the current epoch, if any, and starts a new one. It does nothing
+// after Close.
 func (r *Remote) Up() {
 	r.mu.Lock()
 	if r.closed {
@@ -102,8 +102,8 @@ func (r *Remote) Up() {
 	}
 }
 
-// Down says that the stream has ended. dead: the peer's process is known to be gone. It may be called again when
-// that is learned later.
+// Down reports that the stream has ended. If dead is true, the peer's process is known to be gone. The caller may call
+// Down again if it learns that later.
 func (r *Remote) Down(dead bool) {
 	r.mu.Lock()
 	r.down()
@@ -116,7 +116,7 @@ func (r *Remote) Down(dead bool) {
 	}
 }
 
-// Close ends all for good, as Down(false) does, and waits for what is being sent.
+// Close ends the links permanently, like Down(false), and waits for sends in progress.
 func (r *Remote) Close() {
 	r.mu.Lock()
 	r.closed = true
@@ -126,35 +126,35 @@ func (r *Remote) Close() {
 	r.writers.Wait()
 }
 
-// Receive takes one frame of the peer, in order for each class. It keeps nothing of the payload. Frames that come while
-// the stream is down are ignored, as are those that say nothing.
+// Receive handles one frame from the peer. The frames of each class must be passed in order. It does not retain the
+// payload. It ignores frames of unknown kinds, and frames that arrive while the stream is down.
 func (r *Remote) Receive(class Class, kind byte, payload []byte) {
 	switch {
 	case r.core != nil && kind == kindHello:
-		r.core.hello(payload)
+		r.core.handleHello(payload)
 	case r.core != nil && kind == kindUpBeat:
-		r.core.beat(payload)
+		r.core.handleBeat(payload)
 	case r.core != nil && kind == kindUp && (class == Commands || class == Bulk):
-		r.core.take(class, payload)
+		r.core.handleFrame(class, payload)
 	case r.edge != nil && kind == kindReset:
-		r.edge.reset(payload)
+		r.edge.handleReset(payload)
 	case r.edge != nil && kind == kindDownBeat:
-		r.edge.beat(payload)
+		r.edge.handleBeat(payload)
 	case r.edge != nil && kind == kindDown && class == Commands:
-		r.edge.take(payload)
+		r.edge.handleFrame(payload)
 	}
 }
 
-// send sends a frame while the stream is up.
+// send sends a frame if the stream is up.
 func (r *Remote) send(class Class, kind byte, payload []byte) {
 	r.mu.Lock()
 	ctx := r.ctx
 	r.mu.Unlock()
 	if ctx.Err() == nil {
-		_ = r.cfg.Send(ctx, class, kind, payload) // the other end finds the gap
+		_ = r.cfg.Send(ctx, class, kind, payload) // the receiver detects the gap
 	}
 }
 
-// patience is how long an edge waits for a core's first beat before it says hello again, and the least time between
-// two epochs that gaps begin.
-const patience = time.Second
+// retryInterval is how long an edge node waits for the core node's first heartbeat before it resends hello. It is also
+// the minimum time between epochs that are started because of gaps.
+const retryInterval = time.Second

@@ -152,7 +152,7 @@ func (l *remote) Mute(on bool)   { l.set(func() { l.mute = on }) }
 func (l *remote) epochs() uint64 {
 	l.near.edge.mu.Lock()
 	defer l.near.edge.mu.Unlock()
-	return l.near.edge.last
+	return l.near.edge.lastEpoch
 }
 
 // conform runs a story over both kinds of link.
@@ -169,7 +169,7 @@ func conform(t *testing.T, story func(t *testing.T, l line, e *ends)) {
 				l.Dial()
 				synctest.Wait()
 				both(t, e, "edge: up 1; edge: beat sent 0 received 0 shards [1]", "core: e1/3 up 1")
-				time.Sleep(2 * patience)
+				time.Sleep(2 * retryInterval)
 				story(t, l, e)
 			})
 		})
@@ -295,7 +295,7 @@ func TestRemoteHalfOpen(t *testing.T) {
 		l := newRemoteLine("e1", 3, testEdge{e}, testCore{e})
 		defer l.Close(false)
 		l.Dial()
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		e.take()
 		// The core has lost the stream and has it back; the edge has noticed nothing.
 		l.away.Down(false)
@@ -306,7 +306,7 @@ func TestRemoteHalfOpen(t *testing.T) {
 		e.uplink().Beat(&Beat{})
 		both(t, e, edgeAnew, "core: e1/3 up 2")
 		// And the other way round.
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		l.near.Down(false)
 		l.near.Up()
 		both(t, e, "edge: down 2; edge: up 3; edge: beat sent 0 received 0 shards [1]", "core: down 2 dead false; core: e1/3 up 3")
@@ -321,10 +321,10 @@ func TestRemoteHelloAndStorm(t *testing.T) {
 		defer l.Close(false)
 		l.Mute(true)
 		l.Dial()
-		time.Sleep(10 * patience)
+		time.Sleep(10 * retryInterval)
 		both(t, e, "edge: up 1", "")
 		l.Mute(false)
-		time.Sleep(patience)
+		time.Sleep(retryInterval)
 		both(t, e, "edge: beat sent 0 received 0 shards [1]", "core: e1/3 up 1")
 		began := time.Now()
 		for time.Since(began) < 10*time.Second {
@@ -347,7 +347,7 @@ func TestRemoteOverflow(t *testing.T) {
 		l := newRemoteLine("e1", 3, testEdge{e}, testCore{e}, func(c *RemoteConfig) { c.Queue = 1 << 20 })
 		defer l.Close(false)
 		l.Dial()
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		e.take()
 		stall := make(chan struct{})
 		l.set(func() { l.stall, l.stalled = stall, Commands })
@@ -460,7 +460,7 @@ func TestRemoteQueueIsBounded(t *testing.T) {
 					t.Fatal(err)
 				}
 				out.mu.Lock()
-				most, lost = max(most, out.classes[Commands].queued), out.classes[Commands].lost
+				most, lost = max(most, out.classes[Commands].queued), out.classes[Commands].overflowed
 				out.mu.Unlock()
 				if most > queue<<maxDoublings {
 					t.Fatalf("%d bytes wait", most)
@@ -480,7 +480,7 @@ func TestRemoteFrames(t *testing.T) {
 		l := newRemoteLine("e1", 3, testEdge{e}, testCore{e})
 		defer l.Close(false)
 		l.Dial()
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		var want []int
 		for i := range 300 {
 			n := rng.IntN(2000)
@@ -516,7 +516,7 @@ func TestRemoteAnnouncementsGoFirst(t *testing.T) {
 		l := newRemoteLine("e1", 3, testEdge{e}, testCore{e})
 		defer l.Close(false)
 		l.Dial()
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		stop := make(chan struct{})
 		l.set(func() { l.stall, l.stalled = stop, Bulk })
 		command := func(shard uint32, conn uint64) {
@@ -600,7 +600,7 @@ func TestRemoteMessageThatIsNoText(t *testing.T) {
 		l := newRemoteLine("e1", 3, testEdge{e}, testCore{e}, func(c *RemoteConfig) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
 		defer l.Close(false)
 		l.Dial()
-		time.Sleep(2 * patience)
+		time.Sleep(2 * retryInterval)
 		e.take()
 		up, down := e.uplink(), e.downlink()
 		attach := func(conn uint64, client string) *Up {

@@ -2,5 +2,5 @@ package link
 
 import "hash/crc32"
 
-// Mark stands for a user where it does no harm that two have the same.
+// UserHash returns a short hash of a user ID, for uses in which a collision is harmless.
 func UserHash(user string) uint32 { return crc32.ChecksumIEEE([]byte(user)) }

@@ -2,7 +2,7 @@ package link
 
 import "muster/clients/wire"
 
-// Request returns the act's command, whether or not it is vetoed, or nil.
+// Request returns the act's command, even if it is vetoed, or nil if it has none.
 func (a *Act) Request() *wire.Command {
 	if veto := a.GetVeto(); veto != nil {
 		return veto.Command

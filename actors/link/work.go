@@ -19,5 +19,5 @@ const (
 // storing and undoing take several syncs, and no quota limits how often that happens.
 const WorkPerUndo = 10_000
 
-// Work returns what the request that a message answers has cost its shard.
+// Work returns the shard's cost for the request that d answers.
 func (d *Down) Work() int { return int(d.GetResult().GetWork() + d.GetAnswer().GetWork()) }
