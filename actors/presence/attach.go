@@ -2,74 +2,77 @@ package presence
 
 import "slices"
 
-// attach binds a.Conn: a connect, a resume or a takeover.
+// attach binds a.Conn to a session, which it starts, resumes or takes over.
 func (u *User) attach(now int64, a *Attach, out *Output) Reply {
-	i, r := u.admit(a)
+	i, r := u.checkAttach(a)
 	if r.Code != OK {
 		return r
 	}
 	if i < 0 {
-		if r := u.makeRoom(now, out); r.Code != OK {
+		if r := u.enforceDeviceLimit(now, out); r.Code != OK {
 			return r
 		}
 	}
 	u.admitGuest(now, a, out)
-	return u.bind(now, i, a, out)
+	return u.bindConn(now, i, a, out)
 }
 
-// admit checks an attach and finds the device's session (-1: none).
-func (u *User) admit(a *Attach) (int, Reply) {
+// checkAttach validates an attach and returns the index of the device's session, or -1 if it has none.
+func (u *User) checkAttach(a *Attach) (int, Reply) {
 	if !validID(a.Session) || !validID(a.Device) || a.Class >= classes || a.Conn == (Conn{}) {
-		return -1, bad("conn, session, device or class: missing or invalid")
+		return -1, badRequest("conn, session, device or class: missing or invalid")
 	}
 	if u.isRevoked(a.IssuedAt, a.JTI) {
 		return -1, Reply{Code: RevokedToken, Message: "the token was revoked"}
 	}
-	i := u.byDevice(a.Device)
-	if j := u.byID(a.Session); j >= 0 && j != i {
-		return -1, bad("the session belongs to another device")
+	i := u.sessionByDevice(a.Device)
+	if j := u.sessionByID(a.Session); j >= 0 && j != i {
+		return -1, badRequest("the session belongs to another device")
 	}
 	switch {
 	case i < 0:
 	case u.sessions[i].id == a.Session && a.Attempt < u.sessions[i].attempt:
 		return i, Reply{Code: StaleAttempt, Message: "the session has a newer connection attempt"}
-	case u.sessions[i].id != a.Session && u.sessions[i].overtook(a):
+	case u.sessions[i].id != a.Session && u.sessions[i].isNewerThan(a):
 		return i, Reply{Code: Busy, Message: "the device has a newer connection"}
 	}
 	return i, Reply{}
 }
 
 const (
-	msAttempts = 1e12   // attempts from here on are Unix ms
-	overtaken  = 60_000 // ms that an attach may have been on its way
+	minClockAttempt = 1e12   // attempts of at least this value are times in Unix ms
+	maxAttachDelay  = 60_000 // how long an attach may be in flight, in ms
 )
 
-// overtook reports that a is a try which its client gave up before it began s. Each try without a session gets an id of its own, so
-// only the client's clock tells. If that was set back instead, the client may try again until it is ahead of s.
-func (s *session) overtook(a *Attach) bool {
-	return s.phase() == live && a.Attempt >= msAttempts && a.Attempt < s.attempt && s.attempt-a.Attempt < overtaken
+// isNewerThan reports whether a is an attempt that the client abandoned before it started s. Each attempt without a
+// session gets a new session ID, so only the client's clock can order them. If that clock was set back instead, the
+// client can retry until its attempt is higher than that of s.
+func (s *session) isNewerThan(a *Attach) bool {
+	return s.phase() == live && a.Attempt >= minClockAttempt && a.Attempt < s.attempt &&
+		s.attempt-a.Attempt < maxAttachDelay
 }
 
-// bind gives the conn to the session at i, or to a new one if i < 0.
-func (u *User) bind(now int64, i int, a *Attach, out *Output) Reply {
+// bindConn attaches the connection to the session at index i, or to a new session if i < 0.
+func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	resumed, what := false, didAttach
 	at, away := u.lastInput(now, i, a)
 	if i < 0 {
 		if p := slices.IndexFunc(u.sessions, func(s session) bool { return s.id == "" }); a.Resume && p >= 0 {
 			u.sessions = slices.Delete(u.sessions, p, p+1)
-			what = didAdopt // not resumed: nobody knows its claims here, so its client has to set them again
+			what = didAdopt // not a resume: the session's claims are unknown, so the client must set them again
 		}
 		u.sessions = append(slices.Grow(u.sessions, 1), session{id: a.Session, device: a.Device})
 		i = len(u.sessions) - 1
 	}
 	s := &u.sessions[i]
-	again := s.phase() == live && s.conn == a.Conn && s.id == a.Session
-	anew := s.phase() == resumable || s.conn == a.Conn && s.flags&flagAnew != 0 // an attach is sent again if its answer was lost
+	repeated := s.phase() == live && s.conn == a.Conn && s.id == a.Session
+	// An attach is resent if its reply was lost, and must not be reported as a resume the second time.
+	notResumed := s.phase() == resumable || s.conn == a.Conn && s.flags&flagNotResumed != 0
 	if s.conn != (Conn{}) {
 		if s.phase() == live && s.conn != a.Conn {
 			out.Closes = append(out.Closes, CloseConn{s.conn, CloseReplaced, "replaced"})
 		}
-		resumed, what = s.id == a.Session && !anew, didResume
+		resumed, what = s.id == a.Session && !notResumed, didResume
 		if s.id != a.Session {
 			what = didReplace
 			u.endClaimsOf(s.id)
@@ -82,48 +85,51 @@ func (u *User) bind(now int64, i int, a *Attach, out *Output) Reply {
 	}
 	minute := uint32(at / 60000)
 	if s.id == a.Session {
-		minute = max(minute, s.minute)
+		minute = max(minute, s.inputMinute)
 	}
 	*s = session{
 		id: a.Session, device: s.device, conn: a.Conn, attempt: a.Attempt, class: a.Class,
-		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), minute: minute,
+		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), inputMinute: minute,
 	}
-	s.set(flagAway, away)
-	s.set(flagInactive, a.Inactive)
-	s.set(flagAnew, !resumed)
-	u.active = max(u.active, at)
+	s.setFlag(flagAway, away)
+	s.setFlag(flagInactive, a.Inactive)
+	s.setFlag(flagNotResumed, !resumed)
+	u.lastInputAt = max(u.lastInputAt, at)
 	u.dirty = dirtySelf
-	if !again {
-		u.note(now, what, NoCause)
+	if !repeated {
+		u.logTransition(now, what, NoCause)
 	}
 	if a.Outbox != nil {
-		u.read(now, a, out)
+		u.startReading(now, a, out)
 	}
-	return Reply{Session: s.id, Resumed: resumed, Hidden: u.audience().hidden(), Away: away, ActiveAt: instant(at), Self: needSelf}
+	return Reply{Session: s.id, Resumed: resumed, Hidden: u.audience().hiddenFields(), Away: away,
+		ActiveAt: instant(at), Self: needSelf}
 }
 
-// lastInput is when the device's user last gave input, and whether the device is away. If the client does not say, a reconnect changes nothing
-// of what is known, and a session that begins is begun by somebody. i is the device's session; -1: none.
+// lastInput returns the time of the last user input on the device, and whether the device is away. If the client
+// reports no time, a reconnect keeps the known values, and a new session counts as input. i is the index of the
+// device's session, or -1.
 func (u *User) lastInput(now int64, i int, a *Attach) (at int64, away bool) {
 	switch {
 	case !a.ActiveAt.IsZero():
 		return min(a.ActiveAt.UnixMilli(), now), a.Away
 	case i >= 0:
 		s := &u.sessions[i]
-		at, away = int64(s.minute)*60000, s.flags&flagAway != 0
-		if u.active/60000 == int64(s.minute) {
-			at = u.active
+		at, away = int64(s.inputMinute)*60000, s.flags&flagAway != 0
+		if u.lastInputAt/60000 == int64(s.inputMinute) {
+			at = u.lastInputAt
 		}
-	case a.Resume && u.active != 0:
-		at = u.active
+	case a.Resume && u.lastInputAt != 0:
+		at = u.lastInputAt
 	default:
 		return now, a.Away
 	}
 	return at, away || a.Away || a.Idle != 0 && at+a.Idle.Milliseconds() <= now
 }
 
-// makeRoom keeps the device limit before a session is added.
-func (u *User) makeRoom(now int64, out *Output) Reply {
+// enforceDeviceLimit makes room for a new session, or rejects it. It evicts resumable sessions first, then those in
+// their grace period, then live ones.
+func (u *User) enforceDeviceLimit(now int64, out *Output) Reply {
 	alive := 0
 	for i := range u.sessions {
 		if u.sessions[i].phase() == live {
@@ -144,7 +150,7 @@ func (u *User) makeRoom(now int64, out *Output) Reply {
 		if i < 0 {
 			break
 		}
-		u.end(now, i, Kicked, CloseConn{Code: CloseDeviceLimit, Reason: "device limit"}, out)
+		u.endSession(now, i, Kicked, CloseConn{Code: CloseDeviceLimit, Reason: "device limit"}, out)
 	}
 	return Reply{}
 }

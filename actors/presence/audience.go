@@ -7,16 +7,16 @@ import (
 	"slices"
 )
 
-// Audience decides which fields a watcher sees. It is immutable: a change of rules,
-// grants or relations makes a new one.
+// Audience decides which fields a watcher sees. It is immutable: a change of rules, grants or relations creates a new
+// one.
 type Audience struct {
-	rules     [fields]FieldRule // by bit; Users sorted
-	add       FieldRule
-	grants    []HeldGrant
-	relations relations
-	graph     *graph // who is a contact instead; nil: relations say
-	everyone  Mask   // of a stranger without reciprocity
-	sight     uint64 // see look
+	rules      [fields]FieldRule // indexed by field bit; each Users list is sorted
+	add        FieldRule
+	grants     []HeldGrant
+	relations  relations
+	graph      *graph // if set, it defines the contacts instead of relations
+	everyone   Mask   // the mask of a stranger, before reciprocity
+	visibility uint64 // see visibilityHash
 }
 
 var defaultAudience = mustAudience(
@@ -32,18 +32,17 @@ func mustAudience(rules ...FieldRule) *Audience {
 	return a
 }
 
-// DefaultAudience: last seen and devices for contacts, the rest for everyone.
+// DefaultAudience returns the audience that shows last seen and devices to contacts, and all other fields to everyone.
 func DefaultAudience() *Audience { return defaultAudience }
 
-// NewAudience returns an application's audience for users without rules of their own:
-// everyone sees the fields that have no rule here.
+// NewAudience returns an audience for users without their own rules. Fields without a rule are visible to everyone.
 func NewAudience(rules ...FieldRule) (*Audience, error) {
 	base := &Audience{}
 	for i := range base.rules {
 		base.rules[i].Field = 1 << i
 	}
 	for _, r := range rules {
-		if wrong := r.check(1000); wrong != "" {
+		if wrong := r.validate(1000); wrong != "" {
 			return nil, errors.New("presence: audience: " + wrong)
 		}
 	}
@@ -52,14 +51,14 @@ func NewAudience(rules ...FieldRule) (*Audience, error) {
 
 func (c *Config) audience() *Audience { return cmp.Or(c.Audience, defaultAudience) }
 
-// check names what is wrong with a rule.
-func (r *FieldRule) check(most int) string {
+// validate returns an error message if the rule is invalid, and "" otherwise.
+func (r *FieldRule) validate(maxUsers int) string {
 	switch {
 	case bits.OnesCount8(uint8(r.Field)) != 1:
 		return "field: must be state, last_seen, status, devices, activity, typing, receipts or add"
 	case r.Rule > Nobody:
 		return "rule: must be everyone, contacts, contacts_except, only or nobody"
-	case len(r.Users) > most:
+	case len(r.Users) > maxUsers:
 		return "too many users in a rule"
 	case len(r.Users) > 0 && r.Rule != ContactsExcept && r.Rule != Only:
 		return "this rule cannot list users"
@@ -69,7 +68,7 @@ func (r *FieldRule) check(most int) string {
 	return ""
 }
 
-// with returns a copy with the given rules in place of those of the same field.
+// with returns a copy of a in which the given rules replace those for the same fields.
 func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relations, graph *graph) *Audience {
 	b := &Audience{rules: a.rules, add: a.add, grants: grants, relations: relations, graph: graph}
 	for _, r := range rules {
@@ -80,23 +79,23 @@ func (a *Audience) with(rules []FieldRule, grants []HeldGrant, relations relatio
 		}
 		b.rules[bits.TrailingZeros8(uint8(r.Field))] = r
 	}
-	b.everyone, b.sight = b.Mask(Watcher{}, 0), b.sightHash()
+	b.everyone, b.visibility = b.Mask(Watcher{}, 0), b.visibilityHash()
 	return b
 }
 
-// Mask returns the fields that w sees. reciprocal are the fields that those who hide
-// them from everyone do not see. A block, either way, overrides everything; a grant
-// everything else. One who may not see the state sees nothing that depends on it.
+// Mask returns the fields that w may see. If w hides a field in reciprocal from everyone, w cannot see that field
+// either. A block in either direction overrides everything, and a grant overrides everything but a block. A watcher who
+// may not see the state also sees no field that depends on it.
 func (a *Audience) Mask(w Watcher, reciprocal Mask) Mask {
-	if len(a.relations) == 0 && a.graph == nil && len(a.grants) == 0 && a.everyone != 0 && a.plain() {
-		return a.close(a.everyone &^ (w.Hidden & reciprocal))
+	if len(a.relations) == 0 && a.graph == nil && len(a.grants) == 0 && a.everyone != 0 && a.listsNoUsers() {
+		return a.restrictByState(a.everyone &^ (w.Hidden & reciprocal))
 	}
 	rel := a.relations.of(w.User).bits
-	return a.mask(w, reciprocal, rel, a.contact(w.User, rel))
+	return a.maskFor(w, reciprocal, rel, a.isContact(w.User, rel))
 }
 
-// mask is that of one who counts as a contact, or does not.
-func (a *Audience) mask(w Watcher, reciprocal Mask, rel Relation, contact bool) Mask {
+// maskFor computes the mask of a watcher with the given relation and contact status.
+func (a *Audience) maskFor(w Watcher, reciprocal Mask, rel Relation, contact bool) Mask {
 	if rel&(RelationBlocked|RelationBlockedBy) != 0 {
 		return NoFields
 	}
@@ -112,16 +111,16 @@ func (a *Audience) mask(w Watcher, reciprocal Mask, rel Relation, contact bool) 
 			m |= a.grants[i].Fields
 		}
 	}
-	return a.close(m)
+	return a.restrictByState(m)
 }
 
-// asContact is the mask that a watcher has if it is a contact.
-func (a *Audience) asContact(w Watcher, reciprocal Mask) Mask {
-	return a.mask(w, reciprocal, a.relations.of(w.User).bits, true)
+// maskAsContact returns the mask that w would have as a contact.
+func (a *Audience) maskAsContact(w Watcher, reciprocal Mask) Mask {
+	return a.maskFor(w, reciprocal, a.relations.of(w.User).bits, true)
 }
 
-// plain reports that no rule names users, so that all strangers are equal.
-func (a *Audience) plain() bool {
+// listsNoUsers reports whether no rule lists users, in which case the rules treat all strangers alike.
+func (a *Audience) listsNoUsers() bool {
 	for i := range a.rules {
 		if len(a.rules[i].Users) > 0 {
 			return false
@@ -130,22 +129,23 @@ func (a *Audience) plain() bool {
 	return true
 }
 
-func (a *Audience) close(m Mask) Mask {
+// restrictByState removes the fields that depend on the state from a mask that lacks FieldState.
+func (a *Audience) restrictByState(m Mask) Mask {
 	if m&FieldState == 0 {
 		return m & FieldReceipts
 	}
 	return m
 }
 
-// contact reports that a user counts as one: the owner lets it see.
-func (a *Audience) contact(user string, rel Relation) bool {
+// isContact reports whether the audience's owner has approved user as a contact.
+func (a *Audience) isContact(user string, rel Relation) bool {
 	if a.graph != nil {
-		return has(a.graph.contacts, user)
+		return containsID(a.graph.contacts, user)
 	}
 	return rel&RelationFrom != 0
 }
 
-// allows evaluates a rule for a user, and says why.
+// allows reports whether the rule lets user see its field, and gives the reason.
 func (r *FieldRule) allows(user string, contact bool) (bool, string) {
 	switch r.Rule {
 	case Everyone:
@@ -159,12 +159,12 @@ func (r *FieldRule) allows(user string, contact bool) (bool, string) {
 		switch {
 		case !contact:
 			return false, "rule contacts_except: not a contact"
-		case has(r.Users, user):
+		case containsID(r.Users, user):
 			return false, "rule contacts_except: excepted"
 		}
 		return true, "rule contacts_except: a contact"
 	case Only:
-		if has(r.Users, user) {
+		if containsID(r.Users, user) {
 			return true, "rule only: listed"
 		}
 		return false, "rule only: not listed"
@@ -172,7 +172,7 @@ func (r *FieldRule) allows(user string, contact bool) (bool, string) {
 	return false, "rule nobody"
 }
 
-// Rules returns the rule of every field, in the order of the bits. It must not be changed.
+// Rules returns the rule of every field, in bit order. The caller must not modify the result.
 func (a *Audience) Rules() []FieldRule {
 	if a.add.Field != 0 {
 		return append(a.rules[:], a.add)
@@ -180,21 +180,22 @@ func (a *Audience) Rules() []FieldRule {
 	return a.rules[:]
 }
 
-// LetsAdd reports that the user lets another one add it to rooms, and whether that depends on who is a contact.
+// LetsAdd reports whether the user allows by to add them to rooms, and whether that depends on the user's contacts.
 func (u *User) LetsAdd(by string) (lets, byContact bool) {
 	a := u.audience()
 	rel := a.relations.of(by).bits
-	lets, _ = a.add.allows(by, a.contact(by, rel))
+	lets, _ = a.add.allows(by, a.isContact(by, rel))
 	return lets && rel&(RelationBlocked|RelationBlockedBy) == 0, a.add.Rule == Contacts || a.add.Rule == ContactsExcept
 }
 
 // IsContact reports whether the user has approved another user as a contact.
 func (u *User) IsContact(other string) bool {
 	a := u.audience()
-	return a.contact(other, a.relations.of(other).bits)
+	return a.isContact(other, a.relations.of(other).bits)
 }
 
-// Viewers says who may see a field: everyone or nobody, but for some.
+// Viewers returns who may see a field: everyone or nobody, with the exceptions listed in but. It also reports whether
+// the user is invisible.
 func (u *User) Viewers(field Mask) (everyone bool, but []string, invisible bool) {
 	a := u.audience()
 	rule := &a.rules[bits.TrailingZeros8(uint8(field))]
@@ -214,7 +215,8 @@ func (u *User) Viewers(field Mask) (everyone bool, but []string, invisible bool)
 	return everyone, union(nil, slices.DeleteFunc(named, asAll)), u.hiddenView() != nil
 }
 
-// Friends are those who have approved the user as a contact; where the application keeps contacts, the user's.
+// Friends returns the users who have approved this user as a contact, without blocked ones. If the backend manages
+// contacts, it returns this user's contacts instead.
 func (u *User) Friends() (friends []string) {
 	a := u.audience()
 	if a.graph != nil {
@@ -228,8 +230,8 @@ func (u *User) Friends() (friends []string) {
 	return slices.DeleteFunc(friends, a.blocks)
 }
 
-// hidden are the fields that nobody may see.
-func (a *Audience) hidden() (m Mask) {
+// hiddenFields returns the fields that nobody may see.
+func (a *Audience) hiddenFields() (m Mask) {
 	for i := range a.rules {
 		if a.rules[i].Rule == Nobody {
 			m |= 1 << i
@@ -238,7 +240,7 @@ func (a *Audience) hidden() (m Mask) {
 	return m
 }
 
-func has(sorted []string, id string) bool {
+func containsID(sorted []string, id string) bool {
 	_, found := slices.BinarySearch(sorted, id)
 	return found && id != ""
 }

@@ -42,7 +42,7 @@ var ownedBugs = []bug{
 		if k, ok := in.(AckOutbox); ok && a.u.outbox() != nil {
 			k.Offset = a.u.outbox().head
 			for i := range a.u.outbox().readers {
-				a.u.outbox().readers[i].next = k.Offset
+				a.u.outbox().readers[i].delivered = k.Offset
 			}
 			return k
 		}
@@ -51,7 +51,7 @@ var ownedBugs = []bug{
 	{name: "no redelivery", input: func(_ *world, a *actor, in Input) Input {
 		if o := a.u.outbox(); o != nil {
 			for i := range o.readers {
-				o.readers[i].at = 0
+				o.readers[i].redeliverAt = 0
 			}
 		}
 		return in
@@ -64,7 +64,7 @@ var ownedBugs = []bug{
 	{name: "contact reply matches any request", input: func(_ *world, a *actor, in Input) Input {
 		if r, ok := in.(TransferIn); ok {
 			if h, ok := r.What.(Handshake); ok && h.Stanza != StanzaSubscribe {
-				h.Serial = a.u.relations().of(r.From).asked
+				h.Serial = a.u.relations().of(r.From).sentSerial
 				r.What = h
 				return r
 			}
@@ -111,7 +111,7 @@ var ownedBugs = []bug{
 	{name: "erasure leaves rows", keep: func(r Record) bool { _, erased := r.(Erased); return !erased }},
 	{name: "transfers applied twice", input: func(_ *world, a *actor, in Input) Input {
 		if _, ok := in.(TransferIn); ok && a.u.optional != nil {
-			a.u.optional.taken.rows = nil
+			a.u.optional.transfers.rows = nil
 		}
 		return in
 	}},

@@ -26,7 +26,7 @@ var bugs = []bug{
 	}},
 	{name: "stale detach ends a newer connection", input: func(_ *world, a *actor, in Input) Input {
 		if d, ok := in.(Detach); ok {
-			if i := a.u.byID(d.Session); i >= 0 {
+			if i := a.u.sessionByID(d.Session); i >= 0 {
 				d.Conn, d.Attempt = a.u.sessions[i].conn, a.u.sessions[i].attempt
 				return d
 			}

@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// Counted is what a shard holds of a user, to be compared with the sockets of the edges.
+// Counted is a shard's summary of one user, which a census compares with the sockets on the edge nodes.
 type Counted struct {
 	Key
-	Shown   bool   // not offline
-	Live    int    // sessions with a conn
-	InGrace bool   // there is one without, and not for longer than any grace lasts
-	Unsure  bool   // something is under way, or an edge cannot be asked
+	Shown   bool   // the user is not shown as offline
+	Live    int    // sessions with a connection
+	InGrace bool   // a session is in grace, and has not exceeded the longest possible grace period
+	Unsure  bool   // a change is in flight, or an edge node is unreachable or still announcing
 	Stamp   uint64 // changes with each input
 }
 
-// Census counts some of the users who have sessions or are shown, in no order.
+// Census returns the users that match the filter and have an activation or are not offline, in no particular order.
 func (s *Shard) Census(now time.Time, of func(Key) bool) (all []Counted) {
 	c := s.cfg
 	longest := max(c.MaxGrace, c.MaxGraceInactive, c.GraceDrain, c.GraceInactive) + c.StormGrace + c.StormRelease
-	silent := func(h holder) bool { return !s.edges[h.edge].up || s.edges[h.edge].hearing != nil }
+	silent := func(h holder) bool { return !s.edges[h.edge].up || s.edges[h.edge].announcing != nil }
 	for k, u := range s.users {
 		if !u.active && u.state() == Offline || !of(k) {
 			continue
@@ -27,7 +27,7 @@ func (s *Shard) Census(now time.Time, of func(Key) bool) (all []Counted) {
 		all = append(all, Counted{
 			Key: k, Shown: u.state() != Offline, Live: int(u.live),
 			InGrace: u.detached > 0 && now.UnixMilli() < max(u.lostAt, s.stormSeen, s.opened)+longest.Milliseconds(),
-			Unsure:  u.routed != u.seen || u.presumed || s.pending(u) || slices.ContainsFunc(u.holders, silent),
+			Unsure:  u.routed != u.handled || u.presumed || s.pending(u) || slices.ContainsFunc(u.holders, silent),
 			Stamp:   u.version<<32 + uint64(u.routed),
 		})
 	}

@@ -5,79 +5,80 @@ import (
 	"slices"
 )
 
-// takeReport takes over what an activation shows now.
-func (s *Shard) takeReport(now int64, in StepReport, out *Effects) {
+// applyReport updates the shard with the presence that an activation has published, and notifies the edge nodes.
+func (s *Shard) applyReport(now int64, in StepReport, out *Effects) {
 	u := s.users[in.Key]
 	if u == nil || !u.active {
 		return
 	}
-	if u.seen = in.Seen; u.seen == u.routed {
+	if u.handled = in.Seen; u.handled == u.routed {
 		u.announced = false
-		defer s.userHeard(now, in.Key, out)
+		defer s.userReported(now, in.Key, out)
 	}
 	p := in.Publish
 	if p == nil {
-		s.resolve(now, u, out)
+		s.resolvePending(now, u, out)
 		return
 	}
-	s.takeCounts(now, u, p, in.Seen)
+	s.updateCounts(now, u, p, in.Seen)
 	u.until = milli(p.Until)
 	if s.storm && p.Detached > 0 && (p.Lost > 0 || p.Presumed && !u.presumed) {
-		s.extend(u, out)
+		s.extendForStorm(u, out)
 	}
 	u.presumed = p.Presumed
 	if p.Presumed {
-		s.presume(now, u, p, out)
+		s.applyPresumedView(now, u, p, out)
 		return
 	}
 	u.guessed = false
-	old := u.shows()
+	old := u.currentView()
 	audience := u.audience
-	s.show(u, p.View)
+	s.setView(u, p.View)
 	u.audience = p.Audience
 	s.contactsKnown(u)
 	switch {
 	case s.settling && p.View.State == Offline:
 		u.owesAnswer = true
 	case u.owesAnswer:
-		s.resolve(now, u, out)
+		s.resolvePending(now, u, out)
 	default:
 		if audience != p.Audience {
-			s.remask(now, u, out)
+			s.updateMasks(now, u, out)
 		}
-		s.change(now, u, old, p.View, false, out)
+		s.publishChange(now, u, old, p.View, false, out)
 	}
-	tell := func(edge Edge) {
+	sendSelf := func(edge Edge) {
 		if p.Self != nil {
-			s.toEdge(edge, &SelfView{u.key.App, u.key.ID, u.version, p.Self}, out)
+			s.sendToEdge(edge, &SelfView{u.key.App, u.key.ID, u.version, p.Self}, out)
 		} else if p.Resight != nil {
-			s.toEdge(edge, &Resight{u.key.App, u.key.ID, *p.Resight}, out)
+			s.sendToEdge(edge, &Resight{u.key.App, u.key.ID, *p.Resight}, out)
 		}
 	}
 	for _, edge := range p.Edges {
-		tell(edge)
+		sendSelf(edge)
 	}
 	for _, edge := range p.GraceEdges {
 		if !slices.Contains(p.Edges, edge) {
-			tell(edge)
+			sendSelf(edge)
 		}
 	}
-	s.reap(u)
+	s.removeIfUnused(u)
 }
 
-// presume takes over the guess of a presumed session, unless more is known from before.
-func (s *Shard) presume(now int64, u *watchedUser, p *Shown, out *Effects) {
+// applyPresumedView adopts the guessed view of a presumed session, unless the shard already has a real view that is not
+// offline.
+func (s *Shard) applyPresumedView(now int64, u *watchedUser, p *Shown, out *Effects) {
 	u.audience = p.Audience
 	if u.guessed || u.state() == Offline {
-		s.show(u, p.View)
+		s.setView(u, p.View)
 		u.guessed, u.owesAnswer = true, true
 		return
 	}
-	s.remask(now, u, out)
+	s.updateMasks(now, u, out)
 }
 
-// takeCounts keeps the counts and the index of who is held where.
-func (s *Shard) takeCounts(now int64, u *watchedUser, p *Shown, seen uint32) {
+// updateCounts updates the session counts, and the index of which edge nodes hold the user's sessions.
+func (s *Shard) updateCounts(now int64, u *watchedUser, p *Shown, seen uint32) {
 	s.live += p.Live - int(u.live)
 	s.detached += p.Detached - int(u.detached)
 	u.live, u.detached = uint16(p.Live), uint16(p.Detached)
@@ -102,9 +103,9 @@ func (s *Shard) takeCounts(now int64, u *watchedUser, p *Shown, seen uint32) {
 	}
 }
 
-// show replaces the view and keeps the online list.
-func (s *Shard) show(u *watchedUser, v *View) {
-	a := s.app(u.key.App)
+// setView replaces the user's view and updates the online index.
+func (s *Shard) setView(u *watchedUser, v *View) {
+	a := s.ensureApp(u.key.App)
 	if old := u.state(); old != v.State {
 		a.count(old, -1)
 		a.count(v.State, 1)
@@ -121,27 +122,27 @@ func (s *Shard) show(u *watchedUser, v *View) {
 	}
 }
 
-// resolve tells the watchers of a user who was pending what is known now, if it is.
-func (s *Shard) resolve(now int64, u *watchedUser, out *Effects) {
-	if !u.owesAnswer || u.guessed || u.state() == Offline && (s.settling || u.seen != u.routed) {
+// resolvePending sends a pending user's view to their watchers, if it is known by now.
+func (s *Shard) resolvePending(now int64, u *watchedUser, out *Effects) {
+	if !u.owesAnswer || u.guessed || u.state() == Offline && (s.settling || u.handled != u.routed) {
 		return
 	}
 	u.owesAnswer = false
-	s.remask(now, u, out)
-	v := u.shows()
+	s.updateMasks(now, u, out)
+	v := u.currentView()
 	if v.State == Offline && v.Reason == NoReason {
 		w := *v
 		w.Reason = ReasonTimeout
 		v = &w
 	}
-	s.change(now, u, nil, v, true, out)
+	s.publishChange(now, u, nil, v, true, out)
 }
 
-// change sends one Change to each edge with watches whose view differs (all if forced), and
-// takes the next version if anybody could see a difference.
-func (s *Shard) change(now int64, u *watchedUser, old, v *View, forced bool, out *Effects) {
+// publishChange sends one Change to each edge node with a watch whose masked view has changed, or with any watch if
+// forced. It assigns a new version if the unmasked view has changed.
+func (s *Shard) publishChange(now int64, u *watchedUser, old, v *View, forced bool, out *Effects) {
 	at := instant(now)
-	var seen []MaskedView // per distinct mask; nil View: no difference
+	var seen []MaskedView // a cache with one item per mask; a nil View means no change
 	masked := func(m Mask) *View {
 		for i := range seen {
 			if seen[i].Mask == m {
@@ -167,28 +168,30 @@ func (s *Shard) change(now int64, u *watchedUser, old, v *View, forced bool, out
 		if i > 0 && u.maskCounts[i-1].edge == t.edge {
 			continue
 		}
-		if views := u.views(t.edge, masked); len(views) > 0 {
-			s.toEdge(s.edges[t.edge].edge, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views}, out)
+		if views := u.viewsForEdge(t.edge, masked); len(views) > 0 {
+			s.sendToEdge(s.edges[t.edge].edge,
+				&Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views}, out)
 		}
 	}
 }
 
-// views has one view per distinct mask among the watches of an edge, where there is one.
-func (u *watchedUser) views(slot uint16, masked func(Mask) *View) (views []MaskedView) {
+// viewsForEdge returns one view for each distinct mask among an edge node's watches. It skips the masks for which
+// masked returns nil.
+func (u *watchedUser) viewsForEdge(slot uint16, masked func(Mask) *View) (viewsForEdge []MaskedView) {
 	for _, t := range u.maskCounts {
 		if t.edge != slot || u.awaitsContacts && t.mask&FieldState == 0 {
 			continue
 		}
 		if w := masked(t.mask); w != nil {
-			views = append(views, MaskedView{t.mask, w})
+			viewsForEdge = append(viewsForEdge, MaskedView{t.mask, w})
 		}
 	}
-	return views
+	return viewsForEdge
 }
 
-// remask evaluates the audience anew for all watches, and sends the masks that changed with
-// what they show. A user who is pending keeps the masks its watchers know until told.
-func (s *Shard) remask(now int64, u *watchedUser, out *Effects) {
+// updateMasks re-evaluates the audience for all watches of the user, and sends the changed masks with their views. The
+// watchers of a pending user keep their masks until the user is resolved.
+func (s *Shard) updateMasks(now int64, u *watchedUser, out *Effects) {
 	type changed struct {
 		name string
 		edge uint16
@@ -203,8 +206,8 @@ func (s *Shard) remask(now int64, u *watchedUser, out *Effects) {
 		if m == w.mask {
 			return
 		}
-		u.count(w.edge, w.mask, -1)
-		u.count(w.edge, m, 1)
+		u.addMaskCount(w.edge, w.mask, -1)
+		u.addMaskCount(w.edge, m, 1)
 		w.mask = m
 		all = append(all, changed{name, w.edge, m})
 	})
@@ -220,14 +223,14 @@ func (s *Shard) remask(now int64, u *watchedUser, out *Effects) {
 	for i, c := range all {
 		if i == 0 || c.edge != all[i-1].edge {
 			msg = &Remask{App: u.key.App, User: u.key.ID, Version: u.version}
-			s.toEdge(s.edges[c.edge].edge, msg, out)
+			s.sendToEdge(s.edges[c.edge].edge, msg, out)
 		}
-		msg.add(c.name, c.mask, u.shows(), now)
+		msg.addWatcher(c.name, c.mask, u.currentView(), now)
 	}
 }
 
-// add tells a watcher's new mask, and what of the view it shows.
-func (r *Remask) add(watcher string, m Mask, v *View, now int64) {
+// addWatcher adds a watcher's new mask, and the view for that mask unless r already has it.
+func (r *Remask) addWatcher(watcher string, m Mask, v *View, now int64) {
 	r.Watchers, r.Masks = append(r.Watchers, watcher), append(r.Masks, m)
 	if !slices.ContainsFunc(r.Views, func(v MaskedView) bool { return v.Mask == m }) {
 		w := v.Masked(m, instant(now))
@@ -235,8 +238,8 @@ func (r *Remask) add(watcher string, m Mask, v *View, now int64) {
 	}
 }
 
-// toEdge sends to an edge that has a link.
-func (s *Shard) toEdge(e Edge, m Message, out *Effects) {
+// sendToEdge queues a message for an edge node, or drops it if the link is down.
+func (s *Shard) sendToEdge(e Edge, m Message, out *Effects) {
 	if slot, ok := s.slots[e]; ok && s.edges[slot].up {
 		out.Edges = append(out.Edges, ToEdge{e, m})
 	}

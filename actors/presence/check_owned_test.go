@@ -86,7 +86,7 @@ func (w *world) checkKept(a *actor, in Input) {
 		w.fail("%s: %T%+v: outbox %+v, the model says %+v", name, in, in, *o, *b)
 	}
 	for _, d := range o.devices {
-		if x := b.devices[d.id]; x == nil || x.cursor != d.cursor || x.day != int64(d.seen) || x.token != d.token {
+		if x := b.devices[d.id]; x == nil || x.cursor != d.cursor || x.day != int64(d.seenDay) || x.token != d.token {
 			w.fail("%s: %T%+v: device %+v, the model says %+v", name, in, in, d, x)
 		}
 	}

@@ -28,7 +28,7 @@ func (w *world) checkUser(a *actor, in Input, out *Output) {
 		w.met[name] = true
 	}
 	var p Shown
-	a.u.count(&p)
+	a.u.countSessions(&p)
 	if p.Live != lives || p.Detached != graces {
 		w.fail("%s: %T: %d live, %d in grace, the model says %d and %d", name, in, p.Live, p.Detached, lives, graces)
 	}

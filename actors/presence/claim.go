@@ -6,26 +6,26 @@ import (
 	"unicode/utf8"
 )
 
-// claim is one source's word, held. session "": it belongs to the user.
+// claim is an active Claim. If session is empty, it belongs to the user and is stored.
 type claim struct {
 	Claim
 	session string
-	until   int64 // Unix ms; 0: no end
-	at      int64 // set at, Unix ms
+	until   int64 // Unix ms; 0 for no expiry
+	at      int64 // when it was set, in Unix ms
 }
 
-// Manual is the id of the claim that the user sets by hand.
+// Manual is the ID of the claim that holds the status that the user set.
 const Manual = "manual"
 
-// priorities of the sources.
+// priorities holds the default priority of each source.
 var priorities = map[string]int{Manual: 90, "call": 70, "api": 60, "calendar": 50, "game": 30}
 
-// winner is, of the claims that say something of a part of the view, the one with the highest priority, the newest of equals.
-// It says nothing if there is none. owned: only claims that belong to the user.
-func winner(claims []claim, owned bool, says func(*Claim) bool) (best Claim) {
+// winningClaim returns the highest-priority claim for which sets returns true. Ties go to the newest claim. If no claim
+// matches, it returns one that sets nothing. With durableOnly, it ignores claims that belong to a session.
+func winningClaim(claims []claim, durableOnly bool, sets func(*Claim) bool) (best Claim) {
 	best.Priority = -1
 	for i := range claims {
-		if c := &claims[i]; (!owned || c.session == "") && c.Priority >= best.Priority && says(&c.Claim) {
+		if c := &claims[i]; (!durableOnly || c.session == "") && c.Priority >= best.Priority && sets(&c.Claim) {
 			best = c.Claim
 		}
 	}
@@ -36,7 +36,7 @@ func (c *Claim) hasState() bool    { return c.State != Offline }
 func (c *Claim) hasStatus() bool   { return c.Status != Status{} }
 func (c *Claim) hasActivity() bool { return c.Activity != "" }
 
-// checkClaim fills in what the source decides and names what is wrong.
+// checkClaim fills in the default source and priority. It returns an error message if the claim is invalid.
 func (u *User) checkClaim(c *Claim) (wrong string) {
 	if c.Source == "" && c.ID == Manual {
 		c.Source = Manual
@@ -52,8 +52,8 @@ func (u *User) checkClaim(c *Claim) (wrong string) {
 		return "source: must be manual, call, calendar, game or api"
 	case c.State > Online:
 		return "state: must be online, away or dnd"
-	case c.Details.wrong() != "":
-		return c.Details.wrong()
+	case c.Details.validate() != "":
+		return c.Details.validate()
 	case c.Priority > 100:
 		return "priority: must be between 0 and 100"
 	case c.TTL != 0 && (c.TTL < u.cfg.MinClaimTTL || c.TTL > u.cfg.MaxClaimTTL):
@@ -63,12 +63,12 @@ func (u *User) checkClaim(c *Claim) (wrong string) {
 }
 
 func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
-	if in.Session != "" && u.current(in.Session, in.Conn) < 0 {
+	if in.Session != "" && u.findAttached(in.Session, in.Conn) < 0 {
 		return notAttached
 	}
 	c := in.Claim
 	if wrong := u.checkClaim(&c); wrong != "" {
-		return bad(wrong)
+		return badRequest(wrong)
 	}
 	if c.ID == Manual && c.State == Online {
 		if c.Details == (Details{}) {
@@ -84,19 +84,20 @@ func (u *User) setClaim(now int64, in *SetClaim, out *Output) Reply {
 	if in.Session != "" && !c.Durable && c.TTL <= u.cfg.DurableTTL {
 		h.session = in.Session
 	}
-	for _, old := range u.claims() { // what is stored is ordered by it
+	for _, old := range u.claims() { // Restore orders claims by this time, so it must increase
 		h.at = max(h.at, old.at+1)
 	}
 	if !u.hasRoomFor(c.ID) {
 		return Reply{Code: Limit, Message: fmt.Sprintf("a user can have at most %d claims", u.cfg.Claims)}
 	}
 	u.putClaim(h, out)
-	// A backend's claims show as they do on a user who is offline. The status is the user's own, whoever sets it.
+	// While the user is invisible, others see the backend's claims as they would for an offline user. The manual status
+	// counts as the user's own action, even if the backend sets it.
 	if m := u.optional; m.hiddenView != nil && in.Session == "" && c.ID != Manual {
-		m.hiddenView.claims = append(without(m.hiddenView.claims, c.ID), h)
+		m.hiddenView.claims = append(withoutClaim(m.hiddenView.claims, c.ID), h)
 		out.Records = append(out.Records, u.invisibleRecord())
 	}
-	u.note(now, didClaim, NoCause)
+	u.logTransition(now, didClaim, NoCause)
 	return Reply{}
 }
 
@@ -109,20 +110,20 @@ func (u *User) hasRoomFor(id string) bool {
 
 // putClaim adds or replaces a claim.
 func (u *User) putClaim(h claim, out *Output) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	for i := range m.claims {
 		if m.claims[i].ID == h.ID && m.claims[i].session == "" && h.session != "" {
 			out.Records = append(out.Records, ClaimEnded{h.ID})
 		}
 	}
-	m.claims = append(without(m.claims, h.ID), h)
+	m.claims = append(withoutClaim(m.claims, h.ID), h)
 	if h.session == "" {
-		out.Records = append(out.Records, ClaimSet{h.held()})
+		out.Records = append(out.Records, ClaimSet{h.stored()})
 	}
 	u.dirty = dirtySelf
 }
 
-// adoptClaims takes over the claims of an announced session that was not known.
+// adoptClaims adds the claims of an announced session that this activation did not know.
 func (u *User) adoptClaims(now int64, a *Attach) {
 	for _, c := range a.Claims {
 		if u.checkClaim(&c) != "" || !u.hasRoomFor(c.ID) ||
@@ -138,7 +139,7 @@ func (u *User) adoptClaims(now int64, a *Attach) {
 }
 
 func (u *User) endClaim(in *EndClaim, out *Output) Reply {
-	if in.Session != "" && u.current(in.Session, in.Conn) < 0 {
+	if in.Session != "" && u.findAttached(in.Session, in.Conn) < 0 {
 		return notAttached
 	}
 	i := slices.IndexFunc(u.claims(), func(c claim) bool { return c.ID == in.ID })
@@ -149,9 +150,9 @@ func (u *User) endClaim(in *EndClaim, out *Output) Reply {
 	if m.claims[i].session == "" {
 		out.Records = append(out.Records, ClaimEnded{in.ID})
 	}
-	m.claims = without(m.claims, in.ID)
+	m.claims = withoutClaim(m.claims, in.ID)
 	if m.hiddenView != nil && in.Session == "" {
-		m.hiddenView.claims = without(m.hiddenView.claims, in.ID)
+		m.hiddenView.claims = withoutClaim(m.hiddenView.claims, in.ID)
 		out.Records = append(out.Records, u.invisibleRecord())
 	}
 	u.dirty = dirtySelf
@@ -170,7 +171,8 @@ func (u *User) endClaimsOf(session string) {
 	}
 }
 
-// expireClaims drops what has ended from one of the lists; out is nil for those of the hidden view.
+// expireClaims removes the expired claims from a list. out is nil for the hidden view's claims, which have no records
+// of their own.
 func (u *User) expireClaims(claims []claim, now int64, out *Output) []claim {
 	return slices.DeleteFunc(claims, func(c claim) bool {
 		if c.until == 0 || c.until > now {
@@ -180,7 +182,7 @@ func (u *User) expireClaims(claims []claim, now int64, out *Output) []claim {
 			out.Records = append(out.Records, ClaimEnded{c.ID})
 		}
 		u.dirty = dirtySelf
-		u.note(now, didExpireClaim, NoCause)
+		u.logTransition(now, didExpireClaim, NoCause)
 		return true
 	})
 }
@@ -192,11 +194,11 @@ func (u *User) claims() []claim {
 	return u.optional.claims
 }
 
-func without(claims []claim, id string) []claim {
+func withoutClaim(claims []claim, id string) []claim {
 	return slices.DeleteFunc(slices.Clone(claims), func(c claim) bool { return c.ID == id })
 }
 
-func (c *claim) held() HeldClaim {
+func (c *claim) stored() HeldClaim {
 	return HeldClaim{Claim: c.Claim, Until: instant(c.until), At: instant(c.at)}
 }
 

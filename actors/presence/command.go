@@ -2,22 +2,22 @@ package presence
 
 import "muster/clients/wire"
 
-// Command is what a client, or the application for it, asks in the words of the protocol. Edges have checked it, and
-// pass it on as it is. Answered by Reply.Wire.
+// Command is a protocol command from a client, or from the backend on a user's behalf. The edge node has validated it
+// and forwards it unchanged. The response is in Reply.Wire.
 type Command struct {
-	Session string // empty: the HTTP API
+	Session string // empty for the HTTP API
 	Conn    Conn
 	Wire    *wire.Command
 }
 
 func (Command) userInput() {}
 
-// commands has a line for each command that comes so.
+// commands has a handler for each protocol command that arrives as a Command.
 var commands = []command{}
 
 type command func(u *User, now int64, in *Command, out *Output) (is bool)
 
-// answer is a command with its rule, which is given what the client said.
+// answer returns a command that calls rule with the message that of extracts, if that message is set.
 func answer[M any](of func(*wire.Command) *M, rule func(*User, int64, *M, *Output) Reply) command {
 	return func(u *User, now int64, in *Command, out *Output) bool {
 		m := of(in.Wire)
@@ -28,33 +28,33 @@ func answer[M any](of func(*wire.Command) *M, rule func(*User, int64, *M, *Outpu
 	}
 }
 
-func (u *User) command(now int64, in *Command, out *Output) Reply {
-	own := *out // what a function value is given lives on the heap, which the output of all other steps must not
+func (u *User) applyCommand(now int64, in *Command, out *Output) Reply {
+	own := *out // a copy, so that out does not escape to the heap in every other kind of step
 	for _, answers := range commands {
 		if answers(u, now, in, &own) {
 			*out = own
 			return out.Reply
 		}
 	}
-	return bad("unknown command")
+	return badRequest("unknown command")
 }
 
-// keep stores a record that a rule has made, and takes it over as a restart does.
-func (u *User) keep(r Record, out *Output) {
+// storeRecord adds a record to the output, and applies it to the user as Restore would.
+func (u *User) storeRecord(r Record, out *Output) {
 	out.Records = append(out.Records, r)
 	r.restore(u)
 }
 
-// hold is the restore of a record that the user has as it is. See holds.
-func (u *User) hold(r Record) {
-	m := u.needOptional()
-	m.kept = Fold(m.kept, r)
+// loadRecord implements restore for records that the user keeps in memory unchanged. findRecord reads them.
+func (u *User) loadRecord(r Record) {
+	m := u.ensureOptional()
+	m.records = Fold(m.records, r)
 }
 
-// holds is the record of the same row as none, or none.
-func holds[R Record](u *User, none R) R {
+// findRecord returns the loaded record for the same row as none. If there is no such record, it returns none.
+func findRecord[R Record](u *User, none R) R {
 	if to := none.Row(); u.optional != nil {
-		for _, r := range u.optional.kept {
+		for _, r := range u.optional.records {
 			if replaces(none, &to, r.Row()) {
 				return r.(R)
 			}

@@ -11,16 +11,16 @@ import (
 type pings struct{ n int }
 
 func (pings) Row() RecordRow    { return RecordRow{Kind: 'P'} }
-func (r pings) restore(u *User) { u.hold(r) }
+func (r pings) restore(u *User) { u.loadRecord(r) }
 
 // TestCommand: a command in the words of clients finds its rule, and what the rule keeps is there after a restart.
 func TestCommand(t *testing.T) {
 	defer func(was []command) { commands = was }(commands)
 	commands = append(commands,
 		answer((*wire.Command).GetPing, func(u *User, _ int64, _ *wire.Ping, out *Output) Reply {
-			r := holds(u, pings{})
+			r := findRecord(u, pings{})
 			r.n++
-			u.keep(r, out)
+			u.storeRecord(r, out)
 			return Reply{Wire: &wire.Reply{Id: uint64(r.n)}}
 		}))
 	cfg, now := DefaultConfig(), time.Unix(1_800_000_000, 0)

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Limits bound what a user may have. Each is a setting, declared as package config reads it: nothing else has to know of
-// a new one but the rule that heeds it.
+// Limits are the per-user limits that an operator can configure. Package config derives the settings from the struct
+// tags, so a new limit needs only a field here and the code that enforces it.
 type Limits struct {
 	Devices       int  `name:"max-devices" topic:"limits" default:"20" min:"1" max:"1000" help:"Maximum number of devices with a session, per user."`
 	RejectDevices bool `name:"refuse-devices" topic:"limits" default:"false" help:"Reject a new device when its user has reached --max-devices. Otherwise Muster ends one of the user's disconnected sessions, or else the oldest session."`
@@ -14,50 +14,50 @@ type Limits struct {
 	Awaited       int  `name:"max-notify-when" topic:"limits" default:"5000" min:"1" max:"50000" help:"Maximum number of users that one user's clients can wait for with notify_when, not counting contacts."`
 }
 
-// Config holds the settings of an application that the cores obey. It is shared by all
-// users and shards and never changed after use. Start from DefaultConfig.
+// Config holds the settings of User and Shard. All users and shards share it, so it must not be modified once it is in
+// use. Start from DefaultConfig.
 type Config struct {
-	// Graces: how long a session whose conn ended still counts as there.
-	GraceGone     time.Duration // TCP closed without a goodbye, close code 1001; 5 s
-	GraceSilence  time.Duration // no answer, slow, cut off, token expired; 15 s [0–120 s]
-	GraceNodeLost time.Duration // the edge died; 15 s
-	GraceDrain    time.Duration // the edge is going down in good order; 60 s
-	GraceInactive time.Duration // a mobile device in the background, any loss; 120 s
-	// Upper limits of what a client may ask for: 120 s, and 600 s when inactive.
+	// Grace periods: how long a session still counts as present after its connection has ended.
+	GraceGone     time.Duration // TCP closed without a goodbye, or close code 1001
+	GraceSilence  time.Duration // no response, too slow, cut off, or the token expired
+	GraceNodeLost time.Duration // the edge node died
+	GraceDrain    time.Duration // the edge node is draining
+	GraceInactive time.Duration // a mobile app in the background, whatever the cause
+	// The longest grace periods that a client may request, normally and for a mobile app in the background.
 	MaxGrace, MaxGraceInactive time.Duration
 
-	Resumable time.Duration // a session is remembered this long after its detach; 120 s [0–900 s]
+	Resumable time.Duration // how long a session can be resumed after it was detached
 
 	Limits
 
-	Claims      int           // claims per user; 8
-	MinClaimTTL time.Duration // 10 s
-	MaxClaimTTL time.Duration // 30 days
-	DurableTTL  time.Duration // a longer claim belongs to the user, not the session; 5 min
-	MaxGrantTTL time.Duration // 24 h
-	Listed      int           // users in one rule's list; 1000
-	Requests    int           // of others, that the user has not answered; 1000
-	Waiters     int           // contacts who wait for the user to come online, and as many strangers; 1000
-	BlockedBy   int           // who have blocked the user; 50,000
-	NamedBy     int           // who name the user, and whom an erasure need not look for; 50,000
+	Claims      int // claims per user
+	MinClaimTTL time.Duration
+	MaxClaimTTL time.Duration
+	DurableTTL  time.Duration // a claim with a longer TTL belongs to the user, not the session
+	MaxGrantTTL time.Duration
+	Listed      int // users in one rule's list; also limits grants and revoked tokens
+	Requests    int // incoming contact requests that the user has not answered
+	Waiters     int // users waiting for this user to come online; contacts and strangers count separately
+	BlockedBy   int // users who have blocked this user
+	NamedBy     int // users recorded as referring to this user; an erasure searches for any others
 
-	OutboxTTL time.Duration // of entries that name none; 7 d [10 s–30 d]
-	Events    bool          // make Event records
+	OutboxTTL time.Duration // the default TTL of outbox entries
+	Events    bool          // whether to produce Event records
 
-	Audience   *Audience // of users without rules of their own; nil: DefaultAudience
-	Reciprocal Mask      // who hides one of these from everyone cannot see it; last seen
-	Buckets    bool      // strangers see a coarse last seen
-	Graph      bool      // who is a contact is given by SetGraph, and not known before
+	Audience   *Audience // for users without their own rules; nil means DefaultAudience
+	Reciprocal Mask      // a user who hides one of these fields from everyone cannot see others' values
+	Buckets    bool      // watchers who may not see the last-seen time get an approximate one
+	Graph      bool      // contacts come from SetGraph, and are unknown until it arrives
 
-	// Shard.
-	Unreachable  time.Duration // state of an edge without a link is kept this long; 120 s
-	Settle       time.Duration // longest wait for announcements after opening; 3 s
-	Presume      time.Duration // grace of presumed sessions, from the opening; 15 s
-	PresumeDrain time.Duration // the same when an edge was draining within it; 60 s
-	StormFloor   uint64        // sessions lost in 5 s that may be a storm; 500
-	StormPercent float64       // and their share of all sessions; 2
-	StormGrace   time.Duration // grace during a storm; 60 s
-	StormRelease time.Duration // offline events after it are spread over this time; 20 s
+	// Settings of a Shard.
+	Unreachable  time.Duration // how long an edge node's state is kept after its link is lost
+	Settle       time.Duration // the longest wait for announcements after the shard opens
+	Presume      time.Duration // the grace period of presumed sessions, counted from the opening
+	PresumeDrain time.Duration // replaces Presume if an edge node was draining within this period
+	StormFloor   uint64        // the minimum number of sessions lost within 5 s for a storm
+	StormPercent float64       // the percentage of all sessions that those must exceed
+	StormGrace   time.Duration // the grace period during a storm
+	StormRelease time.Duration // the ends of those grace periods are spread over this time
 }
 
 // DefaultConfig returns the defaults in docs/reference/presence.md.

@@ -1,6 +1,6 @@
 package presence
 
-// trigger is what the handshake reacts to.
+// trigger is an event in the contact handshake: an action of this user (do…), or a stanza from the other user (got…).
 type trigger uint8
 
 const (
@@ -8,45 +8,47 @@ const (
 	doApprove
 	doDeny
 	doUnsubscribe
-	heardSubscribe
-	heardSubscribeBlocked // of one whom the user blocked: not answered
-	heardSubscribed
-	heardUnsubscribe
-	heardUnsubscribed
+	gotSubscribe
+	gotSubscribeBlocked // from a user whom this user has blocked; never answered
+	gotSubscribed
+	gotUnsubscribe
+	gotUnsubscribed
 )
 
-// move is one rule of the handshake: of those for a trigger, the first counts of whose
-// bits one is set, or that names none.
-type move struct {
+// handshakeRule is one transition of the handshake. A trigger applies the first of its rules that matches the relation.
+type handshakeRule struct {
 	on         trigger
-	any        Relation
+	ifAny      Relation // matches if the relation has any of these bits; 0 always matches
 	set, clear Relation
-	send       ContactStanza // 0: nothing is told
+	send       ContactStanza // 0 to send nothing
 }
 
-// handshake is that of RFC 6121. What differs: pre-approval is good for one request, and
-// stanzas name the request that they are about.
-var handshake = [...]move{
-	{on: doSubscribe, any: RelationTo},
+// handshake is the subscription handshake of RFC 6121, with two differences: a pre-approval covers only one request,
+// and each stanza identifies the request that it refers to.
+var handshake = [...]handshakeRule{
+	{on: doSubscribe, ifAny: RelationTo},
 	{on: doSubscribe, set: RelationPendingOut, send: StanzaSubscribe},
-	{on: doApprove, any: RelationPendingIn, set: RelationFrom, clear: RelationPendingIn, send: StanzaSubscribed},
-	{on: doApprove, any: RelationFrom},
+	{on: doApprove, ifAny: RelationPendingIn, set: RelationFrom, clear: RelationPendingIn, send: StanzaSubscribed},
+	{on: doApprove, ifAny: RelationFrom},
 	{on: doApprove, set: RelationApproved},
-	{on: doDeny, any: RelationPendingIn | RelationFrom, clear: RelationPendingIn | RelationFrom | RelationApproved, send: StanzaUnsubscribed},
+	{on: doDeny, ifAny: RelationPendingIn | RelationFrom,
+		clear: RelationPendingIn | RelationFrom | RelationApproved, send: StanzaUnsubscribed},
 	{on: doDeny, clear: RelationApproved},
-	{on: doUnsubscribe, any: RelationTo | RelationPendingOut, clear: RelationTo | RelationPendingOut, send: StanzaUnsubscribe},
-	{on: heardSubscribe, any: RelationFrom | RelationApproved, set: RelationFrom, clear: RelationApproved | RelationPendingIn, send: StanzaSubscribed},
-	{on: heardSubscribe, set: RelationPendingIn},
-	{on: heardSubscribeBlocked, set: RelationPendingIn, clear: RelationFrom},
-	{on: heardSubscribed, any: RelationPendingOut, set: RelationTo, clear: RelationPendingOut},
-	{on: heardUnsubscribe, any: RelationFrom | RelationPendingIn, clear: RelationFrom | RelationPendingIn},
-	{on: heardUnsubscribed, any: RelationTo | RelationPendingOut, clear: RelationTo | RelationPendingOut},
+	{on: doUnsubscribe, ifAny: RelationTo | RelationPendingOut,
+		clear: RelationTo | RelationPendingOut, send: StanzaUnsubscribe},
+	{on: gotSubscribe, ifAny: RelationFrom | RelationApproved, set: RelationFrom,
+		clear: RelationApproved | RelationPendingIn, send: StanzaSubscribed},
+	{on: gotSubscribe, set: RelationPendingIn},
+	{on: gotSubscribeBlocked, set: RelationPendingIn, clear: RelationFrom},
+	{on: gotSubscribed, ifAny: RelationPendingOut, set: RelationTo, clear: RelationPendingOut},
+	{on: gotUnsubscribe, ifAny: RelationFrom | RelationPendingIn, clear: RelationFrom | RelationPendingIn},
+	{on: gotUnsubscribed, ifAny: RelationTo | RelationPendingOut, clear: RelationTo | RelationPendingOut},
 }
 
-// react applies a trigger and returns what the other is told.
-func (r *relation) react(on trigger) ContactStanza {
+// applyTrigger updates the relation and returns the stanza to send to the other user, or 0.
+func (r *relation) applyTrigger(on trigger) ContactStanza {
 	for _, m := range handshake {
-		if m.on == on && (m.any == 0 || r.bits&m.any != 0) {
+		if m.on == on && (m.ifAny == 0 || r.bits&m.ifAny != 0) {
 			r.bits = r.bits&^m.clear | m.set
 			return m.send
 		}
@@ -54,7 +56,7 @@ func (r *relation) react(on trigger) ContactStanza {
 	return 0
 }
 
-// triggers of the actions, in their order.
+// triggers lists the triggers of each action, in the order in which they are applied.
 var triggers = map[ContactAction][]trigger{
 	Subscribe:   {doSubscribe},
 	Approve:     {doApprove},
@@ -63,13 +65,13 @@ var triggers = map[ContactAction][]trigger{
 	Remove:      {doUnsubscribe, doDeny},
 }
 
-// contact does what the user wants about another.
-func (u *User) contact(now int64, in *Contact, out *Output) Reply {
-	if in.Session != "" && u.current(in.Session, in.Conn) < 0 {
+// applyContact applies the user's action to their relation with another user.
+func (u *User) applyContact(now int64, in *Contact, out *Output) Reply {
+	if in.Session != "" && u.findAttached(in.Session, in.Conn) < 0 {
 		return notAttached
 	}
 	if !validID(in.User) || triggers[in.Action] == nil {
-		return bad("contact: requires a user and one of subscribe, approve, deny, unsubscribe or remove")
+		return badRequest("contact: requires a user and one of subscribe, approve, deny, unsubscribe or remove")
 	}
 	was := u.relations().of(in.User)
 	if was.bits&RelationBlocked != 0 && (in.Action == Subscribe || in.Action == Approve) {
@@ -78,25 +80,26 @@ func (u *User) contact(now int64, in *Contact, out *Output) Reply {
 	r, serial := was, u.nextSerial(now)
 	var sends []Handshake
 	for _, t := range triggers[in.Action] {
-		switch s := r.react(t); s {
+		switch s := r.applyTrigger(t); s {
 		case 0:
 		case StanzaSubscribe:
-			r.asked = serial
-			sends = append(sends, Handshake{s, r.asked})
+			r.sentSerial = serial
+			sends = append(sends, Handshake{s, r.sentSerial})
 		case StanzaUnsubscribe:
-			sends = append(sends, Handshake{s, r.asked})
+			sends = append(sends, Handshake{s, r.sentSerial})
 		default:
-			sends = append(sends, Handshake{s, r.heard})
+			sends = append(sends, Handshake{s, r.gotSerial})
 		}
 	}
-	if r.bits&relationContact != 0 && was.bits&relationContact == 0 && u.relations().count(relationContact) >= u.cfg.Relations {
+	if r.bits&relationContact != 0 && was.bits&relationContact == 0 &&
+		u.relations().count(relationContact) >= u.cfg.Relations {
 		return Reply{Code: Limit, Message: "contacts"}
 	}
 	if r != was {
-		if r.asked == serial {
-			u.needOptional().serial = serial
+		if r.sentSerial == serial {
+			u.ensureOptional().serial = serial
 		}
-		u.relate([]relation{r}, out)
+		u.putRelations([]relation{r}, out)
 	}
 	for _, s := range sends {
 		out.Records = append(out.Records, TransferOut{in.User, s})
@@ -105,9 +108,9 @@ func (u *User) contact(now int64, in *Contact, out *Output) Reply {
 	return Reply{Relation: &RelationRow{in.User, r.bits.Shown()}, AwaitsTransfers: asks}
 }
 
-// requests are those that the user can see and has not answered. Of a blocked one there is a row anyway, and it
-// must be told the same as everybody.
-func (u *User) requests() (n int) {
+// countRequests counts the unanswered contact requests that the user can see. Requests from blocked users do not count:
+// their rows exist anyway, and they must get the same response as everyone else.
+func (u *User) countRequests() (n int) {
 	for _, r := range u.relations() {
 		if r.bits&(RelationPendingIn|RelationBlocked) == RelationPendingIn {
 			n++
@@ -116,7 +119,7 @@ func (u *User) requests() (n int) {
 	return n
 }
 
-// nextSerial is that of the next request.
+// nextSerial returns the serial for the user's next contact request.
 func (u *User) nextSerial(now int64) uint64 {
 	if u.optional == nil {
 		return uint64(now)
@@ -124,52 +127,52 @@ func (u *User) nextSerial(now int64) uint64 {
 	return max(uint64(now), u.optional.serial+1)
 }
 
-// stanza is what another user's side of the handshake says.
-func (u *User) stanza(from string, in Handshake, out *Output) Reply {
+// receiveStanza applies a handshake stanza from another user.
+func (u *User) receiveStanza(from string, in Handshake, out *Output) Reply {
 	was := u.relations().of(from)
 	r := was
 	var answer ContactStanza
 	switch in.Stanza {
 	case StanzaSubscribe:
-		if in.Serial <= r.heard {
+		if in.Serial <= r.gotSerial {
 			return Reply{}
 		}
-		r.heard = in.Serial
-		on := heardSubscribe
+		r.gotSerial = in.Serial
+		on := gotSubscribe
 		if r.bits&RelationBlocked != 0 {
-			on = heardSubscribeBlocked
+			on = gotSubscribeBlocked
 		}
-		answer = r.react(on)
-		if r.bits&^was.bits&RelationPendingIn != 0 && u.requests() >= u.cfg.Requests {
+		answer = r.applyTrigger(on)
+		if r.bits&^was.bits&RelationPendingIn != 0 && u.countRequests() >= u.cfg.Requests {
 			return Reply{Code: Limit, Message: "requests"}
 		}
 	case StanzaSubscribed:
-		if in.Serial == r.asked {
-			r.react(heardSubscribed)
+		if in.Serial == r.sentSerial {
+			r.applyTrigger(gotSubscribed)
 		}
 	case StanzaUnsubscribe:
-		if in.Serial == r.heard || in.Serial == 0 {
-			r.react(heardUnsubscribe)
+		if in.Serial == r.gotSerial || in.Serial == 0 {
+			r.applyTrigger(gotUnsubscribe)
 		}
 	case StanzaUnsubscribed:
-		if in.Serial == r.asked || in.Serial == 0 {
-			r.react(heardUnsubscribed)
+		if in.Serial == r.sentSerial || in.Serial == 0 {
+			r.applyTrigger(gotUnsubscribed)
 		}
 	case StanzaNamed:
 		r.bits |= RelationNamed
 		if r != was && u.relations().count(RelationNamed) >= u.cfg.NamedBy {
-			return Reply{Code: Limit, Message: "named"} // so an erasure has to look for the other
+			return Reply{Code: Limit, Message: "named"} // an erasure must then search for the sender
 		}
 	case StanzaUnnamed:
 		r.bits &^= RelationNamed
 	default:
-		return bad("unknown stanza")
+		return badRequest("unknown stanza")
 	}
 	if r != was {
-		u.relate([]relation{r}, out)
+		u.putRelations([]relation{r}, out)
 	}
 	if answer != 0 {
-		out.Records = append(out.Records, TransferOut{from, Handshake{answer, r.heard}})
+		out.Records = append(out.Records, TransferOut{from, Handshake{answer, r.gotSerial}})
 	}
 	return Reply{}
 }

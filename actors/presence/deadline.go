@@ -6,15 +6,14 @@ import (
 	"muster/actors/core"
 )
 
-// Deadline is the earliest time at which Step must be called with Tick even if no other
-// input arrives; false when nothing is pending.
+// Deadline returns the earliest time at which the caller must call Step with Tick. ok is false if nothing is scheduled.
 func (u *User) Deadline() (at time.Time, ok bool) {
 	var first int64
 	due := func(t int64) { first = core.Earlier(first, t) }
 	for i := range u.sessions {
 		switch s := &u.sessions[i]; s.phase() {
 		case inGrace:
-			due(s.end)
+			due(s.graceEnd)
 		case resumable:
 			due(s.resumeEnd(u.cfg))
 		}
@@ -46,17 +45,17 @@ func (u *User) Deadline() (at time.Time, ok bool) {
 	if o := m.outbox; o != nil {
 		due(o.until)
 		for i := range o.readers {
-			due(o.readers[i].at)
+			due(o.readers[i].redeliverAt)
 		}
 		for i := range o.devices {
-			due(o.devices[i].due())
+			due(o.devices[i].expiresAt())
 		}
 	}
 	return instant(first), first != 0
 }
 
-// expire fires what is due.
-func (u *User) expire(now int64, out *Output) {
+// expireDue ends everything whose deadline has passed.
+func (u *User) expireDue(now int64, out *Output) {
 	u.expireSessions(now)
 	m := u.optional
 	if m == nil {
@@ -72,13 +71,12 @@ func (u *User) expire(now int64, out *Output) {
 	u.expireEntries(now, out)
 	u.expireDevices(now, out)
 	if m.outbox != nil {
-		m.outbox.ageSenders(now, out)
+		m.outbox.expireSenders(now, out)
 	}
 }
 
-// changes is when what the user shows to others, as long as it is offline, or who may see
-// it, ends by itself.
-func (u *User) changes() time.Time {
+// viewExpiry returns when the next durable claim or grant expires, which changes the user's offline view or audience.
+func (u *User) viewExpiry() time.Time {
 	m := u.optional
 	if m == nil {
 		return time.Time{}

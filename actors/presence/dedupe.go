@@ -10,17 +10,17 @@ import (
 const (
 	dedupeWindow = 24 * time.Hour
 	dedupeAhead  = 10 * time.Minute
-	dedupeHours  = 25   // rows of an hour are gone when it is this old
-	maxSenderIDs = 1024 // rows of one sender
+	dedupeHours  = 25   // dedupe rows are deleted this many hours after the hour of their ID
+	maxSenderIDs = 1024 // dedupe rows per sender
 
 	recentFor = time.Minute
 	recentMax = 4096
 )
 
-// recent is what was done of late, by key: its commits may be under way, so that a look
-// into the store would not find it. A shell has fewer than 4096 steps of a shard in
-// flight, none for a minute.
-type recent[K comparable, V any] struct{ rows []recentRow[K, V] }
+// recentCache remembers recent results by key. Their commits may still be in flight, so the store might not have them
+// yet. Its bounds are safe because the host keeps fewer than recentMax steps of a shard in flight, and none for as long
+// as recentFor.
+type recentCache[K comparable, V any] struct{ rows []recentRow[K, V] }
 
 type recentRow[K comparable, V any] struct {
 	at  int64
@@ -28,7 +28,7 @@ type recentRow[K comparable, V any] struct {
 	val V
 }
 
-func (r *recent[K, V]) get(key K) (val V, ok bool) {
+func (r *recentCache[K, V]) get(key K) (val V, ok bool) {
 	for i := len(r.rows) - 1; i >= 0; i-- {
 		if r.rows[i].key == key {
 			return r.rows[i].val, true
@@ -37,15 +37,15 @@ func (r *recent[K, V]) get(key K) (val V, ok bool) {
 	return val, false
 }
 
-func (r *recent[K, V]) put(key K, val V, now int64) {
+func (r *recentCache[K, V]) put(key K, val V, now int64) {
 	if len(r.rows) == recentMax {
 		r.rows = slices.Delete(r.rows, 0, 1)
 	}
 	r.rows = append(r.rows, recentRow[K, V]{now, key, val})
 }
 
-// age forgets what is old.
-func (r *recent[K, V]) age(now int64) {
+// evictOld removes the items that are older than recentFor.
+func (r *recentCache[K, V]) evictOld(now int64) {
 	n := 0
 	for n < len(r.rows) && r.rows[n].at <= now-recentFor.Milliseconds() {
 		n++
@@ -58,35 +58,35 @@ func (r *recent[K, V]) age(now int64) {
 	}
 }
 
-// sentID is a client id of a sender.
+// sentID identifies a publish by its sender and client ID.
 type sentID struct {
 	sender string
 	id     ID
 }
 
-// sender is one who published within the last 25 hours.
+// sender is the dedupe state of someone who has published to this outbox within the last 25 hours.
 type sender struct {
-	name   string
-	floor  ID
-	hours  []HourCount // of its ids, ascending
-	last   ID          // the greatest that it used, if it was in this activation
-	entry  uint64      // the entry that says so; 0: none does
-	known  uint64      // Restore: the offset as of which this is known
-	row    bool        // a row may be there
-	change streamChange
+	name        string
+	floor       ID          // IDs up to this one are rejected as expired, unless they have a dedupe row
+	hours       []HourCount // dedupe rows by the hour of their ID, ascending
+	maxID       ID          // the highest ID used; zero if the sender was restored, as it is then unknown
+	entryOffset uint64      // the entry whose row stores this state; 0 if there is none
+	asOfOffset  uint64      // during Restore: the offset at which this state was written
+	hasRow      bool        // a SenderSet row may exist
+	change      streamChange
 }
 
-// markSender notes that the sender is to be recorded: no entry says what there is to know of it.
+// markSender schedules a SenderSet record, because no entry stores the sender's current state.
 func (o *outbox) markSender(s *sender, how streamChange) {
-	s.entry, s.change, o.sendersChanged = 0, max(s.change, how), true
+	s.entryOffset, s.change, o.sendersChanged = 0, max(s.change, how), true
 }
 
 func (id ID) hour() uint32 { return uint32(id.Time().Unix() / 3600) }
 
 func hourOf(now int64) uint32 { return uint32(now / 3_600_000) }
 
-// known returns what a sender's ID was used for, or nil. stored is its dedupe row, if it has one.
-func (u *User) known(sender string, id ID, stored *Known) *Known {
+// lookUpID returns the result of an earlier use of a sender's ID, or nil. stored is the ID's dedupe row, if it has one.
+func (u *User) lookUpID(sender string, id ID, stored *Known) *Known {
 	if m := u.optional; stored == nil && m != nil {
 		if v, ok := m.ids.get(sentID{sender, id}); ok {
 			return new(v)
@@ -95,19 +95,20 @@ func (u *User) known(sender string, id ID, stored *Known) *Known {
 	return stored
 }
 
-// dedupe answers a publish whose id is known, or cannot be.
-func (u *User) dedupe(now int64, in *Publish) (Reply, bool) {
-	if k := u.known(in.Sender, in.ID, in.Known); k != nil {
+// checkDuplicate returns a reply and true if the ID has been used before or is outside the dedupe window.
+func (u *User) checkDuplicate(now int64, in *Publish) (Reply, bool) {
+	if k := u.lookUpID(in.Sender, in.ID, in.Known); k != nil {
 		if k.Digest != in.Digest {
 			return Reply{Code: IDReused, Message: "client_id was already used with a different body"}, true
 		}
-		return published(in.Sender, *k, true), true
+		return publishedReply(in.Sender, *k, true), true
 	}
 	at, floor := in.ID.Time().UnixMilli(), ID{}
 	if s := u.sender(in.Sender); s != nil {
 		floor = s.floor
 	}
-	if at < now-dedupeWindow.Milliseconds() || at > now+dedupeAhead.Milliseconds() || bytes.Compare(in.ID[:], floor[:]) <= 0 {
+	if at < now-dedupeWindow.Milliseconds() || at > now+dedupeAhead.Milliseconds() ||
+		bytes.Compare(in.ID[:], floor[:]) <= 0 {
 		return Reply{Code: IDExpired, Message: "client_id is more than 24 hours old or too far in the future"}, true
 	}
 	return Reply{}, false
@@ -125,11 +126,12 @@ func (u *User) sender(name string) *sender {
 }
 
 func (o *outbox) findSender(name string) (int, bool) {
-	return slices.BinarySearchFunc(o.senders, name, func(s sender, name string) int { return strings.Compare(s.name, name) })
+	return slices.BinarySearchFunc(o.senders, name,
+		func(s sender, name string) int { return strings.Compare(s.name, name) })
 }
 
-// rows of the sender that the store still holds.
-func (s *sender) rows(now int64) (n int) {
+// countRows returns the number of the sender's dedupe rows that are still stored.
+func (s *sender) countRows(now int64) (n int) {
 	for _, h := range s.hours {
 		if h.Hour+dedupeHours > hourOf(now) {
 			n += int(h.Rows)
@@ -138,10 +140,11 @@ func (s *sender) rows(now int64) (n int) {
 	return n
 }
 
-// count adds d rows to an hour.
-func (s *sender) count(hour uint32, d int) {
-	hours := slices.Clone(s.hours) // records share them
-	i, found := slices.BinarySearchFunc(hours, hour, func(h HourCount, hour uint32) int { return int(h.Hour) - int(hour) })
+// addRows adds d to the row count of an hour.
+func (s *sender) addRows(hour uint32, d int) {
+	hours := slices.Clone(s.hours) // records share the old slice
+	i, found := slices.BinarySearchFunc(hours, hour,
+		func(h HourCount, hour uint32) int { return int(h.Hour) - int(hour) })
 	if !found {
 		hours = slices.Insert(hours, i, HourCount{Hour: hour})
 	}
@@ -153,54 +156,55 @@ func (s *sender) count(hour uint32, d int) {
 	s.hours = hours
 }
 
-// MayKnow reports that an id of the sender may have been used. If not, there is no dedupe row of it.
+// MayKnow reports whether the sender may have used the ID. If not, the caller need not look for a dedupe row.
 func (u *User) MayKnow(sender string, id ID) bool {
 	s := u.sender(sender)
-	return s != nil && (s.last == ID{} || bytes.Compare(id[:], s.last[:]) <= 0)
+	return s != nil && (s.maxID == ID{} || bytes.Compare(id[:], s.maxID[:]) <= 0)
 }
 
-// NeedsOldest reports that a publish of the sender must carry Publish.Oldest: the least
-// id among its dedupe rows that is greater than after.
+// NeedsOldest reports whether the sender's next Publish must set Oldest: the lowest ID greater than after among the
+// sender's dedupe rows.
 func (u *User) NeedsOldest(sender string, now time.Time) (after ID, ok bool) {
 	s := u.sender(sender)
-	if s == nil || s.rows(now.UnixMilli()) < maxSenderIDs {
+	if s == nil || s.countRows(now.UnixMilli()) < maxSenderIDs {
 		return ID{}, false
 	}
 	return s.floor, true
 }
 
-// remember makes a client id known. Of too many of a sender the oldest goes and becomes
-// its floor. It returns the sender, which is to be recorded.
-func (u *User) remember(now int64, in *Publish, k Known, out *Output) *sender {
-	u.needOptional().ids.put(sentID{in.Sender, in.ID}, k, now)
+// recordClientID writes the dedupe row for a publish. If the sender has too many rows, it deletes the oldest and makes
+// that ID the sender's floor. It returns the sender, whose state the caller must record.
+func (u *User) recordClientID(now int64, in *Publish, k Known, out *Output) *sender {
+	u.ensureOptional().ids.put(sentID{in.Sender, in.ID}, k, now)
 	out.Records = append(out.Records, DedupeSet{in.Sender, in.ID, k.Epoch, k.Offset, k.At, k.Digest})
-	o := u.needOutbox()
-	o.ageSenders(now, out)
+	o := u.ensureOutbox()
+	o.expireSenders(now, out)
 	i, found := o.findSender(in.Sender)
 	if !found {
-		o.senders = slices.Insert(o.senders, i, sender{name: in.Sender, last: in.ID})
+		o.senders = slices.Insert(o.senders, i, sender{name: in.Sender, maxID: in.ID})
 	}
 	s := &o.senders[i]
-	if (s.last != ID{}) && bytes.Compare(in.ID[:], s.last[:]) > 0 {
-		s.last = in.ID
+	if (s.maxID != ID{}) && bytes.Compare(in.ID[:], s.maxID[:]) > 0 {
+		s.maxID = in.ID
 	}
-	if s.rows(now) >= maxSenderIDs && bytes.Compare(in.Oldest[:], s.floor[:]) > 0 {
+	if s.countRows(now) >= maxSenderIDs && bytes.Compare(in.Oldest[:], s.floor[:]) > 0 {
 		s.floor = in.Oldest
-		s.count(in.Oldest.hour(), -1)
+		s.addRows(in.Oldest.hour(), -1)
 		out.Records = append(out.Records, DedupeGone{in.Sender, in.Oldest})
 	}
-	s.hours = slices.DeleteFunc(slices.Clone(s.hours), func(h HourCount) bool { return h.Hour+dedupeHours <= hourOf(now) })
-	s.count(in.ID.hour(), 1)
+	s.hours = slices.DeleteFunc(slices.Clone(s.hours),
+		func(h HourCount) bool { return h.Hour+dedupeHours <= hourOf(now) })
+	s.addRows(in.ID.hour(), 1)
 	return s
 }
 
-// ageSenders forgets, once an hour, the hours that are over, and who has none left.
-func (o *outbox) ageSenders(now int64, out *Output) {
+// expireSenders removes the senders whose dedupe rows have all expired. It checks at most once per hour.
+func (o *outbox) expireSenders(now int64, out *Output) {
 	if hour := hourOf(now); hour != o.hour {
 		o.hour = hour
 		o.senders = slices.DeleteFunc(o.senders, func(s sender) bool {
 			gone := s.hours[len(s.hours)-1].Hour+dedupeHours <= hour
-			if gone && s.row {
+			if gone && s.hasRow {
 				out.Records = append(out.Records, SenderSet{Sender: s.name, Lazy: true})
 			}
 			return gone
@@ -222,17 +226,18 @@ type Attempt struct {
 // Applied reports whether a user has applied a sender's client ID, even if that is not committed yet. stored is the
 // ID's committed dedupe row, or nil.
 func Applied(u *User, sender string, id ID, stored *Known) bool {
-	return u.known(sender, id, stored) != nil
+	return u.lookUpID(sender, id, stored) != nil
 }
 
-// StepOnce is Step for a command with a client ID. A retry changes nothing. The shard records rejections.
+// StepOnce is Step for a command with a client ID. A retry changes nothing. A rejection is not recorded
+// here, because the shard runtime stores it.
 func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
 	t := now.UnixMilli()
-	reply, answered := u.dedupe(t, &Publish{Sender: OwnCommands, ID: a.ID, Digest: a.Digest, Known: a.Known})
+	reply, answered := u.checkDuplicate(t, &Publish{Sender: OwnCommands, ID: a.ID, Digest: a.Digest, Known: a.Known})
 	if !answered {
 		out := u.Step(now, in)
 		if refused := uint64(len(out.Reply.Refused)); out.Reply.Code == OK {
-			u.needOptional().ids.put(sentID{OwnCommands, a.ID}, Known{Offset: refused, Digest: a.Digest}, t)
+			u.ensureOptional().ids.put(sentID{OwnCommands, a.ID}, Known{Offset: refused, Digest: a.Digest}, t)
 			out.Records = append(out.Records, DedupeSet{OwnCommands, a.ID, 0, refused, instant(t), a.Digest})
 		}
 		return out
@@ -242,7 +247,7 @@ func (u *User) StepOnce(now time.Time, in Input, a *Attempt) Output {
 	if c, ok := in.(Contact); ok && reply.Code == OK {
 		out.Reply.Relation = &RelationRow{c.User, u.relations().of(c.User).bits.Shown()}
 	}
-	if block, ok := in.(SetRelations); ok && reply.Code == OK && u.known(OwnCommands, a.ID, a.Known).Offset > 0 {
+	if block, ok := in.(SetRelations); ok && reply.Code == OK && u.lookUpID(OwnCommands, a.ID, a.Known).Offset > 0 {
 		out.Reply.Refused, out.Reply.Message = slices.DeleteFunc(slices.Clone(block.Block), u.Blocks), "blocks"
 	}
 	return out

@@ -9,18 +9,18 @@ const (
 	redeliverMax  = 60_000
 )
 
-// reader is a conn that reads the outbox.
+// reader is a connection that is reading the outbox.
 type reader struct {
-	conn   Conn
-	device string
-	acked  uint64
-	next   uint64 // delivered up to this
-	at     int64  // deliver again what is not acked, Unix ms; 0: all is
-	wait   int64  // until the next time, ms
+	conn        Conn
+	device      string
+	acked       uint64
+	delivered   uint64 // the last offset delivered
+	redeliverAt int64  // when to resend unacknowledged entries, in Unix ms; 0 if there are none
+	backoff     int64  // the current redelivery interval, in ms
 }
 
-// reads finds the reader of a device.
-func (o *outbox) reads(device string) *reader {
+// findReader returns the device's reader, or nil.
+func (o *outbox) findReader(device string) *reader {
 	for i := range o.readers {
 		if o.readers[i].device == device {
 			return &o.readers[i]
@@ -29,9 +29,10 @@ func (o *outbox) reads(device string) *reader {
 	return nil
 }
 
-// read makes a conn read from a position, and answers what it has missed.
-func (u *User) read(now int64, a *Attach, out *Output) {
-	o := u.needOutbox()
+// startReading makes the connection a reader at the position in a, and adds its first delivery. It registers the device
+// if necessary.
+func (u *User) startReading(now int64, a *Attach, out *Output) {
+	o := u.ensureOutbox()
 	o.readers = slices.DeleteFunc(o.readers, func(r reader) bool { return r.device == a.Device })
 	pos := *a.Outbox
 	first := Delivery{Conn: a.Conn, Epoch: o.epoch, Head: o.head}
@@ -42,9 +43,9 @@ func (u *User) read(now int64, a *Attach, out *Output) {
 	case pos.Epoch != o.epoch || d == nil:
 		first.Reset = true
 	case pos.Offset == 0 && d.start.Epoch == o.epoch:
-		start = d.start.Offset // nothing has come for it since it was registered
+		start = d.start.Offset // the device has received nothing since it was registered
 	case d.start.Epoch == o.epoch && pos.Offset < d.start.Offset:
-		first.Reset = true // it has not heard of the reset with which it was registered again
+		first.Reset = true // the device missed the reset that was sent when it was registered again
 	case pos.Offset > o.head:
 		first.Reset, first.Ahead = true, true
 	default:
@@ -54,17 +55,18 @@ func (u *User) read(now int64, a *Attach, out *Output) {
 		if a.NoRoom {
 			return
 		}
-		if d = o.register(now, device{id: a.Device}, out); d == nil {
+		if d = o.registerDevice(now, device{id: a.Device}, out); d == nil {
 			return
 		}
 	}
-	o.readers = append(o.readers, reader{conn: a.Conn, device: a.Device, acked: start, next: start, wait: redeliverMin})
+	o.readers = append(o.readers,
+		reader{conn: a.Conn, device: a.Device, acked: start, delivered: start, backoff: redeliverMin})
 	out.Deliver = append(out.Deliver, first)
-	o.ack(now, d, start, out)
+	o.advanceCursor(now, d, start, out)
 }
 
-// answer makes the first delivery to the conn that was attached part of the reply.
-func (out *Output) answer(conn Conn) {
+// moveDeliveryToReply moves the first delivery for a newly attached connection into the reply.
+func (out *Output) moveDeliveryToReply(conn Conn) {
 	if i := slices.IndexFunc(out.Deliver, func(d Delivery) bool { return d.Conn == conn }); i >= 0 {
 		d := out.Deliver[i]
 		out.Deliver = slices.Delete(out.Deliver, i, i+1)
@@ -72,8 +74,8 @@ func (out *Output) answer(conn Conn) {
 	}
 }
 
-// stopReading ends what conns no longer do: those of sessions that are not live.
-func (u *User) stopReading() {
+// removeStaleReaders removes the readers whose connection no longer belongs to a live session.
+func (u *User) removeStaleReaders() {
 	o := u.outbox()
 	if o == nil || len(o.readers) == 0 {
 		return
@@ -86,7 +88,7 @@ func (u *User) stopReading() {
 	}
 }
 
-// ackOutbox moves the cursor of the conn's device.
+// ackOutbox advances the cursor of the device that sent the acknowledgement.
 func (u *User) ackOutbox(now int64, in *AckOutbox, out *Output) Reply {
 	if in.Device != "" {
 		return u.ackAsDevice(now, in, out)
@@ -100,41 +102,41 @@ func (u *User) ackOutbox(now int64, in *AckOutbox, out *Output) Reply {
 		if r.conn != in.Conn {
 			continue
 		}
-		offset := min(in.Offset, r.next)
+		offset := min(in.Offset, r.delivered)
 		if offset > r.acked {
-			r.acked, r.wait, r.at = offset, redeliverMin, now+redeliverMin
+			r.acked, r.backoff, r.redeliverAt = offset, redeliverMin, now+redeliverMin
 		}
 		if d := o.device(r.device); offset > d.cursor {
-			o.ack(now, d, offset, out)
+			o.advanceCursor(now, d, offset, out)
 		}
 		break
 	}
 	return Reply{}
 }
 
-// pump delivers to every reader what its window has room for, and again what was not
-// acked for too long.
-func (u *User) pump(now int64, out *Output) {
-	u.stopReading()
+// deliverPending sends each reader as many entries as its window allows, and resends entries that were not acknowledged
+// in time.
+func (u *User) deliverPending(now int64, out *Output) {
+	u.removeStaleReaders()
 	o := u.outbox()
 	if o == nil {
 		return
 	}
 	for i := range o.readers {
 		r := &o.readers[i]
-		if r.at != 0 && r.at <= now {
-			r.next, r.at = r.acked, 0
-			r.wait = min(2*r.wait, redeliverMax)
+		if r.redeliverAt != 0 && r.redeliverAt <= now {
+			r.delivered, r.redeliverAt = r.acked, 0
+			r.backoff = min(2*r.backoff, redeliverMax)
 		}
 		o.deliver(now, r, out)
 	}
 }
 
-// deliver hands out what follows r.next, in order, with the gaps between.
+// deliver sends the entries after r.delivered in order, with the gaps between them, until the window is full.
 func (o *outbox) deliver(now int64, r *reader, out *Output) {
-	i := o.after(r.acked)
+	i := o.indexAfter(r.acked)
 	n, bytes := 0, 0
-	for ; i < len(o.entries) && o.entries[i].offset <= r.next; i++ {
+	for ; i < len(o.entries) && o.entries[i].offset <= r.delivered; i++ {
 		n, bytes = n+1, bytes+int(o.entries[i].size)
 	}
 	for ; i < len(o.entries); i++ {
@@ -145,41 +147,41 @@ func (o *outbox) deliver(now int64, r *reader, out *Output) {
 		}
 		bytes += int(h.size)
 		o.deliverGap(r, h.offset, out)
-		d := out.last(r.conn)
+		d := out.lastDelivery(r.conn)
 		if d == nil || d.To != 0 && d.To+1 != h.offset {
-			d = o.next(r, out)
+			d = o.addDelivery(r, out)
 		}
 		d.To = h.offset
 		if d.From == 0 {
 			d.From = h.offset
 		}
-		r.next = h.offset
+		r.delivered = h.offset
 	}
 	if i == len(o.entries) {
 		o.deliverGap(r, o.head+1, out)
 	}
 	switch {
-	case o.after(r.acked) == o.after(r.next):
-		r.acked, r.at = r.next, 0 // nothing to ack
-	case r.at == 0:
-		r.at = now + r.wait
+	case o.indexAfter(r.acked) == o.indexAfter(r.delivered):
+		r.acked, r.redeliverAt = r.delivered, 0 // nothing awaits an ack
+	case r.redeliverAt == 0:
+		r.redeliverAt = now + r.backoff
 	}
 }
 
-// deliverGap tells that the offsets from r.next to before an entry are gone.
+// deliverGap reports the offsets between r.delivered and before, both exclusive, as gaps.
 func (o *outbox) deliverGap(r *reader, before uint64, out *Output) {
-	for r.next+1 < before {
-		g := o.gap(r.next+1, before-1)
-		d := out.last(r.conn)
+	for r.delivered+1 < before {
+		g := o.firstGap(r.delivered+1, before-1)
+		d := out.lastDelivery(r.conn)
 		if d == nil || d.Gap != nil || d.To != 0 {
-			d = o.next(r, out)
+			d = o.addDelivery(r, out)
 		}
-		d.Gap, r.next = &g, g.To
+		d.Gap, r.delivered = &g, g.To
 	}
 }
 
-// last is the last delivery of the step to a conn.
-func (out *Output) last(c Conn) *Delivery {
+// lastDelivery returns this step's last delivery to a connection, or nil.
+func (out *Output) lastDelivery(c Conn) *Delivery {
 	for i := len(out.Deliver) - 1; i >= 0; i-- {
 		if out.Deliver[i].Conn == c {
 			return &out.Deliver[i]
@@ -188,8 +190,8 @@ func (out *Output) last(c Conn) *Delivery {
 	return nil
 }
 
-// next adds a delivery.
-func (o *outbox) next(r *reader, out *Output) *Delivery {
+// addDelivery appends an empty delivery for a reader and returns it.
+func (o *outbox) addDelivery(r *reader, out *Output) *Delivery {
 	out.Deliver = append(out.Deliver, Delivery{Conn: r.conn, Epoch: o.epoch, Head: o.head})
 	return &out.Deliver[len(out.Deliver)-1]
 }

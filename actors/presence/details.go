@@ -6,29 +6,30 @@ import (
 	"muster/clients/wire"
 )
 
-// Details are what a user shows beside its state: claims say them, rows keep them, and a view has those of the winners.
+// Details are the parts of a user's presence that claims set besides the state. A view has the details of the winning
+// claims.
 type Details struct {
-	Status          // seen with FieldStatus
-	Activity string // JSON, seen with FieldActivity
+	Status          // visible with FieldStatus
+	Activity string // JSON; visible with FieldActivity
 }
 
-// Status is shown as a whole, as one claim says it.
+// Status is a status text with its emoji. Both always come from the same claim.
 type Status struct {
 	Text  string
 	Emoji string
 }
 
-// StatusJSON is a Status as events and the HTTP API have it.
+// StatusJSON is the form of Status in events and in the HTTP API.
 type StatusJSON struct {
 	Text  string `json:"text,omitempty" maxLength:"128" doc:"The status text."`
 	Emoji string `json:"emoji,omitempty" doc:"The status emoji. At most 64 bytes."`
 }
 
-// Len is the length of all its text.
+// Len returns the total length of the status's strings in bytes.
 func (s *Status) Len() int { return len(s.Text) + len(s.Emoji) }
 
-// wrong names what no claim may say.
-func (d *Details) wrong() string {
+// validate returns an error message if the details are invalid, and "" otherwise.
+func (d *Details) validate() string {
 	switch {
 	case utf8.RuneCountInString(d.Text) > 128 || !utf8.ValidString(d.Text):
 		return "text: must be at most 128 characters"

@@ -17,13 +17,13 @@ func TestDetailsAreBounded(t *testing.T) {
 		var d Details
 		v := reflect.ValueOf(&d).Elem().FieldByIndex(f.Index)
 		v.SetString("x")
-		if d.wrong() != "" {
-			t.Errorf("%s: %s", f.Name, d.wrong())
+		if d.validate() != "" {
+			t.Errorf("%s: %s", f.Name, d.validate())
 		}
 		if f.Name != "Activity" && d.Status.Len() != 1 {
 			t.Errorf("%s does not count", f.Name)
 		}
-		if v.SetString(strings.Repeat("x", 4096)); d.wrong() == "" {
+		if v.SetString(strings.Repeat("x", 4096)); d.validate() == "" {
 			t.Errorf("%s has no bound", f.Name)
 		}
 	}

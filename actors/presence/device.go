@@ -8,25 +8,25 @@ import (
 
 const (
 	maxRegistered = 50
-	deviceDays    = 30 // unseen, until a registration expires
+	deviceDays    = 30 // a registration expires if the device is not seen for this many days
 	maxProvider   = 32
 	maxToken      = 4 << 10
 )
 
-// device is registered: entries wait for it.
+// device is a registered device. The outbox keeps entries until all registered devices have acknowledged them.
 type device struct {
 	id              string
 	provider, token string
-	start           Position // where it began to read
-	cursor          uint64   // it has acked all up to this
-	seen            uint32   // Unix day
-	since           int64    // when its token was last registered with push on, Unix ms
+	start           Position // the position at which it was registered
+	cursor          uint64   // the highest offset that it has acknowledged
+	seenDay         uint32   // when it was last seen, in Unix days
+	tokenSince      int64    // when its token was last registered with push enabled, in Unix ms; 0 if never
 }
 
 func dayOf(now int64) uint32 { return uint32(now / 86_400_000) }
 
 func (d *device) record() DeviceSet {
-	return DeviceSet{d.id, d.provider, d.token, d.start.Epoch, d.start.Offset, d.seen, d.since}
+	return DeviceSet{d.id, d.provider, d.token, d.start.Epoch, d.start.Offset, d.seenDay, d.tokenSince}
 }
 
 func (o *outbox) device(id string) *device {
@@ -38,97 +38,104 @@ func (o *outbox) device(id string) *device {
 	return nil
 }
 
-// register adds a device, which begins at the oldest entry kept; nil if there are too
-// many and all are in use. The one that was not seen for longest gives way.
-func (o *outbox) register(now int64, d device, out *Output) *device {
+// registerDevice adds a device, whose cursor starts before the oldest entry. At the limit, it evicts the least recently
+// seen device that is not reading the outbox. It returns nil if all devices are reading.
+func (o *outbox) registerDevice(now int64, d device, out *Output) *device {
 	if len(o.devices) >= maxRegistered {
 		oldest := -1
 		for i := range o.devices {
-			if o.reads(o.devices[i].id) == nil && (oldest < 0 || o.devices[i].seen < o.devices[oldest].seen) {
+			if o.findReader(o.devices[i].id) == nil &&
+				(oldest < 0 || o.devices[i].seenDay < o.devices[oldest].seenDay) {
 				oldest = i
 			}
 		}
 		if oldest < 0 {
 			return nil
 		}
-		o.unregister(oldest, out)
+		o.unregisterDevice(oldest, out)
 	}
-	d.cursor, d.seen = o.trimmed(), dayOf(now)
+	d.cursor, d.seenDay = o.trimmed(), dayOf(now)
 	d.start = Position{o.epoch, d.cursor}
 	i, _ := slices.BinarySearchFunc(o.devices, d.id, func(d device, id string) int { return strings.Compare(d.id, id) })
 	o.devices = slices.Insert(o.devices, i, d)
 	added := &o.devices[i]
-	out.Records = append(out.Records, added.record(), CursorSet{added.id, o.epoch, added.cursor, added.seen})
+	out.Records = append(out.Records, added.record(), CursorSet{added.id, o.epoch, added.cursor, added.seenDay})
 	return added
 }
 
-// unregister forgets the device at i; what only it had not acked goes.
-func (o *outbox) unregister(i int, out *Output) {
+// unregisterDevice removes the device at index i, and drops the entries that were waiting only for it.
+func (o *outbox) unregisterDevice(i int, out *Output) {
 	id := o.devices[i].id
-	o.sweepStale(out) // that this device had acked them is all that keeps them from coming back
-	o.devices[i].giveUp(out)
+	o.sweepStale(out) // without this device's cursor, Restore would bring the stale rows back
+	o.devices[i].releaseToken(out)
 	out.Records = append(out.Records, DeviceGone{id})
 	o.devices = slices.Delete(o.devices, i, i+1)
 	o.readers = slices.DeleteFunc(o.readers, func(r reader) bool { return r.device == id })
-	o.release(out)
+	o.dropAcked(out)
 }
 
-// release drops what all registered devices have acked. Without any, entries wait for
-// their ttl.
-func (o *outbox) release(out *Output) {
-	if low, _ := o.cursors(); len(o.devices) > 0 && o.trimmed() < low {
-		o.drop(GapAcked, out, func(h *heldEntry) bool { return h.offset <= low })
+// dropAcked drops the entries that all registered devices have acknowledged. If no device is registered, entries stay
+// until they expire.
+func (o *outbox) dropAcked(out *Output) {
+	if low, _ := o.cursorRange(); len(o.devices) > 0 && o.trimmed() < low {
+		o.dropEntries(GapAcked, out, func(h *entryMeta) bool { return h.offset <= low })
 	}
 	o.trimGaps()
 }
 
-// ack moves the cursor of a device, and drops what its ack is enough for.
-func (o *outbox) ack(now int64, d *device, offset uint64, out *Output) {
+// advanceCursor records a device's acknowledgement, and drops the entries that are no longer needed.
+func (o *outbox) advanceCursor(now int64, d *device, offset uint64, out *Output) {
 	seen := dayOf(now)
-	if offset <= d.cursor && seen == d.seen {
+	if offset <= d.cursor && seen == d.seenDay {
 		return
 	}
 	from := d.cursor
-	d.cursor, d.seen = max(d.cursor, offset), seen
-	out.Records = append(out.Records, CursorSet{d.id, o.epoch, d.cursor, d.seen})
-	if i, j := o.after(from), o.after(d.cursor); slices.ContainsFunc(o.entries[i:j], func(h heldEntry) bool { return h.anyDevice }) {
-		o.drop(GapAcked, out, func(h *heldEntry) bool { return h.anyDevice && h.offset > from && h.offset <= offset })
+	d.cursor, d.seenDay = max(d.cursor, offset), seen
+	out.Records = append(out.Records, CursorSet{d.id, o.epoch, d.cursor, d.seenDay})
+	i, j := o.indexAfter(from), o.indexAfter(d.cursor)
+	if slices.ContainsFunc(o.entries[i:j], func(h entryMeta) bool { return h.anyDevice }) {
+		o.dropEntries(GapAcked, out, func(h *entryMeta) bool {
+			return h.anyDevice && h.offset > from && h.offset <= offset
+		})
 	}
-	o.release(out)
+	o.dropAcked(out)
 }
 
-// setDevice registers a device for push, or forgets it.
+// setDevice registers or unregisters a device.
 func (u *User) setDevice(now int64, in *SetDevice, out *Output) Reply {
 	id := in.Device
 	if in.Session != "" {
-		i := u.current(in.Session, in.Conn)
+		i := u.findAttached(in.Session, in.Conn)
 		if i < 0 {
 			return notAttached
 		}
 		id = cmp.Or(id, u.sessions[i].device)
 	}
-	if !validID(id) || len(in.Provider) > maxProvider || len(in.Token) > maxToken || (in.Token != "") != (in.Provider != "") {
-		return bad("device: requires an ID, and both or neither of provider (max 32 bytes) and token (max 4 KiB)")
+	if !validID(id) || len(in.Provider) > maxProvider || len(in.Token) > maxToken ||
+		(in.Token != "") != (in.Provider != "") {
+		return badRequest(
+			"device: requires an ID, and both or neither of provider (max 32 bytes) and token (max 4 KiB)")
 	}
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	if in.Forget {
 		i := slices.IndexFunc(o.devices, func(d device) bool { return d.id == id })
 		if i < 0 {
 			return Reply{Code: NotFound, Message: "no such device"}
 		}
-		o.unregister(i, out)
+		o.unregisterDevice(i, out)
 		return Reply{}
 	}
 	d := o.device(id)
 	if d != nil {
-		o.ack(now, d, d.cursor, out)
-	} else if d = o.register(now, device{id: id, provider: in.Provider, token: in.Token}, out); d == nil {
+		o.advanceCursor(now, d, d.cursor, out)
+	} else if d = o.registerDevice(now, device{id: id, provider: in.Provider, token: in.Token}, out); d == nil {
 		return Reply{Code: Limit, Message: "registered devices"}
 	}
 	return Reply{AwaitsTransfers: u.setToken(now, d, in, out)}
 }
 
-// expireDevices forgets registrations that were not seen for long; one that reads is.
+// expireDevices unregisters the devices that have not been seen for deviceDays. A device that is reading the outbox
+// counts as seen.
 func (u *User) expireDevices(now int64, out *Output) {
 	o := u.outbox()
 	if o == nil {
@@ -137,22 +144,22 @@ func (u *User) expireDevices(now int64, out *Output) {
 	for i := 0; i < len(o.devices); {
 		d := &o.devices[i]
 		switch {
-		case d.due() > now:
+		case d.expiresAt() > now:
 			i++
-		case o.reads(d.id) != nil:
-			o.ack(now, d, d.cursor, out)
+		case o.findReader(d.id) != nil:
+			o.advanceCursor(now, d, d.cursor, out)
 			i++
 		default:
-			o.unregister(i, out)
+			o.unregisterDevice(i, out)
 		}
 	}
 }
 
-// due is when the registration expires, Unix ms: not before its push token does.
-func (d *device) due() int64 {
-	due := int64(d.seen+deviceDays+1) * 86_400_000
-	if d.held() {
-		return max(due, d.since+tokenLasts)
+// expiresAt returns when the registration expires, in Unix ms. It lasts at least as long as its push token.
+func (d *device) expiresAt() int64 {
+	due := int64(d.seenDay+deviceDays+1) * 86_400_000
+	if d.hasActiveToken() {
+		return max(due, d.tokenSince+tokenTTL)
 	}
 	return due
 }

@@ -1,54 +1,71 @@
-// Package presence decides who is there, and what a user owns. It holds two pure state
-// machines: User, the activation of one user (sessions, devices, claims, audience,
-// contacts, outbox), and Shard, which keeps for every watched or active user of one shard
-// what it shows and who wants to see it.
+// Package presence tracks who is online, and holds each user's status, privacy rules, contacts and outbox. It has two
+// state machines:
 //
-// Neither does I/O, reads a clock, starts a goroutine, logs or draws randomness: equal
-// inputs give equal outputs, so that a naive model and a seeded simulator can be held
-// against them and every failure can be replayed. Their callers, the actors, carry
-// inputs in and effects out.
+//   - [User] holds one user's sessions and stored state, and computes their presence.
+//   - [Shard] holds the presence of a shard's active and watched users, and who watches each of them.
 //
-// A User publishes what it shows (Shown) to its Shard, which knows
-// every watch (edge, watcher, watched) with the mask of fields that the watched user's
-// audience grants, raises the shard's version counter, and sends one Change to each edge
-// with one view per distinct mask there: the cost follows the edges, not the watchers.
-// Interest and queries are answered by the Shard alone.
+// Both are pure: they do no I/O, and use no clock, goroutine, logging or randomness. Equal inputs give equal outputs,
+// so the tests can compare them with a simple model in a seeded simulator, and replay any failure. Their caller, the
+// host (actors/internal/presencehost), feeds them inputs and carries out their outputs. An activation is a User that
+// the host has in memory.
 //
-// Soft state lives at the edges: after a failover or a lost link they announce again what
-// they hold. Until all have done so a Shard is settling, and says "pending" where it
-// would otherwise have to say "offline".
+// # Fan-out
 //
-// What a user owns for good leaves Step as Records, and comes back through Restore, in any
-// order. An activation without sessions is stored completely and needs not stay: what ends
-// meanwhile ends at the first Step after Restore, and the Shard wakes a user whose offline
-// view or audience ends by itself while somebody looks. Lazy records may be lost in a crash;
-// what follows from that is a redelivery, never a loss. The events user.online and user.offline follow the Marker: who was
-// online by it and is announced again has not come, and who is not goes once.
+// A User publishes its presence to its Shard as a [Shown]. The Shard knows every watch, which consists of an edge node,
+// a watcher and a watched user. Each watch has a [Mask]: the fields that the watched user's [Audience] lets the watcher
+// see. For each change, the Shard assigns a version and sends one [Change] to each edge node, with one view per
+// distinct mask. The cost therefore grows with the number of edge nodes, not with the number of watchers. The Shard
+// answers watches and queries without involving the User.
 //
-// The outbox keeps what is needed to decide, not the bodies: a Delivery names offsets, and
-// the shell reads the rows. Offsets are dense; whatever is dropped before a device has
-// acked it is told to it as a Gap with the reason. A purge begins a new epoch but not new
-// offsets, so that a lazy record about the old ones can never meet a new entry.
+// # Failover
 //
-// Two users change together only by transfers (TransferOut, TransferIn), in order and applied
-// once. The contact handshake stays symmetric when requests, answers and withdrawals
-// cross, because each names the request that it is about. Whoever names
-// another user, also in a rule, tells it: so a user knows whom its erasure concerns.
+// Sessions and watches are not stored. After a failover or a lost link, edge nodes announce them again. Until all have
+// done so, the Shard is settling, and reports users as pending instead of offline. After that, a user who was online
+// but has not been announced gets a presumed session, which keeps them online for a grace period.
 //
-// To read it:
+// # Storage
 //
-//	types.go, details.go, words.go, config.go                   what is shown, and the rules that can be set
-//	input.go, durable_input.go, output.go, record.go            what a User is told, and what it says
-//	command.go                                                  what comes in the words of clients, and is kept as it is
-//	user.go, deadline.go                                        one step
-//	attach.go, session.go, handover.go, guest.go                sessions, their graces; users who are erased after them
-//	claim.go, view.go, rules.go, audience.go, sight.go          what is shown, to whom
-//	relation.go, contact.go, naming.go, notify.go, transfer.go  what a user is to others
-//	outbox.go, delivery.go, dedupe.go, device.go, forget.go     messages
-//	vacate.go                                                   deleting the rows of users who never connected
-//	reach.go, token.go                                          whether and where a push reaches the user
-//	restore.go, fold.go, event.go, explain.go                   records back into a User; events; why it shows what it shows
-//	shard.go, message.go, change.go                             the shard: its inputs, and a change that goes out
-//	interest.go, watches.go, names.go, online.go, expiry.go     who watches; who is online; what ends by itself
-//	edges.go, settle.go                                         links, announcements, the wait for them
+// [User.Step] returns durable changes as records, and [User.Restore] loads them in any order. A user without sessions
+// is stored completely, so their activation can stop. Whatever expires in the meantime ends in the first Step after
+// Restore. If a watched user's offline view or audience expires, the Shard wakes them.
+//
+// A crash can lose [Lazy] records, which causes a redelivery but never loses a message. The events user.online and
+// user.offline follow the stored [Marker]. A user who is announced again after a failover causes no event, and a user
+// who is not causes one user.offline.
+//
+// # Outbox
+//
+// The outbox keeps only metadata in memory. A [Delivery] is a range of offsets, whose bodies the host reads from disk.
+// Offsets are consecutive. If an entry is dropped before a device has acknowledged it, the device receives a [Gap] with
+// the reason. A purge starts a new epoch but does not reset the offsets, so a lazy record about old entries can never
+// affect a new one.
+//
+// # Relations between users
+//
+// One user affects another only through transfers ([TransferOut], [TransferIn]), which are applied in order and exactly
+// once. Each message of the contact handshake identifies its request, so both sides stay consistent when messages cross
+// in flight. A user who refers to another, even in a rule, notifies them. Each user therefore knows whom their erasure
+// affects.
+//
+// # Files
+//
+// Start with user.go and shard.go, which have the two Step methods.
+//
+//	types.go, details.go, aliases.go, config.go        views, masks and settings
+//	input.go, durable_input.go, command.go, output.go  the inputs and outputs of a User
+//	user.go, deadline.go                               a User's step and timers
+//	attach.go, session.go, grace.go, handover.go       sessions and grace periods
+//	guest.go, sessionless.go                           guests; requests without a session
+//	claim.go, view.go, joinable.go                     computing a user's presence
+//	audience.go, rules.go, visibility.go               who sees it; invisibility; revoked tokens
+//	relation*.go, contact.go, references.go            contacts, blocks and other references to users
+//	transfer.go, notify.go                             incoming transfers; erasure; notify_when
+//	outbox*.go, delivery.go, dedupe.go, forget.go      the outbox
+//	device.go, push.go, push_token.go                  registered devices and push notifications
+//	record.go, restore.go, fold.go, vacate.go          records, loading them and deleting unused ones
+//	event.go, explain.go, watchers.go, census.go       events and diagnostics
+//	shard.go, message.go, change.go                    a Shard's step, its messages and the fan-out
+//	interest.go, watches.go, names.go                  watches
+//	online.go, expiry.go                               queries; expiry for users without an activation
+//	edges.go, settle.go                                announcements, settling and the storm guard
 package presence

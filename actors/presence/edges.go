@@ -5,24 +5,24 @@ import (
 	"slices"
 )
 
-// edge is what the shard knows of one edge process.
+// edge is the shard's state for one edge process.
 type edge struct {
-	edge     Edge
-	slot     uint16
-	users    []*watchedUser // that it may hold sessions of, in no useful order
-	watches  int
-	up       bool
-	downAt   int64 // Unix ms
-	draining bool
-	marking  bool // watches that an announcement confirms are marked
-	hearing  *announcement
+	edge       Edge
+	slot       uint16
+	users      []*watchedUser // the users who may have sessions on it, unordered
+	watches    int
+	up         bool
+	downAt     int64 // Unix ms
+	draining   bool
+	marking    bool          // the current announcement marks the watches that it confirms
+	announcing *announcement // nil unless an announcement is in progress
 }
 
-// announcement is one under way.
+// announcement collects the chunks of an announcement that is in progress.
 type announcement struct {
-	id       uint64
-	sessions map[Key][]Attach
-	told     bool // sessions are complete
+	id           uint64
+	sessions     map[Key][]Attach
+	sessionsDone bool // all sessions have arrived
 }
 
 func (s *Shard) edgeUp(now int64, e Edge, out *Effects) {
@@ -30,7 +30,7 @@ func (s *Shard) edgeUp(now int64, e Edge, out *Effects) {
 		switch {
 		case old == nil || old.edge.Name != e.Name:
 		case old.edge.Incarnation > e.Incarnation:
-			return // it was succeeded
+			return // a newer incarnation has replaced e
 		case old.edge.Incarnation < e.Incarnation:
 			s.removeEdge(now, old.edge, out)
 		}
@@ -65,7 +65,7 @@ func (s *Shard) edgeDraining(now int64, in EdgeDraining) {
 	}
 }
 
-// edgeDead buries the edge and its older incarnations.
+// edgeDead removes an edge process and all of its older incarnations.
 func (s *Shard) edgeDead(now int64, dead Edge, out *Effects) {
 	for _, old := range s.edges {
 		if old != nil && old.edge.Name == dead.Name && old.edge.Incarnation < dead.Incarnation {
@@ -75,11 +75,11 @@ func (s *Shard) edgeDead(now int64, dead Edge, out *Effects) {
 	s.removeEdge(now, dead, out)
 }
 
-// removeEdge detaches every session of the edge and forgets its watches.
+// removeEdge detaches all sessions of an edge node and removes its watches.
 func (s *Shard) removeEdge(now int64, dead Edge, out *Effects) {
-	switch { // whom it held has lost its conn just now
+	switch { // if it never announced, the grace period of its users starts now
 	case s.barrier[dead]:
-		s.lapsed = now
+		s.graceStart = now
 	case s.silent[dead]:
 		s.presumeSilent(now, out)
 	}
@@ -93,25 +93,25 @@ func (s *Shard) removeEdge(now int64, dead Edge, out *Effects) {
 		s.draining = now
 	}
 	s.sweepWatches(slot, func(*watch) bool { return false })
-	for _, k := range e.keys() {
+	for _, k := range e.userKeys() {
 		u := s.users[k]
 		s.removeHolder(u, slices.IndexFunc(u.holders, func(h holder) bool { return h.edge == slot }))
-		s.send(u, EdgeLost{dead}, out)
+		s.sendToUser(u, EdgeLost{dead}, out)
 	}
 	s.edges[slot] = nil
 	delete(s.slots, dead)
 }
 
-// keys of the users that the edge may hold, in order.
-func (e *edge) keys() []Key {
+// userKeys returns the sorted keys of the users who may have sessions on the edge node.
+func (e *edge) userKeys() []Key {
 	keys := make([]Key, len(e.users))
 	for i, u := range e.users {
 		keys[i] = u.key
 	}
-	return sorted(keys)
+	return sortKeys(keys)
 }
 
-// addHolder notes that the edge may hold sessions of the user.
+// addHolder records that an edge node may hold sessions of the user.
 func (s *Shard) addHolder(u *watchedUser, slot uint16) {
 	if slices.ContainsFunc(u.holders, func(h holder) bool { return h.edge == slot }) {
 		return
@@ -121,7 +121,7 @@ func (s *Shard) addHolder(u *watchedUser, slot uint16) {
 	ed.users = append(ed.users, u)
 }
 
-// Edges are those that may hold sessions of a user, in no order.
+// Edges returns the edge nodes that may hold sessions of a user, in no particular order.
 func (s *Shard) Edges(k Key) (edges []Edge) {
 	if u := s.users[k]; u != nil {
 		for _, h := range u.holders {
@@ -131,7 +131,7 @@ func (s *Shard) Edges(k Key) (edges []Edge) {
 	return edges
 }
 
-// removeHolder undoes the hold at i; the edge's last user takes its place.
+// removeHolder removes u.holders[i]. The last user in that edge node's list moves into the freed position.
 func (s *Shard) removeHolder(u *watchedUser, i int) {
 	h := u.holders[i]
 	ed := s.edges[h.edge]
@@ -154,9 +154,9 @@ func (s *Shard) removeHolders(u *watchedUser) {
 	}
 }
 
-// announce takes a chunk of what an edge holds. Sessions count when all have come; watches
-// at once, and those that were not confirmed go with the last chunk.
-func (s *Shard) announce(now int64, in *Announce, out *Effects) {
+// applyAnnounce applies one chunk of an announcement. Sessions take effect once all of them have arrived, and watches
+// take effect immediately. The last chunk removes the watches that the announcement did not confirm.
+func (s *Shard) applyAnnounce(now int64, in *Announce, out *Effects) {
 	slot, ok := s.slots[in.Edge]
 	if !ok || in.Term != s.term {
 		return
@@ -166,16 +166,16 @@ func (s *Shard) announce(now int64, in *Announce, out *Effects) {
 		s.announceOne(now, e, in, out)
 		return
 	}
-	if e.hearing == nil || e.hearing.id != in.ID {
+	if e.announcing == nil || e.announcing.id != in.ID {
 		if e.marking {
 			s.sweepWatches(slot, func(w *watch) bool { w.bits &^= watchMarked; return true })
 		}
-		e.hearing = &announcement{id: in.ID, sessions: map[Key][]Attach{}}
+		e.announcing = &announcement{id: in.ID, sessions: map[Key][]Attach{}}
 		e.marking = e.watches > 0
 	}
 	for _, s := range in.Sessions {
 		if validID(s.Key.ID) {
-			e.hearing.sessions[s.Key] = append(e.hearing.sessions[s.Key], s.Attach)
+			e.announcing.sessions[s.Key] = append(e.announcing.sessions[s.Key], s.Attach)
 		}
 	}
 	for _, k := range in.Seen {
@@ -183,8 +183,8 @@ func (s *Shard) announce(now int64, in *Announce, out *Effects) {
 			s.expected[k] = true
 		}
 	}
-	if in.SessionsDone && !e.hearing.told {
-		e.hearing.told = true
+	if in.SessionsDone && !e.announcing.sessionsDone {
+		e.announcing.sessionsDone = true
 		s.replaceSessions(e, out)
 		s.leaveBarrier(now, e.edge, out)
 	}
@@ -200,11 +200,11 @@ func (s *Shard) announce(now int64, in *Announce, out *Effects) {
 				return marked
 			})
 		}
-		e.hearing = nil
+		e.announcing = nil
 	}
 }
 
-// announceOne takes the sessions of one user and the interest in it, and no others.
+// announceOne applies an announcement of a single user's sessions and watches.
 func (s *Shard) announceOne(now int64, e *edge, in *Announce, out *Effects) {
 	var sessions []Attach
 	for _, s := range in.Sessions {
@@ -213,32 +213,32 @@ func (s *Shard) announceOne(now int64, e *edge, in *Announce, out *Effects) {
 		}
 	}
 	if u := s.users[in.Only]; len(sessions) > 0 || u != nil && u.active {
-		u = s.user(in.Only)
+		u = s.ensureUser(in.Only)
 		if len(sessions) > 0 {
 			s.addHolder(u, e.slot)
 		}
-		s.send(u, EdgeSessions{e.edge, sessions}, out)
+		s.sendToUser(u, EdgeSessions{e.edge, sessions}, out)
 	}
 	for i := range in.Watched {
 		s.confirmWatches(now, e.slot, &in.Watched[i], out)
 	}
 }
 
-// replaceSessions tells each user what the edge holds of it, also those it held before
-// and does no longer.
+// replaceSessions sends each announced user their sessions on the edge node. Users who are no longer on that node get
+// an empty list.
 func (s *Shard) replaceSessions(e *edge, out *Effects) {
-	keys := slices.AppendSeq(e.keys(), maps.Keys(e.hearing.sessions))
-	for _, k := range slices.Compact(sorted(keys)) {
-		u := s.user(k)
-		sessions := e.hearing.sessions[k]
+	keys := slices.AppendSeq(e.userKeys(), maps.Keys(e.announcing.sessions))
+	for _, k := range slices.Compact(sortKeys(keys)) {
+		u := s.ensureUser(k)
+		sessions := e.announcing.sessions[k]
 		if len(sessions) > 0 {
 			s.addHolder(u, e.slot)
 			if s.settling {
-				s.unheard[k] = true
+				s.unreported[k] = true
 			}
 			u.announced = u.announced || u.live == 0
 		}
-		s.send(u, EdgeSessions{e.edge, sessions}, out)
+		s.sendToUser(u, EdgeSessions{e.edge, sessions}, out)
 	}
-	e.hearing.sessions = nil
+	e.announcing.sessions = nil
 }

@@ -2,7 +2,7 @@ package presence
 
 import "encoding/json"
 
-// Events tell the application what all may see of a user at best.
+// The payloads of the events for the backend. They contain the user's public view, before any mask is applied.
 type (
 	onlineEvent struct {
 		State string `json:"state"`
@@ -15,8 +15,8 @@ type (
 	}
 )
 
-// event tells of a change of state or status text.
-func (u *User) event(now int64, was *View, out *Output) {
+// recordEvent adds an Event record if the user's state or status has changed.
+func (u *User) recordEvent(now int64, was *View, out *Output) {
 	v := u.view
 	kind, data := "user.state", any(onlineEvent{v.State.String(), milli(v.Since), StatusJSON(v.Status)})
 	switch {

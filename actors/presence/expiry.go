@@ -2,8 +2,7 @@ package presence
 
 import "muster/actors/core"
 
-// expiryHeap are the users without activation that show what ends by itself, the earliest
-// end first.
+// expiryHeap holds the users without an activation whose view or audience will expire, the earliest first.
 type expiryHeap = core.Heap[*watchedUser]
 
 func (u *watchedUser) Place() *int32 { return &u.heapIndex }
@@ -11,7 +10,8 @@ func (u *watchedUser) Before(v *watchedUser) bool {
 	return u.until < v.until || u.until == v.until && u.key.Compare(v.key) < 0
 }
 
-// setExpiry says when what a user without activation shows ends by itself; Unix ms, 0: never.
+// setExpiry sets when the user's view or audience expires, in Unix ms, or 0 for never. Only a user without an
+// activation enters the heap, because an activation has its own timer.
 func (s *Shard) setExpiry(u *watchedUser, until int64) {
 	s.expiries.Remove(u)
 	u.until = until
@@ -20,11 +20,11 @@ func (s *Shard) setExpiry(u *watchedUser, until int64) {
 	}
 }
 
-// wakeExpired activates the users whose time has come.
+// wakeExpired activates the users whose view or audience has expired.
 func (s *Shard) wakeExpired(now int64, out *Effects) {
 	for len(s.expiries) > 0 && s.expiries[0].until <= now {
 		u := s.expiries[0]
-		s.send(u, Wake{}, out)
-		u.until = 0 // until it says more
+		s.sendToUser(u, Wake{}, out)
+		u.until = 0 // the activation will report the next expiry
 	}
 }

@@ -12,16 +12,16 @@ const logSize = 64
 
 type logEntry struct {
 	at    int64 // Unix ms
-	what  event
+	what  transitionKind
 	cause Cause
 	from  State
 	to    State
 }
 
-type event uint8
+type transitionKind uint8
 
 const (
-	didAttach event = iota
+	didAttach transitionKind = iota
 	didResume
 	didTakeOver
 	didReplace
@@ -36,12 +36,13 @@ const (
 	didHide
 	didReveal
 	didRules
-	didTakeHand
+	didHandover
 )
 
 var (
-	eventNames = [...]string{"attach", "resume", "takeover", "replace", "adopt", "detach", "grace over", "forget", "end",
-		"presume", "claim", "claim expired", "invisible", "visible again", "rules", "handed over"}
+	transitionNames = [...]string{"attach", "resume", "takeover", "replace", "adopt", "detach",
+		"grace over", "forget", "end", "presume", "claim", "claim expired", "invisible", "visible again", "rules",
+		"handed over"}
 	classNames = [...]string{"", "desktop", "mobile", "web", "tv", "bot"}
 	phaseNames = [...]string{"live", "grace", "resumable"}
 	ruleNames  = [...]string{"everyone", "contacts", "contacts_except", "only", "nobody"}
@@ -54,8 +55,8 @@ func (c Class) String() string { return core.Word(classNames[:], c) }
 // String returns the rule's name on the wire.
 func (r Rule) String() string { return core.Word(ruleNames[:], r) }
 
-// note logs an event of this step.
-func (u *User) note(now int64, what event, cause Cause) {
+// logTransition adds an entry to the log that Explain returns.
+func (u *User) logTransition(now int64, what transitionKind, cause Cause) {
 	if len(u.log) == logSize {
 		u.log = slices.Delete(u.log, 0, 1)
 	}
@@ -63,20 +64,20 @@ func (u *User) note(now int64, what event, cause Cause) {
 	u.logged = min(u.logged+1, logSize)
 }
 
-// stamp gives the events of this step the states around it.
-func (u *User) stamp(from, to State) {
+// setLoggedStates fills in the states before and after this step in the log entries that the step added.
+func (u *User) setLoggedStates(from, to State) {
 	for i := len(u.log) - int(u.logged); i < len(u.log); i++ {
 		u.log[i].from, u.log[i].to = from, to
 	}
 }
 
-// Explanation is the state of one user in words.
+// Explanation is a human-readable description of one user's state.
 type Explanation struct {
-	State       string             `json:"state"` // what others see at best
+	State       string             `json:"state"` // the public state, before any mask is applied
 	Since       time.Time          `json:"since,omitzero"`
 	Invisible   bool               `json:"invisible"`
 	LastActive  time.Time          `json:"last_active,omitzero"`
-	LastSeen    time.Time          `json:"last_seen,omitzero"` // as others may know it
+	LastSeen    time.Time          `json:"last_seen,omitzero"` // the value that others may see
 	Sessions    []SessionExplained `json:"sessions"`
 	Claims      []ClaimExplained   `json:"claims"`
 	Rules       map[string]string  `json:"rules"`
@@ -87,7 +88,7 @@ type Explanation struct {
 	Transitions []Transition       `json:"transitions"`       // the last 64, oldest first
 }
 
-// SessionExplained is one session.
+// SessionExplained describes one session.
 type SessionExplained struct {
 	Session    string    `json:"session"`
 	Device     string    `json:"device"`
@@ -99,36 +100,36 @@ type SessionExplained struct {
 	Phase      string    `json:"phase"` // live, grace, resumable or presumed
 	Away       bool      `json:"away"`
 	LastActive time.Time `json:"last_active,omitzero"` // to the minute
-	Cause      string    `json:"cause,omitempty"`      // of the detach
+	Cause      string    `json:"cause,omitempty"`      // why it was detached
 	DetachedAt time.Time `json:"detached_at,omitzero"`
 	GraceEnd   time.Time `json:"grace_end,omitzero"`
 	ResumeEnd  time.Time `json:"resume_end,omitzero"`
 }
 
-// ClaimExplained is one claim; the winner comes first.
+// ClaimExplained describes one claim. Explain lists the winning claim first.
 type ClaimExplained struct {
 	ID       string    `json:"id"`
 	Source   string    `json:"source"`
-	State    string    `json:"state,omitempty"` // empty: says nothing about the state
+	State    string    `json:"state,omitempty"` // empty if the claim does not set a state
 	Priority int       `json:"priority"`
-	Session  string    `json:"session,omitempty"` // empty: the user's
+	Session  string    `json:"session,omitempty"` // empty if the claim belongs to the user
 	Until    time.Time `json:"until,omitzero"`
 }
 
-// Transition is one event in the life of a user.
+// Transition is one entry in a user's log of recent changes.
 type Transition struct {
 	At    time.Time `json:"at"`
 	What  string    `json:"what"`
 	Cause string    `json:"cause,omitempty"`
-	From  string    `json:"from"` // state as others see it at best
+	From  string    `json:"from"` // the public state before the step
 	To    string    `json:"to"`
 }
 
-// Explain returns the whole state, for people.
+// Explain describes the user's complete state, for debugging.
 func (u *User) Explain() Explanation {
 	x := Explanation{
 		State: u.view.State.String(), Since: u.view.Since, Invisible: u.hiddenView() != nil,
-		LastActive: instant(u.active), LastSeen: instant(u.lastSeen), Rules: map[string]string{},
+		LastActive: instant(u.lastInputAt), LastSeen: instant(u.lastSeen), Rules: map[string]string{},
 		Sessions: []SessionExplained{}, Claims: []ClaimExplained{}, Transitions: []Transition{},
 	}
 	x.Deadline, _ = u.Deadline()
@@ -139,7 +140,8 @@ func (u *User) Explain() Explanation {
 	slices.Reverse(claims)
 	slices.SortStableFunc(claims, func(a, b claim) int { return b.Priority - a.Priority })
 	for _, c := range claims {
-		e := ClaimExplained{ID: c.ID, Source: c.Source, Priority: c.Priority, Session: c.session, Until: instant(c.until)}
+		e := ClaimExplained{ID: c.ID, Source: c.Source, Priority: c.Priority, Session: c.session,
+			Until: instant(c.until)}
 		if c.hasState() {
 			e.State = c.State.String()
 		}
@@ -149,10 +151,12 @@ func (u *User) Explain() Explanation {
 	for i, r := range a.rules {
 		x.Rules[fieldNames[i]] = r.Rule.String()
 	}
-	x.Contacts, x.Blocked, x.BlockedBy = a.relations.count(relationContact), a.relations.count(RelationBlocked), a.relations.count(RelationBlockedBy)
+	x.Contacts = a.relations.count(relationContact)
+	x.Blocked = a.relations.count(RelationBlocked)
+	x.BlockedBy = a.relations.count(RelationBlockedBy)
 	for _, e := range u.log {
 		x.Transitions = append(x.Transitions, Transition{
-			instant(e.at), core.Word(eventNames[:], e.what), e.cause.String(), e.from.String(), e.to.String(),
+			instant(e.at), core.Word(transitionNames[:], e.what), e.cause.String(), e.from.String(), e.to.String(),
 		})
 	}
 	return x
@@ -162,10 +166,10 @@ func (u *User) explainSession(s *session) SessionExplained {
 	x := SessionExplained{
 		Session: s.id, Device: s.device, Class: s.class.String(), Client: s.client, Edge: s.conn.Edge, Conn: s.conn.ID,
 		Attempt: s.attempt, Phase: phaseNames[s.phase()], Away: s.flags&flagAway != 0,
-		LastActive: instant(int64(s.minute) * 60000), Cause: s.cause.String(),
+		LastActive: instant(int64(s.inputMinute) * 60000), Cause: s.cause.String(),
 	}
-	if s.off != 0 {
-		x.DetachedAt, x.GraceEnd, x.ResumeEnd = instant(s.off), instant(s.end), instant(s.resumeEnd(u.cfg))
+	if s.detachedAt != 0 {
+		x.DetachedAt, x.GraceEnd, x.ResumeEnd = instant(s.detachedAt), instant(s.graceEnd), instant(s.resumeEnd(u.cfg))
 	}
 	if s.id == "" {
 		x.Phase = "presumed"

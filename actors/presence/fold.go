@@ -2,18 +2,19 @@ package presence
 
 import "slices"
 
-// Fold adds records to those of one user and drops what they replace or end: what is
-// left restores the same state. What is about rows that may be elsewhere, or of the shard,
-// is kept in its order. The result may share memory with records.
+// Fold appends more to one user's records, and drops the records that they replace or delete. The result restores the
+// same state. Records that belong to the shard, or that may affect rows outside the list, keep their order. The result
+// may share memory with records.
 func Fold(records []Record, more ...Record) []Record {
 	for _, r := range more {
 		to := r.Row()
 		records = slices.DeleteFunc(records, func(old Record) bool { return replaces(r, &to, old.Row()) })
-		if to.Gone && !Lazy(r) { // a lazy one says so of a row on the disk
+		if to.Gone && !Lazy(r) { // a lazy deletion is kept, because its row may still be on disk
 			continue
 		}
 		if d, ok := r.(EntriesDropped); ok && len(records) > 0 {
-			if last, ok := records[len(records)-1].(EntriesDropped); ok && last.Reason == d.Reason && last.To+1 == d.From {
+			last, ok := records[len(records)-1].(EntriesDropped)
+			if ok && last.Reason == d.Reason && last.To+1 == d.From {
 				records[len(records)-1] = EntriesDropped{last.From, d.To, d.Reason}
 				continue
 			}
@@ -23,7 +24,7 @@ func Fold(records []Record, more ...Record) []Record {
 	return records
 }
 
-// replaces reports that after r, which is about one row, a record about an older one says nothing.
+// replaces reports whether r, whose row is to, makes an earlier record for the row old obsolete.
 func replaces(r Record, to *RecordRow, old RecordRow) bool {
 	if old.Kind == 0 {
 		return false

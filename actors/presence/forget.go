@@ -18,7 +18,7 @@ type ForgetSender struct {
 
 func (ForgetSender) userInput() {}
 
-// Senders iterates over the users whom the outbox names. It may yield a user more than once.
+// Senders iterates over the senders that the outbox refers to. It may yield a sender more than once.
 func (u *User) Senders() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		o := u.outbox()
@@ -44,19 +44,19 @@ func (u *User) forgetSender(in *ForgetSender, out *Output) {
 		return
 	}
 	o.sweepStale(out)
-	o.drop(GapPurged, out, func(h *heldEntry) bool {
+	o.dropEntries(GapPurged, out, func(h *entryMeta) bool {
 		_, listed := slices.BinarySearch(in.Drop, h.offset)
 		return listed && h.sender == in.Sender
 	})
 	i, known := o.findSender(in.Sender)
 	for _, put := range in.Anonymize {
 		e := put.Entry
-		if at := o.after(e.Offset - 1); at < len(o.entries) && o.entries[at].offset == e.Offset {
+		if at := o.indexAfter(e.Offset - 1); at < len(o.entries) && o.entries[at].offset == e.Offset {
 			e.Sender, e.Collapse = wire.ErasedUser, ""
-			o.entries[at] = e.held()
+			o.entries[at] = e.meta()
 			out.Records = append(out.Records, EntryPut{Entry: e, Body: put.Body, Indexed: true})
-			if known && o.senders[i].entry == e.Offset {
-				o.markSender(&o.senders[i], firmChange)
+			if known && o.senders[i].entryOffset == e.Offset {
+				o.markSender(&o.senders[i], durableChange)
 			}
 		}
 	}

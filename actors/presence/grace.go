@@ -2,11 +2,11 @@ package presence
 
 import "time"
 
-// Grace is how long a session outlives its conn, for what goes by it elsewhere, as places in rooms do. asked is what its
-// client asked for; negative: nothing.
+// Grace returns the grace period of a session, for state that other packages tie to it, such as room occupancy. asked
+// is the period that the client requested, or negative if it requested none.
 func (c *Config) Grace(class Class, inactive bool, asked time.Duration, why Cause) time.Duration {
 	s := session{class: class, grace: c.requestedGrace(asked)}
-	s.set(flagInactive, inactive)
+	s.setFlag(flagInactive, inactive)
 	return time.Duration(s.graceOf(c, why)) * time.Millisecond
 }
 

@@ -2,11 +2,12 @@ package presence
 
 import "slices"
 
-// GuestSet says that the user is erased when it has stayed away for long enough. The zero one: it is not.
+// GuestSet marks the user as a guest, who is erased after a period without a session. The zero GuestSet removes the
+// mark.
 type GuestSet struct {
-	Stay int64 // ms
-	Due  int64 // when to look again, Unix ms
-	Here bool  // it has a session, or had one when its node died: nobody knows then for how long
+	Stay int64 // the length of that period, in ms
+	Due  int64 // when to check again, in Unix ms
+	Here bool  // the guest has a session; after a crash, the time at which it ended is unknown
 }
 
 // Row implements Record.
@@ -14,24 +15,25 @@ func (g GuestSet) Row() RecordRow {
 	return RecordRow{Kind: 'u', Gone: g.Stay == 0, Ends: instant(g.Due)}
 }
 
-func (g GuestSet) restore(u *User) { u.hold(g) }
+func (g GuestSet) restore(u *User) { u.loadRecord(g) }
 
-func (u *User) guest() GuestSet { return holds(u, GuestSet{}) }
+func (u *User) guest() GuestSet { return findRecord(u, GuestSet{}) }
 
-// admitGuest takes over what the token of a connect says, so that a guest who has signed up stays. Announcements say
-// nothing new, and may be of an older session.
+// admitGuest updates the guest mark from the token of a new connection, so that a guest who has signed up is not
+// erased. Announcements do not call it, because they add no information and may describe an older session.
 func (u *User) admitGuest(now int64, a *Attach, out *Output) {
 	switch stay := a.Guest.Milliseconds(); {
 	case stay == u.guest().Stay:
 	case stay == 0:
-		u.keep(GuestSet{}, out)
+		u.storeRecord(GuestSet{}, out)
 	default:
-		u.keep(GuestSet{stay, now + stay, true}, out)
+		u.storeRecord(GuestSet{stay, now + stay, true}, out)
 	}
 }
 
-// watchGuest notes after each step when a guest has come or gone, and erases one whose time is over.
-func (u *User) watchGuest(now int64, in Input, out *Output) {
+// updateGuest runs after each input. It records when a guest arrives or leaves, and erases a guest who has been away
+// too long.
+func (u *User) updateGuest(now int64, in Input, out *Output) {
 	g := u.guest()
 	if g.Stay == 0 {
 		return
@@ -41,7 +43,7 @@ func (u *User) watchGuest(now int64, in Input, out *Output) {
 	_, wake := in.(Wake)
 	switch over := g.Due <= now; {
 	case here != g.Here || here && over:
-		u.keep(GuestSet{g.Stay, now + g.Stay, here}, out)
+		u.storeRecord(GuestSet{g.Stay, now + g.Stay, here}, out)
 	case over && (tick || wake):
 		u.erase(now, &Erase{}, out)
 	}

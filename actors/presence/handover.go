@@ -5,25 +5,25 @@ import (
 	"time"
 )
 
-// HandoverSession is a session in grace that an activation on another node kept.
+// HandoverSession is a session in its grace period, handed over by the shard's previous leader.
 type HandoverSession struct {
-	Attach Attach // as an edge would announce it; Session empty: presumed only
+	Attach Attach // as an edge node would announce it; Session is empty for a presumed session
 	Cause  Cause
-	Since  time.Time // when its conn ended
-	Until  time.Time // when its grace ends
+	Since  time.Time // when its connection ended
+	Until  time.Time // when its grace period ends
 }
 
-// Handover is what another node knew of the user when it gave the shard away in good order. What is known here
-// already counts more.
+// Handover carries a user's detached sessions from a leader that gave up the shard gracefully. Sessions that the new
+// activation already knows take precedence.
 type Handover struct {
 	Sessions []HandoverSession
-	Live     bool // there is a session with a conn, too, or may be: an edge will announce it
+	Live     bool // the user may also have a live session, which an edge node will announce
 }
 
 func (Handover) userInput() {}
 
-// Leaving is what the user's next activation, on another node, is to be given; false if no edge will miss
-// telling it anything.
+// Leaving returns the Handover for the user's next activation on another node. It returns false if none is needed,
+// because the user has no session in its grace period.
 func (u *User) Leaving(now time.Time) (Handover, bool) {
 	var h Handover
 	for i := range u.sessions {
@@ -31,29 +31,31 @@ func (u *User) Leaving(now time.Time) (Handover, bool) {
 		case live:
 			h.Live = true
 		case inGrace:
-			h.Sessions = append(h.Sessions, u.leaving(now.UnixMilli(), s))
+			h.Sessions = append(h.Sessions, u.handoverSession(now.UnixMilli(), s))
 		}
 	}
 	return h, len(h.Sessions) > 0
 }
 
-func (u *User) leaving(now int64, s *session) HandoverSession {
+func (u *User) handoverSession(now int64, s *session) HandoverSession {
 	a := Attach{Conn: s.conn, Session: s.id, Resume: true, Device: s.device, Class: s.class, Attempt: s.attempt,
-		Away: s.flags&flagAway != 0, Inactive: s.flags&flagInactive != 0, ActiveAt: instant(int64(s.minute) * 60000),
-		Grace: time.Duration(s.grace) * time.Millisecond, IssuedAt: s.iat, JTI: s.jti, Client: s.client}
+		Away: s.flags&flagAway != 0, Inactive: s.flags&flagInactive != 0,
+		ActiveAt: instant(int64(s.inputMinute) * 60000),
+		Grace:    time.Duration(s.grace) * time.Millisecond, IssuedAt: s.iat, JTI: s.jti, Client: s.client}
 	for _, c := range u.claims() {
 		if c.session == s.id && s.id != "" {
-			if c.until != 0 { // what is about to end may last a little longer
+			if c.until != 0 { // a claim that is about to expire is extended to the minimum TTL
 				c.TTL = max(instant(c.until).Sub(instant(now)), u.cfg.MinClaimTTL)
 			}
 			a.Claims = append(a.Claims, c.Claim)
 		}
 	}
-	return HandoverSession{Attach: a, Cause: s.cause, Since: instant(s.off), Until: instant(s.end)}
+	return HandoverSession{Attach: a, Cause: s.cause, Since: instant(s.detachedAt), Until: instant(s.graceEnd)}
 }
 
-// takeHandover takes over sessions in grace. A user of whom only such are left is no longer a guess.
-func (u *User) takeHandover(now int64, in *Handover) {
+// applyHandover adopts sessions in their grace period. If the user has no other sessions, their state is now known, so
+// the presumed session is removed.
+func (u *User) applyHandover(now int64, in *Handover) {
 	if !in.Live {
 		u.sessions = slices.DeleteFunc(u.sessions, func(s session) bool { return s.id == "" })
 	}
@@ -67,29 +69,29 @@ func (u *User) takeHandover(now int64, in *Handover) {
 			}
 			continue
 		}
-		if until <= now || !u.takesOver(a) {
+		if until <= now || !u.canAdopt(a) {
 			continue
 		}
 		s := session{id: a.Session, device: a.Device, jti: a.JTI, client: a.Client, conn: a.Conn, attempt: a.Attempt,
-			off: min(h.Since.UnixMilli(), now), end: until, iat: a.IssuedAt, class: a.Class, cause: h.Cause,
+			detachedAt: min(h.Since.UnixMilli(), now), graceEnd: until, iat: a.IssuedAt, class: a.Class, cause: h.Cause,
 			grace: u.cfg.requestedGrace(a.Grace)}
-		s.set(flagAway, a.Away)
-		s.set(flagInactive, a.Inactive)
-		u.touch(&s, a.ActiveAt.UnixMilli(), now)
+		s.setFlag(flagAway, a.Away)
+		s.setFlag(flagInactive, a.Inactive)
+		u.noteInput(&s, a.ActiveAt.UnixMilli(), now)
 		u.sessions = append(u.sessions, s)
 		u.adoptClaims(now, a)
-		u.note(now, didTakeHand, h.Cause)
+		u.logTransition(now, didHandover, h.Cause)
 	}
-	if n := len(in.Sessions); !in.Live && len(u.sessions) == 0 && n > 0 { // the last grace ended on the way
+	if n := len(in.Sessions); !in.Live && len(u.sessions) == 0 && n > 0 { // the last grace period ended in transit
 		last := &in.Sessions[n-1]
-		u.active = max(u.active, min(last.Attach.ActiveAt.UnixMilli(), now))
-		u.showMarker(now, last.Cause)
+		u.lastInputAt = max(u.lastInputAt, min(last.Attach.ActiveAt.UnixMilli(), now))
+		u.assumeOnline(now, last.Cause)
 	}
 	u.dirty = dirtySelf
 }
 
-// takesOver reports that a session is new here and may be.
-func (u *User) takesOver(a *Attach) bool {
-	i, r := u.admit(a)
+// canAdopt reports whether a handed-over session is new to this activation, valid, and within the device limit.
+func (u *User) canAdopt(a *Attach) bool {
+	i, r := u.checkAttach(a)
 	return i < 0 && r.Code == OK && len(u.sessions) < u.cfg.Devices
 }

@@ -2,37 +2,36 @@ package presence
 
 import "time"
 
-// Input is one message to a User: Attach, Detach, Active, SetClaim, EndClaim,
-// SetInvisible, SetAudience, SetRelations, Contact, Import, SetGraph, Publish, AckOutbox,
-// SetDevice, NotifyWhen, TransferIn, TransferRefused, Purge, Erase, Kick, Revoke, EdgeLost, ExtendGrace,
-// Presume, EdgeSessions, Wake or Tick.
+// Input is a message to a User. User.apply lists all types.
 type Input interface{ userInput() }
 
-// Attach binds a conn to the session of a device: a connect, a resume or a takeover.
-// Answered by Reply; refused with BadRequest, Busy, DeviceLimit, RevokedToken or StaleAttempt.
+// Attach binds a connection to a device's session, to start, resume or take over the session. It can be rejected with
+// BadRequest, Busy, DeviceLimit, RevokedToken or StaleAttempt.
 type Attach struct {
-	Conn     Conn
-	Session  string // the session to resume, or the fresh id to use
-	Resume   bool   // the client named the session
-	Device   string
-	Class    Class
-	Attempt  uint64 // the highest of a session wins, equal ones by arrival; in Unix ms also the highest of a device
+	Conn    Conn
+	Session string // the session to resume, or the ID for a new one
+	Resume  bool   // the client asked to resume Session
+	Device  string
+	Class   Class
+	// Attempt orders the connections of a session: the highest wins, and ties go to the later arrival. If it is a time
+	// in Unix ms, it also orders the sessions of a device.
+	Attempt  uint64
 	Away     bool
-	Inactive bool          // the application is in the background
-	ActiveAt time.Time     // last user input; zero: as known, since a reconnect is none
-	Idle     time.Duration // with ActiveAt zero: the device is away so long after its last input
-	Grace    time.Duration // what the client asks for; negative: the server's
-	Guest    time.Duration // of the token: the user is erased when it has stayed away for so long; 0: never
-	IssuedAt int64         // of the token, Unix seconds; 0: unknown
-	JTI      string        // of the token
+	Inactive bool          // the app is in the background
+	ActiveAt time.Time     // the last user input; zero keeps the known time, as a reconnect is not input
+	Idle     time.Duration // if ActiveAt is zero, the device is away this long after its last input
+	Grace    time.Duration // the grace period that the client requests; negative for the default
+	Guest    time.Duration // from the token: erase the user after this long without a session; 0 for never
+	IssuedAt int64         // the token's iat in Unix seconds, or 0 if unknown
+	JTI      string        // the token's ID
 	Client   string        // free text for Explain
-	Claims   []Claim       // the session's own, when announced
-	NoRoom   bool          // nothing can be made durable: who would have to be registered does not read
-	Outbox   *Position     // the device reads the outbox from after this; nil: it does not
+	Claims   []Claim       // the session's claims, if an edge node announces the session
+	NoRoom   bool          // the store accepts no writes, so an unregistered device cannot read the outbox
+	Outbox   *Position     // the device reads the outbox after this position; nil if it does not read it
 }
 
-// Detach ends a conn. It is ignored (NotAttached) unless it names the session's current
-// conn.
+// Detach reports that a connection has ended. It is ignored with NotAttached unless Conn is the session's current
+// connection.
 type Detach struct {
 	Conn     Conn
 	Session  string
@@ -40,122 +39,123 @@ type Detach struct {
 	Cause    Cause
 	Inactive bool
 	Away     bool
-	ActiveAt time.Time // zero: as known
+	ActiveAt time.Time // zero keeps the known time
 }
 
-// Active reports a session's flags and last user input. Ignored like Detach.
+// Active reports a session's flags and last user input. It is ignored unless Conn is the session's current connection.
 type Active struct {
 	Conn     Conn
 	Session  string
 	Away     bool
 	ActiveAt time.Time
-	Inactive *bool // nil: as known
+	Inactive *bool // nil keeps the known value
 }
 
-// Claim is one source's word on what the user does. See SetClaim.
+// Claim is a status from one source, such as a calendar or a call. See SetClaim.
 type Claim struct {
-	ID     string // at most 64 bytes; "manual" is what the user set by hand
-	Source string // manual, call, calendar, game or api; decides the priority
-	State  State  // Offline: says nothing about the state
+	ID     string // at most 64 bytes; Manual for the status that the user set
+	Source string // manual, call, calendar, game or api; determines the default priority
+	State  State  // Offline if the claim does not set a state
 	Details
-	Priority int           // 0–100; negative: the source's
-	TTL      time.Duration // 10 s–30 d; 0: none
+	Priority int           // 0–100; negative for the source's default
+	TTL      time.Duration // 10 s–30 d; 0 for no expiry
 	Durable  bool          // belongs to the user, not to a session
-	Session  string        // in Self: whose it is, if it is not the user's
+	Session  string        // in Self.Claims: the owning session, or empty if the claim is durable
 }
 
-// SetClaim sets or replaces a claim. The winner is the highest priority, then the
-// newest; when it ends the next one shows. A claim belongs to the session that set it
-// unless it is durable, lasts longer than Config.DurableTTL or Session is empty. The
-// manual claim with state Online ends it, or keeps its text only. Refused with
-// BadRequest, Limit or NotAttached.
+// SetClaim sets or replaces a claim. The claim with the highest priority is shown, and ties go to the newest. When it
+// ends, the next one is shown.
+//
+// A claim belongs to the session that set it, unless it is durable, its TTL exceeds Config.DurableTTL, or Session is
+// empty. Setting the manual claim to Online clears its state, and ends the claim if it has no details. SetClaim can be
+// rejected with BadRequest, Limit or NotAttached.
 type SetClaim struct {
-	Session string // empty: the HTTP API
+	Session string // empty for the HTTP API
 	Conn    Conn
 	Claim   Claim
 }
 
-// EndClaim ends a claim by its id; NotFound if there is none.
+// EndClaim ends the claim with the given ID. It is rejected with NotFound if there is none.
 type EndClaim struct {
 	Session string
 	Conn    Conn
 	ID      string
 }
 
-// SetInvisible hides the user from everybody else, or ends that.
+// SetInvisible makes the user appear offline to everyone else, or visible again.
 type SetInvisible struct {
 	Session string
 	Conn    Conn
 	On      bool
 }
 
-// FieldRule is who may see a field. Users is the exception list of ContactsExcept or the
-// list of Only.
+// FieldRule defines who may see a field. Users lists the exceptions for ContactsExcept, or the allowed users for Only.
 type FieldRule struct {
 	Field Mask // exactly one bit
 	Rule  Rule
 	Users []string
 }
 
-// Grant shows fields to one user for some time, whatever the rules say. TTL 0 ends it.
+// Grant temporarily lets one user see fields, regardless of the rules. A TTL of 0 ends the grant.
 type Grant struct {
 	To     string
 	Fields Mask
 	TTL    time.Duration // at most Config.MaxGrantTTL
 }
 
-// SetAudience replaces the rules of the fields it names and adds grants. BadRequest or
-// Limit refuses all of it.
+// SetAudience replaces the rules of the given fields and adds grants. If it is rejected with BadRequest or Limit,
+// nothing changes.
 type SetAudience struct {
 	Rules  []FieldRule
 	Grants []Grant
 }
 
-// SetRelations blocks users and ends that. Limit refuses all of it, unless each counts alone: then Reply.Refused names those
-// that do not fit.
+// SetRelations blocks and unblocks users. If the blocks exceed the limit, the whole input is rejected with Limit. With
+// Each, the blocks that fit are applied instead, and Reply.Refused lists the others.
 type SetRelations struct {
 	Block, Unblock []string
 	Each           bool
 }
 
-// Kick ends sessions at once: of a device, one by its id, or all. NotFound if none.
+// Kick immediately ends one session, the sessions of one device, or all sessions. It is rejected with NotFound if no
+// session matches.
 type Kick struct {
 	Device  string
 	Session string
-	Reason  string // for the client; default "kicked"
-	Close   uint32 // default CloseRevoked
+	Reason  string // sent to the client; the default is "kicked"
+	Close   uint32 // the close code; the default is CloseRevoked
 }
 
-// Leeway is how far clocks may differ where a token is checked: it is good for so long after its exp.
+// Leeway is the clock skew allowed when a token is checked. A token stays valid for this long after its exp.
 const Leeway = 60 * time.Second
 
-// Revoke refuses tokens from now on and ends the sessions that came with them. A token
-// without iat counts as issued before every cut.
+// Revoke rejects tokens from now on and ends the sessions that used them. A token without iat counts as issued before
+// every cutoff.
 type Revoke struct {
-	Before int64  // tokens issued before this Unix second; ahead of now: all that exist; 0: no cut
-	JTI    string // one token
-	Until  int64  // the token's exp, a Unix second
+	Before int64  // revokes tokens issued before this Unix second, or all so far if it is in the future; 0 for none
+	JTI    string // revokes one token
+	Until  int64  // that token's exp, in Unix seconds
 }
 
-// EdgeLost says that an edge process died: every session it held is detached.
+// EdgeLost reports that an edge process has died. All of its sessions are detached.
 type EdgeLost struct{ Edge Edge }
 
-// ExtendGrace raises the end of the graces of lost sessions; it never lowers one.
+// ExtendGrace extends the grace periods of detached sessions to Until. It never shortens one.
 type ExtendGrace struct{ Until time.Time }
 
-// Presume says that the user was online before this activation and that nobody has
-// announced it: it counts as online, in grace, until then, and goes at once if that has
-// passed. Ignored with a live session.
+// Presume reports that the user was online before this activation, and that no edge node has announced them yet. The
+// user gets a presumed session that keeps them online until the given time, or goes offline now if that time has
+// passed. Presume is ignored if the user has a live session.
 type Presume struct{ Until time.Time }
 
-// EdgeSessions is all that an edge holds of this user; it replaces what the edge held.
+// EdgeSessions lists all of the user's sessions on one edge node. It replaces the sessions known for that node.
 type EdgeSessions struct {
 	Edge     Edge
 	Sessions []Attach
 }
 
-// Tick fires what is due. Nothing else does: an input that arrives before the Tick of a
-// deadline that has passed still finds the state as it was.
+// Tick processes the deadlines that have passed. Other inputs do not, so an input that arrives after a deadline but
+// before its Tick still sees the old state.
 type Tick struct{}
 
 func (Attach) userInput()       {}

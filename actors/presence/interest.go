@@ -2,8 +2,8 @@ package presence
 
 import "slices"
 
-// interest adds and removes watches and answers with what they show.
-func (s *Shard) interest(now int64, in *Interest, out *Effects) {
+// applyInterest adds and removes watches, and replies with the views of the added users.
+func (s *Shard) applyInterest(now int64, in *Interest, out *Effects) {
 	slot, known := s.slots[in.Edge]
 	if !known {
 		return
@@ -18,22 +18,22 @@ func (s *Shard) interest(now int64, in *Interest, out *Effects) {
 	for _, user := range in.Add {
 		v.Rows = append(v.Rows, s.addWatch(now, Key{App: in.App, ID: user}, in.Watcher, slot))
 	}
-	s.toEdge(in.Edge, v, out)
+	s.sendToEdge(in.Edge, v, out)
 }
 
-// addWatch adds or renews a watch and returns what it shows.
+// addWatch adds or renews a watch, and returns the watcher's view of the user.
 func (s *Shard) addWatch(now int64, k Key, w Watcher, slot uint16) UserView {
 	if !validID(k.ID) || !validID(w.User) {
 		return UserView{User: k.ID, Version: s.version}
 	}
-	u := s.user(k)
+	u := s.ensureUser(k)
 	m := s.maskOf(u, w, NoFields)
-	was, there := s.putWatch(u, w, slot, m)
-	if was != m && s.unsure(u) {
+	was, existed := s.putWatch(u, w, slot, m)
+	if was != m && s.contactsUnknown(u) {
 		m = s.maskOf(u, w, was)
 		s.putWatch(u, w, slot, m)
 	}
-	if there && was != m { // clients drop a view that is not newer
+	if existed && was != m { // clients drop a view that is not newer
 		s.version++
 		u.version = s.version
 	}
@@ -45,8 +45,8 @@ func (s *Shard) addWatch(now int64, k Key, w Watcher, slot uint16) UserView {
 	return row
 }
 
-// putWatch adds or renews a watch. was is the mask of one that was there.
-func (s *Shard) putWatch(u *watchedUser, w Watcher, slot uint16, m Mask) (was Mask, there bool) {
+// putWatch adds or renews a watch. If the watch existed, it returns the previous mask and true.
+func (s *Shard) putWatch(u *watchedUser, w Watcher, slot uint16, m Mask) (was Mask, existed bool) {
 	hidden := uint8(w.Hidden & AllFields)
 	if s.edges[slot].marking {
 		hidden |= watchMarked
@@ -54,25 +54,25 @@ func (s *Shard) putWatch(u *watchedUser, w Watcher, slot uint16, m Mask) (was Ma
 	id := s.names.Intern(w.User)
 	if w := u.watches.find(id, slot); w != nil {
 		s.names.Release(id)
-		was, there = w.mask, true
-		u.count(slot, was, -1)
+		was, existed = w.mask, true
+		u.addMaskCount(slot, was, -1)
 		w.mask, w.bits = m, hidden
 	} else {
 		u.watches.add(watch{id, slot, m, hidden})
 		s.edges[slot].watches++
 		s.watches++
 	}
-	u.count(slot, m, 1)
-	return was, there
+	u.addMaskCount(slot, m, 1)
+	return was, existed
 }
 
-// confirmWatches takes the watches that an edge announces of one user. It answers what they show, and before that the
-// masks that are not those the edge knows.
+// confirmWatches registers the watches that an edge node has announced for one user. It responds with a Remask if the
+// node's masks are outdated, followed by a Change with the current views.
 func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects) {
 	if !validID(w.Key.ID) {
 		return
 	}
-	u := s.user(w.Key)
+	u := s.ensureUser(w.Key)
 	pending := s.pending(u)
 	changed := &Remask{App: u.key.App, User: u.key.ID, Version: u.version}
 	for i, by := range w.Watchers {
@@ -84,30 +84,30 @@ func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects)
 			m = s.maskOf(u, by, known)
 			u.awaitsContacts = u.awaitsContacts || s.mayBeContact(u, by, m)
 		}
-		was, there := s.putWatch(u, by, slot, m)
-		doubt := there && was != known // another one is on its way to the edge
+		was, existed := s.putWatch(u, by, slot, m)
+		mismatch := existed && was != known // a different mask may be in flight to the edge node
 		switch {
-		case pending && doubt:
+		case pending && mismatch:
 			s.putWatch(u, by, slot, noMask)
-		case doubt || m != known:
-			changed.add(by.User, m, u.shows(), now)
+		case mismatch || m != known:
+			changed.addWatcher(by.User, m, u.currentView(), now)
 		}
 	}
 	u.owesAnswer = u.owesAnswer || pending
 	if pending {
-		return // resolve tells
+		return // resolvePending sends the views later
 	}
 	to := s.edges[slot].edge
 	if len(changed.Watchers) > 0 {
-		s.toEdge(to, changed, out)
+		s.sendToEdge(to, changed, out)
 	}
-	views := u.views(slot, func(m Mask) *View { v := u.shows().Masked(m, instant(now)); return &v })
-	s.toEdge(to, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views, Again: true}, out)
+	views := u.viewsForEdge(slot, func(m Mask) *View { v := u.currentView().Masked(m, instant(now)); return &v })
+	s.sendToEdge(to, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views, Again: true}, out)
 }
 
-// viewFor is what those with the mask see of a user.
+// viewFor returns the view of a user for watchers with the given mask.
 func (s *Shard) viewFor(now int64, u *watchedUser, m Mask) UserView {
-	// Whoever may not see the user learns no guess.
+	// A watcher who may not see the state must not learn that it is pending.
 	r := UserView{User: u.key.ID, Mask: m, Version: u.version, Pending: m&FieldState != 0 && s.pending(u)}
 	if r.Pending || u.view == nil {
 		return r
@@ -126,20 +126,20 @@ func (s *Shard) unwatch(k Key, watcher string, slot uint16) {
 	}
 	if w := u.watches.find(id, slot); w != nil {
 		s.dropWatch(u, *w)
-		s.reap(u)
+		s.removeIfUnused(u)
 	}
 }
 
-// dropWatch removes a watch that is there.
+// dropWatch removes a watch, which must exist.
 func (s *Shard) dropWatch(u *watchedUser, w watch) {
 	u.watches.remove(w.watcher, w.edge)
-	u.count(w.edge, w.mask, -1)
+	u.addMaskCount(w.edge, w.mask, -1)
 	s.edges[w.edge].watches--
 	s.watches--
 	s.names.Release(w.watcher)
 }
 
-// sweepWatches visits the watches of an edge and drops those for which keep says no.
+// sweepWatches removes the watches of an edge node for which keep returns false.
 func (s *Shard) sweepWatches(slot uint16, keep func(*watch) bool) {
 	if s.edges[slot].watches == 0 {
 		return
@@ -157,27 +157,27 @@ func (s *Shard) sweepWatches(slot uint16, keep func(*watch) bool) {
 		for _, w := range gone {
 			s.dropWatch(u, w)
 		}
-		s.reap(u)
+		s.removeIfUnused(u)
 	}
 }
 
-func (s *Shard) query(now int64, in *Query, out *Effects) {
+func (s *Shard) answerQuery(now int64, in *Query, out *Effects) {
 	v := &Views{Call: in.Call, App: in.App, Watcher: in.Watcher.User, Rows: make([]UserView, 0, len(in.Users))}
 	for _, user := range in.Users {
 		v.Rows = append(v.Rows, s.ViewFor(instant(now), Key{App: in.App, ID: user}, in.Watcher))
 	}
-	s.toEdge(in.Edge, v, out)
+	s.sendToEdge(in.Edge, v, out)
 }
 
-// typing passes on what a user types to one watcher who may see it.
-func (s *Shard) typing(in *Typing, out *Effects) {
+// forwardTyping sends a typing indicator to one watcher, if the watcher may see it.
+func (s *Shard) forwardTyping(in *Typing, out *Effects) {
 	u := s.users[Key{App: in.App, ID: in.User}]
 	id := s.names.Find(in.To)
 	if u == nil || id == 0 || u.guessed || u.state() == Offline {
 		return
 	}
 	var slots []uint16
-	u.watches.of(id, func(i int) bool {
+	u.watches.eachOf(id, func(i int) bool {
 		if w := u.watches.slots[i]; w.mask&FieldTyping != 0 {
 			slots = append(slots, w.edge)
 		}
@@ -185,6 +185,6 @@ func (s *Shard) typing(in *Typing, out *Effects) {
 	})
 	slices.Sort(slots)
 	for _, slot := range slots {
-		s.toEdge(s.edges[slot].edge, &TypingOut{in.App, in.User, in.To, in.Kind, in.Stop}, out)
+		s.sendToEdge(s.edges[slot].edge, &TypingOut{in.App, in.User, in.To, in.Kind, in.Stop}, out)
 	}
 }

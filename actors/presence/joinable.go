@@ -2,22 +2,22 @@ package presence
 
 import "slices"
 
-// A lobby that can be joined tells its members. A user keeps that as a claim under the lobby's id, which nobody is
-// shown: others learn only that there is one.
+// A lobby notifies its members while it can be joined. Each member stores that as a claim whose ID is the lobby's. The
+// claim itself is never shown: others see only View.Joinable.
 
 const (
 	lobbySource = "lobby"
-	lobbyClaims = 2 // the latest: a party and a game
+	lobbyClaims = 2 // only the two latest are kept, enough for a party and a game
 )
 
-// Joinable is what a lobby says: friends can join the user there, or no longer.
+// Joinable is a transfer from a lobby that reports whether friends can join the user there.
 type Joinable struct{ On bool }
 
 func (Joinable) transferred() {}
 
 func (c claim) ofLobby() bool { return c.Source == lobbySource }
 
-// lobbies are those in which the user can be joined, the latest last.
+// lobbies returns the lobbies in which others can join the user, oldest first.
 func (u *User) lobbies() (rooms []string) {
 	for _, c := range u.claims() {
 		if c.ofLobby() {
@@ -27,7 +27,7 @@ func (u *User) lobbies() (rooms []string) {
 	return rooms
 }
 
-// JoinableIn is the lobby in which others join the user; "": there is none.
+// JoinableIn returns the most recent lobby in which others can join the user, or "" if there is none.
 func (u *User) JoinableIn() string {
 	if rooms := u.lobbies(); len(rooms) > 0 {
 		return rooms[len(rooms)-1]
@@ -46,7 +46,7 @@ func (u *User) setJoinable(now int64, room string, on bool, out *Output) {
 	case len(rooms) == lobbyClaims:
 		u.endClaim(&EndClaim{ID: rooms[0]}, out)
 	}
-	for _, old := range u.claims() { // what is stored is ordered by it
+	for _, old := range u.claims() { // Restore orders claims by this time, so it must increase
 		now = max(now, old.at+1)
 	}
 	u.putClaim(claim{Claim: Claim{ID: room, Source: lobbySource}, at: now}, out)

@@ -2,48 +2,45 @@ package presence
 
 import "time"
 
-// ShardInput is one message to a Shard: Deliver, StepReport, ActivationLost, Passivate,
-// StoredUser, Interest, Query, Typing, Announce, EdgeUp, EdgeDown, EdgeDead, EdgeDraining, Cluster or
-// Tick.
+// ShardInput is a message to a Shard. Shard.Step lists all types.
 type ShardInput interface{ shardInput() }
 
-// Deliver routes an input to a user's activation. All inputs except Tick take this way:
-// the Shard counts them and remembers which edge may hold the user.
+// Deliver routes an input to a user's activation. Every input except Tick takes this path, so that the Shard can count
+// the inputs and track which edge nodes may hold the user's sessions.
 type Deliver struct {
 	Key  Key
-	Edge Edge // who sent it; zero: the HTTP API
+	Edge Edge // the sender; zero for the HTTP API
 	In   Input
 }
 
-// StepReport reports that a user's activation handled inputs. Seen is User.Seen after the
-// step. It must follow every Step of an input that the Shard sent, and a Tick that
-// published.
+// StepReport reports that a user's activation has handled inputs. The host must send one after each input that the
+// Shard routed, and after each Tick that published a change.
 type StepReport struct {
 	Key     Key
-	Seen    uint32
-	Publish *Shown // nil: nothing changed
+	Seen    uint32 // User.Seen after the step
+	Publish *Shown // nil if nothing changed
 }
 
-// ActivationLost reports that an activation is gone without having been asked: a panic. The
-// edges are asked to announce the user again; until then it is presumed online if it was.
+// ActivationLost reports that an activation has stopped unexpectedly, as after a panic. The Shard asks the edge nodes
+// to announce the user again. Until they do, a user who was online is presumed to be online.
 type ActivationLost struct{ Key Key }
 
-// StoredUser is what the stored state of a user without activation shows, for an answer that
-// is to follow: what NewUser, Restore and a first Tick publish. See Shard.Known.
+// StoredUser supplies the stored presence of a user without an activation, for the request that follows it. See
+// Shard.Known.
 type StoredUser struct {
 	Key     Key
-	Publish *Shown // nil: nothing is stored
+	Publish *Shown // the result of NewUser, Restore and a first Tick; nil if nothing is stored
 }
 
-// Passivate asks whether an activation that is Idle and has seen so many inputs may
-// stop. The answer is in Output.Stop, or nothing if more inputs are on their way.
+// Passivate asks whether an idle activation that has handled Seen inputs may stop. The Shard lists it in Effects.Stop,
+// unless more inputs are in flight to it.
 type Passivate struct {
 	Key  Key
 	Seen uint32
 }
 
-// Interest adds and removes watches (edge incarnation, watcher, watched). It is answered by
-// Views with what is seen of each added user.
+// Interest adds and removes one watcher's watches on one edge node. The Shard replies with the Views of the added
+// users.
 type Interest struct {
 	Call    uint64
 	Edge    Edge
@@ -53,8 +50,8 @@ type Interest struct {
 	Remove  []string
 }
 
-// Query is answered once by Views. An empty watcher sees everything, exactly (the HTTP
-// API).
+// Query reads presence once, without adding a watch. The Shard replies with Views. An empty watcher, as the HTTP API
+// uses, gets unfiltered views.
 type Query struct {
 	Call    uint64
 	Edge    Edge
@@ -63,20 +60,19 @@ type Query struct {
 	Users   []string
 }
 
-// Typing is shown to one watcher if it has a watch with FieldTyping and the typist is not
-// offline to others; otherwise nothing happens.
+// Typing is a typing indicator for one watcher. It is dropped unless the watcher has a watch with FieldTyping and the
+// sender does not appear offline.
 type Typing struct {
 	App  string
-	User string // who types
+	User string // the user who is typing
 	To   string // the watcher
 	Kind string
 	Stop bool
 }
 
-// Announce is a chunk of the complete set that an edge holds of this shard: sessions
-// first, then watches. Chunks of one announcement share an ID. What the edge held and
-// did not announce is gone when the done flags come. Ignored if Term is not the
-// shard's.
+// Announce is one chunk of an announcement, in which an edge node lists all of its sessions and then all of its watches
+// for this shard. The chunks of an announcement share an ID. SessionsDone removes the node's sessions that were not
+// listed, and Done removes its unlisted watches. A chunk is ignored if Term is not the shard's term.
 type Announce struct {
 	Edge         Edge
 	ID           uint64
@@ -84,16 +80,16 @@ type Announce struct {
 	Sessions     []UserAttach
 	SessionsDone bool
 	Watched      []Watched
-	Seen         []Key // watched users whose last view at the edge was not offline
+	Seen         []Key // watched users whom the edge node last saw in a state other than offline
 	Done         bool
-	Only         Key // not zero: only this user is announced again, in one message
+	Only         Key // if set, this single message announces only that user
 }
 
-// Watched is an edge's interest in one user: who watches, and the mask that the edge knows for each of them.
+// Watched lists the watchers of one user on an edge node, and the mask that the node has for each of them.
 type Watched struct {
 	Key      Key
 	Watchers []Watcher
-	Masks    []Mask // 0: none yet
+	Masks    []Mask // 0 if the edge node has no mask yet
 }
 
 // UserAttach is an announced session.
@@ -102,27 +98,27 @@ type UserAttach struct {
 	Attach Attach
 }
 
-// EdgeUp starts a link to an edge, new or known. A newer incarnation means that the
-// older one is dead; an older one is ignored.
+// EdgeUp reports that the link to an edge node is up. A newer incarnation implies that the previous one is dead. An
+// older incarnation is ignored.
 type EdgeUp struct{ Edge Edge }
 
-// EdgeDown says that the link is lost: what the edge held is kept for
-// Config.Unreachable and nothing is sent to it.
+// EdgeDown reports that the link to an edge node is lost. The Shard sends nothing to the node, but keeps its sessions
+// and watches for Config.Unreachable.
 type EdgeDown struct{ Edge Edge }
 
-// EdgeDead says that the edge process is known to be gone, and older incarnations with it.
+// EdgeDead reports that an edge process and all of its older incarnations are known to be gone.
 type EdgeDead struct{ Edge Edge }
 
-// EdgeDraining says that the edge is going down in good order (or no longer is).
+// EdgeDraining reports that an edge node has started or stopped draining.
 type EdgeDraining struct {
 	Edge Edge
 	On   bool
 }
 
-// Cluster carries the cluster-wide counts of the storm guard, once a second.
+// Cluster carries the cluster-wide counts for the storm guard. It arrives once per second.
 type Cluster struct {
 	Sessions uint64
-	Lost     uint64 // detached without a goodbye within 5 s
+	Lost     uint64 // sessions detached without a goodbye in the last 5 s
 }
 
 func (Deliver) shardInput()        {}
@@ -141,28 +137,28 @@ func (EdgeDraining) shardInput()   {}
 func (Cluster) shardInput()        {}
 func (Tick) shardInput()           {}
 
-// Effects is what the caller of Shard.Step must do, each list in its order.
+// Effects is the result of Shard.Step. The caller must process each list in order.
 type Effects struct {
 	Edges []ToEdge
 	Users []ToUser
 	Stop  []Key // activations that may stop now
 }
 
-// ToEdge is a message to an edge. A message is never changed after it left the core, and
-// its views may be shared with other messages.
+// ToEdge is a message for an edge node. It must not be modified after Step has returned it, because it may share views
+// with other messages.
 type ToEdge struct {
 	Edge    Edge
 	Message Message
 }
 
-// ToUser is an input for a user's activation, which is created if there is none
-// (LastSeen, at that moment: Shard.LastSeen).
+// ToUser is an input for a user's activation. If there is no activation, the host creates one with the current value of
+// Shard.LastSeen.
 type ToUser struct {
 	Key Key
 	In  Input
 }
 
-// Message to an edge: *Views, *Change, *Remask, *SelfView, *TypingOut or *AnnounceAgain.
+// Message is a message for an edge node: *Views, *Change, *Remask, *SelfView, *Resight, *TypingOut or *AnnounceAgain.
 type Message interface{ toEdge() }
 
 // Views answers Interest and Query.
@@ -170,7 +166,7 @@ type Views struct {
 	Call    uint64
 	App     string
 	Watcher string
-	Rows    []UserView // in the order asked for
+	Rows    []UserView // in the order of the request
 }
 
 // UserView is what a watcher sees of one user.
@@ -178,38 +174,38 @@ type UserView struct {
 	User    string
 	Mask    Mask
 	Version uint64
-	Pending bool  // nobody knows yet; a Change will follow
-	View    *View // nil: offline with nothing to show
+	Pending bool  // the presence is not known yet; a Change will follow
+	View    *View // nil if the user is offline with nothing to show
 }
 
-// MaskedView is what those with the mask see. View is never nil.
+// MaskedView is the view for watchers with the given mask. View is never nil.
 type MaskedView struct {
 	Mask Mask
 	View *View
 }
 
-// Change is a visible change of one user: one view per distinct mask among the edge's
-// watches whose view changed.
+// Change reports a visible change of one user. It has one view for each distinct mask among the edge node's watches,
+// except for masks whose view is unchanged.
 type Change struct {
 	App     string
 	User    string
 	Version uint64
-	Views   []MaskedView // by mask
-	Again   bool         // it answers an announcement: all masks, and the edge may have been told the version
+	Views   []MaskedView // sorted by mask
+	Again   bool         // a response to an announcement: it covers all masks, and Version may not be new
 }
 
-// Remask tells new masks of watches together with what they now show.
+// Remask carries the new masks of some watches, and the views for those masks.
 type Remask struct {
 	App      string
 	User     string
 	Version  uint64
 	Watchers []string
-	Masks    []Mask // of the watchers
+	Masks    []Mask // parallel to Watchers
 	Views    []MaskedView
 }
 
-// SelfView is the user's own view; it goes to edges with conns of the user. Version is
-// that of what others see and need not rise.
+// SelfView carries the user's own view to the edge nodes with the user's sessions. Version is that of the public view,
+// so it does not always increase.
 type SelfView struct {
 	App     string
 	User    string
@@ -217,14 +213,15 @@ type SelfView struct {
 	Self    *Self
 }
 
-// Resight tells the edges of a user that others see it differently in rooms. Its own devices are told nothing: it may have been blocked.
+// Resight notifies a user's edge nodes that the user's visibility in rooms has changed. It is not passed on to the
+// user's devices, because that could reveal that someone has blocked them.
 type Resight struct {
 	App   string
 	User  string
 	Sight uint64
 }
 
-// TypingOut is for the sessions of a watcher (To) that see the typist.
+// TypingOut is a typing indicator for those sessions of the watcher To that watch User.
 type TypingOut struct {
 	App  string
 	User string
@@ -233,7 +230,7 @@ type TypingOut struct {
 	Stop bool
 }
 
-// AnnounceAgain asks for an announcement: of one user.
+// AnnounceAgain asks an edge node to announce one user again.
 type AnnounceAgain struct{ Key Key }
 
 func (*Views) toEdge()         {}
@@ -244,13 +241,13 @@ func (*TypingOut) toEdge()     {}
 func (*Resight) toEdge()       {}
 func (*AnnounceAgain) toEdge() {}
 
-// Open says how a Shard starts.
+// Open holds the initial state of a Shard.
 type Open struct {
 	At       time.Time
 	Term     uint64
-	Barrier  []Edge // edges that must announce before offline may be said
-	Unmet    bool   // there may be others: offline is not said before the end of Config.Settle
-	Draining bool   // an edge is or was draining within Config.PresumeDrain
-	Online   []Key  // users whose durable marker says online
-	Version  uint64 // the counter goes on after it: of a shard that opens again under its term
+	Barrier  []Edge // the edge nodes that must announce before the shard reports anyone as offline
+	Unmet    bool   // Barrier may be incomplete, so the shard waits for all of Config.Settle
+	Draining bool   // an edge node has been draining within the last Config.PresumeDrain
+	Online   []Key  // the users whose stored Marker is online
+	Version  uint64 // the last version assigned, if the shard reopens in the same term
 }

@@ -1,8 +1,8 @@
 package presence
 
-// Names interns user ids for the watches of all shards of a node: a watcher's id is
-// stored once, whatever it watches. It is the only thing that shards share, and as safe
-// for concurrent use as its lock; no effect depends on the numbers it gives out.
+// Names interns the user IDs of watchers for all shards of a node, so that each ID is stored once however many users it
+// watches. It is the only mutable state that shards share, and is safe for concurrent use if its lock is. No effect
+// depends on the numbers that it assigns.
 type Names struct {
 	mu    Locker
 	ids   map[string]uint32
@@ -15,7 +15,7 @@ type interned struct {
 	refs uint32
 }
 
-// Locker is the lock that shards which run in parallel share: a *sync.Mutex.
+// Locker guards Names. Shards that run in parallel need a *sync.Mutex.
 type Locker interface {
 	Lock()
 	Unlock()
@@ -23,10 +23,10 @@ type Locker interface {
 
 // NewNames returns an empty table.
 func NewNames(lock Locker) *Names {
-	return &Names{mu: lock, ids: map[string]uint32{}, names: make([]interned, 1)} // 0 is no id
+	return &Names{mu: lock, ids: map[string]uint32{}, names: make([]interned, 1)} // 0 means no name
 }
 
-// Intern returns the id of a name with one more reference.
+// Intern returns the ID of a name and adds a reference to it.
 func (n *Names) Intern(name string) uint32 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -45,21 +45,21 @@ func (n *Names) Intern(name string) uint32 {
 	return id
 }
 
-// Find returns the id of a name, 0 if it has none, without a reference.
+// Find returns the ID of a name, or 0 if it is not interned. It does not add a reference.
 func (n *Names) Find(name string) uint32 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.ids[name]
 }
 
-// Name returns the name of an id that has references.
+// Name returns the name of an ID, which must still be referenced.
 func (n *Names) Name(id uint32) string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.names[id].name
 }
 
-// Release gives one reference back.
+// Release removes one reference, and frees the ID if that was the last.
 func (n *Names) Release(id uint32) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -7,25 +7,25 @@ import (
 	"time"
 )
 
-// Bounds of who waits for a user.
+// The default and the bounds of the TTLs of NotifyWhen requests and outbox entries.
 const (
 	defaultNotifyTTL = 7 * 24 * time.Hour
 	minOutboxTTL     = 10 * time.Second
 	maxOutboxTTL     = 30 * 24 * time.Hour
 )
 
-// waiter wants to know when the user comes online.
+// waiter is another user who wants to be notified when this user comes online.
 type waiter struct {
 	asker  string
 	until  int64 // Unix ms
 	hidden Mask
 }
 
-// notifyWhen passes the wish on to whom it is about.
+// notifyWhen forwards the request to the user whom it waits for.
 func (u *User) notifyWhen(in *NotifyWhen, out *Output) Reply {
 	ttl := cmp.Or(in.TTL, defaultNotifyTTL)
 	if !validID(in.User) || ttl < minOutboxTTL || ttl > maxOutboxTTL {
-		return bad("notify_when: requires a user and a ttl of 10s to 720h")
+		return badRequest("notify_when: requires a user and a ttl of 10s to 720h")
 	}
 	r := u.relations().of(in.User)
 	if !in.End && r.bits&RelationBlocked != 0 {
@@ -35,13 +35,15 @@ func (u *User) notifyWhen(in *NotifyWhen, out *Output) Reply {
 		if u.countAwaited() >= u.cfg.Awaited {
 			return Reply{Code: Limit, Message: "users to wait for"}
 		}
-		r.asked = max(r.asked, awaitedSerial)
+		r.sentSerial = max(r.sentSerial, awaitedSerial)
 	}
-	if !in.End && r.bits&RelationNamed == 0 { // now, not when the other says so: an erasure may come before that
+	// Set RelationNamed now instead of waiting for StanzaNamed, because this user may be erased before it arrives.
+	if !in.End && r.bits&RelationNamed == 0 {
 		r.bits |= RelationNamed
-		u.relate([]relation{r}, out)
+		u.putRelations([]relation{r}, out)
 	}
-	out.Records = append(out.Records, TransferOut{in.User, NotifyWhen{TTL: ttl, End: in.End, Hidden: u.audience().hidden()}})
+	out.Records = append(out.Records, TransferOut{in.User,
+		NotifyWhen{TTL: ttl, End: in.End, Hidden: u.audience().hiddenFields()}})
 	return Reply{AwaitsTransfers: !in.End}
 }
 
@@ -51,7 +53,7 @@ const awaitedSerial = 1
 
 func (u *User) countAwaited() (n int) {
 	for _, r := range u.relations() {
-		if r.bits&(RelationNamed|RelationTo) == RelationNamed && r.asked != 0 {
+		if r.bits&(RelationNamed|RelationTo) == RelationNamed && r.sentSerial != 0 {
 			n++
 		}
 	}
@@ -73,13 +75,14 @@ func (u *User) waitersFull(asker string) bool {
 }
 
 func (u *User) findWaiter(asker string) (int, bool) {
-	return slices.BinarySearchFunc(u.optional.waiters, asker, func(w waiter, id string) int { return strings.Compare(w.asker, id) })
+	return slices.BinarySearchFunc(u.optional.waiters, asker,
+		func(w waiter, id string) int { return strings.Compare(w.asker, id) })
 }
 
-// await notes that from waits for the user, or no longer does. One who is blocked waits like others, and is told nothing
-// as long as it is.
-func (u *User) await(now int64, from string, in NotifyWhen, out *Output) Reply {
-	m := u.needOptional()
+// updateWaiter adds, renews or removes a waiter. A blocked user is added like any other, but is not notified while the
+// block lasts.
+func (u *User) updateWaiter(now int64, from string, in NotifyWhen, out *Output) Reply {
+	m := u.ensureOptional()
 	i, found := u.findWaiter(from)
 	switch {
 	case in.End:
@@ -107,8 +110,8 @@ func (u *User) endWaiter(asker string, out *Output) {
 	}
 }
 
-// notify tells those who wait and see the user online now.
-func (u *User) notify(out *Output) {
+// notifyWaiters notifies and removes the waiters who can now see the user online.
+func (u *User) notifyWaiters(out *Output) {
 	if u.optional == nil || u.view.State == Offline || len(u.optional.waiters) == 0 {
 		return
 	}

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// index is a sorted list of users in chunks, so that insertion and removal cost the
-// square root of its length.
-type index struct{ chunks [][]*watchedUser }
+// onlineIndex is a list of users sorted by ID. It is split into chunks, so that an insertion or removal does not move
+// the whole list.
+type onlineIndex struct{ chunks [][]*watchedUser }
 
 const chunkSize = 256
 
-// at finds the chunk of a user id and the place in it.
-func (x *index) at(user string) (chunk, place int, found bool) {
+// locate returns the chunk and position at which a user is, or would be inserted.
+func (x *onlineIndex) locate(user string) (chunk, place int, found bool) {
 	chunk, _ = slices.BinarySearchFunc(x.chunks, user, func(c []*watchedUser, user string) int {
 		return strings.Compare(c[len(c)-1].key.ID, user)
 	})
@@ -26,8 +26,8 @@ func (x *index) at(user string) (chunk, place int, found bool) {
 	return chunk, place, found
 }
 
-func (x *index) insert(u *watchedUser) {
-	c, p, found := x.at(u.key.ID)
+func (x *onlineIndex) insert(u *watchedUser) {
+	c, p, found := x.locate(u.key.ID)
 	if found {
 		return
 	}
@@ -49,8 +49,8 @@ func (x *index) insert(u *watchedUser) {
 	}
 }
 
-func (x *index) remove(u *watchedUser) {
-	c, p, found := x.at(u.key.ID)
+func (x *onlineIndex) remove(u *watchedUser) {
+	c, p, found := x.locate(u.key.ID)
 	if !found {
 		return
 	}
@@ -60,10 +60,9 @@ func (x *index) remove(u *watchedUser) {
 	}
 }
 
-// from visits users in order, beginning at the first id not less than user, until
-// visit says no.
-func (x *index) from(user string, visit func(*watchedUser) bool) {
-	c, p, _ := x.at(user)
+// visitFrom visits users in order, starting at the first ID that is not less than user, until visit returns false.
+func (x *onlineIndex) visitFrom(user string, visit func(*watchedUser) bool) {
+	c, p, _ := x.locate(user)
 	for ; c < len(x.chunks); c, p = c+1, 0 {
 		for _, u := range x.chunks[c][p:] {
 			if !visit(u) {
@@ -79,21 +78,22 @@ func (a *app) count(s State, d int) {
 	}
 }
 
-// Online returns up to limit users of app who are not offline, in id order, whose id
-// begins with prefix and is greater than after. Views are exact.
+// Online returns up to limit users of app who are not offline, in ID order, with unfiltered views. It includes only IDs
+// that start with prefix and are greater than after.
 func (s *Shard) Online(app, prefix, after string, limit int) []UserView {
 	a := s.apps[app]
 	if a == nil || limit <= 0 {
 		return nil
 	}
 	var rows []UserView
-	a.online.from(max(prefix, after), func(u *watchedUser) bool {
+	a.online.visitFrom(max(prefix, after), func(u *watchedUser) bool {
 		if !strings.HasPrefix(u.key.ID, prefix) {
 			return false
 		}
 		if u.key.ID > after || after == "" {
 			v := *u.view
-			rows = append(rows, UserView{User: u.key.ID, Mask: AllFields, Version: u.version, Pending: s.pending(u), View: &v})
+			rows = append(rows, UserView{User: u.key.ID, Mask: AllFields, Version: u.version,
+				Pending: s.pending(u), View: &v})
 		}
 		return len(rows) < limit
 	})
@@ -102,17 +102,16 @@ func (s *Shard) Online(app, prefix, after string, limit int) []UserView {
 
 // Counts are the totals of a shard.
 type Counts struct {
-	Online, Away, DND uint64 // users by what others see at best
-	Sessions          uint64 // with a live conn
-	Detached          uint64 // in grace
-	Rows              uint64 // watches: (edge, watcher, watched)
-	Entries           uint64 // users that are watched, active or have something to show
-	Settling          bool   // edges are still expected to announce
+	Online, Away, DND uint64 // users by public state
+	Sessions          uint64 // live sessions
+	Detached          uint64 // sessions in their grace period
+	Rows              uint64 // watches
+	Entries           uint64 // users in the shard's memory
+	Settling          bool   // the shard is waiting for announcements
 	Storm             bool   // the storm guard is on
 }
 
-// Counts returns the totals, those by state of one application, or of all if app is
-// empty.
+// Counts returns the shard's totals. The counts by state cover only app, or all apps if app is empty.
 func (s *Shard) Counts(app string) Counts {
 	c := Counts{
 		Sessions: uint64(s.live), Detached: uint64(s.detached), Rows: uint64(s.watches),
@@ -128,11 +127,11 @@ func (s *Shard) Counts(app string) Counts {
 	return c
 }
 
-// Storm reports that the storm guard holds offline back.
+// Storm reports whether the storm guard is extending grace periods.
 func (s *Shard) Storm() bool { return s.storm }
 
-// Load returns the shard's part of the storm guard's counts: live sessions and sessions
-// that were lost within 5 s and have been away for a moment. The node sums them over its shards and sends Cluster.
+// Load returns the shard's counts for the storm guard: live sessions, and sessions lost in the last 5 s. It excludes
+// the current second, so that clients have a moment to reconnect. The node adds up the counts for the Cluster input.
 func (s *Shard) Load(now time.Time) (sessions, lost uint64) {
 	for _, b := range s.lost {
 		if age := now.UnixMilli()/1000 - b.second; age > 0 && age <= 5 {
@@ -142,26 +141,27 @@ func (s *Shard) Load(now time.Time) (sessions, lost uint64) {
 	return uint64(s.live), lost
 }
 
-// Term is the shard's.
+// Term returns the term in which the shard was opened.
 func (s *Shard) Term() uint64 { return s.term }
 
-// Version is the counter of visible changes.
+// Version returns the version of the shard's latest visible change.
 func (s *Shard) Version() uint64 { return s.version }
 
-// Settling reports that edges are still expected to announce.
+// Settling reports whether the shard is still waiting for announcements.
 func (s *Shard) Settling() bool { return s.settling }
 
-// HasSilentEdges reports whether a live edge node has yet to announce, although the shard has settled. Its users are
-// presumed online again and again, by the input Cluster.
+// HasSilentEdges reports whether a live edge node has yet to announce, although the shard has settled. In that case,
+// Cluster inputs keep extending the presumed sessions.
 func (s *Shard) HasSilentEdges() bool { return len(s.silent) > 0 }
 
-// Unheard reports that an edge may be about to announce the user.
+// Unheard reports whether the user's sessions may be incomplete, because an announcement is still expected or being
+// applied.
 func (s *Shard) Unheard(k Key) bool {
 	u := s.users[k]
 	return u != nil && u.announced || s.settling && s.expected[k] && !s.handedOver[k]
 }
 
-// LastSeen is what is known of a user without an activation, for NewUser; zero: nothing.
+// LastSeen returns the last-seen time to pass to NewUser, or the zero time if it is unknown.
 func (s *Shard) LastSeen(k Key) time.Time {
 	if u := s.users[k]; u != nil && u.view != nil {
 		return u.view.LastSeen
@@ -169,7 +169,7 @@ func (s *Shard) LastSeen(k Key) time.Time {
 	return time.Time{}
 }
 
-// ViewFor is what a watcher sees of a user now. An empty watcher sees everything, exactly.
+// ViewFor returns what a watcher currently sees of a user. An empty watcher gets the unfiltered view.
 func (s *Shard) ViewFor(now time.Time, k Key, w Watcher) UserView {
 	u := s.users[k]
 	if u == nil {
@@ -191,14 +191,14 @@ func (s *Shard) ViewFor(now time.Time, k Key, w Watcher) UserView {
 	return r
 }
 
-// Verdict is the decision about one field.
+// Verdict explains whether a watcher sees one field.
 type Verdict struct {
 	Field string `json:"field"`
 	Seen  bool   `json:"seen"`
 	Why   string `json:"why"` // "rule contacts: not a contact", "blocked", "grant" …
 }
 
-// Verdicts says which rule decides what the watcher sees of each field of a user.
+// Verdicts explains, for each field, whether and why the watcher sees it.
 func (s *Shard) Verdicts(k Key, w Watcher) []Verdict {
 	a := s.cfg.audience()
 	if u := s.users[k]; u != nil && u.audience != nil {
@@ -228,7 +228,7 @@ func (a *Audience) verdict(i int, owner string, w Watcher, reciprocal Mask) Verd
 	case w.Hidden&reciprocal&bit != 0:
 		v.Why = "the watcher hides its own"
 	default:
-		v.Seen, v.Why = a.rules[i].allows(w.User, a.contact(w.User, rel))
+		v.Seen, v.Why = a.rules[i].allows(w.User, a.isContact(w.User, rel))
 	}
 	if v.Seen && a.Mask(w, reciprocal)&bit == 0 && owner != w.User {
 		v.Seen, v.Why = false, "the state is hidden"

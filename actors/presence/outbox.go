@@ -9,40 +9,40 @@ import (
 	"muster/actors/core"
 )
 
-// Bounds of an outbox.
+// Limits of an outbox.
 const (
 	maxEntries   = 1000
-	maxBytes     = 1 << 20 // of bodies
-	groupShares  = 2       // see full
+	maxBytes     = 1 << 20 // the total size of the bodies
+	groupShares  = 2       // see exceedsQuota
 	maxBody      = 16 << 10
 	maxCollapse  = 64
 	maxClientID  = 64
 	maxGaps      = 64
-	eventEntries = 100 // in one event
+	eventEntries = 100 // entries per outbox.expired event
 )
 
-// outbox is a user's stream of entries, without their bodies, and who reads it.
+// outbox holds a user's queue of entries, without their bodies, and the devices that read it.
 type outbox struct {
-	epoch          uint64 // 0: nothing was ever put into it
-	head           uint64
-	entries        []heldEntry  // by offset
-	bytes          int          // of their bodies
-	until          int64        // the earliest end of an entry, Unix ms; 0: none
-	gaps           []Gap        // why offsets are gone, ascending; the rest were acked
-	staleUpTo      uint64       // rows up to here were found below what is trimmed
-	change         streamChange // of the stream, to be recorded with the step
-	hour           uint32       // when senders were last looked through
+	epoch          uint64       // 0 if the outbox has never had an entry
+	head           uint64       // the last offset assigned
+	entries        []entryMeta  // sorted by offset
+	bytes          int          // the total size of the bodies
+	until          int64        // the earliest expiry of an entry, in Unix ms; 0 if there is none
+	gaps           []Gap        // why offsets were dropped, ascending; other missing offsets were acknowledged
+	staleUpTo      uint64       // Restore found leftover rows of dropped entries up to this offset
+	change         streamChange // whether this step must write an OutboxSet
+	hour           uint32       // the Unix hour in which expireSenders last ran
 	senders        []sender
-	sendersChanged bool     // some have changed
-	devices        []device // by id
+	sendersChanged bool     // at least one sender needs a SenderSet
+	devices        []device // sorted by ID
 	readers        []reader
 }
 
-// heldEntry is an entry.
-type heldEntry struct {
+// entryMeta is the in-memory form of an outbox entry, which has no body.
+type entryMeta struct {
 	offset    uint64
 	until     int64 // Unix ms
-	wakes     int64 // Unix ms
+	wakeAt    int64 // Unix ms
 	sender    string
 	clientID  string
 	collapse  string
@@ -52,15 +52,15 @@ type heldEntry struct {
 	anyDevice bool
 }
 
-func (u *User) needOutbox() *outbox {
-	m := u.needOptional()
+func (u *User) ensureOutbox() *outbox {
+	m := u.ensureOptional()
 	if m.outbox == nil {
 		m.outbox = &outbox{}
 	}
 	return m.outbox
 }
 
-// outbox is the outbox, nil if there is none.
+// outbox returns the user's outbox, or nil if there is none.
 func (u *User) outbox() *outbox {
 	if u.optional == nil {
 		return nil
@@ -68,12 +68,12 @@ func (u *User) outbox() *outbox {
 	return u.optional.outbox
 }
 
-// empty reports that nothing is to be remembered.
+// empty reports whether the outbox has no state worth keeping.
 func (o *outbox) empty() bool {
 	return o.epoch == 0 && len(o.devices)+len(o.readers)+len(o.senders) == 0
 }
 
-// trimmed is the offset up to which all entries are gone.
+// trimmed returns the offset up to which all entries have been dropped.
 func (o *outbox) trimmed() uint64 {
 	if len(o.entries) > 0 {
 		return o.entries[0].offset - 1
@@ -81,16 +81,16 @@ func (o *outbox) trimmed() uint64 {
 	return o.head
 }
 
-// after is the index of the first entry behind an offset.
-func (o *outbox) after(offset uint64) int {
-	i, _ := slices.BinarySearchFunc(o.entries, offset+1, func(h heldEntry, at uint64) int {
+// indexAfter returns the index of the first entry whose offset is greater than the given one.
+func (o *outbox) indexAfter(offset uint64) int {
+	i, _ := slices.BinarySearchFunc(o.entries, offset+1, func(h entryMeta, at uint64) int {
 		return cmp.Compare(h.offset, at)
 	})
 	return i
 }
 
-// cursors are the lowest and the highest ack of the registered devices; 0 without any.
-func (o *outbox) cursors() (low, high uint64) {
+// cursorRange returns the lowest and highest cursors of the registered devices, or zeros if there are none.
+func (o *outbox) cursorRange() (low, high uint64) {
 	for i := range o.devices {
 		c := o.devices[i].cursor
 		high = max(high, c)
@@ -101,31 +101,31 @@ func (o *outbox) cursors() (low, high uint64) {
 	return low, high
 }
 
-// streamChange says that something must be recorded at the end of a step.
+// streamChange is the kind of record that a change to the outbox requires at the end of the step.
 type streamChange uint8
 
 const (
 	noChange streamChange = iota
-	ackedChange
-	firmChange
+	lazyChange
+	durableChange
 )
 
-// changed is the change that a drop is.
-func changed(why GapReason) streamChange {
+// changeForDrop returns the kind of record that dropping an entry requires. Only acknowledged drops may be lazy.
+func changeForDrop(why GapReason) streamChange {
 	if why == GapAcked {
-		return ackedChange
+		return lazyChange
 	}
-	return firmChange
+	return durableChange
 }
 
-// record records, at the end of a step, what changed of the stream and of its senders and is not said
-// by an entry.
-func (o *outbox) record(out *Output) {
+// recordChanges runs at the end of a step. It adds records for the changes to the outbox and its senders that no
+// entry's row implies.
+func (o *outbox) recordChanges(out *Output) {
 	n := len(o.entries)
-	headless := n == 0 || o.entries[n-1].offset != o.head // else the last entry says how far the stream goes
-	if o.change == firmChange || o.change == ackedChange && headless {
+	headless := n == 0 || o.entries[n-1].offset != o.head // otherwise Restore derives the head from the last entry
+	if o.change == durableChange || o.change == lazyChange && headless {
 		out.Records = append(out.Records, OutboxSet{Epoch: o.epoch, Head: o.head, Trimmed: o.trimmed(),
-			Gaps: slices.Clone(o.gaps), Lazy: o.change == ackedChange})
+			Gaps: slices.Clone(o.gaps), Lazy: o.change == lazyChange})
 	}
 	o.change = noChange
 	if !o.sendersChanged {
@@ -134,44 +134,44 @@ func (o *outbox) record(out *Output) {
 	o.sendersChanged = false
 	for i := range o.senders {
 		if s := &o.senders[i]; s.change != noChange {
-			out.Records = append(out.Records, SenderSet{s.name, s.floor, s.hours, o.head, s.change == ackedChange})
-			s.row, s.change = true, noChange
+			out.Records = append(out.Records, SenderSet{s.name, s.floor, s.hours, o.head, s.change == lazyChange})
+			s.hasRow, s.change = true, noChange
 		}
 	}
 }
 
-// publishEntry answers Publish.
+// publishEntry handles a Publish input.
 func (u *User) publishEntry(now int64, in *Publish, out *Output) Reply {
 	if r := u.checkPublish(in); r.Code != OK {
 		return r
 	}
 	rel := u.relations().of(in.Sender).bits
-	if in.Sender != "" && rel&RelationBlockedBy != 0 && u.known(in.Sender, in.ID, in.Known) == nil {
+	if in.Sender != "" && rel&RelationBlockedBy != 0 && u.lookUpID(in.Sender, in.ID, in.Known) == nil {
 		return Reply{Code: Blocked, Message: "you have blocked the user"}
 	}
-	if r, done := u.dedupe(now, in); done {
+	if r, done := u.checkDuplicate(now, in); done {
 		return r
 	}
-	if u.full(in) {
+	if u.exceedsQuota(in) {
 		return outboxFull
 	}
 	k := Known{At: instant(now), Digest: in.Digest}
 	if in.Sender != "" && rel&RelationBlocked != 0 {
-		u.needOutbox().markSender(u.remember(now, in, k, out), firmChange)
-		return published(in.Sender, k, false)
+		u.ensureOutbox().markSender(u.recordClientID(now, in, k, out), durableChange)
+		return publishedReply(in.Sender, k, false)
 	}
-	e := u.store(now, in, out)
+	e := u.appendEntry(now, in, out)
 	k.Epoch, k.Offset = u.outbox().epoch, e.Entry.Offset
-	s := u.remember(now, in, k, out)
-	s.entry, s.change = k.Offset, noChange
+	s := u.recordClientID(now, in, k, out)
+	s.entryOffset, s.change = k.Offset, noChange
 	e.Floor, e.Hours = s.floor, s.hours
 	out.Records = append(out.Records, e)
-	return published(in.Sender, k, false)
+	return publishedReply(in.Sender, k, false)
 }
 
 var outboxFull = Reply{Code: OutboxFull, Message: "the outbox is full"}
 
-func published(sender string, k Known, again bool) Reply {
+func publishedReply(sender string, k Known, again bool) Reply {
 	p := &Published{Epoch: k.Epoch, Offset: k.Offset, At: k.At, Duplicate: again}
 	if sender != "" {
 		p.Epoch, p.Offset = 0, 0
@@ -179,29 +179,29 @@ func published(sender string, k Known, again bool) Reply {
 	return Reply{Published: p}
 }
 
-// checkPublish fills in the ttl and names what is wrong.
+// checkPublish fills in the default TTL and validates the input.
 func (u *User) checkPublish(in *Publish) Reply {
 	in.TTL = cmp.Or(in.TTL, u.cfg.OutboxTTL)
 	switch {
 	case in.Sender != "" && !validID(in.Sender):
-		return bad("sender: must be 1 to 128 bytes")
+		return badRequest("sender: must be 1 to 128 bytes")
 	case len(in.Body) > maxBody || !json.Valid([]byte(in.Body)):
-		return bad("body: must be a JSON value of at most 16 KiB")
+		return badRequest("body: must be a JSON value of at most 16 KiB")
 	case in.Class >= urgencies || in.Type >= entryTypes:
-		return bad("class: must be critical, normal or presence")
+		return badRequest("class: must be critical, normal or presence")
 	case in.TTL < minOutboxTTL || in.TTL > maxOutboxTTL:
-		return bad("ttl: must be between 10s and 720h")
+		return badRequest("ttl: must be between 10s and 720h")
 	case len(in.Collapse) > maxCollapse || len(in.ClientID) > maxClientID:
-		return bad("collapse_key, client_id: must be at most 64 bytes")
+		return badRequest("collapse_key, client_id: must be at most 64 bytes")
 	case in.NewEpoch == 0:
-		return bad("an epoch is missing")
+		return badRequest("an epoch is missing")
 	}
 	return Reply{}
 }
 
-// collapses reports that an entry, which no device has acked, would be replaced. A key is
-// its sender's own.
-func (in *Publish) collapses(h *heldEntry) bool {
+// collapses reports whether in replaces h, provided that no device has acknowledged h. Each sender has their own
+// collapse keys.
+func (in *Publish) collapses(h *entryMeta) bool {
 	return in.Collapse != "" && h.collapse == in.Collapse && h.sender == in.Sender
 }
 
@@ -214,18 +214,18 @@ func (n outboxUsage) exceeds(shares int) bool {
 	return n.entries > shares*maxEntries || n.bytes > shares*maxBytes
 }
 
-// full reports whether an entry exceeds a quota on what no device has acknowledged. Each sender has one share of
-// maxEntries and maxBytes. The backend is a sender of its own, as are all lobbies together. In addition, all contacts
-// together have groupShares, and so do all strangers.
-func (u *User) full(in *Publish) bool {
+// exceedsQuota reports whether a new entry would exceed a quota on the entries that no device has acknowledged. Each
+// sender may use one share, which is maxEntries and maxBytes. The backend counts as one sender, and all lobbies
+// together as another. In addition, all contacts together may use groupShares shares, and so may all strangers.
+func (u *User) exceedsQuota(in *Publish) bool {
 	o := u.outbox()
 	if o == nil || !(outboxUsage{len(o.entries) + 1, o.bytes + len(in.Body)}).exceeds(1) {
 		return false
 	}
-	_, high := o.cursors()
+	_, high := o.cursorRange()
 	own := outboxUsage{1, len(in.Body)}
 	group, contact := own, u.IsContact(in.Sender)
-	for _, h := range o.entries[o.after(high):] {
+	for _, h := range o.entries[o.indexAfter(high):] {
 		switch {
 		case in.collapses(&h):
 		case h.sender == in.Sender && (h.sender != "" || h.kind == in.Type):
@@ -235,26 +235,26 @@ func (u *User) full(in *Publish) bool {
 			group.add(int(h.size))
 		}
 	}
-	if in.Type == NotifyEntry { // it was promised: other entries do not keep it out
+	if in.Type == NotifyEntry { // the user requested this entry, so it gets an extra share
 		return group.exceeds(groupShares + 1)
 	}
 	return own.exceeds(1) || group.exceeds(groupShares)
 }
 
-// store puts an entry into the outbox, which is not full. Beyond the bound, what some device has acked
-// gives way, the oldest first, and the gap of the others is recorded.
-func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
-	o := u.needOutbox()
+// appendEntry adds an entry that has passed the quota check. If the outbox then exceeds its size limit, it drops the
+// oldest entries that some device has acknowledged, and records a gap for the other devices.
+func (u *User) appendEntry(now int64, in *Publish, out *Output) EntryPut {
+	o := u.ensureOutbox()
 	if o.epoch == 0 {
-		o.epoch, o.change = in.NewEpoch, firmChange
+		o.epoch, o.change = in.NewEpoch, durableChange
 	}
 	if in.Collapse != "" {
-		_, high := o.cursors()
-		o.drop(GapCollapsed, out, func(h *heldEntry) bool { return h.offset > high && in.collapses(h) })
+		_, high := o.cursorRange()
+		o.dropEntries(GapCollapsed, out, func(h *entryMeta) bool { return h.offset > high && in.collapses(h) })
 	}
 	if n, bytes := len(o.entries)+1, o.bytes+len(in.Body); n > maxEntries || bytes > maxBytes {
-		_, high := o.cursors()
-		o.drop(GapOverflow, out, func(h *heldEntry) bool {
+		_, high := o.cursorRange()
+		o.dropEntries(GapOverflow, out, func(h *entryMeta) bool {
 			fits := n <= maxEntries && bytes <= maxBytes || h.offset > high
 			n, bytes = n-1, bytes-int(h.size)
 			return !fits
@@ -262,12 +262,13 @@ func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
 	}
 	o.head++
 	e := EntryPut{Body: in.Body, Entry: Entry{
-		Offset: o.head, Type: in.Type, Class: in.Class, AnyDevice: in.AnyDevice, At: instant(now), Until: instant(now + in.TTL.Milliseconds()),
+		Offset: o.head, Type: in.Type, Class: in.Class, AnyDevice: in.AnyDevice,
+		At: instant(now), Until: instant(now + in.TTL.Milliseconds()),
 		Sender: in.Sender, ClientID: in.ClientID, Collapse: in.Collapse, Size: len(in.Body),
 	}}
-	h := e.Entry.held()
+	h := e.Entry.meta()
 	for i := len(o.entries) - 1; i >= 0 && !e.Indexed; i-- {
-		e.Indexed = o.entries[i].wakes == h.wakes
+		e.Indexed = o.entries[i].wakeAt == h.wakeAt
 	}
 	o.entries = append(o.entries, h)
 	o.bytes += len(in.Body)
@@ -276,31 +277,32 @@ func (u *User) store(now int64, in *Publish, out *Output) EntryPut {
 	return e
 }
 
-func (e *Entry) held() heldEntry {
-	return heldEntry{
-		offset: e.Offset, until: milli(e.Until), wakes: milli(e.Wakes()), sender: e.Sender, clientID: e.ClientID, collapse: e.Collapse,
+func (e *Entry) meta() entryMeta {
+	return entryMeta{
+		offset: e.Offset, until: milli(e.Until), wakeAt: milli(e.Wakes()),
+		sender: e.Sender, clientID: e.ClientID, collapse: e.Collapse,
 		size: int32(e.Size), kind: e.Type, class: e.Class, anyDevice: e.AnyDevice,
 	}
 }
 
-// sweepStale removes rows that a crash left behind.
+// sweepStale deletes the rows of dropped entries that a crash left behind.
 func (o *outbox) sweepStale(out *Output) {
 	if o.staleUpTo != 0 {
 		out.Records = append(out.Records, EntriesDropped{1, o.staleUpTo, GapAcked})
-		o.change = firmChange
+		o.change = durableChange
 		for i := range o.senders {
-			if s := &o.senders[i]; s.entry != 0 && s.entry <= o.staleUpTo {
-				o.markSender(s, firmChange)
+			if s := &o.senders[i]; s.entryOffset != 0 && s.entryOffset <= o.staleUpTo {
+				o.markSender(s, durableChange)
 			}
 		}
 		o.staleUpTo = 0
 	}
 }
 
-// drop removes entries and notes why.
-func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (dropped []heldEntry) {
+// dropEntries removes and returns the entries for which the filter returns true, and records the reason.
+func (o *outbox) dropEntries(why GapReason, out *Output, which func(*entryMeta) bool) (dropped []entryMeta) {
 	kept := o.entries[:0:len(o.entries)]
-	last := false // the entry before was dropped, too
+	last := false // the previous entry was dropped too
 	o.until = 0
 	for _, h := range o.entries {
 		if !which(&h) {
@@ -310,12 +312,12 @@ func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (
 		}
 		dropped = append(dropped, h)
 		o.bytes -= int(h.size)
-		o.change = max(o.change, changed(why))
-		if i, found := o.findSender(h.sender); found && o.senders[i].entry == h.offset {
-			o.markSender(&o.senders[i], changed(why))
+		o.change = max(o.change, changeForDrop(why))
+		if i, found := o.findSender(h.sender); found && o.senders[i].entryOffset == h.offset {
+			o.markSender(&o.senders[i], changeForDrop(why))
 		}
 		if why != GapAcked {
-			o.note(Gap{h.offset, h.offset, why})
+			o.addGap(Gap{h.offset, h.offset, why})
 		}
 		if n := len(out.Records) - 1; last {
 			out.Records[n] = EntriesDropped{out.Records[n].(EntriesDropped).From, h.offset, why}
@@ -333,8 +335,9 @@ func (o *outbox) drop(why GapReason, out *Output, which func(*heldEntry) bool) (
 	return dropped
 }
 
-// note adds a gap, and joins the oldest ones if there are too many.
-func (o *outbox) note(g Gap) {
+// addGap inserts a gap and merges it with adjacent ones that have the same reason. If there are too many gaps, it
+// merges the two oldest.
+func (o *outbox) addGap(g Gap) {
 	i, _ := slices.BinarySearchFunc(o.gaps, g.From, func(x Gap, from uint64) int { return cmp.Compare(x.From, from) })
 	o.gaps = slices.Insert(o.gaps, i, g)
 	for j := max(i-1, 0); j+1 < len(o.gaps) && j <= i+1; {
@@ -351,9 +354,9 @@ func (o *outbox) note(g Gap) {
 	}
 }
 
-// trimGaps forgets the reasons that no registered device can ask for.
+// trimGaps removes the gaps that every registered device has already passed.
 func (o *outbox) trimGaps() {
-	low, _ := o.cursors()
+	low, _ := o.cursorRange()
 	if len(o.devices) == 0 {
 		low = o.trimmed()
 	}
@@ -365,8 +368,8 @@ func (o *outbox) trimGaps() {
 	}
 }
 
-// gap is the first part, with one reason, of a range of offsets that are gone.
-func (o *outbox) gap(from, to uint64) Gap {
+// firstGap returns the longest prefix of a range of dropped offsets that has a single reason.
+func (o *outbox) firstGap(from, to uint64) Gap {
 	for _, g := range o.gaps {
 		if g.To < from {
 			continue
@@ -379,21 +382,21 @@ func (o *outbox) gap(from, to uint64) Gap {
 	return Gap{from, to, GapAcked}
 }
 
-// Gone says why an offset that was named in a Delivery is no longer stored.
+// Gone returns the reason why an offset in a Delivery is no longer stored.
 func (u *User) Gone(offset uint64) GapReason {
 	if o := u.outbox(); o != nil {
-		return o.gap(offset, offset).Reason
+		return o.firstGap(offset, offset).Reason
 	}
 	return GapPurged
 }
 
-// expireEntries drops what has outlived its ttl.
+// expireEntries drops the entries whose TTL has passed.
 func (u *User) expireEntries(now int64, out *Output) {
 	o := u.outbox()
 	if o == nil || o.until == 0 || o.until > now {
 		return
 	}
-	dropped := o.drop(GapExpired, out, func(h *heldEntry) bool { return h.until <= now })
+	dropped := o.dropEntries(GapExpired, out, func(h *entryMeta) bool { return h.until <= now })
 	if !u.cfg.Events {
 		return
 	}
@@ -402,7 +405,7 @@ func (u *User) expireEntries(now int64, out *Output) {
 	}
 }
 
-// expiredEntry is what the event stream tells of an entry that nobody acked in time.
+// expiredEntry describes an entry in an outbox.expired event.
 type expiredEntry struct {
 	Offset   uint64 `json:"offset"`
 	ClientID string `json:"client_id,omitempty"`
@@ -410,7 +413,7 @@ type expiredEntry struct {
 	Collapse string `json:"collapse_key,omitempty"`
 }
 
-func expiredEvent(now int64, epoch uint64, part []heldEntry) Event {
+func expiredEvent(now int64, epoch uint64, part []entryMeta) Event {
 	var list []expiredEntry
 	for _, h := range part {
 		list = append(list, expiredEntry{h.offset, h.clientID, h.sender, h.collapse})
@@ -422,20 +425,20 @@ func expiredEvent(now int64, epoch uint64, part []heldEntry) Event {
 	return Event{EventExpired, instant(now), string(data)}
 }
 
-// purge begins a new stream. Its offsets go on, so that what is lazy and about the old
-// ones cannot meet new ones.
+// purge drops all entries and starts a new epoch. Offsets keep increasing, so that a lazy record about old entries can
+// never affect new ones.
 func (u *User) purge(in *Purge, out *Output) Reply {
 	if in.Epoch == 0 {
-		return bad("an epoch is missing")
+		return badRequest("an epoch is missing")
 	}
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	if len(o.entries) > 0 || o.staleUpTo != 0 {
 		out.Records = append(out.Records, EntriesDropped{1, o.head, GapPurged})
 	}
-	o.epoch, o.entries, o.bytes, o.until, o.gaps, o.staleUpTo, o.change = in.Epoch, nil, 0, 0, nil, 0, firmChange
+	o.epoch, o.entries, o.bytes, o.until, o.gaps, o.staleUpTo, o.change = in.Epoch, nil, 0, 0, nil, 0, durableChange
 	for i := range o.senders {
-		if o.senders[i].entry != 0 {
-			o.markSender(&o.senders[i], firmChange)
+		if o.senders[i].entryOffset != 0 {
+			o.markSender(&o.senders[i], durableChange)
 		}
 	}
 	for i := range o.devices {
@@ -443,8 +446,8 @@ func (u *User) purge(in *Purge, out *Output) Reply {
 	}
 	for i := range o.readers {
 		r := &o.readers[i]
-		*r = reader{conn: r.conn, device: r.device, acked: o.head, next: o.head, wait: redeliverMin}
-		o.next(r, out).Reset = true
+		*r = reader{conn: r.conn, device: r.device, acked: o.head, delivered: o.head, backoff: redeliverMin}
+		o.addDelivery(r, out).Reset = true
 	}
 	return Reply{}
 }

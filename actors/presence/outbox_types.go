@@ -5,19 +5,18 @@ import (
 	"time"
 )
 
-// ID is a client id: a UUIDv7 or ULID, which both begin with a time.
+// ID is a client ID: a UUIDv7 or a ULID, both of which start with a timestamp.
 type ID [16]byte
 
-// Time is when the id was made.
+// Time returns the ID's timestamp.
 func (id ID) Time() time.Time {
 	return time.UnixMilli(int64(binary.BigEndian.Uint64(id[:8]) >> 16)).UTC()
 }
 
-// Position is how far a device has read: every entry of the epoch up to Offset. Epoch 0:
-// it has read nothing yet.
+// Position is how far a device has read: every entry of the epoch up to Offset. Epoch is 0 if it has read nothing yet.
 type Position struct{ Epoch, Offset uint64 }
 
-// Urgency is the class of an outbox entry. The core only carries it.
+// Urgency is the class of an outbox entry. It does not affect how the outbox delivers the entry.
 type Urgency uint8
 
 const (
@@ -27,48 +26,48 @@ const (
 	urgencies
 )
 
-// EntryType says what an outbox entry is.
+// EntryType is the kind of an outbox entry.
 type EntryType uint8
 
 const (
 	MessageEntry EntryType = iota
-	NotifyEntry            // the answer to NotifyWhen: body is {"user","state"}
-	LobbyEntry             // a lobby tells who may be away
+	NotifyEntry            // the result of NotifyWhen; its body is {"user","state"}
+	LobbyEntry             // a lobby's notice to a user who may be offline
 	entryTypes
 )
 
-// GapReason says why offsets are not delivered.
+// GapReason is the reason why a range of offsets is not delivered.
 type GapReason uint8
 
 const (
-	GapAcked     GapReason = iota // by all devices that were registered, or by the first
-	GapExpired                    // ttl
-	GapCollapsed                  // replaced by a newer entry with its collapse key
-	GapOverflow                   // the bound was reached and another device had acked it
+	GapAcked     GapReason = iota // acknowledged by all registered devices, or by one with AnyDevice
+	GapExpired                    // the TTL passed
+	GapCollapsed                  // replaced by a newer entry with the same collapse key
+	GapOverflow                   // the outbox was full, and another device had acknowledged the entry
 	GapPurged
 )
 
-// Gap is a range of offsets, both ends included, that will not be delivered.
+// Gap is an inclusive range of offsets that will not be delivered.
 type Gap struct {
 	From, To uint64
 	Reason   GapReason
 }
 
-// Entry is one message to a user, as stored.
+// Entry is the stored form of a message to a user, without its body.
 type Entry struct {
 	Offset    uint64
 	Type      EntryType
 	Class     Urgency
-	AnyDevice bool // the first ack is enough
+	AnyDevice bool // drop the entry once any one device has acknowledged it
 	At, Until time.Time
-	Sender    string // user id; "": the application
+	Sender    string // a user ID, or empty for the backend
 	ClientID  string // as the client wrote it
-	Collapse  string // at most 64 bytes
-	Size      int    // of Body, bytes
+	Collapse  string // the collapse key; at most 64 bytes
+	Size      int    // the size of the body in bytes
 }
 
-// Wakes is when the entry's user is woken at the latest to drop it: its end, rounded up to a minute, or to
-// an hour if it lives for a day or longer, so that entries share a row of the expiry index.
+// Wakes returns the latest time at which the user is activated to drop the entry. This is its expiry, rounded up so
+// that entries share a row in the expiry index: to the hour if its TTL is at least a day, and otherwise to the minute.
 func (e *Entry) Wakes() time.Time {
 	grain := time.Minute
 	if e.Until.Sub(e.At) >= 24*time.Hour {
@@ -79,34 +78,34 @@ func (e *Entry) Wakes() time.Time {
 
 func ceil(n, grain int64) int64 { return (n + grain - 1) / grain * grain }
 
-// Published is where a publish ended up. Epoch and Offset are zero if the sender is a
-// user: a blocked sender gets the same answer.
+// Published is the result of a Publish. Epoch and Offset are zero if the sender is a user, so that a blocked sender
+// cannot tell that the entry was discarded.
 type Published struct {
 	Epoch, Offset uint64
 	At            time.Time
-	Duplicate     bool // the id was known
+	Duplicate     bool // the client ID had been used before
 }
 
-// Known is what a shell found of a client id: the fields of DedupeSet.
+// Known is the content of a client ID's dedupe row. See DedupeSet.
 type Known struct {
 	Epoch, Offset uint64
 	At            time.Time
 	Digest        uint64
 }
 
-// Delivery is a part of an outbox for one conn that reads it. The shell reads the rows
-// From to To when its gate has released the step. Rows of the range that are gone by then
-// were dropped by a later step: it says a gap in their place (User.Gone knows the reason).
-// Deliveries of one conn are in order, each begins after what the one before ended with;
-// a redelivery begins earlier, and the client drops what it has. What does not follow what
-// a conn has got (a part was lost with a link), or is of another epoch without Reset, is
-// dropped as well: it comes again after the edge's announcement.
+// Delivery is a range of outbox entries for one connection. The host reads the rows from From to To once the step is
+// committed. If a later step has dropped some of them by then, the host sends a gap instead, with the reason from
+// User.Gone.
+//
+// Each delivery to a connection starts where the previous one ended. A redelivery starts earlier, and the client
+// discards the duplicates. A delivery is also discarded if an earlier one was lost with a link, or if it has another
+// epoch without Reset. It is sent again after the edge node's next announcement.
 type Delivery struct {
 	Conn     Conn
-	Epoch    uint64 // 0: there is no outbox yet
-	Head     uint64 // last offset given so far
-	From, To uint64 // To 0: no entries
-	Gap      *Gap   // comes before From
-	Reset    bool   // the position was of another epoch, of a device not registered any more, or ahead
-	Ahead    bool   // with Reset: the position lay behind the head; acknowledged data was lost
+	Epoch    uint64 // 0 if there is no outbox yet
+	Head     uint64 // the last offset assigned so far
+	From, To uint64 // To is 0 if there are no entries
+	Gap      *Gap   // precedes From
+	Reset    bool   // the position was invalid: of another epoch, of an unregistered device, or Ahead
+	Ahead    bool   // the position was beyond the head, so acknowledged data has been lost
 }

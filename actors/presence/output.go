@@ -6,73 +6,73 @@ import (
 	"muster/clients/wire"
 )
 
-// Output is what the caller of User.Step must do, in this order: make Records durable,
-// order Closes, answer with Reply; Publish goes to the Shard (StepReport).
+// Output is the result of User.Step. The caller must commit Records, then send Closes, then send Reply. Publish goes to
+// the Shard in a StepReport.
 type Output struct {
 	Records  []Record
 	Publish  *Shown // nil if nothing changed
 	Closes   []CloseConn
-	Deliver  []Delivery    // after Reply
-	Contacts []RelationRow // changed, sorted; to the edges with conns of the user (Publish.Edges, never nil then)
+	Deliver  []Delivery    // sent after Reply
+	Contacts []RelationRow // changed relations, sorted, to send to Publish.Edges; Publish is set if there are any
 	Reply    Reply
 }
 
-// Reply answers the input. Code OK or why not; Message is for humans. Session to Outbox are set
-// for an accepted Attach, Published for Publish, Relation for Contact.
+// Reply is the response to an input. The fields from Session to Outbox are set for an accepted Attach, Published for
+// Publish, and Relation for Contact.
 type Reply struct {
 	Code    Code
-	Message string
+	Message string // a human-readable reason for a rejection
 	Session string
-	Resumed bool // the session continued, with its claims
-	Hidden  Mask // reciprocity: fields that the user hides from everyone
-	// The device's last user input, as it counts, and whether it is away.
+	Resumed bool // the session was resumed and kept its claims
+	Hidden  Mask // the fields that the user hides from everyone
+	// The device's effective last input time, and whether it is away.
 	ActiveAt time.Time
 	Away     bool
 	Self     *Self
-	Outbox   *Delivery // if Attach named a position; more may follow in Output.Deliver
+	Outbox   *Delivery // set if Attach had a position; more may follow in Output.Deliver
 
 	Published *Published
 	Relation  *RelationRow
-	Wire      *wire.Reply // to a Command; nil: done
-	Refused   []string    // users whose rows met the limit in Message, where the others were taken
+	Wire      *wire.Reply // the reply to a Command; nil for an empty one
+	Refused   []string    // the users whose rows exceeded the limit that Message names; other rows were applied
 
-	// AwaitsTransfers: another user may be at a limit. The answer is to be given when the transfers of this step have
-	// an outcome.
+	// AwaitsTransfers means that the reply must wait for the outcome of this step's transfers, because a recipient may
+	// reject one with Limit.
 	AwaitsTransfers bool
 }
 
-// CloseConn orders an edge to close a conn. The edge must answer with Detach (Kicked), as
-// after a refused Attach: an announcement that still names the conn may have crossed it.
+// CloseConn instructs an edge node to close a connection. The edge node must respond with a Detach with cause Kicked,
+// as it does after a rejected Attach, because an announcement that still lists the connection may be in flight.
 type CloseConn struct {
 	Conn   Conn
 	Code   uint32 // close code
 	Reason string
 }
 
-// Shown is what a user shows now, complete, for its Shard. Immutable.
+// Shown is the complete presence that a User publishes to its Shard. It is immutable.
 type Shown struct {
 	View       *View
-	Audience   *Audience // nil: the application's
-	Presumed   bool      // nothing but a presumed session: View is a guess
-	Self       *Self     // nil when no edge needs it
-	Resight    *uint64   // Self.Sight, if that has changed and Self is nil
-	Edges      []Edge    // that hold live conns, sorted, each once
-	GraceEdges []Edge    // the last edges of the sessions in grace, which update those sessions' rooms
-	Live       int       // sessions with a conn
-	Detached   int       // sessions without one, in grace
-	Lost       int       // sessions that this step detached without a goodbye, less those that it brought back
-	LostAt     time.Time // when the last session in grace was lost; zero if none is
-	Until      time.Time // when View or Audience end by themselves; zero: never
+	Audience   *Audience // nil for the default audience
+	Presumed   bool      // the user has only a presumed session, so View is a guess
+	Self       *Self     // nil if no edge node needs it
+	Resight    *uint64   // the new Self.Sight, if it has changed and Self is nil
+	Edges      []Edge    // the edge nodes with live connections, sorted and unique
+	GraceEdges []Edge    // the last edge nodes of the sessions in grace, which update those sessions' rooms
+	Live       int       // the number of sessions with a connection
+	Detached   int       // the number of sessions in their grace period
+	Lost       int       // sessions that this step detached without a goodbye, minus those that reconnected
+	LostAt     time.Time // when the most recent session in grace was detached; zero if there is none
+	Until      time.Time // when View or Audience next changes through expiry; zero for never
 }
 
-// Self is the user's own, exact view.
+// Self is the user's unfiltered view of their own presence.
 type Self struct {
-	View      View // as if visible to everyone
+	View      View // ignores the audience and invisibility
 	Invisible bool
-	Claims    []Claim     // all, the winner first; TTL is what is left
-	Rules     []FieldRule // all fields, in the order of the bits; nil: the application's
-	Grants    []Grant     // TTL is what is left
+	Claims    []Claim     // the winning claim first; TTL is the remaining time
+	Rules     []FieldRule // one per field, in bit order; nil for the default audience
+	Grants    []Grant     // TTL is the remaining time
 	Everyone  Mask        // what a stranger may see
 	Hidden    Mask        // fields whose rule is Nobody
-	Sight     uint64      // see Audience.sight
+	Sight     uint64      // the visibility hash; see User.visibility
 }

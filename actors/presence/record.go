@@ -5,28 +5,28 @@ import (
 	"time"
 )
 
-// Record is a durable change of one user. Its kind is declared by its two methods, which stand in this file and in
-// restore.go, and by a line of the table in package row.
+// Record is a durable change to one user. A new kind of record needs the two methods below, which most records define
+// in this file and in restore.go, and an entry in the table in package userrow.
 type Record interface {
 	Row() RecordRow
-	restore(*User) // takes it over, in any order
+	restore(*User) // applies the record; Restore may call this in any order
 }
 
-// RecordRow is the row of the user that a record sets or removes: what Fold, the keys and the expiry index must know of
-// it. A later record of the same row replaces an earlier one.
+// RecordRow identifies the row that a record writes or deletes. Fold, the storage keys and the expiry index use it. A
+// later record for the same row replaces an earlier one.
 type RecordRow struct {
-	Kind   byte // its letter in keys; 0: no row that another record would replace
+	Kind   byte // the row's letter in storage keys; 0 if no other record can replace this one
 	ID     string
-	Client ID // with ID, of a dedupe row
+	Client ID // the client ID of a dedupe row, whose sender is in ID
 	Offset uint64
-	Gone   bool      // it is removed
-	Ends   time.Time // when what it holds ends by itself; zero: it does not
+	Gone   bool      // the record deletes the row
+	Ends   time.Time // when the row's content next expires; zero for never
 }
 
-// Letters of rows that more than one record, or another package, speaks of.
+// The row kinds that several records or other packages refer to.
 const (
-	ofMarker   = 1 // no letter: it is the profile
-	ofDedupe   = 2 // stands elsewhere
+	ofMarker   = 1 // has no letter, because it is stored in userrow.Profile
+	ofDedupe   = 2 // has no letter, because it is stored apart from the user's other rows
 	OfAudience = 'a'
 	OfClaim    = 'c'
 	OfDevice   = 'd'
@@ -37,43 +37,44 @@ const (
 	OfEntry    = 'z'
 )
 
-// HeldClaim is a claim that belongs to the user, with its end (zero: none) and order.
+// HeldClaim is the stored form of a claim that belongs to the user. Until is zero if it never expires, and At orders
+// the user's claims.
 type HeldClaim struct {
 	Claim Claim
 	Until time.Time
 	At    time.Time
 }
 
-// Records. Each replaces the record of the same kind (and id): Restore folds them.
+// Presence records. Each replaces the earlier record of the same kind and ID.
 type (
-	// ClaimSet is a durable claim; ClaimEnded removes it.
+	// ClaimSet stores a durable claim, and ClaimEnded deletes it.
 	ClaimSet   struct{ HeldClaim }
 	ClaimEnded struct{ ID string }
-	// InvisibleSet is the invisible flag with what the user shows meanwhile.
+	// InvisibleSet stores the invisible flag, and what others see while it is on.
 	InvisibleSet struct {
 		On       bool
 		LastSeen time.Time
-		Claims   []HeldClaim // durable ones as others may still see them
+		Claims   []HeldClaim // the durable claims that others still see
 	}
 	// RulesSet holds the user's rules and grants.
 	RulesSet struct {
 		Rules  []FieldRule
 		Grants []HeldGrant
 	}
-	// RelationSet is the relation to one user. With the zero Relation the row goes.
+	// RelationSet stores the relation to one user. A zero Relation deletes the row.
 	RelationSet struct {
 		Other    string
 		Relation Relation
 		Asked    uint64 // serial of the user's last request
-		Heard    uint64 // serial of the other's last request
+		Heard    uint64 // serial of the other user's last request
 	}
-	// Revocations holds the cut, and revoked tokens that have no record of their own.
+	// Revocations stores the revocation cutoff, and the revoked tokens that have no record of their own.
 	Revocations struct {
 		Before int64
 		Tokens []RevokedJTI
 	}
-	// TokenRevoked is one revoked token; TokenForgotten removes it. All is what is revoked then, for stores where that
-	// is one record; Restore does not take it.
+	// TokenRevoked stores one revoked token, and TokenForgotten deletes it. All is the complete resulting set, for
+	// stores that keep all revocations in one row. Restore ignores All.
 	TokenRevoked struct {
 		RevokedJTI
 		All AllRevoked `json:"-"`
@@ -82,17 +83,18 @@ type (
 		JTI string
 		All AllRevoked `json:"-"`
 	}
-	// Marker is lazy: it is written with the next group commit and opens no gate.
+	// Marker stores whether the user is online, and when they were last seen. It is a lazy record; see Lazy.
 	Marker struct {
 		Online        bool
-		LastSeen      time.Time // last input, as others may know it; of who is online: the last one, to the minute
+		LastSeen      time.Time // the public last-seen time; while online, the last input, updated once per minute
 		LastConnected time.Time
-		Since         time.Time // of the state with which the transition began
+		Since         time.Time // when the user came online or went offline
 		Reason        Reason
 	}
 )
 
-// Clamp replaces times that are over a minute ahead, which a wrong clock has noted; false if there are none.
+// Clamp replaces times that are more than a minute in the future, which a wrong clock has written, with now. It reports
+// whether it changed any.
 func (m *Marker) Clamp(now time.Time) (changed bool) {
 	for _, at := range []*time.Time{&m.LastSeen, &m.LastConnected, &m.Since} {
 		if at.Sub(now) > time.Minute {
@@ -104,33 +106,32 @@ func (m *Marker) Clamp(now time.Time) (changed bool) {
 
 // Records of the outbox.
 type (
-	// OutboxSet is the stream. Entries up to Trimmed are gone, whether or not their
-	// rows still are there. A new entry does not write it: the head is the last entry's
-	// offset if that is higher. Nor is it firm where only acks have dropped entries.
+	// OutboxSet stores the outbox's epoch and bounds. Entries up to Trimmed count as dropped, even if their rows still
+	// exist. Appending an entry does not write this record, so the real head is the greater of Head and the last
+	// entry's offset. The record is lazy if only acknowledgements have dropped entries.
 	OutboxSet struct {
 		Epoch   uint64
-		Head    uint64 // the last offset given
+		Head    uint64 // the last offset assigned
 		Trimmed uint64
-		Gaps    []Gap // why offsets are gone, ascending, at most 64; the rest: GapAcked
+		Gaps    []Gap // ascending, at most 64; other missing offsets have the reason GapAcked
 		Lazy    bool
 	}
-	// EntryPut is a new entry. Body is empty when given to Restore: the core does not read
-	// it. If it has hours, it stands for a SenderSet of its sender.
+	// EntryPut stores an entry. Restore does not need Body, so the host leaves it empty there. If Hours is set, the
+	// record also serves as the SenderSet of the entry's sender.
 	EntryPut struct {
 		Entry   Entry
 		Body    string
 		Floor   ID
 		Hours   []HourCount
-		Indexed bool // the user's row in the expiry index is there: another entry wakes the user at that time
+		Indexed bool // another entry with the same wake time has already written the row in the expiry index
 	}
-	// EntriesDropped removes the entries of a range, both ends included. With GapAcked
-	// it is lazy.
+	// EntriesDropped deletes an inclusive range of entries. It is lazy if the reason is GapAcked.
 	EntriesDropped struct {
 		From, To uint64
 		Reason   GapReason
 	}
-	// DedupeSet remembers a client id for 25 hours from the hour in the id. Restore does
-	// not take it: the shell looks it up (Publish.Known).
+	// DedupeSet stores a client ID for 25 hours, counted from the hour of the ID's timestamp. Restore ignores it: the
+	// host looks it up for each Publish, and passes it as Known.
 	DedupeSet struct {
 		Sender        string
 		ID            ID
@@ -138,15 +139,17 @@ type (
 		At            time.Time
 		Digest        uint64
 	}
-	// DedupeGone removes one before its time.
+	// DedupeGone deletes a dedupe row before it expires.
 	DedupeGone struct {
 		Sender string
 		ID     ID
 	}
-	// SenderSet counts the dedupe rows of a sender by the hour of their ids (Unix
-	// hours, ascending). Unknown ids up to Floor are expired. Entries up to Offset say
-	// nothing newer. Without hours the row goes. It is written when the last entry of the
-	// sender goes, firm unless that was acked, and for what a blocked sender sends.
+	// SenderSet stores the number of a sender's dedupe rows for each Unix hour, in ascending order. Unknown IDs up to
+	// Floor count as expired. The record supersedes the sender's state in entries up to Offset. Empty Hours delete the
+	// row.
+	//
+	// It is written when a blocked sender publishes, and when a sender's last entry is dropped. It is lazy only if that
+	// entry was acknowledged.
 	SenderSet struct {
 		Sender string
 		Floor  ID
@@ -154,18 +157,18 @@ type (
 		Offset uint64
 		Lazy   bool
 	}
-	// DeviceSet is a registered device, with where it began to read.
+	// DeviceSet stores a registered device, and the position at which it was registered.
 	DeviceSet struct {
 		Device          string
 		Provider, Token string
 		Epoch, Offset   uint64
 		Seen            uint32 // Unix day
-		Since           int64  // when the token was last registered with push on, Unix ms
+		Since           int64  // when the token was last registered with push enabled, in Unix ms
 	}
-	// DeviceGone ends a registration, and its CursorSet.
+	// DeviceGone deletes a device's DeviceSet and CursorSet.
 	DeviceGone struct{ Device string }
-	// CursorSet is lazy: what a registered device has acked. It counts if the epoch is
-	// the stream's.
+	// CursorSet stores the offset that a registered device has acknowledged. It is lazy, and applies only if Epoch is
+	// the outbox's current epoch.
 	CursorSet struct {
 		Device        string
 		Epoch, Offset uint64
@@ -173,7 +176,7 @@ type (
 	}
 )
 
-// HourCount is a count for one hour.
+// HourCount is the number of a sender's dedupe rows for one hour.
 type HourCount struct {
 	Hour uint32 // Unix hours
 	Rows uint16
@@ -181,42 +184,43 @@ type HourCount struct {
 
 // Other records.
 type (
-	// NotifySet is somebody who waits for the user to come online; NotifyEnded removes it.
+	// NotifySet stores a user who is waiting for this user to come online, and NotifyEnded deletes it.
 	NotifySet struct {
 		Asker  string
 		Until  time.Time
 		Hidden Mask
 	}
 	NotifyEnded struct{ Asker string }
-	// TransferOut is for the user To. The shell keeps it until the receiver has
-	// answered. Restore does not take it.
+	// TransferOut is a transfer to the user To. The host stores it until the recipient has answered. Restore ignores
+	// it.
 	TransferOut struct {
 		To   string
 		What Transferred
 	}
-	// TransferTaken remembers a transfer that was received, and its outcome. Restore does not take it.
+	// TransferTaken stores the outcome of a received transfer, for deduplication. Restore ignores it.
 	TransferTaken struct {
 		Source          uint32
 		Generation, Seq uint64
 		Outcome         Code
 	}
-	// Event is a row of the event stream, with Config.Events only. It is lazy but for
-	// outbox.expired. JSON is its data.
+	// Event is a row of the event stream, produced only with Config.Events. All types except outbox.expired are lazy.
+	// JSON is the payload.
 	Event struct {
 		Type string // user.online, user.offline, user.state or outbox.expired
 		At   time.Time
 		JSON string
 	}
-	// Erased removes all rows of the user, also lazy ones that wait to be written, but
-	// for client ids, which end with their hour. The transfers of the same step, which
-	// follow it, are not the user's.
+	// Erased deletes all of the user's rows, including lazy ones that are not written yet. Only dedupe rows remain,
+	// until they expire. Transfers that follow it in the same step are still sent, because their rows belong to the
+	// shard.
 	Erased struct {
-		Messages bool // what it has said in rooms goes, too
+		Messages bool // also erase the user's messages in rooms
 	}
 )
 
-// Lazy reports that a record opens no gate: it may be lost in a crash, together with all
-// later lazy ones of the user. It is written before the records of any later step that are not lazy.
+// Lazy reports whether a step's output may be sent before the record is committed. A crash can lose a lazy record,
+// together with all later lazy records of the user. A lazy record is always written before the non-lazy records of any
+// later step.
 func Lazy(r Record) bool {
 	switch r := r.(type) {
 	case Marker, CursorSet:
@@ -233,59 +237,61 @@ func Lazy(r Record) bool {
 	return false
 }
 
-// EventExpired is the type of the event that tells of entries whose ttl has ended.
+// EventExpired is the type of the event that lists expired outbox entries.
 const EventExpired = "outbox.expired"
 
-// HeldGrant is a grant with its end.
+// HeldGrant is an active grant with its expiry time.
 type HeldGrant struct {
 	To     string
 	Fields Mask
 	Until  time.Time
 }
 
-// AllRevoked is what is revoked of a user: by one record, and by records of their own.
+// AllRevoked holds all of a user's revocations: those in the Revocations record, and in Own the tokens with their own
+// TokenRevoked records.
 type AllRevoked struct {
 	Revocations
 	Own []RevokedJTI
 }
 
-// One is all of it as one record.
+// One returns all revocations as a single record.
 func (a *AllRevoked) One() Revocations {
 	return Revocations{a.Before, slices.Concat(a.Tokens, a.Own)}
 }
 
-// RevokedJTI is a revoked token that ends at Until (Unix seconds).
+// RevokedJTI is a revoked token that expires at Until, in Unix seconds.
 type RevokedJTI struct {
 	JTI   string
 	Until int64
 }
 
-// Forgotten is when no edge takes the token any more, whatever its clock says.
+// Forgotten returns when the revocation can be deleted, because every edge node rejects the token as expired despite
+// clock skew.
 func (t RevokedJTI) Forgotten() time.Time { return time.Unix(t.Until, 0).Add(2 * Leeway) }
 
-// first is the earliest end of what a record holds.
-func first[T any](held []T, end func(*T) time.Time) (first time.Time) {
+// earliest returns the earliest nonzero time that end returns for the items, or the zero time.
+func earliest[T any](held []T, end func(*T) time.Time) (earliest time.Time) {
 	for i := range held {
-		if t := end(&held[i]); !t.IsZero() && (first.IsZero() || t.Before(first)) {
-			first = t
+		if t := end(&held[i]); !t.IsZero() && (earliest.IsZero() || t.Before(earliest)) {
+			earliest = t
 		}
 	}
-	return first
+	return earliest
 }
 
 func (r ClaimSet) Row() RecordRow   { return RecordRow{Kind: OfClaim, ID: r.Claim.ID, Ends: r.Until} }
 func (r ClaimEnded) Row() RecordRow { return RecordRow{Kind: OfClaim, ID: r.ID, Gone: true} }
 func (r InvisibleSet) Row() RecordRow {
-	return RecordRow{Kind: 'i', Gone: !r.On, Ends: first(r.Claims, func(h *HeldClaim) time.Time { return h.Until })}
+	return RecordRow{Kind: 'i', Gone: !r.On, Ends: earliest(r.Claims, func(h *HeldClaim) time.Time { return h.Until })}
 }
 func (r RulesSet) Row() RecordRow {
-	return RecordRow{Kind: OfAudience, Ends: first(r.Grants, func(g *HeldGrant) time.Time { return g.Until })}
+	return RecordRow{Kind: OfAudience, Ends: earliest(r.Grants, func(g *HeldGrant) time.Time { return g.Until })}
 }
 func (r RelationSet) Row() RecordRow {
 	return RecordRow{Kind: OfRelation, ID: r.Other, Gone: r.Relation == 0}
 }
 func (r Revocations) Row() RecordRow {
-	return RecordRow{Kind: OfRevoked, Ends: first(r.Tokens, func(t *RevokedJTI) time.Time { return t.Forgotten() })}
+	return RecordRow{Kind: OfRevoked, Ends: earliest(r.Tokens, func(t *RevokedJTI) time.Time { return t.Forgotten() })}
 }
 func (r TokenRevoked) Row() RecordRow {
 	return RecordRow{Kind: OfRevoked, ID: r.JTI, Ends: r.Forgotten()}
@@ -303,7 +309,7 @@ func (r EntryPut) Row() RecordRow {
 	}
 	return to
 }
-func (EntriesDropped) Row() RecordRow { return RecordRow{Kind: OfEntry} } // and no offset: it is of many
+func (EntriesDropped) Row() RecordRow { return RecordRow{Kind: OfEntry} } // no offset, as it covers a range
 func (r DedupeSet) Row() RecordRow    { return RecordRow{Kind: ofDedupe, ID: r.Sender, Client: r.ID} }
 func (r DedupeGone) Row() RecordRow {
 	return RecordRow{Kind: ofDedupe, ID: r.Sender, Client: r.ID, Gone: true}

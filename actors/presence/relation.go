@@ -5,19 +5,18 @@ import (
 	"strings"
 )
 
-// relation is what another user is to this one, with the serials of the last request in
-// either direction.
+// relation is this user's relation to another user, with the serial of the last contact request in each direction.
 type relation struct {
-	other string
-	asked uint64
-	heard uint64
-	bits  Relation
+	other      string
+	sentSerial uint64
+	gotSerial  uint64
+	bits       Relation
 }
 
-// relations is sorted by other. It is never changed in place: audiences share it.
+// relations is a list sorted by the other user's ID. It is never modified in place, because audiences share it.
 type relations []relation
 
-// of returns the relation to a user; none has no bits.
+// of returns the relation to a user. If there is none, its bits are zero.
 func (rs relations) of(other string) relation {
 	if i, found := rs.find(other); found {
 		return rs[i]
@@ -29,7 +28,8 @@ func (rs relations) find(other string) (int, bool) {
 	return slices.BinarySearchFunc(rs, other, func(r relation, id string) int { return strings.Compare(r.other, id) })
 }
 
-// with returns a copy with rows, sorted, in place of those of the same users.
+// with returns a copy of rs in which rows, which must be sorted, replace the relations to the same users. A row without
+// bits removes the relation.
 func (rs relations) with(rows []relation) relations {
 	all := make(relations, 0, len(rs)+len(rows))
 	i := 0
@@ -50,7 +50,7 @@ func (rs relations) with(rows []relation) relations {
 	return slices.Clip(all)
 }
 
-// count is the number of relations that have one of the bits.
+// count returns the number of relations that have any of the bits.
 func (rs relations) count(bits Relation) (n int) {
 	for i := range rs {
 		if rs[i].bits&bits != 0 {
@@ -60,7 +60,7 @@ func (rs relations) count(bits Relation) (n int) {
 	return n
 }
 
-// Blocks reports that the user has blocked another.
+// Blocks reports whether the user has blocked other.
 func (u *User) Blocks(other string) bool { return u.relations().of(other).bits&RelationBlocked != 0 }
 
 // BlockLists returns whom the user has blocked, and who has blocked them. The user must not learn the second list.
@@ -75,7 +75,8 @@ func (u *User) BlockLists() (blocked, blockedBy []string) {
 	return blocked, blockedBy
 }
 
-// Shown is what the user may be told: not who has blocked it or names it, nor the request of one whom it blocked.
+// Shown returns the bits that the user may see. It hides whether the other user has blocked or refers to them, and any
+// request from a user whom they have blocked.
 func (r Relation) Shown() Relation {
 	r &^= RelationBlockedBy | RelationNamed
 	if r&RelationBlocked != 0 {
@@ -84,7 +85,7 @@ func (r Relation) Shown() Relation {
 	return r
 }
 
-// relations of the user, sorted.
+// relations returns the user's relations.
 func (u *User) relations() relations {
 	if u.optional == nil {
 		return nil
@@ -92,7 +93,7 @@ func (u *User) relations() relations {
 	return u.optional.relations
 }
 
-// Relations returns up to limit relations in the order of their users, after one.
+// Relations returns up to limit visible relations to users whose IDs are greater than after, in ID order.
 func (u *User) Relations(after string, limit int) (rows []RelationRow, more bool) {
 	for _, r := range u.relations() {
 		if r.other <= after || r.bits.Shown() == 0 {
@@ -106,22 +107,22 @@ func (u *User) Relations(after string, limit int) (rows []RelationRow, more bool
 	return rows, false
 }
 
-// relate takes over changed relations, sorted, each user once.
-func (u *User) relate(rows []relation, out *Output) {
+// putRelations applies and records changed relations. rows must be sorted, with at most one row per user.
+func (u *User) putRelations(rows []relation, out *Output) {
 	for _, r := range rows {
 		was := u.relations().of(r.other)
-		out.Records = append(out.Records, RelationSet{r.other, r.bits, r.asked, r.heard})
+		out.Records = append(out.Records, RelationSet{r.other, r.bits, r.sentSerial, r.gotSerial})
 		if was.bits.Shown() != r.bits.Shown() {
 			out.Contacts = append(out.Contacts, RelationRow{r.other, r.bits.Shown()})
 		}
 	}
-	m, was := u.needOptional(), u.dirty
+	m, was := u.ensureOptional(), u.dirty
 	m.relations = m.relations.with(rows)
-	u.rebuild()
-	u.dirty = max(was, dirtyCounts) // the user's own view has no relations in it: who is blocked is told nothing
+	u.rebuildAudience()
+	u.dirty = max(was, dirtyCounts) // not dirtySelf: sending the user's own view could reveal a block
 }
 
-// setRelations blocks users and ends that; the others are told.
+// setRelations blocks and unblocks users, and sends each of them a transfer.
 func (u *User) setRelations(in *SetRelations, out *Output) Reply {
 	changed := map[string]relation{}
 	set := func(ids []string, on, off Relation) bool {
@@ -139,11 +140,11 @@ func (u *User) setRelations(in *SetRelations, out *Output) Reply {
 		return true
 	}
 	if !set(in.Block, RelationBlocked, 0) || !set(in.Unblock, 0, RelationBlocked) {
-		return bad("users: each ID must be 1 to 128 bytes")
+		return badRequest("users: each ID must be 1 to 128 bytes")
 	}
 	var r Reply
 	if in.Each {
-		r.Refused, r.Message = u.fit(in.Block, changed)
+		r.Refused, r.Message = u.dropOverLimit(in.Block, changed)
 	}
 	if done := u.changeRelations(changed, out); done.Code != OK {
 		return done
@@ -152,9 +153,10 @@ func (u *User) setRelations(in *SetRelations, out *Output) Reply {
 	return r
 }
 
-// fit takes from the changed relations those for which there is no room, in an order, and names them and the limit.
-func (u *User) fit(order []string, changed map[string]relation) (refused []string, why string) {
-	for _, l := range limits {
+// dropOverLimit removes from changed the relations that would exceed a limit, giving priority to those earlier in
+// order. It returns the users that it removed and the name of the limit.
+func (u *User) dropOverLimit(order []string, changed map[string]relation) (refused []string, why string) {
+	for _, l := range relationLimits {
 		n := u.relations().count(l.bits)
 		has := func(r relation) bool { return r.bits&l.bits != 0 }
 		for id, r := range changed {
@@ -180,8 +182,8 @@ func (u *User) fit(order []string, changed map[string]relation) (refused []strin
 	return refused, why
 }
 
-// changeRelations relates a set of rows, within the limits, and tells those who are blocked or no
-// longer are. A block also drops the outbox entries that the blocked user has already sent.
+// changeRelations applies a set of changed relations if they fit the limits, and sends a transfer to each user who is
+// blocked or unblocked. A block also drops the outbox entries that the blocked user has already sent.
 func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
 	var rows []relation
 	for _, r := range changed {
@@ -191,7 +193,7 @@ func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
 	}
 	slices.SortFunc(rows, func(a, b relation) int { return strings.Compare(a.other, b.other) })
 	after := u.relations().with(rows)
-	for _, l := range limits {
+	for _, l := range relationLimits {
 		if n := after.count(l.bits); n > u.cfg.Relations && n > u.relations().count(l.bits) {
 			return Reply{Code: Limit, Message: l.name}
 		}
@@ -204,19 +206,19 @@ func (u *User) changeRelations(changed map[string]relation, out *Output) Reply {
 			out.Records = append(out.Records, TransferOut{r.other, BlockedBy{r.bits&RelationBlocked != 0}})
 		}
 	}
-	u.relate(rows, out)
+	u.putRelations(rows, out)
 	if o := u.outbox(); o != nil && slices.ContainsFunc(rows, func(r relation) bool { return u.Blocks(r.other) }) {
-		o.drop(GapPurged, out, func(h *heldEntry) bool { return u.Blocks(h.sender) })
+		o.dropEntries(GapPurged, out, func(h *entryMeta) bool { return u.Blocks(h.sender) })
 	}
 	return Reply{}
 }
 
-var limits = []struct {
+var relationLimits = []struct {
 	name string
 	bits Relation
 }{{"contacts", relationContact}, {"blocks", RelationBlocked}}
 
-func (u *User) blockedBy(from string, on bool, out *Output) Reply {
+func (u *User) setBlockedBy(from string, on bool, out *Output) Reply {
 	r := u.relations().of(from)
 	was := r.bits
 	r.bits &^= RelationBlockedBy
@@ -229,7 +231,7 @@ func (u *User) blockedBy(from string, on bool, out *Output) Reply {
 	case on && u.relations().count(RelationBlockedBy) >= u.cfg.BlockedBy:
 		return Reply{Code: Limit, Message: "blocks by others"}
 	}
-	u.relate([]relation{r}, out)
+	u.putRelations([]relation{r}, out)
 	return Reply{}
 }
 
@@ -240,7 +242,7 @@ func (u *User) importRows(in *Import, out *Output) Reply {
 	const stays = RelationBlocked | RelationBlockedBy | RelationNamed
 	end := func(r relation) relation {
 		r.bits &= stays
-		r.asked, r.heard = 0, 0
+		r.sentSerial, r.gotSerial = 0, 0
 		return r
 	}
 	if in.Replace {
@@ -254,7 +256,7 @@ func (u *User) importRows(in *Import, out *Output) Reply {
 	for _, row := range in.Rows {
 		order = append(order, row.User)
 		if !validID(row.User) {
-			return bad("users: each ID must be 1 to 128 bytes")
+			return badRequest("users: each ID must be 1 to 128 bytes")
 		}
 		r, named := changed[row.User]
 		if !named {
@@ -265,17 +267,17 @@ func (u *User) importRows(in *Import, out *Output) Reply {
 			r = end(r)
 		}
 		if bits&RelationTo != 0 {
-			r.bits, r.asked = r.bits&^RelationPendingOut, 0
+			r.bits, r.sentSerial = r.bits&^RelationPendingOut, 0
 		}
 		if bits&RelationFrom != 0 {
-			r.bits, r.heard = r.bits&^(RelationPendingIn|RelationApproved), 0
+			r.bits, r.gotSerial = r.bits&^(RelationPendingIn|RelationApproved), 0
 		}
 		r.bits |= bits
 		changed[row.User] = r
 	}
 	var r Reply
 	if in.Each {
-		r.Refused, r.Message = u.fit(order, changed)
+		r.Refused, r.Message = u.dropOverLimit(order, changed)
 	}
 	if in.Check {
 		return r
@@ -286,19 +288,19 @@ func (u *User) importRows(in *Import, out *Output) Reply {
 	return r
 }
 
-// setGraph lets an external graph say who is a contact.
+// setGraph sets the contacts that the backend's social graph has supplied.
 func (u *User) setGraph(in *SetGraph) Reply {
 	if slices.ContainsFunc(in.Contacts, func(id string) bool { return !validID(id) }) {
-		return bad("users: each ID must be 1 to 128 bytes")
+		return badRequest("users: each ID must be 1 to 128 bytes")
 	}
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.graph = nil
 	if in.Contacts != nil {
 		m.graph = &graph{union(nil, in.Contacts)}
 	}
-	u.rebuild()
+	u.rebuildAudience()
 	return Reply{}
 }
 
-// graph is who counts as a contact by an external graph, sorted. Immutable.
+// graph is the sorted list of a user's contacts in the backend's social graph. It is immutable.
 type graph struct{ contacts []string }

@@ -8,12 +8,11 @@ import (
 	"muster/actors/core"
 )
 
-// Restore folds stored records, in any order, into a fresh activation. The user is
-// offline until a session attaches or is announced. What has ended meanwhile ends with
-// the first Step.
+// Restore loads stored records, in any order, into a new User. The user is offline until a session attaches or is
+// announced. The first Step ends whatever has expired in the meantime.
 func (u *User) Restore(records ...Record) {
 	for _, r := range records {
-		if _, last := r.(InvisibleSet); !last { // its last seen is above that of the marker
+		if _, last := r.(InvisibleSet); !last { // applied last, because its LastSeen overrides the Marker's
 			r.restore(u)
 		}
 	}
@@ -22,16 +21,16 @@ func (u *User) Restore(records ...Record) {
 			r.restore(u)
 		}
 	}
-	m := u.needOptional()
+	m := u.ensureOptional()
 	slices.SortStableFunc(m.claims, func(a, b claim) int { return cmp.Compare(a.at, b.at) })
 	slices.SortFunc(m.relations, func(a, b relation) int { return strings.Compare(a.other, b.other) })
 	slices.SortFunc(m.waiters, func(a, b waiter) int { return strings.Compare(a.asker, b.asker) })
 	if m.outbox != nil {
-		m.outbox.restored(records)
+		m.outbox.finishRestore(records)
 	}
-	u.rebuild()
-	u.tidy(0)
-	v := u.public(0)
+	u.rebuildAudience()
+	u.releaseUnused(0)
+	v := u.publicView(0)
 	u.view = &v
 	u.dirty = clean
 	if len(records) > 0 {
@@ -44,7 +43,7 @@ func (u *User) Restore(records ...Record) {
 
 func (r Marker) restore(u *User) {
 	u.lastSeen, u.lastConnected, u.onlineSince, u.view = milli(r.LastSeen), milli(r.LastConnected), 0, &View{}
-	u.active = u.lastSeen
+	u.lastInputAt = u.lastSeen
 	if r.Online {
 		u.onlineSince = milli(r.Since)
 	} else {
@@ -53,7 +52,7 @@ func (r Marker) restore(u *User) {
 }
 
 func (r InvisibleSet) restore(u *User) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.hiddenView = nil
 	if !r.On {
 		return
@@ -66,22 +65,22 @@ func (r InvisibleSet) restore(u *User) {
 }
 
 func (r ClaimSet) restore(u *User) {
-	m := u.needOptional()
-	m.claims = append(without(m.claims, r.Claim.ID), r.claim())
+	m := u.ensureOptional()
+	m.claims = append(withoutClaim(m.claims, r.Claim.ID), r.claim())
 }
 
 func (r ClaimEnded) restore(u *User) {
-	m := u.needOptional()
-	m.claims = without(m.claims, r.ID)
+	m := u.ensureOptional()
+	m.claims = withoutClaim(m.claims, r.ID)
 }
 
 func (r RulesSet) restore(u *User) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.rules, m.grants = r.Rules, r.Grants
 }
 
 func (r RelationSet) restore(u *User) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.relations = slices.DeleteFunc(m.relations, func(old relation) bool { return old.other == r.Other })
 	if r.Relation != 0 {
 		m.relations = append(m.relations, relation{r.Other, r.Asked, r.Heard, r.Relation})
@@ -89,100 +88,102 @@ func (r RelationSet) restore(u *User) {
 	}
 }
 
-func (r Revocations) restore(u *User) { u.needOptional().revoked.Revocations = r }
+func (r Revocations) restore(u *User) { u.ensureOptional().revoked.Revocations = r }
 
 func (r TokenRevoked) restore(u *User) {
 	TokenForgotten{JTI: r.JTI}.restore(u)
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.revoked.Own = append(m.revoked.Own, r.RevokedJTI)
 }
 
 func (r TokenForgotten) restore(u *User) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.revoked.Own = slices.DeleteFunc(m.revoked.Own, func(t RevokedJTI) bool { return t.JTI == r.JTI })
 }
 
 func (r NotifySet) restore(u *User) {
 	NotifyEnded{r.Asker}.restore(u)
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.waiters = append(m.waiters, waiter{r.Asker, r.Until.UnixMilli(), r.Hidden})
 }
 
 func (r NotifyEnded) restore(u *User) {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	m.waiters = slices.DeleteFunc(m.waiters, func(w waiter) bool { return w.asker == r.Asker })
 }
 
 func (Erased) restore(u *User) { *u = *NewUser(u.cfg, instant(0)) }
 
 func (r OutboxSet) restore(u *User) {
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	o.epoch, o.head, o.gaps = r.Epoch, r.Head, slices.Clone(r.Gaps)
 }
 
 func (r EntryPut) restore(u *User) {
-	o, e := u.needOutbox(), &r.Entry
-	o.entries = append(o.entries, e.held())
+	o, e := u.ensureOutbox(), &r.Entry
+	o.entries = append(o.entries, e.meta())
 	if len(r.Hours) > 0 {
-		o.learn(SenderSet{e.Sender, r.Floor, r.Hours, e.Offset, false}, e.Offset)
+		o.restoreSender(SenderSet{e.Sender, r.Floor, r.Hours, e.Offset, false}, e.Offset)
 	}
 }
 
 func (r EntriesDropped) restore(u *User) {
-	o := u.needOutbox()
-	o.entries = slices.DeleteFunc(o.entries, func(h heldEntry) bool { return h.offset >= r.From && h.offset <= r.To })
+	o := u.ensureOutbox()
+	o.entries = slices.DeleteFunc(o.entries, func(h entryMeta) bool { return h.offset >= r.From && h.offset <= r.To })
 }
 
 func (r DeviceSet) restore(u *User) {
 	DeviceGone{r.Device}.restore(u)
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	o.devices = append(o.devices, device{
-		id: r.Device, provider: r.Provider, token: r.Token, start: Position{r.Epoch, r.Offset}, seen: r.Seen,
-		since: r.Since,
+		id: r.Device, provider: r.Provider, token: r.Token, start: Position{r.Epoch, r.Offset}, seenDay: r.Seen,
+		tokenSince: r.Since,
 	})
 }
 
 func (r DeviceGone) restore(u *User) {
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	o.devices = slices.DeleteFunc(o.devices, func(d device) bool { return d.id == r.Device })
 }
 
-func (CursorSet) restore(u *User) { u.needOutbox() } // it counts when its device is there: see restored
+func (CursorSet) restore(u *User) { u.ensureOutbox() } // finishRestore applies it once the devices are loaded
 
 func (r SenderSet) restore(u *User) {
-	o := u.needOutbox()
+	o := u.ensureOutbox()
 	if len(r.Hours) > 0 {
-		o.learn(r, 0)
+		o.restoreSender(r, 0)
 		return
 	}
 	o.senders = slices.DeleteFunc(o.senders, func(s sender) bool { return s.name == r.Sender })
 }
 
-// What the shell keeps, and looks up.
+// The host stores and looks up these records. They add nothing to a restored User.
 func (DedupeSet) restore(*User)     {}
 func (DedupeGone) restore(*User)    {}
 func (TransferOut) restore(*User)   {}
 func (TransferTaken) restore(*User) {}
 func (Event) restore(*User)         {}
 
-// learn takes what an entry or, with entry 0, a row says of a sender, if it is the newest.
-func (o *outbox) learn(r SenderSet, entry uint64) {
+// restoreSender applies a sender's stored state, unless a newer one is already loaded. entry is the offset of the entry
+// that stored the state, or 0 for a SenderSet row.
+func (o *outbox) restoreSender(r SenderSet, entry uint64) {
 	i, found := o.findSender(r.Sender)
 	if !found {
 		o.senders = slices.Insert(o.senders, i, sender{name: r.Sender})
 	}
 	s := &o.senders[i]
-	s.row = s.row || entry == 0
-	if r.Offset > s.known || entry == 0 && r.Offset == s.known {
-		s.floor, s.hours, s.entry, s.known = r.Floor, r.Hours, entry, r.Offset
+	s.hasRow = s.hasRow || entry == 0
+	if r.Offset > s.asOfOffset || entry == 0 && r.Offset == s.asOfOffset {
+		s.floor, s.hours, s.entryOffset, s.asOfOffset = r.Floor, r.Hours, entry, r.Offset
 	}
 }
 
-// restored puts in order what has come in any.
-func (o *outbox) restored(records []Record) {
-	slices.SortStableFunc(o.entries, func(a, b heldEntry) int { return cmp.Compare(a.offset, b.offset) })
+// finishRestore sorts the records that Restore has loaded, applies the cursors, and removes the entries that were
+// already dropped.
+func (o *outbox) finishRestore(records []Record) {
+	slices.SortStableFunc(o.entries, func(a, b entryMeta) int { return cmp.Compare(a.offset, b.offset) })
 	slices.Reverse(o.entries) // an entry that is being anonymized occurs twice, and the later record counts
-	o.entries = slices.CompactFunc(o.entries, func(a, b heldEntry) bool { return a.offset == b.offset })
+	o.entries = slices.CompactFunc(o.entries, func(a, b entryMeta) bool { return a.offset == b.offset })
 	slices.Reverse(o.entries)
 	slices.SortFunc(o.devices, func(a, b device) int { return strings.Compare(a.id, b.id) })
 	for i := range o.devices {
@@ -198,7 +199,7 @@ func (o *outbox) restored(records []Record) {
 		switch r := r.(type) {
 		case CursorSet:
 			if d := o.device(r.Device); d != nil {
-				d.seen = max(d.seen, r.Seen)
+				d.seenDay = max(d.seenDay, r.Seen)
 				if r.Epoch == o.epoch {
 					d.cursor = max(d.cursor, r.Offset)
 				}
@@ -207,13 +208,13 @@ func (o *outbox) restored(records []Record) {
 			trimmed = r.Trimmed
 		}
 	}
-	n := o.after(trimmed)
+	n := o.indexAfter(trimmed)
 	if n > 0 {
 		o.staleUpTo = o.entries[n-1].offset
 		o.entries = slices.Delete(o.entries, 0, n)
 	}
-	low, _ := o.cursors()
-	if n = o.after(low); n > 0 && len(o.devices) > 0 {
+	low, _ := o.cursorRange()
+	if n = o.indexAfter(low); n > 0 && len(o.devices) > 0 {
 		o.staleUpTo = o.entries[n-1].offset
 		o.entries = slices.Delete(o.entries, 0, n)
 	}

@@ -22,7 +22,7 @@ type stored struct {
 	Trimmed       uint64
 	Bytes         int
 	Until         int64
-	Entries       []heldEntry
+	Entries       []entryMeta
 	Gaps          []Gap
 	Senders       []sender
 	Devices       []device
@@ -43,7 +43,7 @@ func (u *User) durable() (s stored) {
 		s.Epoch, s.Head, s.Trimmed, s.Bytes, s.Until = o.epoch, o.head, o.trimmed(), o.bytes, o.until
 		s.Entries, s.Gaps, s.Senders, s.Devices = o.entries, o.gaps, slices.Clone(o.senders), slices.Clone(o.devices)
 		for i := range s.Senders {
-			s.Senders[i].last, s.Senders[i].known, s.Senders[i].row = ID{}, 0, false
+			s.Senders[i].maxID, s.Senders[i].asOfOffset, s.Senders[i].hasRow = ID{}, 0, false
 		}
 		for i := range s.Devices {
 			s.Devices[i].start = Position{}

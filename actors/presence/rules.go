@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// hiddenView is what others see while the user is invisible: what a goodbye at that moment
-// would have left, and what happens to it without the user.
+// hiddenView is what others see while the user is invisible. It is the view that a goodbye would have left at that
+// moment, plus later changes that need no action by the user, such as expiry.
 type hiddenView struct {
-	claims []claim // that belong to the user
+	claims []claim // durable claims only
 }
 
 func (u *User) hiddenView() *hiddenView {
@@ -18,22 +18,21 @@ func (u *User) hiddenView() *hiddenView {
 	return u.optional.hiddenView
 }
 
-// setInvisible hides the user or ends that. Nothing of what the user does meanwhile
-// shows: last seen stays at the last input before it, claims that a session sets or ends are
-// withheld, a later loss of all conns changes nothing.
+// setInvisible turns invisibility on or off. While it is on, others see nothing that the user does: last seen stays at
+// the last input before it, claims that sessions set or end are withheld, and disconnecting changes nothing.
 func (u *User) setInvisible(now int64, in *SetInvisible, out *Output) Reply {
-	if in.Session != "" && u.current(in.Session, in.Conn) < 0 {
+	if in.Session != "" && u.findAttached(in.Session, in.Conn) < 0 {
 		return notAttached
 	}
-	m := u.needOptional()
+	m := u.ensureOptional()
 	if in.On == (m.hiddenView != nil) {
 		return Reply{}
 	}
 	u.dirty = dirtySelf
 	if !in.On {
 		m.hiddenView = nil
-		out.Records = append(out.Records, InvisibleSet{}, u.marker()) // last seen stood in the record that goes
-		u.note(now, didReveal, NoCause)
+		out.Records = append(out.Records, InvisibleSet{}, u.marker()) // the Marker takes over storing last seen
+		u.logTransition(now, didReveal, NoCause)
 		return Reply{}
 	}
 	m.hiddenView = &hiddenView{}
@@ -42,25 +41,25 @@ func (u *User) setInvisible(now int64, in *SetInvisible, out *Output) Reply {
 			m.hiddenView.claims = append(m.hiddenView.claims, c)
 		}
 	}
-	u.showMarker(now, Bye)
+	u.assumeOnline(now, Bye)
 	if u.view.State != Offline {
 		u.noteLastSeen()
 		u.endCause = Bye
 	}
 	out.Records = append(out.Records, u.invisibleRecord())
-	u.note(now, didHide, NoCause)
+	u.logTransition(now, didHide, NoCause)
 	return Reply{}
 }
 
 func (u *User) invisibleRecord() InvisibleSet {
 	r := InvisibleSet{On: true, LastSeen: instant(u.lastSeen)}
 	for i := range u.optional.hiddenView.claims {
-		r.Claims = append(r.Claims, u.optional.hiddenView.claims[i].held())
+		r.Claims = append(r.Claims, u.optional.hiddenView.claims[i].stored())
 	}
 	return r
 }
 
-// audience is the snapshot that decides what others see.
+// audience returns the user's current audience, or the default one.
 func (u *User) audience() *Audience {
 	if u.optional != nil && u.optional.audience != nil {
 		return u.optional.audience
@@ -68,8 +67,8 @@ func (u *User) audience() *Audience {
 	return u.cfg.audience()
 }
 
-// rebuild makes the audience anew after a change of what it is made of.
-func (u *User) rebuild() {
+// rebuildAudience creates a new audience after a change to the rules, grants, relations or graph.
+func (u *User) rebuildAudience() {
 	m := u.optional
 	u.dirty = dirtySelf
 	if len(m.rules) == 0 && len(m.grants) == 0 && len(m.relations) == 0 && m.graph == nil {
@@ -79,10 +78,11 @@ func (u *User) rebuild() {
 	m.audience = u.cfg.audience().with(m.rules, m.grants, m.relations, m.graph)
 }
 
-// maxAudience is how many bytes the ids of an audience have: it is one row, and the store takes 1 MiB at once.
+// maxAudience limits the total bytes of the user IDs in all rules and grants. They are stored in one row, and the store
+// accepts at most 1 MiB per write.
 const maxAudience = 512 << 10
 
-func size(rules []FieldRule, grants []HeldGrant) (bytes int) {
+func audienceSize(rules []FieldRule, grants []HeldGrant) (bytes int) {
 	for _, r := range rules {
 		for _, id := range r.Users {
 			bytes += len(id)
@@ -95,11 +95,11 @@ func size(rules []FieldRule, grants []HeldGrant) (bytes int) {
 }
 
 func (u *User) setAudience(now int64, in *SetAudience, out *Output) Reply {
-	m := u.needOptional()
+	m := u.ensureOptional()
 	rules := slices.Clone(m.rules)
 	for _, r := range in.Rules {
-		if wrong := r.check(u.cfg.Listed); wrong != "" {
-			return bad(wrong)
+		if wrong := r.validate(u.cfg.Listed); wrong != "" {
+			return badRequest(wrong)
 		}
 		r.Users = union(nil, r.Users)
 		rules = slices.DeleteFunc(rules, func(old FieldRule) bool { return old.Field == r.Field })
@@ -108,7 +108,7 @@ func (u *User) setAudience(now int64, in *SetAudience, out *Output) Reply {
 	grants := slices.Clone(m.grants)
 	for _, g := range in.Grants {
 		if !validID(g.To) || g.Fields&^AllFields != 0 || g.Fields == 0 || g.TTL < 0 || g.TTL > u.cfg.MaxGrantTTL {
-			return bad("grant: requires a user, known fields and a ttl of at most 24h")
+			return badRequest("grant: requires a user, known fields and a ttl of at most 24h")
 		}
 		grants = slices.DeleteFunc(grants, func(old HeldGrant) bool { return old.To == g.To })
 		if g.TTL > 0 {
@@ -118,18 +118,18 @@ func (u *User) setAudience(now int64, in *SetAudience, out *Output) Reply {
 	if len(grants) > u.cfg.Listed {
 		return Reply{Code: Limit, Message: "grants"}
 	}
-	if size(rules, grants) > maxAudience {
+	if audienceSize(rules, grants) > maxAudience {
 		return Reply{Code: Limit, Message: "the IDs in all rules and grants must total at most 512 KiB"}
 	}
 	slices.SortFunc(rules, func(a, b FieldRule) int { return int(a.Field) - int(b.Field) })
 	m.rules, m.grants = rules, grants
-	u.rebuild()
+	u.rebuildAudience()
 	out.Records = append(out.Records, RulesSet{rules, grants})
-	u.note(now, didRules, NoCause)
+	u.logTransition(now, didRules, NoCause)
 	return Reply{}
 }
 
-// endGrants ends some grants.
+// endGrants ends the grants for which the filter returns true.
 func (u *User) endGrants(which func(HeldGrant) bool, out *Output) {
 	m := u.optional
 	kept := slices.DeleteFunc(slices.Clone(m.grants), which)
@@ -137,22 +137,22 @@ func (u *User) endGrants(which func(HeldGrant) bool, out *Output) {
 		return
 	}
 	m.grants = kept
-	u.rebuild()
+	u.rebuildAudience()
 	out.Records = append(out.Records, RulesSet{m.rules, m.grants})
 }
 
-// revoke notes the cut or the token and ends the sessions that came with what is revoked.
+// revoke records a cutoff time or a revoked token, and ends the sessions whose tokens are now revoked.
 func (u *User) revoke(now int64, in *Revoke, out *Output) Reply {
 	if in.Before <= 0 && in.JTI == "" || len(in.JTI) > 256 {
-		return bad("revoke: requires before or a jti of at most 256 bytes")
+		return badRequest("revoke: requires before or a jti of at most 256 bytes")
 	}
 	if in.JTI != "" && forgetAt(in.Until) <= now {
-		return bad("revoke: until must be in the future")
+		return badRequest("revoke: until must be in the future")
 	}
-	r := &u.needOptional().revoked
+	r := &u.ensureOptional().revoked
 	was := r.Before
 	r.Before = max(r.Before, in.Before)
-	if in.Before*1000 > now { // all that were issued so far: whose clock is ahead issued these, too
+	if in.Before*1000 > now { // revoke all tokens so far, including those from an issuer whose clock is ahead
 		for i := range u.sessions {
 			r.Before = max(r.Before, u.sessions[i].iat+1)
 		}
@@ -161,12 +161,12 @@ func (u *User) revoke(now int64, in *Revoke, out *Output) Reply {
 		return Reply{Code: Limit, Message: "revoked tokens"}
 	}
 	if r.Before != was {
-		r.join(out)
+		r.mergeRecords(out)
 	}
-	if in.Before > 0 { // whoever had such a token may have registered any of them
-		u.endTokens(out, (*device).held)
+	if in.Before > 0 { // the holder of a revoked token may have registered any of the push tokens
+		u.endTokens(out, (*device).hasActiveToken)
 	}
-	u.endAll(now, Revoked, CloseConn{Code: CloseRevoked, Reason: "revoked"}, out, func(s *session) bool {
+	u.endSessions(now, Revoked, CloseConn{Code: CloseRevoked, Reason: "revoked"}, out, func(s *session) bool {
 		return s.id != "" && u.isRevoked(s.iat, s.jti)
 	})
 	u.dirty = max(u.dirty, dirtyCounts)
@@ -182,15 +182,16 @@ func (u *User) isRevoked(iat int64, jti string) bool {
 	return iat < r.Before || jti != "" && (slices.ContainsFunc(r.Own, is) || slices.ContainsFunc(r.Tokens, is))
 }
 
-// some reports that anything is revoked.
-func (a *AllRevoked) some() bool { return a.Before != 0 || len(a.Tokens)+len(a.Own) > 0 }
+// hasAny reports whether anything is revoked.
+func (a *AllRevoked) hasAny() bool { return a.Before != 0 || len(a.Tokens)+len(a.Own) > 0 }
 
-// add revokes a token, in a record of its own, unless there are too many. Records share the lists: they are not changed in place.
+// add revokes a token in a record of its own. It returns false if too many tokens are revoked. It does not modify the
+// lists in place, because records share them.
 func (a *AllRevoked) add(t RevokedJTI, most int, out *Output) bool {
 	is := func(old RevokedJTI) bool { return old.JTI == t.JTI }
 	if slices.ContainsFunc(a.Tokens, is) {
 		a.Tokens = slices.DeleteFunc(slices.Clone(a.Tokens), is)
-		a.join(out)
+		a.mergeRecords(out)
 	}
 	if slices.ContainsFunc(a.Own, is) {
 		a.Own = slices.DeleteFunc(slices.Clone(a.Own), is)
@@ -203,8 +204,8 @@ func (a *AllRevoked) add(t RevokedJTI, most int, out *Output) bool {
 	return true
 }
 
-// join makes one record of all.
-func (a *AllRevoked) join(out *Output) {
+// mergeRecords writes all revocations as one record, and deletes the records of individual tokens.
+func (a *AllRevoked) mergeRecords(out *Output) {
 	own := a.Own
 	*a = AllRevoked{Revocations: a.One()}
 	out.Records = append(out.Records, a.Revocations)
@@ -213,7 +214,7 @@ func (a *AllRevoked) join(out *Output) {
 	}
 }
 
-// forgetAt is when no edge takes a token any more, whatever its clock says.
+// forgetAt returns the time, in Unix ms, from which every edge node rejects a token as expired despite clock skew.
 func forgetAt(exp int64) int64 { return exp*1000 + 2*Leeway.Milliseconds() }
 
 func (u *User) expireTokens(now int64, out *Output) {
@@ -221,7 +222,7 @@ func (u *User) expireTokens(now int64, out *Output) {
 	over := func(t RevokedJTI) bool { return forgetAt(t.Until) <= now }
 	if slices.ContainsFunc(r.Tokens, over) {
 		r.Tokens = slices.DeleteFunc(slices.Clone(r.Tokens), over)
-		r.join(out)
+		r.mergeRecords(out)
 	}
 	for _, t := range r.Own {
 		if over(t) {
@@ -238,7 +239,7 @@ func milli(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// union works on sorted lists of ids and never changes what it was given.
+// union returns the sorted union of two lists of IDs, without modifying either.
 func union(sorted, add []string) []string {
 	if len(add) == 0 {
 		return sorted

@@ -7,17 +7,18 @@ import (
 	"muster/clients/wire"
 )
 
-// session is a device's logical connection. id "" is a presumed one.
+// session is a device's logical connection, which continues across reconnects. A session with an empty id is presumed:
+// it stands in for sessions that no edge node has announced yet. See Presume.
 type session struct {
 	id, device  string
 	jti, client string
-	conn        Conn // the current or the last
+	conn        Conn // the current connection, or the last one
 	attempt     uint64
-	off         int64 // detached at, Unix ms; 0: live
-	end         int64 // of the grace, Unix ms, while off
+	detachedAt  int64 // Unix ms; 0 while the session is live
+	graceEnd    int64 // Unix ms; set while the session is detached
 	iat         int64
-	grace       int32  // asked for, ms; negative: the server's
-	minute      uint32 // last user input, Unix minutes
+	grace       int32  // the grace period that the client requested, in ms; negative for the default
+	inputMinute uint32 // the last user input, in Unix minutes
 	class       Class
 	cause       Cause
 	flags       sessionFlags
@@ -28,21 +29,21 @@ type sessionFlags uint8
 const (
 	flagAway sessionFlags = 1 << iota
 	flagInactive
-	flagEnded // the grace is over, the session only remembered
-	flagAnew  // the answer to its conn said that its claims are lost, or that it is new
+	flagEnded      // the grace period is over, but the session can still be resumed
+	flagNotResumed // the reply to the current connection had Resumed false
 )
 
 type phase uint8
 
 const (
-	live phase = iota
-	inGrace
-	resumable
+	live      phase = iota // has a connection
+	inGrace                // is detached, but still counts as present
+	resumable              // no longer counts as present, but can be resumed
 )
 
 func (s *session) phase() phase {
 	switch {
-	case s.off == 0:
+	case s.detachedAt == 0:
 		return live
 	case s.flags&flagEnded == 0:
 		return inGrace
@@ -50,16 +51,18 @@ func (s *session) phase() phase {
 	return resumable
 }
 
-func (s *session) resumeEnd(cfg *Config) int64 { return max(s.end, s.off+cfg.Resumable.Milliseconds()) }
+func (s *session) resumeEnd(cfg *Config) int64 {
+	return max(s.graceEnd, s.detachedAt+cfg.Resumable.Milliseconds())
+}
 
-func (s *session) set(flag sessionFlags, on bool) {
+func (s *session) setFlag(flag sessionFlags, on bool) {
 	s.flags &^= flag
 	if on {
 		s.flags |= flag
 	}
 }
 
-// graceOf is how long, in ms, the session outlives its conn.
+// graceOf returns the session's grace period, in ms, if its connection ends with cause c.
 func (s *session) graceOf(cfg *Config, c Cause) int64 {
 	if c.Goodbye() {
 		return 0
@@ -84,17 +87,17 @@ func (s *session) graceOf(cfg *Config, c Cause) int64 {
 	return ms
 }
 
-func (u *User) byID(id string) int {
+func (u *User) sessionByID(id string) int {
 	return slices.IndexFunc(u.sessions, func(s session) bool { return s.id == id && id != "" })
 }
 
-func (u *User) byDevice(device string) int {
+func (u *User) sessionByDevice(device string) int {
 	return slices.IndexFunc(u.sessions, func(s session) bool { return s.device == device && s.id != "" })
 }
 
-// current finds the live session whose conn is meant; -1 if it is not the current one.
-func (u *User) current(id string, conn Conn) int {
-	i := u.byID(id)
+// findAttached returns the index of the live session with the given ID and connection, or -1.
+func (u *User) findAttached(id string, conn Conn) int {
+	i := u.sessionByID(id)
 	if i < 0 || u.sessions[i].phase() != live || u.sessions[i].conn != conn {
 		return -1
 	}
@@ -103,13 +106,13 @@ func (u *User) current(id string, conn Conn) int {
 
 var notAttached = Reply{Code: NotAttached, Message: "this is not the session's current connection"}
 
-func bad(message string) Reply { return Reply{Code: BadRequest, Message: message} }
+func badRequest(message string) Reply { return Reply{Code: BadRequest, Message: message} }
 
-// validID reports whether an id is usable: 1 to 128 bytes.
+// validID reports whether an ID is 1 to 128 bytes long.
 func validID(id string) bool { return id != "" && len(id) <= 128 }
 
-// end removes the session at i at once and, unless out is nil, orders its conn closed.
-func (u *User) end(now int64, i int, why Cause, order CloseConn, out *Output) {
+// endSession removes the session at index i immediately. Unless out is nil, it also closes the session's connection.
+func (u *User) endSession(now int64, i int, why Cause, order CloseConn, out *Output) {
 	s := &u.sessions[i]
 	if s.phase() == live {
 		u.lastConnected = now
@@ -124,114 +127,116 @@ func (u *User) end(now int64, i int, why Cause, order CloseConn, out *Output) {
 	u.endClaimsOf(s.id)
 	u.sessions = slices.Delete(u.sessions, i, i+1)
 	u.dirty = max(u.dirty, dirtyCounts)
-	u.note(now, didEnd, why)
+	u.logTransition(now, didEnd, why)
 }
 
 func (u *User) detachConn(now int64, d *Detach) Reply {
-	if u.byID(d.Session) < 0 {
-		u.missed(now, d)
+	if u.sessionByID(d.Session) < 0 {
+		u.detachUnannounced(now, d)
 		return notAttached
 	}
-	i := u.current(d.Session, d.Conn)
+	i := u.findAttached(d.Session, d.Conn)
 	if i < 0 || u.sessions[i].attempt != d.Attempt {
 		return notAttached
 	}
 	s := &u.sessions[i]
-	s.set(flagAway, d.Away)
-	s.set(flagInactive, d.Inactive)
-	u.touch(s, d.ActiveAt.UnixMilli(), now)
+	s.setFlag(flagAway, d.Away)
+	s.setFlag(flagInactive, d.Inactive)
+	u.noteInput(s, d.ActiveAt.UnixMilli(), now)
 	u.detach(now, i, d.Cause)
 	return Reply{}
 }
 
-// missed gives a user who is only presumed to be there the grace of a session that ended before it was announced.
-func (u *User) missed(now int64, d *Detach) {
+// detachUnannounced handles the detach of a session that ended before it was announced. If the user has a presumed
+// session, that gets the detached session's grace period.
+func (u *User) detachUnannounced(now int64, d *Detach) {
 	if slices.ContainsFunc(u.sessions, func(s session) bool { return s.id == "" && s.phase() == inGrace }) {
 		u.presume(now, now+(&session{grace: -1}).graceOf(u.cfg, d.Cause))
 	}
 }
 
-// touch notes user input at a time; times that are unknown or ahead count as known ones.
-func (u *User) touch(s *session, at, now int64) {
+// noteInput records user input at the given time. It ignores an unknown time, and treats a future time as now.
+func (u *User) noteInput(s *session, at, now int64) {
 	if at > 0 {
 		at = min(at, now)
-		s.minute = max(s.minute, uint32(at/60000))
-		u.active = max(u.active, at)
+		s.inputMinute = max(s.inputMinute, uint32(at/60000))
+		u.lastInputAt = max(u.lastInputAt, at)
 	}
 }
 
-// detach starts the grace of the live session at i, or ends it.
+// detach starts the grace period of the live session at index i. After a goodbye, it ends the session instead.
 func (u *User) detach(now int64, i int, c Cause) {
 	s := &u.sessions[i]
 	u.dirty = max(u.dirty, dirtyCounts)
 	u.lastConnected = now
 	if c.Goodbye() {
-		u.end(now, i, c, CloseConn{}, nil)
+		u.endSession(now, i, c, CloseConn{}, nil)
 		return
 	}
 	if c != Drain {
 		u.lost++
 	}
-	s.off, s.cause = now, c
-	s.end = now + s.graceOf(u.cfg, c)
-	u.note(now, didDetach, c)
-	if s.end <= now {
-		u.offline(now, s)
+	s.detachedAt, s.cause = now, c
+	s.graceEnd = now + s.graceOf(u.cfg, c)
+	u.logTransition(now, didDetach, c)
+	if s.graceEnd <= now {
+		u.endGrace(now, s)
 	}
 }
 
-// offline ends the grace of a session that stays resumable.
-func (u *User) offline(now int64, s *session) {
+// endGrace ends a session's grace period. The session can still be resumed.
+func (u *User) endGrace(now int64, s *session) {
 	s.flags |= flagEnded
 	u.endCause = s.cause
 	u.dirty = max(u.dirty, dirtyCounts)
 	u.endClaimsOf(s.id)
-	u.note(now, didOffline, s.cause)
+	u.logTransition(now, didOffline, s.cause)
 }
 
-// expireSessions ends graces, the earliest first, and forgets what is no longer resumable.
+// expireSessions ends the grace periods that are over, the earliest first, and removes the sessions that can no longer
+// be resumed.
 func (u *User) expireSessions(now int64) {
 	for {
 		var first *session
 		for i := range u.sessions {
 			s := &u.sessions[i]
-			if s.phase() == inGrace && s.end <= now && (first == nil || s.end < first.end) {
+			if s.phase() == inGrace && s.graceEnd <= now && (first == nil || s.graceEnd < first.graceEnd) {
 				first = s
 			}
 		}
 		if first == nil {
 			break
 		}
-		u.offline(now, first)
+		u.endGrace(now, first)
 	}
 	kept := len(u.sessions)
 	u.sessions = slices.DeleteFunc(u.sessions, func(s session) bool {
 		return s.phase() == resumable && (s.id == "" || s.resumeEnd(u.cfg) <= now)
 	})
 	if len(u.sessions) < kept {
-		u.note(now, didForget, NoCause)
+		u.logTransition(now, didForget, NoCause)
 	}
 	if len(u.sessions) == 0 {
 		u.sessions = nil
 	}
 }
 
-func (u *User) activity(a *Active) Reply {
-	i := u.current(a.Session, a.Conn)
+func (u *User) applyActive(a *Active) Reply {
+	i := u.findAttached(a.Session, a.Conn)
 	if i < 0 {
 		return notAttached
 	}
 	s := &u.sessions[i]
 	if (s.flags&flagAway != 0) != a.Away {
-		s.set(flagAway, a.Away)
+		s.setFlag(flagAway, a.Away)
 		u.dirty = dirtySelf
 	}
 	if a.Inactive != nil {
-		s.set(flagInactive, *a.Inactive)
+		s.setFlag(flagInactive, *a.Inactive)
 	}
 	if !a.ActiveAt.IsZero() {
 		at := a.ActiveAt.UnixMilli()
-		u.touch(s, at, at)
+		u.noteInput(s, at, at)
 	}
 	return Reply{}
 }
@@ -244,11 +249,11 @@ func (u *User) edgeLost(now int64, e Edge) {
 	}
 }
 
-// extendGrace moves the graces of lost sessions, and of a presumed one, to until.
+// extendGrace extends the grace periods of detached and presumed sessions to until.
 func (u *User) extendGrace(until int64) {
 	for i := range u.sessions {
-		if s := &u.sessions[i]; s.phase() == inGrace && s.end < until {
-			s.end = until
+		if s := &u.sessions[i]; s.phase() == inGrace && s.graceEnd < until {
+			s.graceEnd = until
 		}
 	}
 }
@@ -264,37 +269,37 @@ func (u *User) presume(now, until int64) {
 		}
 	}
 	if until <= now {
-		u.showMarker(now, NodeLost)
+		u.assumeOnline(now, NodeLost)
 		return
 	}
 	if p < 0 {
-		u.sessions = append(u.sessions, session{off: now, cause: NodeLost, grace: -1})
+		u.sessions = append(u.sessions, session{detachedAt: now, cause: NodeLost, grace: -1})
 		p = len(u.sessions) - 1
 	}
-	u.sessions[p].end = max(u.sessions[p].end, until)
-	if u.active == 0 {
-		u.active = now
+	u.sessions[p].graceEnd = max(u.sessions[p].graceEnd, until)
+	if u.lastInputAt == 0 {
+		u.lastInputAt = now
 	}
 	u.dirty = max(u.dirty, dirtyCounts)
-	u.note(now, didPresume, NodeLost)
+	u.logTransition(now, didPresume, NodeLost)
 }
 
-// replaceSessions replaces what an edge holds. A conn that is announced but is not the
-// session's newest is ordered closed: the first order may have been lost.
+// replaceSessions replaces the user's sessions on one edge node with those that the node has announced. It closes any
+// announced connection that is not its session's newest, because the first CloseConn may have been lost.
 func (u *User) replaceSessions(now int64, in *EdgeSessions, out *Output) {
 	for k := range in.Sessions {
 		a := &in.Sessions[k]
-		i, r := u.admit(a)
+		i, r := u.checkAttach(a)
 		if r.Code == OK && i >= 0 && u.superseded(&u.sessions[i], a) {
 			r.Code = StaleAttempt
 		}
 		if r.Code == OK && i < 0 {
-			r = u.makeRoom(now, out)
+			r = u.enforceDeviceLimit(now, out)
 		}
 		switch r.Code {
 		case OK:
 			known := i >= 0 && u.sessions[i].phase() == live && u.sessions[i].conn == a.Conn
-			u.bind(now, i, a, out)
+			u.bindConn(now, i, a, out)
 			if !known {
 				u.adoptClaims(now, a)
 			}
@@ -316,15 +321,15 @@ func (u *User) replaceSessions(now int64, in *EdgeSessions, out *Output) {
 	u.dirty = max(u.dirty, dirtyCounts)
 }
 
-// superseded reports that an announced conn is not newer than the one that is live.
+// superseded reports whether the session has another live connection that is at least as new as the announced one.
 func (u *User) superseded(s *session, a *Attach) bool {
 	return s.phase() == live && s.conn != a.Conn && a.Attempt <= s.attempt
 }
 
-// kick ends sessions by device, by id, or all.
+// kick ends the sessions that k selects.
 func (u *User) kick(now int64, k *Kick, out *Output) Reply {
 	order := CloseConn{Code: cmp.Or(k.Close, CloseRevoked), Reason: cmp.Or(k.Reason, "kicked")}
-	if n := u.endAll(now, Kicked, order, out, func(s *session) bool {
+	if n := u.endSessions(now, Kicked, order, out, func(s *session) bool {
 		return (k.Device == "" || wire.OfDevice(s.device, k.Device)) && (k.Session == "" || s.id == k.Session)
 	}); n == 0 {
 		return Reply{Code: NotFound, Message: "no such session"}
@@ -332,13 +337,13 @@ func (u *User) kick(now int64, k *Kick, out *Output) Reply {
 	return Reply{}
 }
 
-func (u *User) endAll(now int64, why Cause, order CloseConn, out *Output, which func(*session) bool) (n int) {
+func (u *User) endSessions(now int64, why Cause, order CloseConn, out *Output, which func(*session) bool) (n int) {
 	for i := 0; i < len(u.sessions); {
 		if !which(&u.sessions[i]) {
 			i++
 			continue
 		}
-		u.end(now, i, why, order, out)
+		u.endSession(now, i, why, order, out)
 		n++
 	}
 	if len(u.sessions) == 0 {

@@ -6,63 +6,67 @@ import (
 	"slices"
 )
 
-// leaveBarrier takes an edge off the barrier: it has announced, or is dead.
+// leaveBarrier stops waiting for an edge node, because it has announced or is dead.
 func (s *Shard) leaveBarrier(now int64, e Edge, out *Effects) {
 	delete(s.silent, e)
 	if s.barrier[e] {
 		delete(s.barrier, e)
-		s.settleIfHeard(now, out)
+		s.settleIfReported(now, out)
 	}
 }
 
-// userHeard notes that the activation of a user who was announced has told what the user shows.
-func (s *Shard) userHeard(now int64, k Key, out *Effects) {
-	if s.unheard[k] {
-		delete(s.unheard, k)
-		s.settleIfHeard(now, out)
+// userReported records that the activation of an announced user has reported their presence.
+func (s *Shard) userReported(now int64, k Key, out *Effects) {
+	if s.unreported[k] {
+		delete(s.unreported, k)
+		s.settleIfReported(now, out)
 	}
 }
 
-// allHeard reports that every edge has announced and every user who was announced has been heard.
-func (s *Shard) allHeard() bool { return !s.mayBeMore && len(s.barrier) == 0 && len(s.unheard) == 0 }
+// allReported reports whether every edge node has announced, and every announced user's activation has reported.
+func (s *Shard) allReported() bool {
+	return !s.mayBeMoreEdges && len(s.barrier) == 0 && len(s.unreported) == 0
+}
 
-// settleIfHeard settles the shard when there is nothing more to wait for. Were it settled before the activations have
-// answered, a watch in the next message would find users offline who have just been announced.
-func (s *Shard) settleIfHeard(now int64, out *Effects) {
-	if s.settling && s.allHeard() {
+// settleIfReported settles the shard if there is nothing left to wait for. It must wait for the activations too, or a
+// watch in the next message would see users as offline who have just been announced.
+func (s *Shard) settleIfReported(now int64, out *Effects) {
+	if s.settling && s.allReported() {
 		s.settle(now, out)
 	}
 }
 
-// settle ends the wait for announcements: users known to have been online whom nobody
-// announced are presumed to be for a while, the rest is told.
+// settle ends the wait for announcements. Users who were online but have not been announced get a presumed session. The
+// watchers of all other pending users get their views.
 func (s *Shard) settle(now int64, out *Effects) {
 	s.settling = false
 	grace := s.cfg.Presume
 	if s.draining != 0 && s.draining >= s.opened-s.cfg.PresumeDrain.Milliseconds() {
 		grace = s.cfg.PresumeDrain
 	}
-	until := s.lapsed + grace.Milliseconds()
+	until := s.graceStart + grace.Milliseconds()
 	for _, k := range slices.SortedFunc(maps.Keys(s.expected), Key.Compare) {
-		u := s.user(k)
+		u := s.ensureUser(k)
 		if u.live > 0 {
-			s.reap(u)
+			s.removeIfUnused(u)
 			continue
 		}
 		u.owesAnswer = true
 		end := until
-		if len(u.holders) > 0 || s.handedOver[k] { // it was announced, and the answer is on its way: without a session it has gone
+		// If the user was announced or handed over, the activation knows all of their sessions and need not presume
+		// one.
+		if len(u.holders) > 0 || s.handedOver[k] {
 			end = now
 		}
-		s.send(u, Presume{instant(end)}, out)
+		s.sendToUser(u, Presume{instant(end)}, out)
 	}
-	for k := range s.unheard {
-		s.user(k).owesAnswer = true // until it is heard
+	for k := range s.unreported {
+		s.ensureUser(k).owesAnswer = true // until the activation reports
 	}
 	s.silent, s.presumedAt = s.barrier, now
-	s.expected, s.barrier, s.handedOver, s.unheard = nil, nil, nil, nil
+	s.expected, s.barrier, s.handedOver, s.unreported = nil, nil, nil, nil
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.owesAnswer }) {
-		s.resolve(now, s.users[k], out)
+		s.resolvePending(now, s.users[k], out)
 	}
 }
 
@@ -73,14 +77,14 @@ func (s *Shard) keysWhere(matches func(*watchedUser) bool) (keys []Key) {
 			keys = append(keys, k)
 		}
 	}
-	return sorted(keys)
+	return sortKeys(keys)
 }
 
-// presumeEvery is less than the grace of a presumed session.
+// presumeEvery is how often presumed sessions are extended. It must be less than Config.Presume.
 const presumeEvery = 5000 // ms
 
-// presumeSilent goes on presuming users while an edge that lives cannot be heard: it may hold them. It is unreachable
-// no longer than others are.
+// presumeSilent extends the presumed sessions while a live edge node has not announced, because that node may hold
+// them. It gives up after Config.Unreachable, as for any unreachable edge node.
 func (s *Shard) presumeSilent(now int64, out *Effects) {
 	if now >= s.opened+s.cfg.Unreachable.Milliseconds() {
 		s.silent = nil
@@ -90,15 +94,17 @@ func (s *Shard) presumeSilent(now int64, out *Effects) {
 	}
 	s.presumedAt = now
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.presumed }) {
-		s.send(s.users[k], Presume{instant(now + s.cfg.Presume.Milliseconds())}, out)
+		s.sendToUser(s.users[k], Presume{instant(now + s.cfg.Presume.Milliseconds())}, out)
 	}
 }
 
-// cluster feeds the storm guard: when more than StormPercent of all sessions and at
-// least StormFloor were lost within 5 s and have not come back, offline events are held back and then released
-// evenly over StormRelease. What goes on for longer than two graces is no storm: so many people leave all the time. The
-// next one can come after a grace in which there was none.
-func (s *Shard) cluster(now int64, in Cluster, out *Effects) {
+// updateStormGuard starts or ends a storm. A storm starts when at least StormFloor sessions, and more than StormPercent
+// of all sessions, were lost within 5 s and have not reconnected. Their grace periods are then extended, and end evenly
+// spread over StormRelease.
+//
+// Losses that continue for more than twice StormGrace count as normal traffic. Another storm can start only after a
+// StormGrace without such losses.
+func (s *Shard) updateStormGuard(now int64, in Cluster, out *Effects) {
 	if now >= s.presumedAt+presumeEvery {
 		s.presumeSilent(now, out)
 	}
@@ -116,25 +122,26 @@ func (s *Shard) cluster(now int64, in Cluster, out *Effects) {
 		return
 	}
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.detached > 0 }) {
-		s.extend(s.users[k], out)
+		s.extendForStorm(s.users[k], out)
 	}
 }
 
-// extend raises the grace of a user's lost sessions. Where in the release a user comes
-// is a hash of its key: even, and the same wherever it is computed.
-func (s *Shard) extend(u *watchedUser, out *Effects) {
-	spread := int64(hash(u.key) % uint64(max(s.cfg.StormRelease.Milliseconds(), 1)))
-	s.send(u, ExtendGrace{instant(u.lostAt + s.cfg.StormGrace.Milliseconds() + spread)}, out)
+// extendForStorm extends the grace periods of a user's detached sessions. A hash of the key places the user within
+// StormRelease, so the spread is even and the same on every node.
+func (s *Shard) extendForStorm(u *watchedUser, out *Effects) {
+	spread := int64(hashKey(u.key) % uint64(max(s.cfg.StormRelease.Milliseconds(), 1)))
+	s.sendToUser(u, ExtendGrace{instant(u.lostAt + s.cfg.StormGrace.Milliseconds() + spread)}, out)
 }
 
-// hash is FNV-1a.
-func hash(k Key) uint64 {
+// hashKey returns the FNV-1a hash of a key.
+func hashKey(k Key) uint64 {
 	h := fnv.New64a()
 	h.Write([]byte(k.App + "\x00" + k.ID))
 	return h.Sum64()
 }
 
-// noteLost counts sessions that were lost in the second of at, or takes back those that have returned.
+// noteLost adds n to the number of sessions lost in the second that contains at. n is negative for sessions that have
+// reconnected.
 func (s *Shard) noteLost(at int64, n int) {
 	second := at / 1000
 	b := &s.lost[second%int64(len(s.lost))]

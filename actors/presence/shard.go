@@ -8,71 +8,72 @@ import (
 	"muster/actors/core"
 )
 
-// Shard is what one open shard knows of presence. It is not safe for concurrent use.
+// Shard is the presence state machine of one open shard. It holds the view and the watches of each user who is active
+// or watched. It is not safe for concurrent use.
 type Shard struct {
-	cfg        *Config
-	names      *Names
-	term       uint64
-	version    uint64 // of the last visible change
-	opened     int64  // Unix ms
-	users      map[Key]*watchedUser
-	apps       map[string]*app
-	edges      []*edge // by slot; nil: free
-	slots      map[Edge]uint16
-	barrier    map[Edge]bool // edges still expected to announce
-	silent     map[Edge]bool // those that had not announced when the wait was over, though they live
-	presumedAt int64         // when users were last presumed for their sake, Unix ms
-	lapsed     int64         // the opening, or when the last edge died that was still expected, Unix ms
-	expected   map[Key]bool  // users known to have been online
-	unheard    map[Key]bool  // users announced while settling who have not been heard
-	handedOver map[Key]bool  // users whose last sessions the leader before handed over
-	settling   bool
-	mayBeMore  bool  // there may be edges that the barrier lacks
-	draining   int64 // when an edge was last known to drain, Unix ms
-	storm      bool
-	stormSince int64                        // when the present storm began, or the last one, Unix ms
-	stormSeen  int64                        // when so many were last lost
-	lost       [6]struct{ second, n int64 } // sessions lost, by second
-	expiries   expiryHeap
-	loaded     []Key // for an answer that is to follow
-	live       int
-	detached   int
-	watches    int
+	cfg            *Config
+	names          *Names
+	term           uint64
+	version        uint64 // the version of the last visible change
+	opened         int64  // Unix ms
+	users          map[Key]*watchedUser
+	apps           map[string]*app
+	edges          []*edge // indexed by slot; nil if the slot is free
+	slots          map[Edge]uint16
+	barrier        map[Edge]bool // edge nodes that have yet to announce
+	silent         map[Edge]bool // live edge nodes that had not announced when the shard settled
+	presumedAt     int64         // when presumed sessions were last extended for those, in Unix ms
+	graceStart     int64         // when the shard opened or an edge node in barrier last died, in Unix ms
+	expected       map[Key]bool  // users known to have been online
+	unreported     map[Key]bool  // users announced while settling whose activations have not reported
+	handedOver     map[Key]bool  // users whose sessions were all handed over by the previous leader
+	settling       bool
+	mayBeMoreEdges bool  // barrier may be incomplete
+	draining       int64 // when an edge node was last known to be draining, in Unix ms
+	storm          bool
+	stormSince     int64                        // when the current or last storm began, in Unix ms
+	stormSeen      int64                        // when the losses last exceeded the storm thresholds
+	lost           [6]struct{ second, n int64 } // a ring of the sessions lost per second
+	expiries       expiryHeap
+	loaded         []Key // users loaded by StoredUser for the next request
+	live           int
+	detached       int
+	watches        int
 }
 
-// app is one application's part.
+// app holds the online index and the counts by state for one app.
 type app struct {
 	name   string
-	online index
+	online onlineIndex
 	states [Online + 1]uint64
 }
 
-// watchedUser is one user: watched, active, or offline with something to show.
+// watchedUser is the shard's state for a user who is watched, has an activation, or was loaded for a request.
 type watchedUser struct {
 	key            Key
-	view           *View // nil: offline with nothing to show
+	view           *View // nil if the user is offline with nothing to show
 	audience       *Audience
 	version        uint64
-	lostAt         int64 // when the last session in grace was lost, Unix ms
-	until          int64 // when view or audience end by themselves, Unix ms; 0: never
-	heapIndex      int32 // in the expiry heap, from 1; 0: not there
+	lostAt         int64 // when the most recent session in grace was detached, in Unix ms
+	until          int64 // when view or audience expires, in Unix ms; 0 for never
+	heapIndex      int32 // the 1-based position in the expiry heap; 0 if it is not there
 	watches        watchTable
 	maskCounts     []maskCount
 	holders        []holder
 	routed         uint32 // inputs sent to the activation
-	seen           uint32 // of which it has handled these
+	handled        uint32 // inputs that the activation has handled
 	live           uint16
 	detached       uint16
 	active         bool // an activation exists
-	known          bool // one existed, or the stored state was loaded
-	presumed       bool // it has nothing but a presumed session
-	guessed        bool // view is made up from a presumed session
-	announced      bool // sessions of it were announced, and the activation has not said what it shows
-	owesAnswer     bool // watchers were answered pending, or an offline was held back
-	awaitsContacts bool // whether some watchers see the user depends on contacts that are not known yet
+	known          bool // an activation has existed, or the stored state was loaded
+	presumed       bool // the user has only a presumed session
+	guessed        bool // view is a guess from a presumed session
+	announced      bool // sessions were announced, but the activation has not reported yet
+	owesAnswer     bool // watchers got a pending answer, or a change to offline was withheld
+	awaitsContacts bool // some watchers' masks depend on contacts that are not known yet
 }
 
-// holder says that an edge may hold sessions of the user: its place in edge.users.
+// holder is an edge node that may hold sessions of a user. index is the user's position in edge.users.
 type holder struct {
 	edge  uint16
 	index uint32
@@ -83,7 +84,7 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 	s := &Shard{
 		cfg: cfg, names: names, term: open.Term, version: max(open.Version, 1), opened: open.At.UnixMilli(),
 		users: map[Key]*watchedUser{}, apps: map[string]*app{}, slots: map[Edge]uint16{},
-		barrier: map[Edge]bool{}, expected: map[Key]bool{}, handedOver: map[Key]bool{}, unheard: map[Key]bool{},
+		barrier: map[Edge]bool{}, expected: map[Key]bool{}, handedOver: map[Key]bool{}, unreported: map[Key]bool{},
 	}
 	for _, e := range open.Barrier {
 		s.barrier[e] = true
@@ -94,9 +95,9 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 	if open.Draining {
 		s.draining = s.opened
 	}
-	s.lapsed = s.opened
-	s.mayBeMore = open.Unmet
-	s.settling = s.mayBeMore || len(s.barrier) > 0 || len(s.expected) > 0
+	s.graceStart = s.opened
+	s.mayBeMoreEdges = open.Unmet
+	s.settling = s.mayBeMoreEdges || len(s.barrier) > 0 || len(s.expected) > 0
 	return s
 }
 
@@ -108,21 +109,21 @@ func (s *Shard) Step(now time.Time, in ShardInput) (out Effects) {
 	case Deliver:
 		s.deliver(in, &out)
 	case StepReport:
-		s.takeReport(t, in, &out)
+		s.applyReport(t, in, &out)
 	case ActivationLost:
 		s.activationLost(t, in.Key, &out)
 	case Passivate:
 		s.passivate(in, &out)
 	case StoredUser:
-		s.load(t, in, &out)
+		s.loadStored(t, in, &out)
 	case Interest:
-		s.interest(t, &in, &out)
+		s.applyInterest(t, &in, &out)
 	case Query:
-		s.query(t, &in, &out)
+		s.answerQuery(t, &in, &out)
 	case Typing:
-		s.typing(&in, &out)
+		s.forwardTyping(&in, &out)
 	case Announce:
-		s.announce(t, &in, &out)
+		s.applyAnnounce(t, &in, &out)
 	case EdgeUp:
 		s.edgeUp(t, in.Edge, &out)
 	case EdgeDown:
@@ -132,23 +133,23 @@ func (s *Shard) Step(now time.Time, in ShardInput) (out Effects) {
 	case EdgeDraining:
 		s.edgeDraining(t, in)
 	case Cluster:
-		s.cluster(t, in, &out)
+		s.updateStormGuard(t, in, &out)
 	case Tick:
 		s.tick(t, &out)
 	}
 	switch in.(type) {
 	case Interest, Query, Cluster:
-		s.unload()
+		s.unloadStored()
 	}
 	return out
 }
 
-// Deadline is the earliest time at which Step must be called with Tick.
+// Deadline returns the earliest time at which the caller must call Step with Tick. ok is false if nothing is scheduled.
 func (s *Shard) Deadline() (at time.Time, ok bool) {
 	var first int64
 	if s.settling {
 		first = s.opened + s.cfg.Settle.Milliseconds()
-		if s.allHeard() {
+		if s.allReported() {
 			first = s.opened
 		}
 	}
@@ -166,7 +167,7 @@ func (s *Shard) Deadline() (at time.Time, ok bool) {
 func (s *Shard) tick(now int64, out *Effects) {
 	s.wakeExpired(now, out)
 
-	if s.settling && (s.allHeard() || now >= s.opened+s.cfg.Settle.Milliseconds()) {
+	if s.settling && (s.allReported() || now >= s.opened+s.cfg.Settle.Milliseconds()) {
 		s.settle(now, out)
 	}
 	for _, e := range s.edges {
@@ -176,7 +177,7 @@ func (s *Shard) tick(now int64, out *Effects) {
 	}
 }
 
-// Close gives back the interned names; the Shard must not be used afterwards.
+// Close releases the shard's interned names. The Shard must not be used afterwards.
 func (s *Shard) Close() {
 	for _, u := range s.users {
 		u.watches.each(func(w *watch) { s.names.Release(w.watcher) })
@@ -184,18 +185,18 @@ func (s *Shard) Close() {
 	s.users = nil
 }
 
-// user returns what is known of a user, made if need be.
-func (s *Shard) user(k Key) *watchedUser {
+// ensureUser returns the shard's state for a user, and creates it if necessary.
+func (s *Shard) ensureUser(k Key) *watchedUser {
 	u := s.users[k]
 	if u == nil {
-		k.App = s.app(k.App).name
+		k.App = s.ensureApp(k.App).name
 		u = &watchedUser{key: k, version: s.version}
 		s.users[k] = u
 	}
 	return u
 }
 
-func (s *Shard) app(name string) *app {
+func (s *Shard) ensureApp(name string) *app {
 	a := s.apps[name]
 	if a == nil {
 		a = &app{name: name}
@@ -204,16 +205,17 @@ func (s *Shard) app(name string) *app {
 	return a
 }
 
-// reap forgets a user whom nobody asks for: what the user shows offline is stored.
-func (s *Shard) reap(u *watchedUser) {
+// removeIfUnused drops an offline user who has no watches and no activation. Their view can be loaded from storage
+// again.
+func (s *Shard) removeIfUnused(u *watchedUser) {
 	if u.watches.n == 0 && len(u.holders) == 0 && !u.active && u.state() == Offline && !u.owesAnswer && !u.presumed {
 		s.expiries.Remove(u)
 		delete(s.users, u.key)
 	}
 }
 
-// send routes an input to the user's activation.
-func (s *Shard) send(u *watchedUser, in Input, out *Effects) {
+// sendToUser routes an input to the user's activation.
+func (s *Shard) sendToUser(u *watchedUser, in Input, out *Effects) {
 	s.expiries.Remove(u)
 	u.active = true
 	u.routed++
@@ -226,55 +228,55 @@ func (s *Shard) deliver(in Deliver, out *Effects) {
 	}
 	slot, known := s.slots[in.Edge]
 	if in.Edge != (Edge{}) && !known {
-		return // of an edge that is dead
+		return // the edge node is dead
 	}
-	u := s.user(in.Key)
+	u := s.ensureUser(in.Key)
 	if _, ok := in.In.(Attach); ok && known {
 		s.addHolder(u, slot)
 	}
 	if h, ok := in.In.(Handover); ok && s.settling && !h.Live {
 		s.handedOver[in.Key] = true
 	}
-	s.send(u, in.In, out)
+	s.sendToUser(u, in.In, out)
 }
 
-// load takes over what is stored of a user without activation. It is forgotten with the
-// answer, unless that made a watch.
-func (s *Shard) load(now int64, in StoredUser, out *Effects) {
-	u := s.user(in.Key)
+// loadStored adopts the stored presence of a user without an activation. The user is dropped again after the next
+// request, unless that request adds a watch.
+func (s *Shard) loadStored(now int64, in StoredUser, out *Effects) {
+	u := s.ensureUser(in.Key)
 	if u.active || u.known {
 		return
 	}
 	u.known = true
 	s.loaded = append(s.loaded, in.Key)
 	if p := in.Publish; p != nil && p.View.State == Offline {
-		old, audience := u.shows(), u.audience
-		s.show(u, p.View)
+		old, audience := u.currentView(), u.audience
+		s.setView(u, p.View)
 		u.audience = p.Audience
 		s.contactsKnown(u)
 		s.setExpiry(u, milli(p.Until))
 		if audience != u.audience {
-			s.remask(now, u, out)
+			s.updateMasks(now, u, out)
 		}
 		if !s.pending(u) {
-			s.change(now, u, old, p.View, false, out)
+			s.publishChange(now, u, old, p.View, false, out)
 		}
-		s.resolve(now, u, out)
+		s.resolvePending(now, u, out)
 	}
 }
 
-// unload forgets what was loaded for answers that have been given.
-func (s *Shard) unload() {
+// unloadStored drops the users who were loaded only for the request that has just been answered.
+func (s *Shard) unloadStored() {
 	for _, k := range s.loaded {
 		if u := s.users[k]; u != nil {
-			s.reap(u)
+			s.removeIfUnused(u)
 		}
 	}
 	s.loaded = nil
 }
 
-// Known reports that the Shard can answer for a user: it has an activation or has been
-// loaded. Else the caller first gives StoredUser, and the answer's input next.
+// Known reports whether the Shard can answer a request about a user, because the user has an activation or has been
+// loaded. If not, the caller must send StoredUser immediately before the request.
 func (s *Shard) Known(k Key) bool {
 	u := s.users[k]
 	return u != nil && (u.active || u.known)
@@ -285,15 +287,15 @@ func (s *Shard) passivate(in Passivate, out *Effects) {
 	if u == nil || !u.active || u.routed != in.Seen {
 		return
 	}
-	u.active, u.routed, u.seen, u.known = false, 0, 0, true
+	u.active, u.routed, u.handled, u.known = false, 0, 0, true
 	s.removeHolders(u)
 	s.setExpiry(u, u.until)
 	out.Stop = append(out.Stop, u.key)
-	s.reap(u)
+	s.removeIfUnused(u)
 }
 
-// dropped: the activation is gone with all that was on its way to it. Who was there is
-// presumed to be, until the edges have told.
+// activationLost handles the loss of an activation and of the inputs that were in flight to it. A user who was present
+// is presumed to be online until the edge nodes have announced them again.
 func (s *Shard) activationLost(now int64, k Key, out *Effects) {
 	u := s.users[k]
 	if u == nil {
@@ -301,14 +303,14 @@ func (s *Shard) activationLost(now int64, k Key, out *Effects) {
 	}
 	until := now + s.cfg.Presume.Milliseconds()
 	for _, h := range u.holders {
-		if ed := s.edges[h.edge]; !ed.up { // it cannot tell before its link is back
+		if ed := s.edges[h.edge]; !ed.up { // it cannot announce until its link is back
 			until = max(until, ed.downAt+s.cfg.Unreachable.Milliseconds())
 		}
 	}
 	s.removeHolders(u)
-	u.active, u.routed, u.seen, u.announced = false, 0, 0, false
+	u.active, u.routed, u.handled, u.announced = false, 0, 0, false
 	if u.live > 0 || u.detached > 0 || u.state() != Offline || u.owesAnswer {
-		s.send(u, Presume{instant(until)}, out)
+		s.sendToUser(u, Presume{instant(until)}, out)
 	}
 	s.live -= int(u.live)
 	s.detached -= int(u.detached)
@@ -318,10 +320,10 @@ func (s *Shard) activationLost(now int64, k Key, out *Effects) {
 			out.Edges = append(out.Edges, ToEdge{ed.edge, &AnnounceAgain{k}})
 		}
 	}
-	s.resolve(now, u, out)
+	s.resolvePending(now, u, out)
 	s.setExpiry(u, u.until)
-	s.reap(u)
-	s.userHeard(now, k, out)
+	s.removeIfUnused(u)
+	s.userReported(now, k, out)
 }
 
 func (u *watchedUser) state() State {
@@ -331,46 +333,52 @@ func (u *watchedUser) state() State {
 	return u.view.State
 }
 
-// shows is the user's view, never nil.
-func (u *watchedUser) shows() *View {
+// currentView returns the user's view, which is never nil.
+func (u *watchedUser) currentView() *View {
 	if u.view == nil {
 		return &View{}
 	}
 	return u.view
 }
 
-// pending reports that nobody can answer for the user yet.
+// pending reports whether the user's presence is not known yet.
 func (s *Shard) pending(u *watchedUser) bool {
 	return u.guessed || u.owesAnswer || (s.settling || u.announced) && u.state() == Offline
 }
 
-// audienceOf is who may see the user.
+// audienceOf returns the user's audience, or the default one.
 func (s *Shard) audienceOf(u *watchedUser) *Audience { return cmp.Or(u.audience, s.cfg.audience()) }
 
-// unsure reports that the application has not said yet who the user's contacts are.
-func (s *Shard) unsure(u *watchedUser) bool { return s.cfg.Graph && s.audienceOf(u).graph == nil }
-
-// mayBeContact reports that a watcher who does not see the user would, were it a contact, and that it may be one.
-func (s *Shard) mayBeContact(u *watchedUser, w Watcher, m Mask) bool {
-	return m&FieldState == 0 && s.unsure(u) && s.audienceOf(u).asContact(w, s.cfg.Reciprocal)&FieldState != 0
+// contactsUnknown reports whether the backend has yet to supply the user's contacts.
+func (s *Shard) contactsUnknown(u *watchedUser) bool {
+	return s.cfg.Graph && s.audienceOf(u).graph == nil
 }
 
-// contactsKnown sees to it that all watchers are told what holds once the contacts are known.
+// mayBeContact reports whether a watcher with mask m cannot see the user now, but might once the user's contacts are
+// known.
+func (s *Shard) mayBeContact(u *watchedUser, w Watcher, m Mask) bool {
+	return m&FieldState == 0 && s.contactsUnknown(u) &&
+		s.audienceOf(u).maskAsContact(w, s.cfg.Reciprocal)&FieldState != 0
+}
+
+// contactsKnown schedules an update for all watchers, if some were waiting for the user's contacts and those have
+// arrived.
 func (s *Shard) contactsKnown(u *watchedUser) {
-	if u.awaitsContacts && !s.unsure(u) {
+	if u.awaitsContacts && !s.contactsUnknown(u) {
 		u.awaitsContacts, u.owesAnswer = false, true
 	}
 }
 
-// maskOf decides what a watcher may see. While contacts are not known, it goes on to see what it did: was.
+// maskOf returns the fields that a watcher may see. While the user's contacts are unknown, the watcher keeps those
+// fields of their previous mask, was, that a contact may see.
 func (s *Shard) maskOf(u *watchedUser, w Watcher, was Mask) Mask {
 	if w.User == u.key.ID {
 		return AllFields
 	}
 	a := s.audienceOf(u)
 	m := a.Mask(w, s.cfg.Reciprocal)
-	if was&FieldState != 0 && s.unsure(u) {
-		m = a.asContact(w, s.cfg.Reciprocal) & (m | was)
+	if was&FieldState != 0 && s.contactsUnknown(u) {
+		m = a.maskAsContact(w, s.cfg.Reciprocal) & (m | was)
 	}
 	if s.cfg.Buckets && m&FieldState != 0 && m&FieldLastSeen == 0 {
 		m |= FieldBucket
@@ -378,8 +386,8 @@ func (s *Shard) maskOf(u *watchedUser, w Watcher, was Mask) Mask {
 	return m
 }
 
-// sorted brings keys into one order.
-func sorted(keys []Key) []Key {
+// sortKeys sorts keys in place and returns them.
+func sortKeys(keys []Key) []Key {
 	slices.SortFunc(keys, Key.Compare)
 	return keys
 }

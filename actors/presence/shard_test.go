@@ -43,7 +43,7 @@ func TestRowTable(t *testing.T) {
 
 func TestIndexPages(t *testing.T) {
 	r := rand.New(rand.NewSource(2))
-	var x index
+	var x onlineIndex
 	users := map[string]*watchedUser{}
 	for range 20_000 {
 		name := fmt.Sprintf("u%04d", r.Intn(3000))

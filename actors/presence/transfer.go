@@ -2,68 +2,69 @@ package presence
 
 import "encoding/json"
 
-// takeTransfer applies a transfer once.
-func (u *User) takeTransfer(now int64, in *TransferIn, out *Output) Reply {
-	m := u.needOptional()
+// applyTransfer applies a transfer, unless it is a duplicate.
+func (u *User) applyTransfer(now int64, in *TransferIn, out *Output) Reply {
+	m := u.ensureOptional()
 	taken := TransferTaken{Source: in.Source, Generation: in.Generation, Seq: in.Seq}
-	if code, again := m.taken.get(taken); again {
+	if code, again := m.transfers.get(taken); again {
 		return Reply{Code: code}
 	}
 	if !validID(in.From) {
-		return bad("transfer: invalid sender")
+		return badRequest("transfer: invalid sender")
 	}
 	row := len(out.Records)
 	out.Records = append(out.Records, taken)
 	var r Reply
 	switch what := in.What.(type) {
 	case Handshake:
-		r = u.stanza(in.From, what, out)
+		r = u.receiveStanza(in.From, what, out)
 	case BlockedBy:
-		r = u.blockedBy(in.From, what.On, out)
+		r = u.setBlockedBy(in.From, what.On, out)
 	case NotifyWhen:
-		r = u.await(now, in.From, what, out)
+		r = u.updateWaiter(now, in.From, what, out)
 	case Publish:
-		r = u.receivedEntry(now, in, what, out)
+		r = u.receiveEntry(now, in, what, out)
 	case Joinable:
 		u.setJoinable(now, in.From, what.On, out)
 	case TokenTaken:
 		u.loseToken(in.From, what.Since, out)
 	case Erased:
-		u.forget(in.From, out)
+		u.forgetErased(in.From, out)
 	default:
-		r = bad("unknown transfer")
+		r = badRequest("unknown transfer")
 	}
-	u.needOptional().taken.put(taken, r.Code, now)
+	u.ensureOptional().transfers.put(taken, r.Code, now)
 	taken.Outcome = r.Code
 	out.Records[row] = taken
 	return r
 }
 
-// takeBack takes back what the user keeps of a transfer that another one has no room for.
-func (u *User) takeBack(in *TransferRefused, out *Output) Reply {
+// undoTransfer reverts this user's side of a transfer that the recipient rejected with Limit.
+func (u *User) undoTransfer(in *TransferRefused, out *Output) Reply {
 	r := u.relations().of(in.To)
 	was, why := r, "too many users are waiting for this user"
 	switch what := in.What.(type) {
 	case Handshake:
 		why = "the user has too many unanswered requests"
-		if what.Stanza == StanzaSubscribe && what.Serial == r.asked {
+		if what.Stanza == StanzaSubscribe && what.Serial == r.sentSerial {
 			r.bits &^= RelationPendingOut
 		}
 	case BlockedBy:
 		why = "too many users have blocked this user"
-		if what.On && r.bits&RelationBlocked != 0 { // perhaps anew: then the other may have room by now
+		// The user may have blocked again since, and the recipient may have accepted that block, so send an unblock.
+		if what.On && r.bits&RelationBlocked != 0 {
 			r.bits &^= RelationBlocked
 			out.Records = append(out.Records, TransferOut{in.To, BlockedBy{}})
 		}
 	}
 	if r != was {
-		u.relate([]relation{r}, out)
+		u.putRelations([]relation{r}, out)
 	}
 	return Reply{Code: Limit, Message: why}
 }
 
-// receivedEntry puts an entry into the outbox that another user's change caused.
-func (u *User) receivedEntry(now int64, in *TransferIn, p Publish, out *Output) Reply {
+// receiveEntry appends an outbox entry that arrived in a transfer.
+func (u *User) receiveEntry(now int64, in *TransferIn, p Publish, out *Output) Reply {
 	if u.relations().of(in.From).bits&(RelationBlocked|RelationBlockedBy) != 0 {
 		return Reply{Code: Blocked, Message: "blocked"}
 	}
@@ -81,39 +82,38 @@ func (u *User) receivedEntry(now int64, in *TransferIn, p Publish, out *Output) 
 	if r := u.checkPublish(&p); r.Code != OK {
 		return r
 	}
-	if u.full(&p) {
+	if u.exceedsQuota(&p) {
 		return outboxFull
 	}
-	out.Records = append(out.Records, u.store(now, &p, out))
+	out.Records = append(out.Records, u.appendEntry(now, &p, out))
 	return Reply{}
 }
 
-// forget ends all that there is between the user and one who was erased. What the user
-// had told it may arrive after the erasure, and is taken back.
-func (u *User) forget(from string, out *Output) {
-	m := u.needOptional()
+// forgetErased removes every relation and reference to an erased user. This user's earlier requests and blocks may
+// reach the erased user after the erasure, so it withdraws them.
+func (u *User) forgetErased(from string, out *Output) {
+	m := u.ensureOptional()
 	if r := m.relations.of(from); r.bits != 0 {
-		u.relate([]relation{{other: from}}, out)
+		u.putRelations([]relation{{other: from}}, out)
 		if r.bits&(RelationTo|RelationPendingOut) != 0 {
-			out.Records = append(out.Records, TransferOut{from, Handshake{StanzaUnsubscribe, r.asked}})
+			out.Records = append(out.Records, TransferOut{from, Handshake{StanzaUnsubscribe, r.sentSerial}})
 		}
 		if r.bits&RelationBlocked != 0 {
 			out.Records = append(out.Records, TransferOut{from, BlockedBy{}})
 		}
 	}
 	u.endWaiter(from, out)
-	u.unname(from, out)
+	u.removeReferences(from, out)
 }
 
-// erase removes all that is known of the user but its revocations: an old token must not
-// bring it back. What is under way stays known, so that a transfer or an id that comes
-// again changes nothing.
+// erase deletes all of the user's state, with two exceptions. Revocations remain, so that an old token cannot recreate
+// the user. Recent transfers and client IDs remain, so that duplicates still change nothing.
 func (u *User) erase(now int64, in *Erase, out *Output) Reply {
-	u.showMarker(now, Kicked)
-	u.endTokens(out, (*device).held)
+	u.assumeOnline(now, Kicked)
+	u.endTokens(out, (*device).hasActiveToken)
 	out.Records = append(out.Records, Erased{Messages: in.Messages})
-	m := u.needOptional()
-	if m.revoked.some() {
+	m := u.ensureOptional()
+	if m.revoked.hasAny() {
 		m.revoked = AllRevoked{Revocations: m.revoked.One()}
 		out.Records = append(out.Records, m.revoked.Revocations)
 	}
@@ -128,10 +128,11 @@ func (u *User) erase(now int64, in *Erase, out *Output) Reply {
 			out.Records = append(out.Records, TransferOut{id, Erased{}})
 		}
 	}
-	u.endAll(now, Kicked, CloseConn{Code: CloseRevoked, Reason: "erased"}, out, func(*session) bool { return true })
-	u.optional = &optional{ids: m.ids, taken: m.taken, revoked: m.revoked, erased: true}
+	u.endSessions(now, Kicked, CloseConn{Code: CloseRevoked, Reason: "erased"}, out,
+		func(*session) bool { return true })
+	u.optional = &optional{ids: m.ids, transfers: m.transfers, revoked: m.revoked, erased: true}
 	u.log, u.logged = nil, 0
-	u.active, u.lastSeen, u.lastConnected, u.onlineSince = 0, 0, 0, 0
+	u.lastInputAt, u.lastSeen, u.lastConnected, u.onlineSince = 0, 0, 0, 0
 	u.dirty = dirtySelf
 	return Reply{}
 }

@@ -15,7 +15,7 @@ const (
 	classes
 )
 
-// Mask is a set of fields, the things that audience rules decide about.
+// Mask is a set of presence fields. Audience rules decide who may see each field.
 type Mask uint8
 
 const (
@@ -30,21 +30,21 @@ const (
 	NoFields  Mask = 0
 	AllFields Mask = 1<<7 - 1
 
-	// FieldBucket stands in a row's mask in place of FieldLastSeen when the server
-	// gives strangers a coarse last seen. No rule names it.
+	// FieldBucket replaces FieldLastSeen in the mask of a watcher who gets only an approximate last-seen time
+	// (Config.Buckets). Rules cannot refer to it.
 	FieldBucket Mask = 1 << 7
 
-	// FieldAdd is the rule for who may add the user to rooms. It shows nothing, and so stands in no mask.
+	// FieldAdd selects the rule for who may add the user to rooms. It is not a visible field, so no mask contains it.
 	FieldAdd Mask = 1 << 7
 
-	// noMask is one that no audience gives: who may not see the state sees nothing. It stands in the row of a user who is
-	// pending when nobody knows which mask the edge has.
+	// noMask is a mask that no audience produces, because last seen is never visible without the state. A watch of a
+	// pending user has this mask when the shard does not know which mask the edge node has.
 	noMask = FieldLastSeen
 
 	fields = 7
 )
 
-// Rule says who may see a field.
+// Rule determines who may see a field.
 type Rule uint8
 
 const (
@@ -55,56 +55,55 @@ const (
 	Nobody
 )
 
-// Bucket is a coarse last seen.
+// Bucket is an approximate last-seen time.
 type Bucket uint8
 
 const (
 	NoBucket Bucket = iota
-	Recently        // less than 3 days
+	Recently        // less than 3 days ago
 	Week
 	Month
 	LongAgo
 )
 
-// View is what a user shows to those who may see the fields in a mask. Views are
-// immutable after they left the core; the zero View is offline with nothing to show.
+// View is a user's presence, possibly filtered by a mask. A View must not be modified after Step has returned it. The
+// zero View is offline with no other information.
 type View struct {
 	State    State
-	Reason   Reason // with Offline
-	Bucket   Bucket // only in masked views, in place of LastSeen
-	Joinable bool   // seen with FieldActivity
+	Reason   Reason // set if State is Offline
+	Bucket   Bucket // replaces LastSeen in views masked with FieldBucket
+	Joinable bool   // visible with FieldActivity
 	Details
-	Devices  []DeviceRow // by class, the last active first
-	LastSeen time.Time   // with Offline; exact here, Masked rounds it
+	Devices  []DeviceRow // one per class, the most recently active first
+	LastSeen time.Time   // set if State is Offline; Masked rounds it down
 	Since    time.Time   // when State began
 }
 
-// DeviceRow is the best state among the devices of one class.
+// DeviceRow is the most available state among the user's devices of one class.
 type DeviceRow struct {
 	Class Class
 	State State
 }
 
-// Watcher is who wants to see, with the fields it hides from everyone itself
-// (reciprocity). The zero Watcher is a stranger.
+// Watcher is a user who wants to see another user's presence. The zero Watcher is a stranger.
 type Watcher struct {
 	User   string
-	Hidden Mask
+	Hidden Mask // the fields that the watcher hides from everyone; see Config.Reciprocal
 }
 
-// Codes of sessions and outboxes alone.
+// Result codes that only sessions and outboxes use.
 const (
 	DeviceLimit  Code = 3
 	RevokedToken Code = 4
 	StaleAttempt Code = 9  // a newer socket of the session is attached
-	NotAttached  Code = 10 // the conn is not the session's current one
+	NotAttached  Code = 10 // the connection is not the session's current one
 	OutboxFull   Code = 12
-	Blocked      Code = 15 // by the one who is refused
+	Blocked      Code = 15 // the sender has blocked the recipient
 )
 
-// Close codes of the conns that a user's activation orders closed.
+// WebSocket close codes for the connections that a User closes.
 const (
 	CloseRevoked     = 4505 // kicked or revoked
 	CloseDeviceLimit = 4506
-	CloseReplaced    = 4510 // a newer conn of the same device took over
+	CloseReplaced    = 4510 // a newer connection of the same device took over
 )

@@ -5,38 +5,38 @@ import (
 	"time"
 )
 
-// User is the activation of one user. It is not safe for concurrent use. The zero User
-// is not valid; use NewUser. With one session and defaults only it takes about 350 bytes.
+// User is the state machine of one user. Create it with NewUser. It is not safe for concurrent use. With one session
+// and default settings, it takes about 350 bytes.
 type User struct {
 	cfg           *Config
 	sessions      []session // oldest first
-	optional      *optional // nil for a user with defaults only
-	view          *View     // as last published; never nil, shared with the Shard
+	optional      *optional // nil for a user with default settings
+	view          *View     // the last published view; never nil, and shared with the Shard
 	log           []logEntry
-	active        int64 // last user input, Unix ms; 0: never
-	lastSeen      int64 // last seen as others may know it, Unix ms; 0: never
-	lastConnected int64 // last time a conn ended, Unix ms
-	onlineSince   int64 // when the user came online by the marker, Unix ms; 0: it says offline
-	seen          uint32
-	endCause      Cause // of the last session that ended in this step
-	logged        uint8 // log entries of this step
-	lost          int8  // sessions that this step detached without a goodbye, less those that it brought back
-	dirty         dirty // besides a change of the view
+	lastInputAt   int64  // the last user input, in Unix ms; 0 for never
+	lastSeen      int64  // the last-seen time that others may see, in Unix ms; 0 for never
+	lastConnected int64  // when a connection last ended, in Unix ms
+	onlineSince   int64  // when the user came online according to the Marker, in Unix ms; 0 if offline
+	seen          uint32 // see Seen
+	endCause      Cause  // why the last session that ended in this step ended
+	logged        uint8  // the number of log entries that this step added
+	lost          int8   // sessions that this step detached without a goodbye, minus those that reconnected
+	dirty         dirty
 }
 
-// dirty is what the shard must hear of besides a change of the view.
+// dirty is what a step must publish even if the view has not changed.
 type dirty uint8
 
 const (
 	clean       dirty = iota
 	dirtyCounts       // sessions or the audience changed, or the user was restored
-	dirtySelf         // what the user sees of itself may have changed, too
+	dirtySelf         // the user's own view may have changed too
 )
 
-// optional is what few users have.
+// optional holds the state that most users do not have, which keeps User small.
 type optional struct {
 	claims     []claim     // oldest first
-	hiddenView *hiddenView // while invisible
+	hiddenView *hiddenView // set while the user is invisible
 	rules      []FieldRule
 	grants     []HeldGrant
 	relations  relations
@@ -44,18 +44,17 @@ type optional struct {
 	revoked    AllRevoked
 	audience   *Audience
 	outbox     *outbox
-	waiters    []waiter                    // by asker
-	kept       []Record                    // as they are: see holds
-	serial     uint64                      // of the last request for contact
-	ids        recent[sentID, Known]       // client ids
-	taken      recent[TransferTaken, Code] // transfers
-	restored   bool                        // no step since
-	erased     bool                        // by this step
-	sight      uint64                      // as the edges were told last
+	waiters    []waiter                         // sorted by asker
+	records    []Record                         // see loadRecord
+	serial     uint64                           // the serial of the last contact request
+	ids        recentCache[sentID, Known]       // recent client IDs
+	transfers  recentCache[TransferTaken, Code] // recently received transfers
+	restored   bool                             // there has been no step since Restore
+	erased     bool                             // this step has erased the user
+	visibility uint64                           // the last value published to the edge nodes
 }
 
-// NewUser returns an activation without sessions. lastSeen is what is known of it from
-// before (zero: nothing); see Shard.LastSeen.
+// NewUser returns a User without sessions. lastSeen is the value of Shard.LastSeen, which is zero if it is unknown.
 func NewUser(cfg *Config, lastSeen time.Time) *User {
 	u := &User{cfg: cfg, view: &View{}}
 	if !lastSeen.IsZero() {
@@ -65,30 +64,30 @@ func NewUser(cfg *Config, lastSeen time.Time) *User {
 	return u
 }
 
-// Step applies one input at time now and returns what its caller must do.
+// Step applies one input at time now and returns what its caller must do. It never blocks, and equal inputs give equal
+// outputs.
 //
-// The caller must, in this order: make out.Records durable, order out.Closes, answer
-// with out.Reply. If persisting fails it must drop the activation and send nothing.
-// Step never blocks, and equal inputs give equal outputs.
+// The caller must commit out.Records, then send out.Closes, then send out.Reply. If the commit fails, it must discard
+// the User and send nothing.
 func (u *User) Step(now time.Time, in Input) (out Output) {
 	t := now.UnixMilli()
 	if _, tick := in.(Tick); !tick {
 		u.seen++
 	}
-	named := u.naming()
+	named := u.references()
 	if m := u.optional; m != nil && m.restored {
 		m.restored = false
-		u.expire(t, &out)
+		u.expireDue(t, &out)
 	}
-	active := u.active
+	active := u.lastInputAt
 	u.apply(t, in, &out)
-	u.watchGuest(t, in, &out)
-	u.pump(t, &out)
+	u.updateGuest(t, in, &out)
+	u.deliverPending(t, &out)
 	if o := u.outbox(); o != nil {
-		o.record(&out)
+		o.recordChanges(&out)
 	}
-	u.publish(t, &out)
-	u.tellNamed(named, in, &out)
+	u.publishView(t, &out)
+	u.notifyReferenced(named, in, &out)
 	u.recordInput(active, &out)
 	u.endCause, u.logged, u.lost, u.dirty = NoCause, 0, 0, clean
 	return out
@@ -98,13 +97,13 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	switch in := in.(type) {
 	case Attach:
 		if out.Reply = u.attach(now, &in, out); in.Outbox != nil && out.Reply.Code == OK {
-			u.pump(now, out)
-			out.answer(in.Conn)
+			u.deliverPending(now, out)
+			out.moveDeliveryToReply(in.Conn)
 		}
 	case Detach:
 		out.Reply = u.detachConn(now, &in)
 	case Active:
-		out.Reply = u.activity(&in)
+		out.Reply = u.applyActive(&in)
 	case SetClaim:
 		out.Reply = u.setClaim(now, &in, out)
 	case EndClaim:
@@ -130,15 +129,15 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case EdgeSessions:
 		u.replaceSessions(now, &in, out)
 	case Handover:
-		u.takeHandover(now, &in)
+		u.applyHandover(now, &in)
 	case Tick, Wake:
-		u.expire(now, out)
+		u.expireDue(now, out)
 	case Publish:
 		out.Reply = u.publishEntry(now, &in, out)
 	case AckOutbox:
 		out.Reply = u.ackOutbox(now, &in, out)
 	case Contact:
-		out.Reply = u.contact(now, &in, out)
+		out.Reply = u.applyContact(now, &in, out)
 	case Import:
 		out.Reply = u.importRows(&in, out)
 	case SetDevice:
@@ -148,9 +147,9 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case NotifyWhen:
 		out.Reply = u.notifyWhen(&in, out)
 	case TransferIn:
-		out.Reply = u.takeTransfer(now, &in, out)
+		out.Reply = u.applyTransfer(now, &in, out)
 	case TransferRefused:
-		out.Reply = u.takeBack(&in, out)
+		out.Reply = u.undoTransfer(&in, out)
 	case Purge:
 		out.Reply = u.purge(&in, out)
 	case Erase:
@@ -158,19 +157,20 @@ func (u *User) apply(now int64, in Input, out *Output) {
 	case ForgetSender:
 		u.forgetSender(&in, out)
 	case Command:
-		out.Reply = u.command(now, &in, out)
+		out.Reply = u.applyCommand(now, &in, out)
 	default:
-		out.Reply = bad("unknown input")
+		out.Reply = badRequest("unknown input")
 	}
 }
 
-// publish compares what the user shows with what it showed and fills in out.Publish.
-func (u *User) publish(now int64, out *Output) {
-	u.tidy(now)
+// publishView computes the user's view and sets out.Publish if anything has changed. It also adds the Marker, event and
+// notifications that follow from the change.
+func (u *User) publishView(now int64, out *Output) {
+	u.releaseUnused(now)
 	if u.hiddenView() != nil {
-		u.showMarker(now, Bye)
+		u.assumeOnline(now, Bye)
 	}
-	v := u.public(now)
+	v := u.publicView(now)
 	from := u.view.State
 	erased := u.optional != nil && u.optional.erased
 	if erased {
@@ -181,7 +181,7 @@ func (u *User) publish(now int64, out *Output) {
 		}
 	}
 	changed := !v.Equal(u.view)
-	u.stamp(from, v.State)
+	u.setLoggedStates(from, v.State)
 	was := u.view
 	if changed || erased {
 		shown := v
@@ -193,11 +193,11 @@ func (u *User) publish(now int64, out *Output) {
 	if !changed && u.dirty == clean {
 		return
 	}
-	p := &Shown{View: u.view, Lost: int(u.lost), Until: u.changes()}
+	p := &Shown{View: u.view, Lost: int(u.lost), Until: u.viewExpiry()}
 	if u.optional != nil {
 		p.Audience = u.optional.audience
 	}
-	u.count(p)
+	u.countSessions(p)
 	forSockets := p.Live > 0 && (changed || u.dirty == dirtySelf)
 	forGraceRooms := p.GraceEdges != nil && u.dirty == dirtySelf && p.Lost == 0 // not for the disconnect itself
 	if forSockets || forGraceRooms {
@@ -205,10 +205,10 @@ func (u *User) publish(now int64, out *Output) {
 			p.Self = u.selfView(now)
 		}
 	}
-	u.updateSight(p)
+	u.publishVisibility(p)
 	out.Publish = p
-	back := from == Offline && u.onlineSince != 0 // by the marker the user never went: others are told nothing new
-	if (from == Offline) != (v.State == Offline) && !back {
+	stillOnline := from == Offline && u.onlineSince != 0 // the Marker was still online, so the user did not just arrive
+	if (from == Offline) != (v.State == Offline) && !stillOnline {
 		u.onlineSince = 0
 		if v.State != Offline {
 			u.onlineSince = milli(v.Since)
@@ -217,34 +217,35 @@ func (u *User) publish(now int64, out *Output) {
 			out.Records = append(out.Records, u.marker())
 		}
 	}
-	if changed && u.cfg.Events && !back {
-		u.event(now, was, out)
+	if changed && u.cfg.Events && !stillOnline {
+		u.recordEvent(now, was, out)
 	}
 	if !p.Presumed {
-		u.notify(out)
+		u.notifyWaiters(out)
 	}
 }
 
 func (u *User) marker() Marker {
-	m := Marker{LastSeen: instant(u.lastSeen), LastConnected: instant(u.lastConnected), Since: u.view.Since, Reason: u.view.Reason}
+	m := Marker{LastSeen: instant(u.lastSeen), LastConnected: instant(u.lastConnected),
+		Since: u.view.Since, Reason: u.view.Reason}
 	if u.onlineSince != 0 {
-		m.Online, m.LastSeen, m.Since, m.Reason = true, instant(u.active), instant(u.onlineSince), NoReason
+		m.Online, m.LastSeen, m.Since, m.Reason = true, instant(u.lastInputAt), instant(u.onlineSince), NoReason
 	}
 	return m
 }
 
-// recordInput stores the last input of a user who is there, once in each minute with any: nobody else knows it if the
-// user does not come back after a restart. was is what was known before this step.
+// recordInput writes a Marker for the first input in each minute while the user is online. Otherwise the last-seen time
+// would be lost if the user does not reconnect after a restart. was is the last input before this step.
 func (u *User) recordInput(was int64, out *Output) {
 	isMarker := func(r Record) bool { _, is := r.(Marker); return is }
-	if u.onlineSince != 0 && u.active/60000 > was/60000 && !slices.ContainsFunc(out.Records, isMarker) {
+	if u.onlineSince != 0 && u.lastInputAt/60000 > was/60000 && !slices.ContainsFunc(out.Records, isMarker) {
 		out.Records = append(out.Records, u.marker())
 	}
 }
 
-// showMarker shows a restored user as the marker has it, so that it can go offline though no session of it was heard of
-// here.
-func (u *User) showMarker(now int64, why Cause) {
+// assumeOnline sets the view of a restored user to online if their Marker is online. The step then produces a
+// transition to offline, even though this activation never saw a session.
+func (u *User) assumeOnline(now int64, why Cause) {
 	if u.onlineSince == 0 || u.view.State != Offline {
 		return
 	}
@@ -252,16 +253,16 @@ func (u *User) showMarker(now int64, why Cause) {
 	if u.hiddenView() != nil {
 		u.endCause = Bye
 	}
-	if u.active == 0 {
-		u.active = now
+	if u.lastInputAt == 0 {
+		u.lastInputAt = now
 	}
 }
 
-// needSelf marks a reply that is to carry the user's own view as it is after the step.
+// needSelf is a placeholder in Reply.Self. publishView replaces it with the user's own view at the end of the step.
 var needSelf = &Self{}
 
-// count fills in what the sessions add up to.
-func (u *User) count(p *Shown) {
+// countSessions fills in the fields of p that summarize the user's sessions.
+func (u *User) countSessions(p *Shown) {
 	presumed := false
 	for i := range u.sessions {
 		s := &u.sessions[i]
@@ -275,7 +276,7 @@ func (u *User) count(p *Shown) {
 				p.GraceEdges = insertEdge(p.GraceEdges, s.conn.Holder())
 			}
 			presumed = presumed || s.id == ""
-			if at := instant(s.off); at.After(p.LostAt) {
+			if at := instant(s.detachedAt); at.After(p.LostAt) {
 				p.LostAt = at
 			}
 		}
@@ -283,44 +284,46 @@ func (u *User) count(p *Shown) {
 	p.Presumed = presumed && p.Live == 0 && p.Detached == 1 && u.hiddenView() == nil
 }
 
-// tidy gives back what a user with defaults does not need.
-func (u *User) tidy(now int64) {
+// releaseUnused frees the optional state if the user no longer needs it.
+func (u *User) releaseUnused(now int64) {
 	m := u.optional
 	if m == nil {
 		return
 	}
-	m.ids.age(now)
-	m.taken.age(now)
+	m.ids.evictOld(now)
+	m.transfers.evictOld(now)
 	if m.outbox != nil && m.outbox.empty() {
 		m.outbox = nil
 	}
-	told := m.sight&^7 == u.sight()&^7 // else the edges are told in this step that all see the user alike
-	if told && m.outbox == nil && !m.some() && !m.erased && m.serial < uint64(now) && len(m.ids.rows)+len(m.taken.rows) == 0 {
+	published := m.visibility&^7 == u.visibility()&^7 // if not, this step must still publish the new visibility
+	if published && m.outbox == nil && !m.hasSettings() && !m.erased &&
+		m.serial < uint64(now) && len(m.ids.rows)+len(m.transfers.rows) == 0 {
 		u.optional = nil
 	}
 }
 
-// some reports that there is more than an outbox and what is under way.
-func (m *optional) some() bool {
-	return len(m.claims) > 0 || m.hiddenView != nil || m.audience != nil || m.revoked.some() || len(m.waiters)+len(m.kept) > 0
+// hasSettings reports whether m holds any state other than the outbox and the recent caches.
+func (m *optional) hasSettings() bool {
+	return len(m.claims) > 0 || m.hiddenView != nil || m.audience != nil || m.revoked.hasAny() ||
+		len(m.waiters)+len(m.records) > 0
 }
 
-func (u *User) needOptional() *optional {
+func (u *User) ensureOptional() *optional {
 	if u.optional == nil {
 		u.optional = &optional{}
 	}
 	return u.optional
 }
 
-// Seen counts the inputs handled, without Ticks.
+// Seen returns the number of inputs handled, not counting Ticks.
 func (u *User) Seen() uint32 { return u.seen }
 
-// Idle reports that the activation may passivate: no session, live, in grace or
-// resumable. All else is stored, and what ends meanwhile ends at the first Step after
-// Restore. The caller must not stop it while records are not committed, or lazy ones lost.
+// Idle reports whether the activation may stop, because the user has no live, detached or resumable session. All other
+// state is stored, and whatever expires in the meantime ends in the first Step after Restore. The caller must keep the
+// activation until its records are committed or, for lazy records, lost.
 func (u *User) Idle() bool { return len(u.sessions) == 0 }
 
-// instant turns Unix ms into a time; 0 into the zero time.
+// instant converts Unix ms to a time, and 0 to the zero time.
 func instant(ms int64) time.Time {
 	if ms == 0 {
 		return time.Time{}

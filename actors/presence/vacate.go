@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// A client can name any user ID, for example in a block or as a recipient. If that user has never connected, nothing of
-// them may outlast its cause, or one account could fill the disk with invented users.
+// A client can refer to any user ID, for example in a block or as a recipient. If that user has never connected, their
+// rows must be deleted together with the last such reference. Otherwise one account could fill the disk with invented
+// users.
 
 // Vacated removes all rows in the range of a user who has no state left. Unlike Erased, it affects nothing else.
 type Vacated struct{}
@@ -30,8 +31,8 @@ func Vacate(u *User, records []Record) []Record {
 	return append(records, Vacated{})
 }
 
-// VacateAt returns when a user must be woken so that a record of theirs does not stay for good, or the zero time.
-// Senders are otherwise forgotten only when the user is next active.
+// VacateAt returns when the user must be activated so that the record can be deleted, or the zero time. Without this,
+// expired senders are removed only when the user is next active.
 func VacateAt(u *User, r Record) time.Time {
 	s, ok := r.(SenderSet)
 	if !ok || len(s.Hours) == 0 || hasConnected(u) {
@@ -57,6 +58,6 @@ func hasState(m *optional) bool {
 	if o := m.outbox; o != nil && len(o.entries)+len(o.senders)+len(o.devices)+len(o.readers) > 0 {
 		return true
 	}
-	return m.hiddenView != nil || m.revoked.some() ||
-		len(m.claims)+len(m.rules)+len(m.grants)+len(m.relations)+len(m.waiters)+len(m.kept) > 0
+	return m.hiddenView != nil || m.revoked.hasAny() ||
+		len(m.claims)+len(m.rules)+len(m.grants)+len(m.relations)+len(m.waiters)+len(m.records) > 0
 }

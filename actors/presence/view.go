@@ -6,24 +6,23 @@ import (
 	"time"
 )
 
-// resolution of last seen for others.
-const resolution = time.Minute
+// lastSeenResolution is the precision of the last-seen time that others see.
+const lastSeenResolution = time.Minute
 
-// Equal reports whether two views show the same. The reason is part of a transition,
-// not of what is shown.
+// Equal reports whether two views show the same presence. It ignores Reason, which describes a transition.
 func (v *View) Equal(w *View) bool {
 	return v.State == w.State && v.Bucket == w.Bucket && v.Details == w.Details && v.Joinable == w.Joinable &&
 		v.LastSeen.Equal(w.LastSeen) && v.Since.Equal(w.Since) && slices.Equal(v.Devices, w.Devices)
 }
 
-// Empty reports that the view shows nothing: offline, and that is all.
+// Empty reports whether the view is offline with no other information.
 func (v *View) Empty() bool {
 	return v.State == Offline && v.Bucket == NoBucket && v.Details == Details{} && v.LastSeen.IsZero()
 }
 
-// Masked returns what one with the mask sees at time now. Without FieldState that is
-// offline, said as if by a goodbye. Last seen is rounded down to a minute; when the state
-// began is withheld where it would tell it.
+// Masked returns what a watcher with mask m sees at time now. Without FieldState, the user appears offline as if after
+// a goodbye. LastSeen is rounded down to the minute. For an offline user, Since is withheld whenever LastSeen is,
+// because it would reveal that time.
 func (v *View) Masked(m Mask, now time.Time) View {
 	if m&FieldState == 0 {
 		return View{Reason: ReasonExplicit}
@@ -46,8 +45,8 @@ func (v *View) Masked(m Mask, now time.Time) View {
 	switch {
 	case v.LastSeen.IsZero():
 	case m&FieldLastSeen != 0:
-		w.LastSeen = v.LastSeen.Truncate(resolution)
-		w.Since = v.Since.Truncate(resolution)
+		w.LastSeen = v.LastSeen.Truncate(lastSeenResolution)
+		w.Since = v.Since.Truncate(lastSeenResolution)
 	case m&FieldBucket != 0:
 		w.Bucket = bucketOf(now.Sub(v.LastSeen))
 	}
@@ -67,35 +66,35 @@ func bucketOf(ago time.Duration) Bucket {
 	return LongAgo
 }
 
-// exact is what the user would show without the invisible flag, by the published rule:
-// no session: offline; the winning claim with a state; the best over devices of online and away.
-func (u *User) exact() View {
+// exactView returns the user's view, ignoring invisibility. A user without a session is offline. Otherwise the state
+// comes from the winning claim that sets one, or else from the most available device.
+func (u *User) exactView() View {
 	var v View
 	for i := range u.sessions {
 		if s := &u.sessions[i]; s.phase() != resumable {
 			v.State = max(v.State, s.state())
 		}
 	}
-	v.Status = winner(u.claims(), v.State == Offline, (*Claim).hasStatus).Status
+	v.Status = winningClaim(u.claims(), v.State == Offline, (*Claim).hasStatus).Status
 	if v.State == Offline {
 		return v
 	}
-	v.Activity = winner(u.claims(), false, (*Claim).hasActivity).Activity
-	if c := winner(u.claims(), false, (*Claim).hasState); c.hasState() {
+	v.Activity = winningClaim(u.claims(), false, (*Claim).hasActivity).Activity
+	if c := winningClaim(u.claims(), false, (*Claim).hasState); c.hasState() {
 		v.State = c.State
 	}
 	v.Joinable = slices.ContainsFunc(u.claims(), claim.ofLobby)
-	v.Devices = u.devices()
+	v.Devices = u.deviceRows()
 	return v
 }
 
-// public is what the user shows at best, with the times that hold since its last change.
-func (u *User) public(now int64) View {
+// publicView returns the view that others see before masking. It keeps Since and Reason unless the state has changed.
+func (u *User) publicView(now int64) View {
 	var v View
 	if c := u.hiddenView(); c != nil {
-		v.Status = winner(c.claims, true, (*Claim).hasStatus).Status
+		v.Status = winningClaim(c.claims, true, (*Claim).hasStatus).Status
 	} else {
-		v = u.exact()
+		v = u.exactView()
 	}
 	old := u.view
 	v.Since = old.Since
@@ -119,11 +118,11 @@ func (u *User) public(now int64) View {
 	return v
 }
 
-// noteLastSeen notes when the user was last seen by others: at the last input, to the minute. More than that is known
-// after a goodbye, and would tell it from hiding.
-func (u *User) noteLastSeen() { u.lastSeen = u.active - u.active%60000 }
+// noteLastSeen sets the last-seen time to the last input, rounded down to the minute. A goodbye reports a more precise
+// time, which would let others tell it apart from going invisible.
+func (u *User) noteLastSeen() { u.lastSeen = u.lastInputAt - u.lastInputAt%60000 }
 
-// state of one device.
+// state returns the state of the session's device.
 func (s *session) state() State {
 	if s.flags&flagAway != 0 {
 		return Away
@@ -131,8 +130,8 @@ func (s *session) state() State {
 	return Online
 }
 
-// devices is the best state per class, the class with the latest input first.
-func (u *User) devices() []DeviceRow {
+// deviceRows returns the most available state of each device class, the class with the latest input first.
+func (u *User) deviceRows() []DeviceRow {
 	var best [classes]State
 	var minute [classes]uint32
 	var order [classes]Class
@@ -147,7 +146,7 @@ func (u *User) devices() []DeviceRow {
 			n++
 		}
 		best[s.class] = max(best[s.class], s.state())
-		minute[s.class] = max(minute[s.class], s.minute)
+		minute[s.class] = max(minute[s.class], s.inputMinute)
 	}
 	if n == 0 {
 		return nil
@@ -170,10 +169,10 @@ func (u *User) devices() []DeviceRow {
 	return rows
 }
 
-// selfView is what the user sees of itself.
+// selfView returns the user's view of their own presence.
 func (u *User) selfView(now int64) *Self {
 	a := u.audience()
-	s := &Self{View: *u.view, Everyone: a.Mask(Watcher{}, 0), Hidden: a.hidden(), Sight: u.sight()}
+	s := &Self{View: *u.view, Everyone: a.Mask(Watcher{}, 0), Hidden: a.hiddenFields(), Sight: u.visibility()}
 	m := u.optional
 	if m == nil {
 		return s
@@ -183,7 +182,7 @@ func (u *User) selfView(now int64) *Self {
 	}
 	if m.hiddenView != nil {
 		s.Invisible = true
-		s.View = u.exact()
+		s.View = u.exactView()
 		s.View.Since = u.view.Since
 	}
 	for _, c := range m.claims {

@@ -80,8 +80,8 @@ func TestAudience(t *testing.T) {
 	if got := a.Mask(Watcher{User: "con", Hidden: FieldState}, FieldState); got != FieldReceipts {
 		t.Errorf("state is reciprocal: mask %07b", got)
 	}
-	if a.hidden() != FieldActivity {
-		t.Errorf("hidden %07b", a.hidden())
+	if a.hiddenFields() != FieldActivity {
+		t.Errorf("hidden %07b", a.hiddenFields())
 	}
 }
 
@@ -141,7 +141,7 @@ func TestGraces(t *testing.T) {
 		{Mobile, true, 900000, Silence, 600 * time.Second},
 	} {
 		s := session{class: tt.class, grace: tt.asked}
-		s.set(flagInactive, tt.inactive)
+		s.setFlag(flagInactive, tt.inactive)
 		if got := time.Duration(s.graceOf(&cfg, tt.why)) * time.Millisecond; got != tt.want {
 			t.Errorf("%+v: %v", tt, got)
 		}

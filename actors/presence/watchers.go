@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// listedWatches is how many watches an explanation names.
+// listedWatches is the maximum length of Watchers.Some.
 const listedWatches = 100
 
-// Watchers says who watches a user.
+// Watchers summarizes who is watching a user.
 type Watchers struct {
-	Count int        `json:"count"` // a watcher counts once for each edge at which it watches
+	Count int        `json:"count"` // a watcher counts once per edge node
 	Some  []Watching `json:"some"`
 }
 
-// Watching is a watcher at an edge.
+// Watching is one watcher on one edge node.
 type Watching struct {
 	User string `json:"user"`
 	Edge string `json:"edge"`
 }
 
-// Watchers counts the watches of a user, and names some.
+// Watchers counts a user's watches and lists up to 100 of them.
 func (s *Shard) Watchers(k Key) Watchers {
 	x, u := Watchers{Some: []Watching{}}, s.users[k]
 	if u == nil {

@@ -5,23 +5,23 @@ import (
 	"slices"
 )
 
-// watch is the interest of one watcher at one edge: 8 bytes.
+// watch is one watcher's subscription to a user on one edge node. It takes 8 bytes.
 type watch struct {
-	watcher uint32 // of Names; 0: empty
-	edge    uint16 // slot
+	watcher uint32 // an ID from Names; 0 marks an empty slot
+	edge    uint16 // the edge node's slot
 	mask    Mask
-	bits    uint8 // the watcher's hidden fields, and rowMarked
+	bits    uint8 // the watcher's hidden fields, and watchMarked
 }
 
-// rowMarked: confirmed by the announcement that is under way.
+// watchMarked marks a watch that the current announcement has confirmed.
 const watchMarked = 1 << 7
 
 func (w *watch) hidden() Mask { return Mask(w.bits &^ watchMarked) }
 
-// watchTable is a flat hash table of watches by watcher, with linear probing: all watches of a
-// watcher lie in one run. Up to 8 slots it may be full.
+// watchTable is a hash table of watches with linear probing. It hashes only the watcher, so all watches of a watcher
+// are in one probe sequence. A table of up to 8 slots may be completely full.
 type watchTable struct {
-	slots []watch // a power of two
+	slots []watch // the length is a power of two
 	n     int
 }
 
@@ -29,10 +29,10 @@ func (t *watchTable) home(watcher uint32) int {
 	return int(watcher * 2654435769 >> (32 - bits.TrailingZeros(uint(len(t.slots)))))
 }
 
-// find returns the watch, nil if there is none. It is valid until the next change.
+// find returns the watch, or nil if there is none. The pointer is valid until the table next changes.
 func (t *watchTable) find(watcher uint32, edge uint16) *watch {
 	var found *watch
-	t.of(watcher, func(i int) bool {
+	t.eachOf(watcher, func(i int) bool {
 		if t.slots[i].edge == edge {
 			found = &t.slots[i]
 		}
@@ -41,8 +41,8 @@ func (t *watchTable) find(watcher uint32, edge uint16) *watch {
 	return found
 }
 
-// of visits the places of a watcher's watches until visit says no.
-func (t *watchTable) of(watcher uint32, visit func(i int) bool) {
+// eachOf calls visit with the slot index of each of a watcher's watches, until visit returns false.
+func (t *watchTable) eachOf(watcher uint32, visit func(i int) bool) {
 	if len(t.slots) == 0 {
 		return
 	}
@@ -55,7 +55,7 @@ func (t *watchTable) of(watcher uint32, visit func(i int) bool) {
 	}
 }
 
-// add inserts a watch that is not there yet.
+// add inserts a watch, which must not exist yet.
 func (t *watchTable) add(w watch) {
 	if size := len(t.slots); t.n == size || size > 8 && t.n >= size*3/4 {
 		t.resize(max(1, 2*size))
@@ -83,10 +83,10 @@ func (t *watchTable) resize(size int) {
 	}
 }
 
-// remove deletes a watch if it is there.
+// remove deletes a watch if it exists.
 func (t *watchTable) remove(watcher uint32, edge uint16) {
 	hole := -1
-	t.of(watcher, func(i int) bool {
+	t.eachOf(watcher, func(i int) bool {
 		if t.slots[i].edge == edge {
 			hole = i
 		}
@@ -97,7 +97,7 @@ func (t *watchTable) remove(watcher uint32, edge uint16) {
 	}
 	last := len(t.slots) - 1
 	for j := (hole + 1) & last; j != hole && t.slots[j].watcher != 0; j = (j + 1) & last {
-		// A watch may fill the hole unless its home lies behind the hole.
+		// A watch may move into the hole unless its home slot comes after the hole.
 		if home := t.home(t.slots[j].watcher); (j-home)&last >= (j-hole)&last {
 			t.slots[hole] = t.slots[j]
 			hole = j
@@ -112,7 +112,7 @@ func (t *watchTable) remove(watcher uint32, edge uint16) {
 	}
 }
 
-// each visits all watches in no useful order.
+// each visits all watches in no particular order.
 func (t *watchTable) each(visit func(*watch)) {
 	for i := range t.slots {
 		if t.slots[i].watcher != 0 {
@@ -121,8 +121,8 @@ func (t *watchTable) each(visit func(*watch)) {
 	}
 }
 
-// maskCount counts the watches of an edge with one mask: what a change costs follows the
-// counts, not the watches.
+// maskCount is the number of a user's watches with one edge node and mask. Publishing a change iterates over these
+// counts, so its cost does not depend on the number of watches.
 type maskCount struct {
 	edge uint16
 	mask Mask
@@ -136,8 +136,8 @@ func compareMaskCounts(t maskCount, u maskCount) int {
 	return int(t.mask) - int(u.mask)
 }
 
-// count adds d watches to those of (edge, mask).
-func (u *watchedUser) count(edge uint16, mask Mask, d int) {
+// addMaskCount adds d to the number of watches with the given edge node and mask.
+func (u *watchedUser) addMaskCount(edge uint16, mask Mask, d int) {
 	t := maskCount{edge: edge, mask: mask}
 	i, found := slices.BinarySearchFunc(u.maskCounts, t, compareMaskCounts)
 	if !found {

@@ -10,24 +10,25 @@ import (
 	"muster/clients/wire"
 )
 
-// Push tokens. Each has one user: an actor that is found by the token's hash is told who holds it, and has the former
-// holder give it up. A token that was registered while push was off has told nobody, and is not used.
+// A push token belongs to one user at a time. An actor keyed by the token's hash tracks the owner, and makes the
+// previous owner release the token. A token that was registered while push was disabled is unknown to that actor, and
+// is never used.
 
 const (
-	tokenLasts  = 60 * 86_400_000 // ms from its last registration
-	pushDevices = 10              // in one event
+	tokenTTL       = 60 * 86_400_000 // in ms, from its last registration
+	maxPushDevices = 10              // the most devices in one push event
 )
 
 type (
-	// TokenHeld is for the actor of a push token: the user has registered it at a time, Unix ms; 0: has given it up.
-	// The shell keeps it as it keeps a TransferOut.
+	// TokenHeld notifies a push token's actor that the user registered the token at Since, in Unix ms. A Since of 0
+	// releases the token. The host stores and delivers it like a TransferOut.
 	TokenHeld struct {
 		Key   string
 		Since int64
 	}
-	// TokenTaken is what that actor says: another user has the token, which this one registered at a time.
+	// TokenTaken is a transfer from that actor: another user now owns the token that this user registered at Since.
 	TokenTaken struct{ Since int64 }
-	// DropToken says that a push service does not know a token any more.
+	// DropToken reports that a push service no longer accepts a token.
 	DropToken struct {
 		Token     string
 		InvalidAt int64 // when the service last found it invalid, in Unix ms, or 0. A later registration is kept.
@@ -41,10 +42,11 @@ func (TokenTaken) transferred()  {}
 func (DropToken) userInput()     {}
 
 func (in DropToken) matches(d *device) bool {
-	return d.token == in.Token && (in.InvalidAt == 0 || d.since <= in.InvalidAt)
+	return d.token == in.Token && (in.InvalidAt == 0 || d.tokenSince <= in.InvalidAt)
 }
 
-// tokenKey is the same for tokens that reach the same device. A browser has one endpoint, whatever its keys are.
+// tokenKey returns a hash that is equal for tokens that reach the same device. For Web Push it covers only the
+// endpoint, which identifies the browser regardless of its keys.
 func tokenKey(provider, token string) string {
 	var web struct{ Endpoint string }
 	if provider == "webpush" && json.Unmarshal([]byte(token), &web) == nil {
@@ -56,72 +58,74 @@ func tokenKey(provider, token string) string {
 
 func (d *device) key() string { return tokenKey(d.provider, d.token) }
 
-// giveUp tells the actor of a device's token that the user has it no longer.
-func (d *device) giveUp(out *Output) {
-	if d.since != 0 {
+// releaseToken notifies the actor of the device's token that the user no longer owns it.
+func (d *device) releaseToken(out *Output) {
+	if d.tokenSince != 0 {
 		out.Records = append(out.Records, TokenHeld{Key: d.key()})
-		d.since = 0
+		d.tokenSince = 0
 	}
 }
 
-// endTokens ends the push tokens of some devices.
+// endTokens removes the push tokens of the devices for which the filter returns true.
 func (u *User) endTokens(out *Output, which func(*device) bool) {
 	o := u.outbox()
 	for i := 0; o != nil && i < len(o.devices); i++ {
 		if d := &o.devices[i]; d.token != "" && which(d) {
-			d.giveUp(out)
+			d.releaseToken(out)
 			d.provider, d.token = "", ""
 			out.Records = append(out.Records, d.record())
 		}
 	}
 }
 
-func (d *device) held() bool { return d.since != 0 }
+func (d *device) hasActiveToken() bool { return d.tokenSince != 0 }
 
-// setToken gives a device a push token, or none. With push on it reports that the token's actor has to answer.
+// setToken sets or clears a device's push token. It reports whether the reply must wait for the token's actor, which is
+// the case when a token is set with push enabled.
 func (u *User) setToken(now int64, d *device, in *SetDevice, out *Output) (awaits bool) {
 	same := d.provider == in.Provider && d.token == in.Token
 	if !in.Push || in.Token == "" {
 		if !same {
-			d.giveUp(out)
+			d.releaseToken(out)
 			d.provider, d.token = in.Provider, in.Token
 			out.Records = append(out.Records, d.record())
 		}
 		return false
 	}
-	key, since := tokenKey(in.Provider, in.Token), max(now, d.since+1)
+	key, since := tokenKey(in.Provider, in.Token), max(now, d.tokenSince+1)
 	u.endTokens(out, func(other *device) bool { return other != d && other.key() == key })
 	if d.key() != key {
-		d.giveUp(out)
+		d.releaseToken(out)
 	}
-	d.provider, d.token, d.since = in.Provider, in.Token, since
+	d.provider, d.token, d.tokenSince = in.Provider, in.Token, since
 	out.Records = append(out.Records, d.record(), TokenHeld{key, since})
 	return true
 }
 
-// loseToken gives up a token, unless it was registered again since: its actor is yet to hear of that.
+// loseToken removes a token that another user has taken. It keeps the token if this user has registered it again after
+// since, because the token's actor has yet to see that registration.
 func (u *User) loseToken(key string, since int64, out *Output) {
 	var has *device
 	u.endTokens(out, func(d *device) bool {
-		if d.held() && d.key() == key {
+		if d.hasActiveToken() && d.key() == key {
 			has = d
 		}
-		return has == d && d.since <= since
+		return has == d && d.tokenSince <= since
 	})
 	if has == nil {
 		out.Records = append(out.Records, TokenHeld{Key: key})
 	}
 }
 
-// PushDevices are the devices that a push goes to, the one that was registered last first.
+// PushDevices returns the devices that receive push notifications, the most recently registered first.
 func (u *User) PushDevices(now int64) (all []wire.PushDevice) {
 	o := u.outbox()
 	if o == nil {
 		return nil
 	}
-	newest := func(a, b device) int { return cmp.Compare(b.since, a.since) }
+	newest := func(a, b device) int { return cmp.Compare(b.tokenSince, a.tokenSince) }
 	for _, d := range slices.SortedStableFunc(slices.Values(o.devices), newest) {
-		if d.held() && now < d.since+tokenLasts && len(all) < pushDevices {
+		if d.hasActiveToken() && now < d.tokenSince+tokenTTL && len(all) < maxPushDevices {
 			all = append(all, wire.PushDevice{Device: d.id, Provider: d.provider, Token: d.token})
 		}
 	}

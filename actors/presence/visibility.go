@@ -6,22 +6,22 @@ import (
 	"math/bits"
 )
 
-// Sight is what somebody sees of an occupant of a room. All see who is there, but for blocks; the state and typing
-// are for those who see them elsewhere.
+// Sight is what one user may see of an occupant of a room. Everyone sees that the occupant is there, unless one has
+// blocked the other. The occupant's state and typing follow the audience rules, as they do outside rooms.
 type Sight uint32
 
-// SightNone: the two hide from each other.
+// SightNone means that one of the two users has blocked the other, so they do not see each other.
 const SightNone Sight = 0
 
 const sightTyping Sight = 8
 
-// State is the occupant's, as far as it may be seen.
+// State returns the occupant's state, or Offline if the viewer may not see it.
 func (s Sight) State() State { return State(s&7) - 1 }
 
-// Typing reports that the occupant may be seen typing.
+// Typing reports whether the viewer may see the occupant typing.
 func (s Sight) Typing() bool { return s&sightTyping != 0 }
 
-// Sight is what a watcher sees of a user in a room; false while nobody can tell.
+// Sight returns what a watcher sees of a user in a room. ok is false while the user is pending.
 func (s *Shard) Sight(k Key, w Watcher) (sight Sight, ok bool) {
 	u := s.users[k]
 	if u == nil {
@@ -48,8 +48,8 @@ func (a *Audience) blocks(user string) bool {
 	return a.relations.of(user).bits&(RelationBlocked|RelationBlockedBy) != 0
 }
 
-// alike reports that everyone sees the user's state and typing in a room.
-func (a *Audience) alike() bool {
+// visibleToAll reports whether everyone sees the user's state and typing in a room.
+func (a *Audience) visibleToAll() bool {
 	for _, f := range []Mask{FieldState, FieldTyping} {
 		if a.rules[bits.TrailingZeros8(uint8(f))].Rule != Everyone {
 			return false
@@ -58,10 +58,10 @@ func (a *Audience) alike() bool {
 	return a.relations.count(RelationBlocked|RelationBlockedBy) == 0
 }
 
-// sightHash sums up who sees the state and typing, and who sees nothing at all; 0: everyone sees them. The lowest three
-// bits are free.
-func (a *Audience) sightHash() uint64 {
-	if a.alike() {
+// visibilityHash hashes everything that decides who sees the user's state and typing, and who is blocked. It returns 0
+// if everyone sees both. The lowest three bits are always zero, to leave room for a State.
+func (a *Audience) visibilityHash() uint64 {
+	if a.visibleToAll() {
 		return 0
 	}
 	h, b := fnv.New64a(), make([]byte, 0, 256)
@@ -92,12 +92,12 @@ func (a *Audience) sightHash() uint64 {
 	return max(h.Sum64()&^7, 8)
 }
 
-// sight is 0 while everybody who does not hide sees the user alike in a room. Else it is another number whenever that
-// may have changed for somebody.
-func (u *User) sight() uint64 {
-	s := u.audience().sight
+// visibility returns 0 if everyone sees the same of the user in a room. Otherwise it returns a hash that changes
+// whenever someone's view of the user may have changed.
+func (u *User) visibility() uint64 {
+	s := u.audience().visibility
 	if u.cfg.Reciprocal&(FieldState|FieldTyping) != 0 {
-		s = max(s, 8) // who hides its own sees less
+		s = max(s, 8) // by reciprocity, viewers who hide these fields see less
 	}
 	if s != 0 {
 		s += uint64(u.view.State)
@@ -105,14 +105,14 @@ func (u *User) sight() uint64 {
 	return s
 }
 
-// updateSight tells the edges of a change that does not come with the user's own view.
-func (u *User) updateSight(p *Shown) {
+// publishVisibility sets p.Resight if the visibility has changed and p.Self does not already carry it.
+func (u *User) publishVisibility(p *Shown) {
 	if u.optional == nil {
 		return
 	}
-	s := u.sight()
-	if p.Self == nil && (p.Live > 0 || p.GraceEdges != nil) && s != u.optional.sight {
+	s := u.visibility()
+	if p.Self == nil && (p.Live > 0 || p.GraceEdges != nil) && s != u.optional.visibility {
 		p.Resight = &s
 	}
-	u.optional.sight = s
+	u.optional.visibility = s
 }

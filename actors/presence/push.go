@@ -2,22 +2,23 @@ package presence
 
 import "slices"
 
-// What the decision on a push must know of a user. It may be asked of one that was restored and not stepped.
+// This file provides the facts that decide whether a user gets a push notification. Its methods also work on a User
+// that has been restored but not yet stepped.
 
-// ActiveUntil is when no device is active any more if none sees input, Unix ms. Edges tell the first input of each
-// minute, so that is a minute after the end of the last such one. Whose socket was lost may be back in a moment: it
-// counts while its grace lasts, as does one of which nothing has been heard since a failover.
+// ActiveUntil returns the time, in Unix ms, until which some device counts as active without further input. Edge nodes
+// report only the first input of each minute, so a device is active until one minute after the last reported minute
+// ends. A detached or presumed session counts during its grace period, because it may reconnect at any moment.
 func (u *User) ActiveUntil() (until int64) {
 	for i := range u.sessions {
 		s := &u.sessions[i]
-		end := int64(s.minute+2) * 60_000
+		end := int64(s.inputMinute+2) * 60_000
 		switch {
 		case s.flags&(flagAway|flagInactive|flagEnded) != 0:
 			continue
 		case s.id == "":
-			end = s.end
+			end = s.graceEnd
 		case s.phase() == inGrace:
-			end = min(end, s.end)
+			end = min(end, s.graceEnd)
 		}
 		until = max(until, end)
 	}
@@ -33,29 +34,29 @@ func (u *User) Connection() (connected, grace bool) {
 	return connected, grace
 }
 
-// DND reports that the user does not want to be disturbed, whether or not others see that.
+// DND reports whether the user's state is do-not-disturb, even if others cannot see it.
 func (u *User) DND(now int64) bool {
 	claims := slices.DeleteFunc(slices.Clone(u.claims()), func(c claim) bool { return c.until != 0 && c.until <= now })
-	return winner(claims, false, (*Claim).hasState).State == DND
+	return winningClaim(claims, false, (*Claim).hasState).State == DND
 }
 
-// Unacked is what no device has acked of an outbox.
+// Unacked summarizes the outbox entries that no device has acknowledged.
 type Unacked struct {
 	Epoch, Acked, Count uint64
-	Last, Critical      *Entry // the last one, and the last critical one; nil: there is none
+	Last, Critical      *Entry // the last entry and the last critical entry, or nil
 	Lobby               *Entry // the last notice from a lobby, or nil
-	Reading             bool   // a device is given them
+	Reading             bool   // a device is reading the outbox
 }
 
-// Unacked sums up the outbox.
+// Unacked summarizes the unexpired entries that no device has acknowledged.
 func (u *User) Unacked(now int64) (sum Unacked) {
 	o := u.outbox()
 	if o == nil {
 		return sum
 	}
-	_, sum.Acked = o.cursors()
+	_, sum.Acked = o.cursorRange()
 	sum.Epoch, sum.Reading = o.epoch, len(o.readers) > 0
-	for _, h := range slices.Backward(o.entries[o.after(sum.Acked):]) {
+	for _, h := range slices.Backward(o.entries[o.indexAfter(sum.Acked):]) {
 		if h.until <= now {
 			continue
 		}
@@ -73,9 +74,9 @@ func (u *User) Unacked(now int64) (sum Unacked) {
 	return sum
 }
 
-func (h heldEntry) entry() *Entry {
+func (h entryMeta) entry() *Entry {
 	return &Entry{Offset: h.offset, Class: h.class, Until: instant(h.until), Sender: h.sender, ClientID: h.clientID}
 }
 
-// Urgencies are the words of the classes of entries.
+// Urgencies holds the name of each Urgency on the wire.
 var Urgencies = [...]string{Normal: "normal", Critical: "critical", LowUrgency: "presence"}

@@ -2,7 +2,7 @@ package presence
 
 import "muster/actors/core"
 
-// What a user is about is said in the words of all cores.
+// Aliases for the types that all state machines share.
 type (
 	Key     = core.Key
 	Edge    = core.Edge

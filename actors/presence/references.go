@@ -5,25 +5,25 @@ import (
 	"slices"
 )
 
-// naming is where a user names others who have no relation to it. They are told, so that their erasure reaches it. Its
-// lists are never changed in place.
-type naming struct {
+// references is a snapshot of the lists in which a user can refer to users who have no relation to them. Those users
+// are notified, so that erasing one of them can remove the reference. The lists are never modified in place.
+type references struct {
 	rules     []FieldRule
 	grants    []HeldGrant
 	waiters   []waiter
-	relations relations // those approved in advance
+	relations relations // only pre-approvals count
 }
 
-func (u *User) naming() (n naming) {
+func (u *User) references() (n references) {
 	if m := u.optional; m != nil {
-		n = naming{m.rules, m.grants, m.waiters, m.relations}
+		n = references{m.rules, m.grants, m.waiters, m.relations}
 	}
 	return n
 }
 
-func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
+func sameSlice[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }
 
-func (n *naming) users() map[string]bool {
+func (n *references) users() map[string]bool {
 	all := map[string]bool{}
 	for _, r := range n.rules {
 		for _, id := range r.Users {
@@ -44,8 +44,9 @@ func (n *naming) users() map[string]bool {
 	return all
 }
 
-// awaiter is who has just asked to be notified: it takes itself for named.
-func awaiter(in Input, out *Output) string {
+// newWaiter returns the sender of a NotifyWhen transfer that this step has processed, or "". That sender has already
+// set RelationNamed on their side.
+func newWaiter(in Input, out *Output) string {
 	if r, ok := in.(TransferIn); ok {
 		taken := func(r Record) bool { _, ok := r.(TransferTaken); return ok }
 		if wish, ok := r.What.(NotifyWhen); ok && !wish.End && slices.ContainsFunc(out.Records, taken) {
@@ -55,15 +56,15 @@ func awaiter(in Input, out *Output) string {
 	return ""
 }
 
-// tellNamed tells those whom the user has begun to name in this step, or no longer does.
-func (u *User) tellNamed(was naming, in Input, out *Output) {
-	is, asker := u.naming(), awaiter(in, out)
-	if same(is.rules, was.rules) && same(is.grants, was.grants) && same(is.waiters, was.waiters) &&
-		same(is.relations, was.relations) && asker == "" {
+// notifyReferenced sends a stanza to each user to whom this step added the first reference or removed the last.
+func (u *User) notifyReferenced(was references, in Input, out *Output) {
+	is, asker := u.references(), newWaiter(in, out)
+	if sameSlice(is.rules, was.rules) && sameSlice(is.grants, was.grants) && sameSlice(is.waiters, was.waiters) &&
+		sameSlice(is.relations, was.relations) && asker == "" {
 		return
 	}
 	before, after := was.users(), is.users()
-	if asker != "" { // it is told how it is, whatever was told before
+	if asker != "" { // always send the current state, whatever was sent before
 		before[asker] = !after[asker]
 	}
 	for _, id := range slices.Sorted(maps.Keys(after)) {
@@ -78,8 +79,8 @@ func (u *User) tellNamed(was naming, in Input, out *Output) {
 	}
 }
 
-// unname takes somebody out of the rules and grants.
-func (u *User) unname(id string, out *Output) {
+// removeReferences removes a user from the rules and grants.
+func (u *User) removeReferences(id string, out *Output) {
 	m := u.optional
 	rules := slices.Clone(m.rules)
 	found := false
@@ -94,7 +95,7 @@ func (u *User) unname(id string, out *Output) {
 	grants := len(m.grants)
 	u.endGrants(func(g HeldGrant) bool { return g.To == id }, out)
 	if found && len(m.grants) == grants {
-		u.rebuild()
+		u.rebuildAudience()
 		out.Records = append(out.Records, RulesSet{m.rules, m.grants})
 	}
 }

@@ -81,7 +81,7 @@ func TestPushTokenLasts60Days(t *testing.T) {
 func TestPushGoesToTheNewestDevices(t *testing.T) {
 	cfg := DefaultConfig()
 	u := NewUser(&cfg, time.Time{})
-	for i := range pushDevices + 1 {
+	for i := range maxPushDevices + 1 {
 		id := fmt.Sprint(i)
 		u.Step(noon.Add(time.Duration(i)*time.Second), SetDevice{Device: id, Provider: "fcm", Token: id, Push: true})
 	}
