@@ -2,11 +2,11 @@ package cluster
 
 import "time"
 
-// applyPatience is how long AwaitApplied waits: an entry may never be committed.
-const applyPatience = time.Second
+// applyTimeout bounds AwaitApplied, because an entry may never be committed.
+const applyTimeout = time.Second
 
-// Settle comes before Stop, and leaves nothing in the logs alone: a backup of the directory has only the rows. The node
-// takes no more entries, and tells how far its own are committed, as its followers may be stopping too.
+// Settle applies the remaining log entries before Stop, because a backup of the directory contains only the rows. The
+// node stops accepting entries and announces its commit indexes, since its followers may be stopping too.
 func (e *Engine) Settle() {
 	e.post(func() {
 		e.host.stopping = true
@@ -15,8 +15,8 @@ func (e *Engine) Settle() {
 	e.AwaitApplied()
 }
 
-// AwaitApplied returns when the rows show what the logs hold now. A follower hears that an entry is committed with the
-// next one, or with a heartbeat.
+// AwaitApplied waits, for at most applyTimeout, until every entry that is in the logs now has been applied. A follower
+// learns of a commit from the next append or heartbeat.
 func (e *Engine) AwaitApplied() {
 	last := map[*group]uint64{}
 	behind := func() (err error) {
@@ -30,7 +30,7 @@ func (e *Engine) AwaitApplied() {
 		}
 		return err
 	}
-	for end := time.Now().Add(applyPatience); e.ask(behind) == ErrBusy && time.Now().Before(end); {
+	for end := time.Now().Add(applyTimeout); e.call(behind) == ErrBusy && time.Now().Before(end); {
 		<-time.After(handOverPoll)
 	}
 }

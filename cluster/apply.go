@@ -14,7 +14,8 @@ import (
 	"muster/persistence/packed"
 )
 
-// apply turns committed entries into rows and the group's next state: one batch. It returns the last index.
+// apply adds one update to the turn, with the rows and the group state that result from committed entries. It returns
+// the last applied index.
 func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 	g.applying = true
 	a := groupApply{g: g, state: g.state}
@@ -29,26 +30,27 @@ func (g *group) apply(t *Turn, ms []*raftpb.Message) uint64 {
 			panic(fmt.Sprintf("cluster: I2: group %d: entry %d of term %d follows %d of term %d",
 				g.id, e.GetIndex(), e.GetTerm(), s.Applied, s.AppliedTerm))
 		}
-		s.Applied, s.AppliedTerm, s.Hash = e.GetIndex(), e.GetTerm(), roll(s.Hash, e)
+		s.Applied, s.AppliedTerm, s.Hash = e.GetIndex(), e.GetTerm(), rollHash(s.Hash, e)
 		switch {
 		case e.GetType() != raftpb.EntryNormal:
 			g.applyChange(s, e)
-			t.Sync = !g.host.cfg.bugs.noSync // a configuration that is reported must outlive a power loss
+			t.Sync = !g.host.cfg.bugs.noSync // a reported configuration must survive a power loss
 		case len(e.GetData()) > 0:
 			ops = joinOps(ops, g.applyCommand(&a, e))
 		case g.open != 0 && e.GetTerm() == g.open:
-			g.change = 0 // raft refused the change and put an empty entry in its place
-		case g.leading && g.open == 0 && e.GetTerm() == g.term: // I4: the own empty entry
+			g.change = 0 // raft rejected the change and appended an empty entry instead
+		case g.leading && g.open == 0 && e.GetTerm() == g.term: // I4: this leader's initial empty entry
 			a.opens = true
 		}
 		if s.Applied%g.host.cfg.CompareEvery == 0 {
-			g.marks[1] = g.marks[0]
-			g.marks[0] = mark{s.Applied, s.Hash}
+			g.checkpoints[1] = g.checkpoints[0]
+			g.checkpoints[0] = checkpoint{s.Applied, s.Hash}
 		}
 	}
-	u := persistence.Update{Group: g.id, Hard: g.covering(a.state.Applied), Ops: ops, Truncate: g.truncation(&a.state)}
+	u := persistence.Update{Group: g.id, Hard: g.hardStateCovering(a.state.Applied), Ops: ops,
+		Truncate: g.planTruncation(&a.state)}
 	u.State = &a.state
-	g.log.truncated(a.state.Truncated, a.state.TruncatedTerm)
+	g.log.truncateTo(a.state.Truncated, a.state.TruncatedTerm)
 	t.applies, t.Updates = append(t.applies, &a), append(t.Updates, u)
 	return a.state.Applied
 }
@@ -61,7 +63,7 @@ func joinOps(ops, more []persistence.Op) []persistence.Op {
 	return append(ops, more...)
 }
 
-// applyCommand drops what was proposed in another term than it was committed in.
+// applyCommand returns an entry's ops. It drops a command whose term differs from its entry's.
 func (g *group) applyCommand(a *groupApply, e *raftpb.Entry) []persistence.Op {
 	c, err := decodeCommand(e.GetData())
 	if err != nil {
@@ -70,7 +72,7 @@ func (g *group) applyCommand(a *groupApply, e *raftpb.Entry) []persistence.Op {
 	if c.term != e.GetTerm() && !g.host.cfg.bugs.noTermCheck {
 		return nil
 	}
-	g.compare(c.mark)
+	g.compareHash(c.checkpoint)
 	a.state.At = max(a.state.At, c.at)
 	if g.open != 0 && g.open == e.GetTerm() {
 		a.events = append(a.events, Committed{Shard: g.shard(), Term: g.open, Seq: c.seq, Index: e.GetIndex()})
@@ -78,9 +80,10 @@ func (g *group) applyCommand(a *groupApply, e *raftpb.Entry) []persistence.Op {
 	return c.ops
 }
 
-// compare meets the leader's hash with the own one of the same index, if it is still known.
-func (g *group) compare(m mark) {
-	for _, own := range g.marks {
+// compareHash panics if the leader's hash differs from this replica's at the same index. It checks nothing if this
+// replica no longer has that checkpoint.
+func (g *group) compareHash(m checkpoint) {
+	for _, own := range g.checkpoints {
 		if own.index == m.index && own.hash != m.hash {
 			panic(fmt.Sprintf("cluster: I2: group %d: after entry %d the hash is %x here and %x at the leader",
 				g.id, m.index, own.hash, m.hash))
@@ -90,7 +93,7 @@ func (g *group) compare(m mark) {
 
 var polynomial = crc64.MakeTable(crc64.ECMA)
 
-func roll(hash uint64, e *raftpb.Entry) uint64 {
+func rollHash(hash uint64, e *raftpb.Entry) uint64 {
 	var head [32]byte
 	binary.BigEndian.PutUint64(head[0:], hash)
 	binary.BigEndian.PutUint64(head[8:], e.GetIndex())
@@ -99,17 +102,17 @@ func roll(hash uint64, e *raftpb.Entry) uint64 {
 	return crc64.Update(crc64.Update(hash, polynomial, head[:]), polynomial, e.GetData())
 }
 
-// restore makes the own state of a received snapshot: nothing of it but the rows' history is
-// the sender's, least of all term and vote.
-func (g *group) restore(s *raftpb.Snapshot, own *raftpb.HardState) Ingest {
-	base, from, err := decodeBase(s.GetData())
+// restoreSnapshot builds this replica's state from a received snapshot. The applied state comes from the sender, but
+// the replica keeps its own ID, term and vote.
+func (g *group) restoreSnapshot(s *raftpb.Snapshot, own *raftpb.HardState) Ingest {
+	base, from, err := decodeSnapshotData(s.GetData())
 	if err != nil {
 		panic(fmt.Sprintf("cluster: group %d: snapshot: %v", g.id, err))
 	}
 	index, term := s.GetMetadata().GetIndex(), s.GetMetadata().GetTerm()
 	base.Applied, base.AppliedTerm, base.Truncated, base.TruncatedTerm = index, term, index, term
 	base.Conf, base.Replica = s.GetMetadata().GetConfState(), g.state.Replica
-	g.marks = [2]mark{}
+	g.checkpoints = [2]checkpoint{}
 	hard := &raftpb.HardState{Term: new(own.GetTerm()), Vote: new(own.GetVote()), Commit: new(index)}
 	if g.host.cfg.bugs.senderHardState {
 		hard.Term, hard.Vote = new(term), new(raft.None)
@@ -117,7 +120,7 @@ func (g *group) restore(s *raftpb.Snapshot, own *raftpb.HardState) Ingest {
 	return Ingest{From: from, Index: index, Term: term, Update: persistence.Update{Group: g.id, Hard: hard, State: &base}}
 }
 
-// applyChange adopts a configuration change and who came with it.
+// applyChange applies a configuration change and records the members that it adds.
 func (g *group) applyChange(s *persistence.State, e *raftpb.Entry) {
 	var cc raftpb.ConfChangeV2
 	if err := proto.Unmarshal(e.GetData(), &cc); err != nil {
@@ -132,16 +135,16 @@ func (g *group) applyChange(s *persistence.State, e *raftpb.Entry) {
 		}
 	}
 	s.Members = remainingMembers(s.Members, s.Conf)
-	if !joint(s.Conf) {
+	if !isJoint(s.Conf) {
 		g.change = 0
 	}
 }
 
-func joint(c *raftpb.ConfState) bool { return len(c.GetVotersOutgoing()) > 0 }
+func isJoint(c *raftpb.ConfState) bool { return len(c.GetVotersOutgoing()) > 0 }
 
-// sole tells whether a replica is all of its group.
-func sole(c *raftpb.ConfState) bool {
-	return len(c.GetVoters()) == 1 && len(c.GetLearners()) == 0 && !joint(c)
+// isSoleMember reports whether the configuration has one voter and no other members.
+func isSoleMember(c *raftpb.ConfState) bool {
+	return len(c.GetVoters()) == 1 && len(c.GetLearners()) == 0 && !isJoint(c)
 }
 
 func inConf(c *raftpb.ConfState, id uint64) bool {
@@ -149,8 +152,8 @@ func inConf(c *raftpb.ConfState, id uint64) bool {
 		slices.Contains(c.GetVotersOutgoing(), id) || slices.Contains(c.GetLearnersNext(), id)
 }
 
-// remainingMembers drops the members that are gone, but remembers the highest id ever given, as one of
-// node 0: ids are never used again (I5).
+// remainingMembers drops the members that are not in conf. It keeps the highest replica ID, with node 0 if that member
+// is gone, so that IDs are never reused (I5).
 func remainingMembers(ms []persistence.Member, conf *raftpb.ConfState) []persistence.Member {
 	var highest uint64
 	var kept []persistence.Member

@@ -9,9 +9,9 @@ import (
 	"muster/persistence"
 )
 
-// Bootstrap creates the replicas of a new cluster's groups on this store: group 0 and one for each shard,
-// with the members as voters. The first term is later than the bootstrap's Unix second. All stores of one
-// bootstrap must be given the same members and time. A store with replicas is refused (I7).
+// Bootstrap creates this store's replicas for a new cluster: group 0 and one group per shard, with members as the
+// voters. The first leader's term is greater than at in Unix seconds. Every store of the cluster must be given the same
+// members and time. Bootstrap fails if the store already has replicas (I7).
 func Bootstrap(store *persistence.Store, shards int, members []persistence.Member, at time.Time) error {
 	if groups, err := store.Groups(); err != nil || len(groups) > 0 {
 		return fmt.Errorf("cluster: cannot bootstrap: the store already has %d replicas or cannot be read: %w",
@@ -35,7 +35,7 @@ func Bootstrap(store *persistence.Store, shards int, members []persistence.Membe
 			Group: uint32(group),
 			Hard:  &raftpb.HardState{Term: new(term), Vote: new(uint64(0)), Commit: new(uint64(1))},
 			State: &persistence.State{
-				Applied: 1, AppliedTerm: term, Truncated: 1, TruncatedTerm: term, // a new member begins with a snapshot
+				Applied: 1, AppliedTerm: term, Truncated: 1, TruncatedTerm: term, // a new member needs a snapshot
 				Conf: conf, Members: members, Replica: own, At: at.UnixMilli(), Generation: 1,
 			},
 		}

@@ -2,31 +2,33 @@ package cluster
 
 import "sync/atomic"
 
-// budget bounds the bytes in flight, of each shard and of all. It may be used by any goroutine.
+// budget bounds the bytes of proposals in flight, per shard and in total. It is safe for concurrent use.
 type budget struct {
-	perShard, inAll int64
-	all             atomic.Int64
-	shards          [256]atomic.Int64
-	meta            atomic.Int64
+	shardLimit, totalLimit int64
+	all                    atomic.Int64
+	shards                 [256]atomic.Int64
+	meta                   atomic.Int64
 }
 
-func newBudget(perShard, inAll int64) *budget { return &budget{perShard: perShard, inAll: inAll} }
+func newBudget(perShard, inAll int64) *budget {
+	return &budget{shardLimit: perShard, totalLimit: inAll}
+}
 
-func (b *budget) of(shard uint32) *atomic.Int64 {
+func (b *budget) shardCounter(shard uint32) *atomic.Int64 {
 	if shard < uint32(len(b.shards)) {
 		return &b.shards[shard]
 	}
 	return &b.meta
 }
 
-// take is refused when something is in flight and n more would be too much.
-func (b *budget) take(shard uint32, n int64) error {
-	s := b.of(shard)
-	if v := s.Add(n); v > b.perShard && v > n {
+// reserve reserves n bytes. It returns ErrBusy if that would exceed a limit, unless nothing else is in flight.
+func (b *budget) reserve(shard uint32, n int64) error {
+	s := b.shardCounter(shard)
+	if v := s.Add(n); v > b.shardLimit && v > n {
 		s.Add(-n)
 		return ErrBusy
 	}
-	if v := b.all.Add(n); v > b.inAll && v > n {
+	if v := b.all.Add(n); v > b.totalLimit && v > n {
 		b.all.Add(-n)
 		s.Add(-n)
 		return ErrBusy
@@ -34,7 +36,7 @@ func (b *budget) take(shard uint32, n int64) error {
 	return nil
 }
 
-func (b *budget) give(shard uint32, n int64) {
-	b.of(shard).Add(-n)
+func (b *budget) release(shard uint32, n int64) {
+	b.shardCounter(shard).Add(-n)
 	b.all.Add(-n)
 }

@@ -15,55 +15,56 @@ type progress = tracker.Progress
 // maxBehind is how many committed entries a learner may lack when it is promoted.
 const maxBehind = 64
 
-// Change is one planned step of a group's configuration: learners to add, or learners to
-// promote and replicas to remove in one joint change.
+// Change is one planned configuration change. It either adds learners, or promotes learners and removes replicas in one
+// joint change.
 type Change struct {
-	From    *raftpb.ConfState    // the plan starts from it and is refused on another
-	Add     []persistence.Member // as learners, with ids the group never had
-	Promote []uint64             // replica ids of learners
-	Remove  []uint64             // replica ids
+	From    *raftpb.ConfState    // the expected configuration; the change is rejected on any other
+	Add     []persistence.Member // new learners, with replica IDs that the group has never used
+	Promote []uint64             // replica IDs of learners
+	Remove  []uint64             // replica IDs
 }
 
-// Change proposes a step. It is refused unless this node leads the open group, no other change is in
-// flight, learners to promote have caught up, and a majority of the new voters is alive.
+// Change proposes a configuration change. This node must lead the open group, no other change may be in flight, the
+// learners to promote must have caught up, and a majority of the new voters must be alive.
 func (h *Host) Change(group uint32, c Change) error {
 	g := h.groups[group]
 	if g == nil || g.open == 0 {
 		return ErrNotLeader
 	}
-	if g.change != 0 || joint(g.state.Conf) || g.pending.to != 0 {
+	if g.change != 0 || isJoint(g.state.Conf) || g.pending.to != 0 {
 		return ErrPending
 	}
 	if c.From == nil || c.From.Equivalent(g.state.Conf) != nil {
 		return ErrStalePlan
 	}
-	if err := g.check(&c); err != nil {
+	if err := g.validateChange(&c); err != nil {
 		return err
 	}
 	g.flush()
 	if len(g.batches) > 0 {
-		return ErrPending // the leadership is being given away
+		return ErrPending // a leadership transfer is in progress
 	}
-	if err := g.raft.ProposeConfChange(c.raft()); err != nil {
+	if err := g.raft.ProposeConfChange(c.toConfChange()); err != nil {
 		return ErrPending
 	}
 	g.change = 1
-	h.touch(g)
+	h.markDirty(g)
 	return nil
 }
 
-// leaveJoint leaves a joint configuration. Raft does so by itself with the next entry it applies, but not while the
-// leadership is being given away, and if that fails there may be no other entry.
+// leaveJoint proposes to leave a joint configuration. Raft does that itself when it applies an entry, but not during a
+// leadership transfer. If the transfer fails, there may be no further entry to trigger it.
 func (g *group) leaveJoint() {
-	if g.open == 0 || !joint(g.state.Conf) || g.log.last != g.state.Applied || g.waits() || g.transferring() {
+	if g.open == 0 || !isJoint(g.state.Conf) || g.log.last != g.state.Applied ||
+		g.hasDeferredWrites() || g.transferring() {
 		return
 	}
 	if g.raft.ProposeConfChange(&raftpb.ConfChangeV2{}) == nil {
-		g.host.touch(g)
+		g.host.markDirty(g)
 	}
 }
 
-// Create makes an empty replica that waits for its leader's snapshot.
+// Create creates an empty replica that waits for its leader's snapshot.
 func (h *Host) Create(group uint32, replica uint64) error {
 	if replica < h.tombstones[group] && !h.cfg.bugs.reuseReplica {
 		return ErrRetired // I5
@@ -75,7 +76,7 @@ func (h *Host) Create(group uint32, replica uint64) error {
 		return ErrRetired
 	}
 	state := persistence.State{Replica: replica, Conf: &raftpb.ConfState{}}
-	g, err := h.add(group, nil, state, 0)
+	g, err := h.addGroup(group, nil, state, 0)
 	if err != nil {
 		return err
 	}
@@ -83,20 +84,21 @@ func (h *Host) Create(group uint32, replica uint64) error {
 	return nil
 }
 
-// Destroy removes the replica here and forbids all ids below min from coming back. A replica that was removed from its
-// group must stay until a majority of the new voters has the final configuration: others may need its vote to get there.
+// Destroy removes the local replica and rejects replica IDs below min from then on. A replica that was removed from its
+// group must not be destroyed until a majority of the new voters has the final configuration, because they may need its
+// vote to reach it.
 func (h *Host) Destroy(group uint32, min uint64) {
 	if g := h.groups[group]; g != nil {
 		min = max(min, g.state.Replica+1)
-		g.gone = true
-		h.touch(g)
+		g.destroyed = true
+		h.markDirty(g)
 	}
 	h.tombstones[group] = max(h.tombstones[group], min)
 	h.nextUpdates = append(h.nextUpdates, persistence.Update{Group: group, Destroy: h.tombstones[group]})
 }
 
-// check is the gate (I6).
-func (g *group) check(c *Change) error {
+// validateChange rejects a change that is malformed or unsafe (I6).
+func (g *group) validateChange(c *Change) error {
 	if (len(c.Add) > 0) == (len(c.Promote)+len(c.Remove) > 0) {
 		return ErrBadPlan
 	}
@@ -122,22 +124,23 @@ func (g *group) check(c *Change) error {
 	voters := append(slices.Clone(conf.GetVoters()), c.Promote...)
 	for _, id := range c.Remove {
 		if !inConf(conf, id) || id == g.state.Replica || slices.Contains(c.Promote, id) {
-			return ErrBadPlan // a leader gives its leadership away first
+			return ErrBadPlan // a leader must transfer leadership before it is removed
 		}
 		voters = slices.DeleteFunc(voters, func(v uint64) bool { return v == id })
 	}
 	if len(c.Add) > 0 {
 		return nil
 	}
-	return g.ready(c.Promote, voters)
+	return g.checkReadiness(c.Promote, voters)
 }
 
-// ready: those to promote have been caught up for long enough, and a majority of the new voters is alive.
-func (g *group) ready(promote, voters []uint64) error {
+// checkReadiness checks that the learners to promote have been caught up for long enough, and that a majority of the
+// new voters is alive.
+func (g *group) checkReadiness(promote, voters []uint64) error {
 	commit := g.raft.BasicStatus().GetCommit()
 	alive, caught := 0, 0
 	g.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
-		if g.live(id) && slices.Contains(voters, id) {
+		if g.isLive(id) && slices.Contains(voters, id) {
 			alive++
 		}
 		if slices.Contains(promote, id) && g.nearlyCaughtUp(id, &p, commit) && g.caughtUp(id) {
@@ -153,7 +156,7 @@ func (g *group) ready(promote, voters []uint64) error {
 	return nil
 }
 
-func (c *Change) raft() *raftpb.ConfChangeV2 {
+func (c *Change) toConfChange() *raftpb.ConfChangeV2 {
 	cc := &raftpb.ConfChangeV2{}
 	single := func(t raftpb.ConfChangeType, id uint64) {
 		cc.Changes = append(cc.Changes, &raftpb.ConfChangeSingle{Type: t.Enum(), NodeId: new(id)})

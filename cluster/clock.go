@@ -10,39 +10,38 @@ import (
 )
 
 const (
-	maxOffset   = 2 * time.Second        // from the median; more and the node leads nothing
-	rightOffset = time.Second            // less and it may lead again
-	sampleLife  = 10 * time.Second       // a clock not heard of for so long counts no more
-	slowAnswer  = time.Second            // tells too little of the time
-	lookAgain   = 250 * time.Millisecond // at the system's clock
-	lasting     = 30 * time.Second       // a jump that nobody can judge must last so long
+	maxOffset       = 2 * time.Second        // a node that is further from the median yields leadership
+	recoveredOffset = time.Second            // it may lead again within this offset
+	readingLifetime = 10 * time.Second       // a peer's reading expires after this
+	maxPingTime     = time.Second            // a slower ping is too imprecise to use
+	followInterval  = 250 * time.Millisecond // how often Now reads the system clock
+	jumpPersistence = 30 * time.Second       // a jump that peers cannot verify must persist this long
 )
 
-// Clock is the time that a node goes by. It follows the system's clock, but takes over no jump that the clocks of its
-// peers contradict. Where these cannot tell, as there are none, a jump must last for 30 s. It is safe for concurrent
-// use.
+// Clock is the node's time. It follows the system clock, but ignores a jump that its peers' clocks contradict. If the
+// peers are inconclusive, or there are none, it adopts a jump that persists for 30 s. It is safe for concurrent use.
 //
-// All offsets are from start + monotonic time, which no correction moves.
+// All offsets are relative to start plus the elapsed monotonic time, which clock adjustments do not affect.
 type Clock struct {
-	system    func() time.Time
-	suspended func() time.Duration // how long the machine has slept since it booted
-	log       *slog.Logger
-	start     time.Time    // with its monotonic reading
-	offset    atomic.Int64 // ns, of Now
-	looked    atomic.Int64 // monotonic ns
+	system     func() time.Time
+	suspended  func() time.Duration // total time that the machine has been suspended since boot
+	log        *slog.Logger
+	start      time.Time    // includes a monotonic reading
+	offset     atomic.Int64 // the offset of Now, in ns
+	followedAt atomic.Int64 // when followSystem last ran, in ns since start
 
-	mu    sync.Mutex
-	peers map[uint64]reading
-	slept time.Duration
-	jump  reading       // of the system's clock, not taken over; zero: there is none
-	store time.Duration // from start, the latest time that was committed before
-	off   bool
+	mu            sync.Mutex
+	peers         map[uint64]reading
+	slept         time.Duration
+	jump          reading       // a jump of the system clock that is not adopted yet; zero if none
+	lastCommitted time.Duration // the latest time committed before startup, relative to start
+	isWrong       bool
 }
 
-// reading is the offset of a clock, and when that was so.
+// reading is a clock's offset and the time at which it was measured.
 type reading struct{ offset, at time.Duration }
 
-// NewClock makes a clock that begins with the system's time.
+// NewClock returns a clock that starts at the system time.
 func NewClock(system func() time.Time, log *slog.Logger) *Clock {
 	c := &Clock{system: system, suspended: suspended, log: log, start: time.Now(), peers: map[uint64]reading{}}
 	c.slept = c.suspended()
@@ -50,30 +49,30 @@ func NewClock(system func() time.Time, log *slog.Logger) *Clock {
 	return c
 }
 
-// Committed tells the latest time that the node's store knew when it was opened. A clock that was behind it is wrong:
-// the next jump ahead is believed at once.
+// Committed records the latest committed time in the node's store at startup. A clock that is behind that time is
+// wrong, so its next forward jump is adopted without the usual delay.
 func (c *Clock) Committed(latest time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.store = latest.Round(0).Sub(c.start.Round(0))
+	c.lastCommitted = latest.Round(0).Sub(c.start.Round(0))
 }
 
-// Now is the node's time.
+// Now returns the node's time.
 func (c *Clock) Now() time.Time {
 	now := time.Since(c.start)
-	if now-time.Duration(c.looked.Load()) >= lookAgain && c.mu.TryLock() {
-		c.look(now)
+	if now-time.Duration(c.followedAt.Load()) >= followInterval && c.mu.TryLock() {
+		c.followSystem(now)
 		c.mu.Unlock()
 	}
 	return c.start.Round(0).Add(now + time.Duration(c.offset.Load()))
 }
 
-// System is what the machine's clock says, which is what others are told.
+// System returns the time of the system clock, which is what the node reports to its peers.
 func (c *Clock) System() time.Time { return c.system() }
 
-// Heard takes what the system's clock of a peer said when it answered a ping, and how long that took.
+// Heard records the system time in a peer's ping response, and the ping's round-trip time.
 func (c *Clock) Heard(node uint64, at time.Time, rtt time.Duration) {
-	if rtt > slowAnswer {
+	if rtt > maxPingTime {
 		return
 	}
 	now := time.Since(c.start)
@@ -86,16 +85,16 @@ func (c *Clock) offsetOf(at time.Time, now time.Duration) time.Duration {
 	return at.Round(0).Sub(c.start.Round(0)) - now
 }
 
-// look follows the system's clock where that can be right.
-func (c *Clock) look(now time.Duration) {
-	c.looked.Store(int64(now))
-	if slept := c.suspended() - c.slept; slept >= lookAgain { // monotonic time stood still
+// followSystem adopts the system clock's time, unless it has made a jump that is not credible.
+func (c *Clock) followSystem(now time.Duration) {
+	c.followedAt.Store(int64(now))
+	if slept := c.suspended() - c.slept; slept >= followInterval { // monotonic time stops during suspend
 		c.slept += slept
 		c.offset.Add(int64(slept))
 		clear(c.peers)
 	}
 	own, system := time.Duration(c.offset.Load()), c.offsetOf(c.system(), now)
-	if by := system - own; by.Abs() > maxOffset && !c.credible(system, own, now) {
+	if by := system - own; by.Abs() > maxOffset && !c.isCredible(system, own, now) {
 		return
 	} else if by.Abs() > maxOffset {
 		c.log.Warn("cluster time corrected", "by", by)
@@ -104,22 +103,24 @@ func (c *Clock) look(now time.Duration) {
 	c.jump = reading{}
 }
 
-// credible reports that the system's clock is right rather than the own time: it is nearer to the median of all. If
-// that cannot tell, the system's clock must have been as it is for a while.
-func (c *Clock) credible(system, own, now time.Duration) bool {
+// isCredible reports whether to trust the system clock over the node's time. The one that is clearly closer to the
+// median of all clocks wins. If neither is, the system clock's jump must persist for jumpPersistence.
+func (c *Clock) isCredible(system, own, now time.Duration) bool {
 	if c.jump == (reading{}) || (system-c.jump.offset).Abs() > maxOffset {
 		c.jump = reading{system, now}
 		c.log.Warn("the system clock jumped; the new time is adopted if other nodes agree or if it persists",
 			"by", system-own)
 	}
 	low, high := c.median(now, own, system)
-	if nearer := beyond(own, low, high).Abs() - beyond(system, low, high).Abs(); nearer.Abs() > maxOffset {
+	nearer := distanceOutside(own, low, high).Abs() - distanceOutside(system, low, high).Abs()
+	if nearer.Abs() > maxOffset {
 		return nearer > 0
 	}
-	return now-c.jump.at >= lasting || system > own && own+now < c.store
+	return now-c.jump.at >= jumpPersistence || system > own && own+now < c.lastCommitted
 }
 
-// Judged says that the clocks of others tell whether the node's time is right: they are enough, or agree with it.
+// Judged reports whether the peers' clocks can show if the node's time is right: there is at least one peer, and the
+// median is unambiguous.
 func (c *Clock) Judged() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -127,11 +128,11 @@ func (c *Clock) Judged() bool {
 	return len(c.peers) > 0 && high-low <= maxOffset
 }
 
-// median of the offsets of all peers and of some more. Of an even number it is a range: two clocks that differ tell
-// nothing about which is wrong.
+// median returns the median of the peers' offsets and the given ones. For an even count it is a range, because two
+// clocks that disagree do not show which is wrong.
 func (c *Clock) median(now time.Duration, all ...time.Duration) (low, high time.Duration) {
 	for node, s := range c.peers {
-		if now-s.at > sampleLife {
+		if now-s.at > readingLifetime {
 			delete(c.peers, node)
 			continue
 		}
@@ -141,26 +142,26 @@ func (c *Clock) median(now time.Duration, all ...time.Duration) (low, high time.
 	return all[(len(all)-1)/2], all[len(all)/2]
 }
 
-// beyond is how far an offset is outside of a range.
-func beyond(offset, low, high time.Duration) time.Duration {
+// distanceOutside returns the signed distance from the range [low, high] to offset, or 0 if offset is inside it.
+func distanceOutside(offset, low, high time.Duration) time.Duration {
 	return offset - min(max(offset, low), high)
 }
 
-// Wrong says why the node's time is wrong; "" when it is right. From 2 s off the median it is wrong, until it is right
-// to 1 s.
+// Wrong returns why the node's time is wrong, or "" if it is right. The time becomes wrong at 2 s from the median, and
+// stays wrong until it is within 1 s.
 func (c *Clock) Wrong() string {
 	c.Now()
 	now := time.Since(c.start)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	limit := maxOffset
-	if c.off {
-		limit = rightOffset
+	if c.isWrong {
+		limit = recoveredOffset
 	}
 	own := time.Duration(c.offset.Load())
 	low, high := c.median(now, own)
-	off := beyond(own, low, high)
-	if c.off = off.Abs() > limit; !c.off {
+	off := distanceOutside(own, low, high)
+	if c.isWrong = off.Abs() > limit; !c.isWrong {
 		return ""
 	}
 	off = off.Round(10 * time.Millisecond)

@@ -4,5 +4,5 @@ package cluster
 
 import "time"
 
-// suspended is not known here: the system's clock, when it has lasted, tells that the machine has slept.
+// suspended is unavailable on this platform, so Clock treats a suspend like any other jump of the system clock.
 func suspended() time.Duration { return 0 }

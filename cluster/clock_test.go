@@ -174,7 +174,7 @@ func TestClockAfterSleep(t *testing.T) {
 				w := newClockWorld(0, peers...)
 				w.pass(5 * time.Second)
 				w.slept, w.wrong = 8*time.Hour, wrong
-				time.Sleep(lookAgain)
+				time.Sleep(followInterval)
 				if by := w.ahead(); by != 0 {
 					t.Errorf("%v off when it woke, its clock %v", by, wrong)
 				}

@@ -15,11 +15,12 @@ const (
 	maxGrouped     = 64 << 10 // bytes of several proposals in one entry
 )
 
-// ErrCommand says that an entry's payload is not a command that this build knows.
+// ErrCommand means that an entry's payload is not a command that this build can decode.
 var ErrCommand = errors.New("cluster: invalid command")
 
-// newer says of which newer build an entry, or what a snapshot says beside the rows, is.
-func newer(what string, found, known byte) error {
+// unsupportedError returns the error for an unknown version or kind in an entry or in snapshot metadata. If a newer
+// build wrote the value, the error explains that.
+func unsupportedError(what string, found, known byte) error {
 	if found <= known {
 		return ErrCommand
 	}
@@ -27,20 +28,21 @@ func newer(what string, found, known byte) error {
 		ErrCommand, what, found, known)
 }
 
-// command is the payload of an entry: all proposals of a shard in one turn.
+// command is the payload of an entry: a shard's proposals from one turn. In its encoding, numbers are uvarints and byte
+// strings have a length prefix:
 //
-//	version 1 · term · shard time (zigzag) · seq of the last proposal · mark index [· mark hash, 8 bytes]
-//	· number of ops · ops: kind, key [, value or end]; all numbers are uvarints, all bytes have their length before them
+//	version 1 · term · shard time (zigzag) · seq of the last proposal · checkpoint index [· its hash, 8 bytes]
+//	· number of ops · ops: kind, key [, value or end]
 type command struct {
-	term uint64
-	at   int64
-	seq  uint64
-	mark mark
-	ops  []persistence.Op
+	term       uint64
+	at         int64
+	seq        uint64
+	checkpoint checkpoint
+	ops        []persistence.Op
 }
 
-// mark is the rolling hash after an index; index 0: none.
-type mark struct{ index, hash uint64 }
+// checkpoint is the log's rolling hash up to an index. Index 0 means no checkpoint.
+type checkpoint struct{ index, hash uint64 }
 
 const (
 	opPut = iota
@@ -49,7 +51,7 @@ const (
 	lastOp = opDeleteRange
 )
 
-// sizeOf is what ops take in a command, a little rounded up.
+// sizeOf estimates the encoded size of a command with these ops, rounding up slightly.
 func sizeOf(ops []persistence.Op) int64 {
 	n := int64(32)
 	for i := range ops {
@@ -64,9 +66,9 @@ func (c *command) encode() []byte {
 	b = binary.AppendUvarint(b, c.term)
 	b = binary.AppendVarint(b, c.at)
 	b = binary.AppendUvarint(b, c.seq)
-	b = binary.AppendUvarint(b, c.mark.index)
-	if c.mark.index != 0 {
-		b = binary.BigEndian.AppendUint64(b, c.mark.hash)
+	b = binary.AppendUvarint(b, c.checkpoint.index)
+	if c.checkpoint.index != 0 {
+		b = binary.BigEndian.AppendUint64(b, c.checkpoint.hash)
 	}
 	b = binary.AppendUvarint(b, uint64(len(c.ops)))
 	for i := range c.ops {
@@ -87,18 +89,18 @@ func appendBytes(b, p []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(p))), p...)
 }
 
-// decodeCommand shares b's memory.
+// decodeCommand decodes an entry's payload. The result shares b's memory.
 func decodeCommand(b []byte) (c command, err error) {
 	r := packed.Reader{Rest: b}
 	if v := r.Byte(); v != commandVersion {
-		return c, newer("version", v, commandVersion)
+		return c, unsupportedError("version", v, commandVersion)
 	}
-	c.term, c.at, c.seq, c.mark.index = r.Uvarint(), r.Varint(), r.Uvarint(), r.Uvarint()
-	if c.mark.index != 0 {
-		c.mark.hash = r.Uint64()
+	c.term, c.at, c.seq, c.checkpoint.index = r.Uvarint(), r.Varint(), r.Uvarint(), r.Uvarint()
+	if c.checkpoint.index != 0 {
+		c.checkpoint.hash = r.Uint64()
 	}
 	n := r.Uvarint()
-	if n > uint64(len(r.Rest))/2 { // an op takes two bytes at least
+	if n > uint64(len(r.Rest))/2 { // an op has at least two bytes
 		return command{}, ErrCommand
 	}
 	c.ops = make([]persistence.Op, 0, n)
@@ -112,7 +114,7 @@ func decodeCommand(b []byte) (c command, err error) {
 		case opDeleteRange:
 			op.End = r.Bytes()
 		default:
-			return command{}, newer("change kind", kind, lastOp)
+			return command{}, unsupportedError("change kind", kind, lastOp)
 		}
 		c.ops = append(c.ops, op)
 	}
@@ -122,22 +124,22 @@ func decodeCommand(b []byte) (c command, err error) {
 	return c, nil
 }
 
-// baseVersion is of what a snapshot says beside the rows.
-const baseVersion = 1
+// snapshotVersion is the format version of a snapshot's metadata.
+const snapshotVersion = 1
 
-// encodeBase is a snapshot's Data: hash, shard time, generation and members. Who receives it
-// adds the node it came from.
-func encodeBase(s *persistence.State) []byte {
-	b := binary.BigEndian.AppendUint64([]byte{baseVersion}, s.Hash)
+// encodeSnapshotData encodes a snapshot's Data field: hash, shard time, generation and members. The receiver appends
+// the sender's node ID.
+func encodeSnapshotData(s *persistence.State) []byte {
+	b := binary.BigEndian.AppendUint64([]byte{snapshotVersion}, s.Hash)
 	b = binary.AppendVarint(b, s.At)
 	b = binary.AppendUvarint(b, s.Generation)
 	return appendMembers(b, s.Members)
 }
 
-func decodeBase(b []byte) (s persistence.State, from uint64, err error) {
+func decodeSnapshotData(b []byte) (s persistence.State, from uint64, err error) {
 	r := packed.Reader{Rest: b}
-	if v := r.Byte(); v != baseVersion {
-		return s, 0, newer("snapshot version", v, baseVersion)
+	if v := r.Byte(); v != snapshotVersion {
+		return s, 0, unsupportedError("snapshot version", v, snapshotVersion)
 	}
 	s.Hash, s.At, s.Generation, s.Members, from = r.Uint64(), r.Varint(), r.Uvarint(), readMembers(&r), r.Uvarint()
 	if !r.Done() {
@@ -146,7 +148,7 @@ func decodeBase(b []byte) (s persistence.State, from uint64, err error) {
 	return s, from, nil
 }
 
-// appendMembers is also a configuration change's context: whom it adds.
+// appendMembers encodes a member list, for a snapshot or for the context of a configuration change that adds learners.
 func appendMembers(b []byte, ms []persistence.Member) []byte {
 	b = binary.AppendUvarint(b, uint64(len(ms)))
 	for _, m := range ms {

@@ -31,7 +31,7 @@ func TestCommandGolden(t *testing.T) {
 		{"empty", command{ops: []persistence.Op{}}, "010000000000"},
 		{"ops", command{term: 300, at: -2, seq: 7, ops: []persistence.Op{op("a", "-", "b"), op("a", "-", ""), op("c", "-", "-"), op("d", "e", "-")}},
 			"01ac02030700" + "04" + "0001610162" + "00016100" + "010163" + "0201640165"},
-		{"mark", command{term: 1, at: 1, seq: 1, mark: mark{1024, 0x1122334455667788}, ops: []persistence.Op{}}, "01010201" + "8008" + "1122334455667788" + "00"},
+		{"mark", command{term: 1, at: 1, seq: 1, checkpoint: checkpoint{1024, 0x1122334455667788}, ops: []persistence.Op{}}, "01010201" + "8008" + "1122334455667788" + "00"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			b := tt.c.encode()
@@ -60,13 +60,13 @@ func TestCommandGolden(t *testing.T) {
 // What a newer build wrote is said to be that, and what is damaged is not.
 func TestCommandOfANewerBuild(t *testing.T) {
 	c := command{term: 1, ops: []persistence.Op{op("k", "-", "v")}}
-	base := encodeBase(&persistence.State{})
+	base := encodeSnapshotData(&persistence.State{})
 	kind := c.encode()
 	kind[6] = lastOp + 1
 	for say, err := range map[string]error{
 		"version 2, but this build supports up to 1":          errOf(decodeCommand(append([]byte{2}, c.encode()[1:]...))),
 		"change kind 3, but this build supports up to 2":      errOf(decodeCommand(kind)),
-		"snapshot version 2, but this build supports up to 1": func() error { _, _, err := decodeBase(append([]byte{2}, base[1:]...)); return err }(),
+		"snapshot version 2, but this build supports up to 1": func() error { _, _, err := decodeSnapshotData(append([]byte{2}, base[1:]...)); return err }(),
 	} {
 		if !errors.Is(err, ErrCommand) || !strings.Contains(err.Error(), say) {
 			t.Errorf("%v, want %q", err, say)
@@ -84,7 +84,7 @@ func errOf(_ command, err error) error { return err }
 func TestSizeOfCoversTheEncoding(t *testing.T) {
 	for _, n := range []int{0, 1, 100} {
 		ops := puts(n, 300)
-		c := command{term: 1 << 40, at: 1 << 50, seq: 1 << 30, mark: mark{1 << 40, 1}, ops: ops}
+		c := command{term: 1 << 40, at: 1 << 50, seq: 1 << 30, checkpoint: checkpoint{1 << 40, 1}, ops: ops}
 		if got, most := int64(len(c.encode())), sizeOf(ops)+32; got > most {
 			t.Errorf("%d ops: %d bytes, sizeOf says %d", n, got, most)
 		}
@@ -92,7 +92,7 @@ func TestSizeOfCoversTheEncoding(t *testing.T) {
 }
 
 func FuzzDecodeCommand(f *testing.F) {
-	c := command{term: 5, at: 9, seq: 2, mark: mark{1024, 7}, ops: []persistence.Op{op("k", "-", "v"), op("k", "-", "-"), op("a", "b", "-")}}
+	c := command{term: 5, at: 9, seq: 2, checkpoint: checkpoint{1024, 7}, ops: []persistence.Op{op("k", "-", "v"), op("k", "-", "-"), op("a", "b", "-")}}
 	f.Add(c.encode())
 	f.Add([]byte{1, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff, 0x0f})
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -108,13 +108,13 @@ func FuzzDecodeCommand(f *testing.F) {
 }
 
 func FuzzDecodeBase(f *testing.F) {
-	f.Add(append(encodeBase(&persistence.State{Hash: 1, At: 2, Generation: 3, Members: []persistence.Member{{Replica: 1, Node: 2}}}), 9))
+	f.Add(append(encodeSnapshotData(&persistence.State{Hash: 1, At: 2, Generation: 3, Members: []persistence.Member{{Replica: 1, Node: 2}}}), 9))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		s, from, err := decodeBase(b)
+		s, from, err := decodeSnapshotData(b)
 		if err != nil {
 			return
 		}
-		again, from2, err := decodeBase(append(encodeBase(&s), appendUvarint(from)...))
+		again, from2, err := decodeSnapshotData(append(encodeSnapshotData(&s), appendUvarint(from)...))
 		if err != nil || from != from2 || !reflect.DeepEqual(s, again) {
 			t.Fatalf("%+v, then %+v, %v", s, again, err)
 		}

@@ -10,22 +10,23 @@ import (
 )
 
 const (
-	silence   = 700 * time.Millisecond // how long a node may not be heard of
-	ownStall  = 200 * time.Millisecond // a gap between two Wakes in which nothing of others could be heard
-	caughtFor = 2 * time.Second        // how long a learner was caught up and answering when it is promoted
+	silence         = 700 * time.Millisecond // a node that is silent for longer is presumed dead
+	maxWakeGap      = 200 * time.Millisecond // a longer gap between two Wakes is a stall of this loop
+	minCaughtUpTime = 2 * time.Second        // how long a learner must stay caught up before promotion
 )
 
-// hear notes that a follower answered this leader in its term, and where a leader's log begins.
-func (g *group) hear(m *raftpb.Message) {
+// recordContact records a follower's response to this leader in the current term, or the truncation index in a leader's
+// heartbeat.
+func (g *group) recordContact(m *raftpb.Message) {
 	switch m.GetType() {
 	case raftpb.MsgHeartbeat:
-		g.dropped = m.GetIndex()
+		g.leaderTruncated = m.GetIndex()
 	case raftpb.MsgHeartbeatResp:
 		g.answered = true
 	}
 	answer := m.GetType() == raftpb.MsgHeartbeatResp || m.GetType() == raftpb.MsgAppResp
 	if answer && g.leading && m.GetTerm() == g.term {
-		g.heard[m.GetFrom()] = g.host.now
+		g.lastResponse[m.GetFrom()] = g.host.now
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			g.yields[m.GetFrom()] = m.GetReject()
 			g.lowOnSpace[m.GetFrom()] = reportsLowSpace(m)
@@ -33,34 +34,37 @@ func (g *group) hear(m *raftpb.Message) {
 	}
 }
 
-// live says that a replica answered this leader lately and is no suspect.
-func (g *group) live(id uint64) bool {
-	at, ok := g.heard[id]
+// isLive reports whether a replica has responded to this leader recently and is not suspected.
+func (g *group) isLive(id uint64) bool {
+	at, ok := g.lastResponse[id]
 	return id == g.state.Replica || ok && g.host.now-at <= silence+g.host.late && !g.host.suspects[g.node(id)]
 }
 
-// Late says how late answers have come from other nodes lately: leases last as much longer, as do the others' before they suspect this one.
+// Late sets the recent response delay of other nodes. Leases are extended by that much, just as the other nodes wait
+// that much longer before they suspect this one.
 func (h *Host) Late(d time.Duration) { h.late = d }
 
-// beginLease begins the lease: a quorum has just voted.
+// beginLease starts a new leader's lease. The votes count as a quorum's response.
 func (g *group) beginLease() {
 	g.yields, g.lowOnSpace, g.appended = map[uint64]bool{}, map[uint64]bool{}, map[uint64]lastAppend{}
-	g.heard, g.caught, g.leaseEnd = map[uint64]time.Duration{}, map[uint64]time.Duration{}, g.host.now+g.host.cfg.Lease+g.host.late
+	g.lastResponse, g.caughtUpSince = map[uint64]time.Duration{}, map[uint64]time.Duration{}
+	g.leaseEnd = g.host.now + g.host.cfg.Lease + g.host.late
 }
 
-// renewLease moves the lease's end to where the answers of a quorum put it.
+// renewLease recomputes the end of the lease from the latest responses of a quorum.
 func (g *group) renewLease() {
-	g.leaseEnd = min(g.quorum(g.state.Conf.GetVoters()), g.quorum(g.state.Conf.GetVotersOutgoing())) + g.host.cfg.Lease + g.host.late
+	contact := min(g.lastQuorumContact(g.state.Conf.GetVoters()), g.lastQuorumContact(g.state.Conf.GetVotersOutgoing()))
+	g.leaseEnd = contact + g.host.cfg.Lease + g.host.late
 }
 
-// quorum is the latest moment since which a majority of the voters has answered.
-func (g *group) quorum(voters []uint64) time.Duration {
+// lastQuorumContact returns the latest time since which a majority of voters has responded.
+func (g *group) lastQuorumContact(voters []uint64) time.Duration {
 	if len(voters) == 0 {
 		return g.host.now
 	}
 	at := make([]time.Duration, 0, len(voters))
 	for _, id := range voters {
-		when, ok := g.heard[id]
+		when, ok := g.lastResponse[id]
 		switch {
 		case id == g.state.Replica:
 			when = g.host.now
@@ -73,49 +77,50 @@ func (g *group) quorum(voters []uint64) time.Duration {
 	return at[(len(at)-1)/2]
 }
 
-// endLease ends the term of a leader that may have been deposed without hearing of it: it stops serving
-// what it holds in memory. Raft's own check of the quorum takes up to twice the election time-out.
-func (g *group) endLease() bool {
+// expireLease makes the leader step down if its lease has run out, and reports whether it did. It may have been deposed
+// without knowing, so it must stop serving from memory. Raft's CheckQuorum alone takes up to twice the election
+// timeout.
+func (g *group) expireLease() bool {
 	g.renewLease()
 	if g.host.now <= g.leaseEnd || g.host.cfg.bugs.noLease {
 		return false
 	}
-	for range 2 { // the first forgets who answered since raft's own last check
+	for range 2 { // the first check may only clear the followers' RecentActive flags
 		_ = g.raft.Step(&raftpb.Message{Type: raftpb.MsgCheckQuorum.Enum(), From: new(uint64(raft.LocalAppendThread))})
 	}
-	g.forget()
+	g.forgetLeader()
 	return true
 }
 
-// nearlyCaughtUp says that a learner has nearly all that is committed, and answers.
+// nearlyCaughtUp reports whether a learner is live and has nearly all committed entries.
 func (g *group) nearlyCaughtUp(id uint64, p *progress, commit uint64) bool {
-	return g.live(id) && p.State == tracker.StateReplicate && p.Match+maxBehind >= commit
+	return g.isLive(id) && p.State == tracker.StateReplicate && p.Match+maxBehind >= commit
 }
 
-// noteCaughtUp notes since when each learner has been nearly caught up without a break.
-func (g *group) noteCaughtUp() {
+// trackCaughtUp records since when each learner has been continuously nearly caught up.
+func (g *group) trackCaughtUp() {
 	if !g.leading || len(g.state.Conf.GetLearners()) == 0 {
 		return
 	}
 	commit := g.raft.BasicStatus().GetCommit()
 	g.raft.WithProgress(func(id uint64, typ raft.ProgressType, p progress) {
-		_, known := g.caught[id]
+		_, known := g.caughtUpSince[id]
 		switch {
 		case typ != raft.ProgressTypeLearner || !g.nearlyCaughtUp(id, &p, commit):
-			delete(g.caught, id)
+			delete(g.caughtUpSince, id)
 		case !known:
-			g.caught[id] = g.host.now
+			g.caughtUpSince[id] = g.host.now
 		}
 	})
 }
 
 func (g *group) caughtUp(id uint64) bool {
-	since, ok := g.caught[id]
-	return ok && g.host.now-since >= caughtFor
+	since, ok := g.caughtUpSince[id]
+	return ok && g.host.now-since >= minCaughtUpTime
 }
 
-// Suspect says that a node seems dead: its messages are dropped until Trust, followers of it forget it and
-// campaign one after the other.
+// Suspect marks a node as presumed dead. Its messages are dropped until Trust, and replicas that follow it forget their
+// leader and campaign in order of rank.
 func (h *Host) Suspect(node uint64) {
 	h.suspects[node] = true
 	for _, g := range h.order {
@@ -123,14 +128,14 @@ func (h *Host) Suspect(node uint64) {
 	}
 }
 
-// Trust ends Suspect and Silent: there is a new stream, or an answer.
+// Trust cancels Suspect and Silent, because the node has reconnected or responded.
 func (h *Host) Trust(node uint64) {
 	delete(h.suspects, node)
 	h.silent = slices.DeleteFunc(h.silent, func(n uint64) bool { return n == node })
 }
 
-// Silent says that a node has not answered pings for 700 ms. It is suspected once this node's own loop has run
-// without a stall for as long: else the silence may be its own.
+// Silent reports that a node has not answered pings for 700 ms. The node is suspected once the local loop has run that
+// long without a stall, because a local stall looks like a peer's silence.
 func (h *Host) Silent(node uint64) {
 	if !slices.Contains(h.silent, node) {
 		h.silent = append(h.silent, node)
@@ -139,7 +144,7 @@ func (h *Host) Silent(node uint64) {
 }
 
 func (h *Host) suspectSilent() {
-	if h.now < h.calmAt {
+	if h.now < h.trustSilenceAt {
 		return
 	}
 	for _, node := range h.silent {
@@ -157,15 +162,15 @@ func (g *group) suspect(node uint64) {
 		return
 	}
 	if status.Lead == raft.None || g.node(status.Lead) == node {
-		g.forget()
+		g.forgetLeader()
 	}
 }
 
-// forget makes a follower forget its leader and plan to campaign.
-func (g *group) forget() {
+// forgetLeader makes a follower forget its leader and schedules a campaign.
+func (g *group) forgetLeader() {
 	_ = g.raft.ForgetLeader()
-	if g.voter() && g.campaignAt == 0 {
-		g.campaignAt = g.host.now + campaignFirst + g.rank()
+	if g.isVoter() && g.campaignAt == 0 {
+		g.campaignAt = g.host.now + campaignFirst + g.rankDelay()
 	}
-	g.host.touch(g)
+	g.host.markDirty(g)
 }

@@ -69,11 +69,11 @@ func TestLeaseNeedsAQuorumOfBothHalves(t *testing.T) {
 	g := s.host.groups[1]
 	g.state.Conf = &raftpb.ConfState{Voters: []uint64{1, 2, 3}, VotersOutgoing: []uint64{1, 7, 8}}
 	s.host.Wake(g.leaseEnd)
-	g.heard[2] = s.host.now
+	g.lastResponse[2] = s.host.now
 	if g.renewLease(); g.leaseEnd > s.host.now {
 		t.Errorf("the lease runs until %v, now is %v", g.leaseEnd, s.host.now)
 	}
-	g.heard[8] = s.host.now
+	g.lastResponse[8] = s.host.now
 	if g.renewLease(); g.leaseEnd != s.host.now+silence {
 		t.Errorf("the lease runs until %v, now is %v", g.leaseEnd, s.host.now)
 	}

@@ -1,105 +1,108 @@
-// Package cluster replicates the shards' rows: one Raft group for each shard, and group 0 for
-// what is to be known of all of them.
+// Package cluster replicates the shards' rows. Each shard is a Raft group, and group 0, the meta group, holds the
+// cluster's metadata.
 //
 // # The loop
 //
-// Host is the loop of a node without its surroundings: inputs go in, Turn says what to do, Wrote says that it
-// was done. It has no goroutine and no clock, and its only I/O is reading its Disk, so that a simulator runs a
-// whole cluster in one goroutine. Engine is the goroutine around it. To read it, begin with
+// Host is a node's Raft loop as a state machine. The caller feeds it inputs, calls Turn to learn what to send and
+// write, and calls Wrote when the writes are done. A Host has no goroutine and no clock, and its only I/O is reading
+// its Disk, so a simulator can run a whole cluster in one goroutine (see sim_test.go). Engine runs a Host with a real
+// clock, store and transport.
 //
-//	vocabulary.go                 inputs and events of the loop, and its errors
-//	host.go, group.go             what goes in; one replica
-//	turn.go, apply.go             what to send and write, and what is committed then
-//	command.go, log.go            what an entry holds; the end of the log in memory
-//	truncate.go                   what of the log is dropped
-//	applied.go                    a backup, and a stop, wait for the rows of followers
-//	election.go, contact.go       when to campaign; who is heard, and leases
-//	handover.go                   leaderships that are given away
-//	change.go, recover.go         members that change; one survivor that goes on
-//	reads.go, meanwhile.go        reads that a quorum confirms; what needs no disk
-//	repeats.go                    bounds on what raft repeats while a follower defers its writes
-//	engine.go, loop.go, write.go  the goroutine, its clock and inbox, its disk
+//	types.go                      the loop's inputs, events and errors
+//	host.go, group.go             input handling; one replica
+//	turn.go, apply.go             what to send and write; applying committed entries
+//	command.go, log.go            the encoding of entries; the log's tail in memory
+//	truncate.go                   log truncation
+//	applied.go                    waiting for followers to apply their logs before a backup or a stop
+//	election.go, contact.go       when to campaign; failure detection and leader leases
+//	handover.go                   leadership transfer
+//	change.go, recover.go         configuration changes; recovery from the loss of a majority
+//	reads.go, meanwhile.go        linearizable reads; work that continues during a disk write
+//	repeats.go                    bounds on what raft resends while a follower defers its writes
+//	engine.go, loop.go, write.go  the engine's API, its goroutine and its disk writes
 //	window.go                     the optional minimum time between two syncs
-//	space.go                      disks that are low or full, here and on followers
-//	transport.go, mesh.go         between nodes; the same for tests, with faults
-//	clock.go                      the time that a node goes by
+//	space.go, syncstats.go        disks that are low, full or slow
+//	transport.go, mesh.go         the transport interface; an in-process transport with fault injection
+//	clock.go                      the node's time, checked against its peers
 //
-// and see the tests named sim for a whole cluster in one goroutine.
+// A separate goroutine writes to the disk (write.go). During a slow write, Meanwhile returns the work that needs no
+// disk: heartbeats and their responses, reads, and the end of a term. Raft's further writes queue in order for the next
+// turn. So do its vote requests, because they state the length of the local log.
 //
-// The disk has a goroutine of its own (write.go). While it takes long, Meanwhile says what needs no disk: heartbeats and their answers, reads, the
-// end of a term. What raft wants to be written meanwhile is kept, in order, for the next turn; so are votes that it asks for, which tell how long
-// the own log is.
+// When the disk falls behind, SpareDisk defers the writes of follower replicas in the same way. Leader replicas can
+// then continue, instead of Pebble stalling all writes.
 //
-// When the disk does not keep up, SpareDisk has followers wait in the same way while leaders go on, before Pebble would
-// hold up all of them.
+// All groups share a turn, and therefore one batch and one sync. A shard's proposals in one turn become one entry.
+// Under load, everything that arrived during one sync shares the cost of the next. Only groups with new input take part
+// in a turn, so idle groups cost nothing.
 //
-// All groups share a turn, and so one batch and one sync, and all proposals of a shard in a turn are one entry:
-// under load the cost of a sync is divided by what came while the last one ran. Only groups to which something happened take
-// part; to the others a turn costs nothing.
+// Committed entries are applied in a separate turn that needs no sync: Pebble's write-ahead log keeps batches in order,
+// and any that a crash loses are applied again from the Raft log. An acknowledgement therefore waits for one sync on a
+// quorum, and never for the sync of later proposals. A follower that keeps receiving entries applies them once per
+// heartbeat. This relies on raft's asynchronous storage writes, which separate the messages that may be sent before the
+// sync (a leader's appends) from those that may not (votes and responses).
 //
-// Entries become rows in a turn of their own that asks for no sync: Pebble's log keeps the order of batches,
-// and what is lost with it is applied again from the Raft log. So an acknowledgement waits for one sync of a quorum, and never for
-// the sync of what was proposed after it. A follower that keeps receiving entries applies them once per heartbeat.
-// Raft runs with asynchronous storage writes for this: it says which
-// messages may leave before the sync (a leader's appends) and which may not (votes, responses).
+// The Raft implementation is etcd's RawNode. It has no goroutine, so all groups can share a turn. Libraries that give
+// each group its own goroutines, timers and log use many times as much CPU when idle, and sync once per group.
 //
-// Raft itself is etcd's, as RawNode: a value without a goroutine, so that all groups can share a turn. Libraries that run each group
-// by itself, with goroutines, timers and a log of its own, take many times as much CPU when idle, and sync once for each group.
+// # Fencing
 //
-// # The fence
+// A shard is open from Opened to Closed. Opened is emitted when the leader has applied the empty entry that starts its
+// term, so its rows contain every write that was ever acknowledged. A proposal carries its term, only that term's
+// leader can propose it, and apply drops a command whose term differs from its entry's. Closed is delivered before the
+// turn that detects the end of the term writes or sends anything. No Committed of that term follows, even if its
+// entries commit later: their outcome is unknown.
 //
-// Opened comes when the own empty entry of the term is applied: all that was ever acknowledged is then in this node's
-// rows. A proposal carries its term, raft takes it only from the leader of that term, and apply drops a command whose
-// term is not its entry's. Closed is told before the turn that found out writes or sends anything; after it there is no Committed
-// of that term, even if its entries commit later: their outcome is unknown.
-//
-// Invariants of the design are assertions here; their panics begin with the invariant's number. A panic of
-// raft itself, such as "tocommit is out of range" for a member that lost its log, is never caught.
+// The design's invariants are asserted, and each panic starts with the invariant's number in
+// docs/internals/verification.md. Raft's own panics, such as "tocommit is out of range" on a member that lost its log,
+// are never recovered.
 //
 // # Elections
 //
-// Pre-vote and quorum checks are on. A node whose stream was reset, or that left pings unanswered for 700 ms, is
-// suspected: its followers forget it and campaign in the order of their ranks, which differ from group to group, so that
-// the survivors share what the dead one led. A campaign that elects nobody is repeated, first after 100 ms and then ever
-// more slowly: each ends the one before, and where votes take longer than that, none would ever get them. A wrong suspicion
-// costs an election, never safety. A silence is not believed until the own
-// loop has run for 700 ms without a stall. Sole voters campaign at the start.
+// PreVote and CheckQuorum are on. A node is suspected if its stream was reset, or if it leaves pings unanswered for 700
+// ms. Its followers then forget their leader and campaign in order of rank. Ranks differ between groups, so the
+// survivors share the failed node's leaderships. A campaign that elects nobody is retried after 100 ms, with
+// exponential backoff: each retry cancels the previous campaign, so a fixed interval would never succeed when votes are
+// slow. A false suspicion costs an election, but never safety. Unanswered pings count only once the local loop has run
+// for 700 ms without a stall. A sole voter campaigns at startup.
 //
-// A node that starts campaigns when the clocks of others have told that its own is right (HoldBack), so that a wrong
-// one leads at no time. Where they do not tell it waits for 2 s, from when it has met the first of them.
+// A starting node does not campaign until its peers' clocks confirm its own (HoldBack), so that it does not lead with a
+// wrong clock. If they are inconclusive, it waits until 2 s after it connected to the first peer.
 //
-// A leader that no quorum answered for 700 ms ends its term itself: by then another one may have been elected, and what
-// it holds in memory may be old. A loop that stood still for as long finds that out before anything else.
+// A leader steps down if no quorum has responded for 700 ms, because another leader may have been elected and its
+// in-memory state may be stale. After a stall of that length, the loop checks this before it handles any other input.
 //
-// # Leadership that goes
+// # Leadership transfer
 //
-// A planned transfer first tells Leaving, so that the shell can send what only its memory holds; proposals wait only for the transfer
-// itself. A node that stops (HandOver), has no room on its disk or a wrong clock yields: it gives away what it
-// leads, four groups at a time, and campaigns last. One without room keeps what it is given, for longer each time: when all disks are
-// full, somebody must lead. One that stops, or has a wrong clock, says so in its answers to heartbeats, and no plan
-// sends it a shard.
+// A planned transfer first emits Leaving, so that the caller can hand over state that it has only in memory. Proposals
+// wait only during the transfer itself. A node yields if it is stopping (HandOver), is low on disk space or has a wrong
+// clock: it transfers its leaderships, four groups at a time, and campaigns last. A node that is low on space keeps a
+// leadership that it receives, for longer each time, because some node must lead when all disks are full. A node that
+// is stopping or has a wrong clock reports that in its heartbeat responses, so that no planned transfer targets it.
 //
 // # Snapshots
 //
-// A snapshot is of what is applied at the moment raft asks for it, with the configuration of that moment; one made
-// earlier can lack its receiver, who then ignores it in silence, again and again. The MsgSnap stands for the rows on
-// the disk when it is sent, so the engine freezes them before it writes anything else, and streams outside of the loop. The
-// receiver builds its own term, vote and log; its rows change only when raft has accepted the snapshot. Meanwhile the leader keeps the
-// log that follows it, and until the receiver has that too: else a busy group would send one snapshot after the other.
+// A snapshot captures the applied state and the configuration at the moment raft requests it. An older snapshot's
+// configuration might not include the receiver, which would then silently ignore it on every retry. A MsgSnap refers to
+// the rows on disk when it is sent, so the engine takes a store snapshot before its next write, and streams it outside
+// the loop. The receiver keeps its own term and vote, and replaces its rows only after raft has accepted the snapshot.
+// The leader retains the entries after the snapshot until the receiver has them too. Otherwise a busy group would send
+// one snapshot after another.
 //
 // # Configuration changes
 //
-// A change starts from the configuration its plan was made for. Learners come with replica ids that the group never
-// had (the highest one stays in State.Members, with node 0 once it is gone), and become voters when they have been caught up for 2 s and a majority
-// of the new voters is alive: a joint configuration that cannot commit ends a group for good. A replica that was removed
-// stays until Destroy, which leaves a tombstone: it never campaigns, but while others are still in the joint configuration, they may
-// need its vote and its log to leave it.
+// A change applies only to the configuration that it was planned for. A new learner gets a replica ID that the group
+// has never used; State.Members retains the highest ID, with node 0 once that replica is gone. A learner is promoted
+// when it has been caught up for 2 s and a majority of the new voters is alive, because a joint configuration that
+// cannot commit blocks the group forever. A removed replica stays until Destroy, which leaves a tombstone. It never
+// campaigns, but members that are still in the joint configuration may need its vote and its log to leave it.
 //
-// # A majority lost for good
+// # Permanent loss of a majority
 //
-// Recover rewrites a group on the disk of one survivor, with no process running. The replica gets a new id, far above any that was planned:
-// a member of the old group that comes back after all still names the old one, and so can neither depose the survivor nor write to it.
-// Entries that the survivor has and has not applied are kept, since any of them may have been acknowledged. Generation grows, and so
-// the epoch of every stream. Group 0 does not list the new id: who keeps its rows must take over the members of a State
-// whose Generation is above the recorded one, and must not have the replica destroyed before.
+// Recover rewrites a group on one survivor's disk while no process is running. The replica gets a new ID, far above any
+// planned one. If a member of the old group returns, it still addresses the old ID, so it can neither depose the
+// survivor nor append to its log. The survivor keeps its unapplied entries, since any of them may have been
+// acknowledged. Generation increases, which changes the epoch of every stream. The meta group does not list the new ID
+// yet: its state machine must adopt the members of any State whose Generation exceeds the recorded one, and must not
+// destroy the replica before then.
 package cluster

@@ -7,47 +7,47 @@ import (
 	"go.etcd.io/raft/v3"
 )
 
-// When a voter campaigns without waiting for raft's time-out. A voter that has not yet forgotten its
-// leader ignores pre-votes in silence: hence the ranks and the repetition. Each campaign ends the one before, so that
-// repetitions come ever more slowly: where votes take their time one of them must live to get them.
+// These delays schedule campaigns ahead of raft's election timeout. A voter that has not forgotten its leader yet
+// silently ignores pre-votes, so campaigns are staggered by rank and retried. Each retry cancels the previous campaign,
+// so retries back off until one lasts long enough to collect slow votes.
 const (
-	campaignFirst = 20 * time.Millisecond
-	campaignRank  = 100 * time.Millisecond
-	campaignAgain = 100 * time.Millisecond // and up to half as long on top, both doubled each time
-	campaignSlow  = 5                      // times at most
-	campaignStart = 200 * time.Millisecond // a restarted voter listens first
+	campaignFirst      = 20 * time.Millisecond
+	campaignRank       = 100 * time.Millisecond
+	campaignRetry      = 100 * time.Millisecond // plus up to 50% jitter; doubles with each retry
+	maxCampaignBackoff = 5                      // the most times that campaignRetry doubles
+	campaignStart      = 200 * time.Millisecond // a restarted voter first listens for a leader
 )
 
-// Wake says what time it is, since any fixed moment; it never goes back. Other inputs count from the last
-// Wake. Campaigns whose time has come begin, leases that are over end:
-// true says that one did, and that the turn that tells Closed is to come before other inputs.
+// Wake sets the current time, measured from any fixed moment. Time never moves backwards, and other inputs are timed at
+// the last Wake. Wake starts the campaigns that are due and ends expired leases. If it returns true, a lease expired,
+// and the caller must run the turn that delivers Closed before any other input.
 func (h *Host) Wake(now time.Duration) (lapsed bool) {
-	if now-h.now > ownStall {
-		h.calmAt = now + silence
+	if now-h.now > maxWakeGap {
+		h.trustSilenceAt = now + silence
 	}
 	h.now = max(h.now, now)
 	for _, g := range h.order {
 		if g.leading && h.now > g.leaseEnd {
-			lapsed = g.endLease() || lapsed
+			lapsed = g.expireLease() || lapsed
 		}
 		if g.campaignAt == 0 || g.campaignAt > h.now || h.holdsBack {
 			continue
 		}
 		g.campaignAt = 0
-		if g.raft.BasicStatus().Lead != raft.None || !g.voter() {
+		if g.raft.BasicStatus().Lead != raft.None || !g.isVoter() {
 			continue
 		}
 		_ = g.raft.Campaign()
-		again := campaignAgain << g.campaigns
-		g.campaigns = min(g.campaigns+1, campaignSlow)
+		again := campaignRetry << g.campaigns
+		g.campaigns = min(g.campaigns+1, maxCampaignBackoff)
 		g.campaignAt = h.now + again + time.Duration(h.cfg.Rand.Int64N(int64(again/2)))
-		h.touch(g)
+		h.markDirty(g)
 	}
-	h.giveAway()
+	h.advanceTransfers()
 	return lapsed
 }
 
-// Deadline is when Wake must be called at the latest; false when nothing is due.
+// Deadline returns the time by which Wake must be called, or false if nothing is scheduled.
 func (h *Host) Deadline() (at time.Duration, ok bool) {
 	for _, g := range h.order {
 		if g.campaignAt != 0 && !h.holdsBack && (!ok || g.campaignAt < at) {
@@ -57,7 +57,7 @@ func (h *Host) Deadline() (at time.Duration, ok bool) {
 	return at, ok
 }
 
-// HoldBack keeps the node from campaigning until it is told otherwise. Sole voters have done so before.
+// HoldBack suspends or resumes campaigning. It does not affect sole voters, which campaign when they are loaded.
 func (h *Host) HoldBack(on bool) {
 	if h.holdsBack == on {
 		return
@@ -65,16 +65,17 @@ func (h *Host) HoldBack(on bool) {
 	h.holdsBack = on
 	for _, g := range h.order {
 		if !on && g.campaignAt != 0 {
-			g.campaignAt = max(g.campaignAt, h.now+g.rank()) // not all at once
+			g.campaignAt = max(g.campaignAt, h.now+g.rankDelay()) // stagger the overdue campaigns
 		}
 		if !on && g.timeoutNow != nil {
-			g.takeLeadership(g.timeoutNow)
+			g.acceptLeadership(g.timeoutNow)
 		}
 	}
 }
 
-// rank spreads the campaigns of one group over time and those of all groups over nodes.
-func (g *group) rank() time.Duration {
+// rankDelay returns this replica's campaign delay. It staggers the voters of a group, and favors different nodes in
+// different groups.
+func (g *group) rankDelay() time.Duration {
 	var live []uint64
 	for _, id := range g.state.Conf.GetVoters() {
 		if !g.host.suspects[g.node(id)] {

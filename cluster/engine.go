@@ -14,40 +14,40 @@ import (
 	"muster/persistence"
 )
 
-// Leading is told what a shard's activations live by. All calls come from the engine's
-// goroutine, in order, and must not block. After Closed returns nothing of that term may leave.
+// Leading receives the events of the shards that this node leads. The engine's goroutine makes all calls, in order, and
+// they must not block. After Closed returns, the receiver must send no more output of that term.
 type Leading interface {
 	Opened(shard uint32, term, generation uint64, at int64)
 	Closed(shard uint32, term uint64)
 	Committed(shard uint32, term, seq, index uint64)
 }
 
-// nobody hears of group 0.
-type nobody struct{}
+// nopLeading is the default EngineConfig.Meta. It ignores all events.
+type nopLeading struct{}
 
-func (nobody) Opened(uint32, uint64, uint64, int64)     {}
-func (nobody) Closed(uint32, uint64)                    {}
-func (nobody) Committed(uint32, uint64, uint64, uint64) {}
+func (nopLeading) Opened(uint32, uint64, uint64, int64)     {}
+func (nopLeading) Closed(uint32, uint64)                    {}
+func (nopLeading) Committed(uint32, uint64, uint64, uint64) {}
 
-// EngineConfig is what Start needs. Transport may be nil for a single node.
+// EngineConfig configures Start. Transport may be nil for a single node.
 type EngineConfig struct {
 	Node      uint64
 	Store     *persistence.Store
 	Transport Transport
 	Leading   Leading
-	Meta      Leading                        // told of MetaShard; nil: nobody is
-	Tick      time.Duration                  // 100 ms
-	Hang      time.Duration                  // a write that takes longer: the disk hangs; 2 s
-	Window    time.Duration                  // the least time between two syncs; 0: none
-	Logger    *slog.Logger                   // slog.Default()
-	Clock     *Clock                         // default: one that hears of no others
-	Fatal     func(error)                    // told once, of an error of the disk; the process must end. Default: panic
-	FreeSpace func() (free uint64, low bool) // Store.FreeSpace
+	Meta      Leading                        // receives the events of MetaShard; optional
+	Tick      time.Duration                  // default: 100 ms
+	Hang      time.Duration                  // the disk counts as hung if a write takes longer; default: 2 s
+	Window    time.Duration                  // the minimum time between two syncs; default: none
+	Logger    *slog.Logger                   // default: slog.Default()
+	Clock     *Clock                         // default: a clock without peers
+	Fatal     func(error)                    // called once on a disk error; must end the process; default: panic
+	FreeSpace func() (free uint64, low bool) // default: Store.FreeSpace
 	Host      HostConfig                     // limits; Node, Rand and Logger are set by Start
-	Failpoint func(Failpoint) bool           // tests: true ends the engine at that point as a crash would
+	Failpoint func(Failpoint) bool           // for tests: returning true crashes the engine at that point
 }
 
-// Failpoint is a moment at which a test may let an engine die.
+// Failpoint is a point at which a test can crash an engine.
 type Failpoint string
 
 const (
@@ -59,67 +59,67 @@ const (
 )
 
 const (
-	maxInbox   = 1 << 14 // batches of messages; raft repeats what is dropped
-	maxStreams = 2       // snapshots received, and sent, at a time; more are refused
-	stalled    = 500 * time.Millisecond
-	lookEvery  = 10 // ticks, at the room on the disk
-	stallShown = 5 * time.Second
+	maxInbox        = 1 << 14 // batches of messages; raft resends what is dropped
+	maxStreams      = 2       // concurrent snapshots in each direction; more are rejected
+	stallThreshold  = 500 * time.Millisecond
+	spaceCheckTicks = 10 // ticks between two checks of free disk space
+	stallReportTime = 5 * time.Second
 
-	namedShards = 10 // by NotReady, at most
+	maxListedShards = 10 // the most shards that NotReady lists
 )
 
-// Engine is the goroutine around a Host, with its disk and its transport.
+// Engine runs a Host in a goroutine, and connects it to a store and a transport.
 type Engine struct {
 	cfg   EngineConfig
 	host  *Host
 	start time.Time
 	log   *slog.Logger
 
-	mu    sync.Mutex
-	inbox []func()
-	full  int // batches of messages in the inbox
-	wake  chan struct{}
-	stop  chan struct{}
-	over  chan struct{} // closed when no posted function runs any more
-	ended chan struct{}
-	once  sync.Once
+	mu           sync.Mutex
+	inbox        []func()
+	inboxBatches int // batches of messages in the inbox
+	wake         chan struct{}
+	stop         chan struct{}
+	loopDone     chan struct{} // closed when the loop stops running posted functions
+	ended        chan struct{}
+	once         sync.Once
 
-	// of the goroutine
-	spare    []func()
-	reads    map[uint64]func(error)
-	lastRead uint64
-	staged   map[uint32]*persistence.Staged
-	sending  int
-	opened   map[uint32]uint64
-	ticks    int
-	dead     bool
-	met      time.Time // when the first other node was connected
-	sure     bool      // that the clock is right, or that nobody can tell: the node may campaign
-	writing  *write    // that the disk is busy with
-	patience *time.Timer
-	nextSync time.Duration // since start; see applyWindow
+	// Only the engine's goroutine uses these fields.
+	spareInbox   []func()
+	reads        map[uint64]func(error)
+	lastRead     uint64
+	staged       map[uint32]*persistence.Staged
+	sending      int
+	opened       map[uint32]uint64
+	ticks        int
+	dead         bool
+	firstPeerAt  time.Time // when the first peer connected
+	clockChecked bool      // the clock is verified, or cannot be: the node may campaign
+	writing      *write    // the disk write in progress, or nil
+	diskTimer    *time.Timer
+	nextSync     time.Duration // relative to start; see applyWindow
 
 	writes  chan *write // one at a time
 	written chan error
 
-	streams   sync.WaitGroup // of snapshots, both ways, and watch
-	receiving atomic.Int32
-	shards    sync.Map               // shard → *shardView
-	refusal   atomic.Pointer[string] // set while the disk is low
-	diskFull  atomic.Bool            // see hardFloor
-	wrong     atomic.Pointer[string] // what is wrong with the clock
-	leaving   atomic.Bool
-	served    atomic.Bool  // NotReady found a leader of all that is held here, once
-	stalledAt atomic.Int64 // Unix ns
-	behind    atomic.Bool  // the store
-	begun     atomic.Int64 // the write under way, Unix ns; 0: none
-	pace      pace
-	failovers atomic.Uint64
+	streams        sync.WaitGroup // snapshot transfers in both directions, and watchStore
+	receiving      atomic.Int32
+	shards         sync.Map               // shard → *shardView
+	lowSpaceReason atomic.Pointer[string] // the reason, while the disk is low
+	diskFull       atomic.Bool            // see hardFloor
+	clockProblem   atomic.Pointer[string] // the reason, while the clock is wrong
+	leaving        atomic.Bool
+	served         atomic.Bool  // NotReady has seen a leader for every local replica at least once
+	stalledAt      atomic.Int64 // Unix ns
+	behind         atomic.Bool  // the store is falling behind
+	writeStartedAt atomic.Int64 // when the current write began, in Unix ns; 0 if none
+	syncStats      syncStats
+	failovers      atomic.Uint64
 }
 
-// shardView is what other goroutines may know of a shard.
+// shardView is the part of a shard's state that other goroutines may read.
 type shardView struct {
-	open   atomic.Uint64 // term
+	open   atomic.Uint64 // the open term, or 0
 	leader atomic.Pointer[LeaderChanged]
 
 	followersLow atomic.Bool // see LowOnSpace
@@ -147,7 +147,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		cfg.FreeSpace = cfg.Store.FreeSpace
 	}
 	if cfg.Meta == nil {
-		cfg.Meta = nobody{}
+		cfg.Meta = nopLeading{}
 	}
 	cfg.Host.Node = cfg.Node
 	_, cfg.Host.TransferWaits = cfg.Leading.(Leaver)
@@ -161,39 +161,40 @@ func Start(cfg EngineConfig) (*Engine, error) {
 	}
 	e := &Engine{
 		cfg: cfg, host: host, start: time.Now(), log: cfg.Logger,
-		wake: make(chan struct{}, 1), stop: make(chan struct{}), over: make(chan struct{}), ended: make(chan struct{}),
-		writes: make(chan *write, 1), written: make(chan error, 1), patience: time.NewTimer(diskPatience),
+		wake: make(chan struct{}, 1), stop: make(chan struct{}),
+		loopDone: make(chan struct{}), ended: make(chan struct{}),
+		writes: make(chan *write, 1), written: make(chan error, 1), diskTimer: time.NewTimer(diskWait),
 		reads: map[uint64]func(error){}, staged: map[uint32]*persistence.Staged{}, opened: map[uint32]uint64{},
 	}
-	e.sure = alone
-	host.HoldBack(!e.sure)
+	e.clockChecked = alone
+	host.HoldBack(!e.clockChecked)
 	for _, g := range host.order {
 		e.shards.Store(g.id-1, &shardView{})
 	}
 	if cfg.Transport != nil {
 		cfg.Transport.Start(e)
 	}
-	e.streams.Go(e.watch)
+	e.streams.Go(e.watchStore)
 	go e.run()
 	return e, nil
 }
 
-// view of a shard; nil: no replica here.
+// view returns a shard's view, or nil if this node has no replica of it.
 func (e *Engine) view(shard uint32) *shardView {
 	v, _ := e.shards.Load(shard)
 	view, _ := v.(*shardView)
 	return view
 }
 
-// Stop ends the engine: every open shard is closed and nothing is written any more. The
-// store stays open. Leading's own calls must not call it.
+// Stop closes every open shard and stops the engine, which writes nothing afterwards. The store stays open. Stop must
+// not be called from a method of Leading.
 func (e *Engine) Stop() {
 	e.once.Do(func() { close(e.stop) })
 	<-e.ended
 	e.streams.Wait()
 }
 
-// post hands f to the goroutine.
+// post queues f to run on the engine's goroutine.
 func (e *Engine) post(f func()) {
 	e.mu.Lock()
 	e.inbox = append(e.inbox, f)
@@ -204,10 +205,12 @@ func (e *Engine) post(f func()) {
 	}
 }
 
-// Propose adds ops to the shard's next entry; Leading hears Committed. It never blocks, and ops
-// must not change any more. seq rises by 1 within (shard, term), from 1; at is now, Unix ms.
+// Propose adds ops to the shard's next entry, and Leading.Committed reports the commit. Propose never blocks. The
+// caller must not modify ops afterwards. seq starts at 1 and increases by 1 for each shard and term, and at is the
+// current time in Unix ms.
 //
-// ErrNotLeader, ErrBusy, ErrNoRoom, ErrTooLarge; after nil a term that ends may still leave the outcome unknown.
+// It can fail with ErrNotLeader, ErrBusy, ErrNoRoom or ErrTooLarge. Even if it returns nil, the outcome is unknown if
+// the term ends before Committed.
 func (e *Engine) Propose(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error {
 	if v := e.view(shard); v == nil || term == 0 || v.open.Load() != term {
 		return ErrNotLeader
@@ -219,7 +222,7 @@ func (e *Engine) Propose(shard uint32, term, seq uint64, at int64, ops []persist
 		return err
 	}
 	e.post(func() {
-		_ = e.host.ProposeAdmitted(shard, term, seq, at, ops) // refused: Closed was told
+		_ = e.host.ProposeAdmitted(shard, term, seq, at, ops) // fails only if the term ended, which Closed reports
 	})
 	return nil
 }
@@ -236,7 +239,7 @@ func (e *Engine) ReadIndex(shard uint32, done func(error)) {
 	})
 }
 
-// Leader says who leads the shard as far as this node knows; node 0 is nobody.
+// Leader returns the shard's leader as far as this node knows, or node 0 if it knows none.
 func (e *Engine) Leader(shard uint32) (node, term uint64) {
 	v := e.view(shard)
 	if v == nil {
@@ -248,31 +251,32 @@ func (e *Engine) Leader(shard uint32) (node, term uint64) {
 	return 0, 0
 }
 
-// Failovers counts the shards that this node has begun to lead without being given them: the leader before had ended
-// or was not heard, or there was none yet.
+// Failovers returns how often this node became a shard's leader other than by a transfer: the previous leader had
+// failed or was unreachable, or there was none yet.
 func (e *Engine) Failovers() uint64 { return e.failovers.Load() }
 
-// Transfer begins to give the shard's leadership to a node; 0: to the best one. It is refused while the disk falters.
+// Transfer starts to transfer the shard's leadership to node, or to the best voter if node is 0. It returns ErrBusy
+// after a long sync of the disk (see syncStats.hadLongSync).
 func (e *Engine) Transfer(shard uint32, node uint64) error {
-	return e.ask(func() error {
-		if e.die(BeforeTransfer) {
+	return e.call(func() error {
+		if e.crashAt(BeforeTransfer) {
 			return ErrNotLeader
 		}
-		if e.pace.falters(time.Now()) {
+		if e.syncStats.hadLongSync(time.Now()) {
 			return ErrBusy
 		}
 		return e.host.Transfer(shard, node)
 	})
 }
 
-// Change proposes a step of a group's configuration.
+// Change proposes a configuration change; see Host.Change.
 func (e *Engine) Change(group uint32, c Change) error {
-	return e.ask(func() error { return e.host.Change(group, c) })
+	return e.call(func() error { return e.host.Change(group, c) })
 }
 
-// Create makes an empty replica that waits for its leader's snapshot.
+// Create creates an empty replica that waits for its leader's snapshot.
 func (e *Engine) Create(group uint32, replica uint64) error {
-	return e.ask(func() error {
+	return e.call(func() error {
 		err := e.host.Create(group, replica)
 		if err == nil {
 			e.shards.LoadOrStore(group-1, &shardView{})
@@ -281,34 +285,35 @@ func (e *Engine) Create(group uint32, replica uint64) error {
 	})
 }
 
-// Destroy removes the replica here and forbids all ids below min from coming back.
+// Destroy removes the local replica and rejects replica IDs below min from then on.
 func (e *Engine) Destroy(group uint32, min uint64) error {
-	return e.ask(func() error { e.host.Destroy(group, min); return nil })
+	return e.call(func() error { e.host.Destroy(group, min); return nil })
 }
 
-// Status of a group's replica here.
+// Status returns the status of the group's local replica.
 func (e *Engine) Status(group uint32) (s Status, err error) {
-	err = e.ask(func() (err error) { s, err = e.host.Status(group); return err })
+	err = e.call(func() (err error) { s, err = e.host.Status(group); return err })
 	return s, err
 }
 
-// Ping runs pong on the engine's goroutine, which must not block, unless the disk hangs: then the node does not answer.
+// Ping calls pong on the engine's goroutine, so pong must not block. If the disk is hung, pong is not called, and the
+// node appears dead to its peers.
 func (e *Engine) Ping(pong func()) {
 	e.post(func() {
-		if !e.hangs() {
+		if !e.diskHung() {
 			pong()
 		}
 	})
 }
 
-// ask runs f on the goroutine and waits.
-func (e *Engine) ask(f func() error) error {
+// call runs f on the engine's goroutine and returns its result.
+func (e *Engine) call(f func() error) error {
 	answer := make(chan error, 1)
 	e.post(func() { answer <- f() })
 	select {
 	case err := <-answer:
 		return err
-	case <-e.over: // not ended: the transport's Stop waits for who asks here
+	case <-e.loopDone: // not e.ended, which follows Transport.Stop, which waits for callers of this method
 	}
 	select {
 	case err := <-answer:
@@ -318,41 +323,43 @@ func (e *Engine) ask(f func() error) error {
 	}
 }
 
-// YieldReason says why the node gives away leadership, to follow its name in a message. It is "" if it does not.
+// YieldReason returns why the node is yielding leadership, as a phrase to follow the node's name. It returns "" if the
+// node is not yielding.
 func (e *Engine) YieldReason() string {
 	switch {
 	case e.leaving.Load():
 		return "is shutting down"
-	case e.refusal.Load() != nil:
+	case e.lowSpaceReason.Load() != nil:
 		return "is low on disk space"
-	case e.wrong.Load() != nil:
+	case e.clockProblem.Load() != nil:
 		return "has a clock that is out of sync"
 	}
 	return ""
 }
 
-// Slow says that syncs of this node's disk take long: shards are led better from where they do not.
-func (e *Engine) Slow() bool { return e.pace.isSlow(time.Now()) }
+// Slow reports whether this node's disk syncs slowly, so that other nodes would be better leaders.
+func (e *Engine) Slow() bool { return e.syncStats.isSlow(time.Now()) }
 
-// NotReady says why the node should get no clients; empty: it should. After the node's start every shard without a leader is a reason: who restarts
-// one node after the other waits for that. Once there was none, only half of them are: with fewer lost the node serves most people, and the
-// others may be no better off.
+// NotReady returns the reasons why the node should not receive clients, if any. After startup, any leaderless shard is
+// a reason, so that a rolling restart waits for elections. Once all shards have had a leader, leaderless shards count
+// only if they are at least half of the local ones. With fewer, the node still serves most users, and other nodes may
+// do no better.
 func (e *Engine) NotReady() (why []string) {
 	select {
 	case <-e.ended:
 		return []string{"cluster: stopped"}
 	default:
 	}
-	if r := e.refusal.Load(); r != nil {
+	if r := e.lowSpaceReason.Load(); r != nil {
 		why = append(why, *r)
 	}
-	if w := e.wrong.Load(); w != nil {
+	if w := e.clockProblem.Load(); w != nil {
 		why = append(why, *w)
 	}
 	if e.leaving.Load() {
 		why = append(why, "cluster: the node is shutting down")
 	}
-	if at := e.stalledAt.Load(); at != 0 && time.Since(time.Unix(0, at)) < stallShown {
+	if at := e.stalledAt.Load(); at != 0 && time.Since(time.Unix(0, at)) < stallReportTime {
 		why = append(why, "cluster: the Raft loop stalled because the disk or the CPU is too slow")
 	}
 	shards, held := e.leaderless()
@@ -366,8 +373,8 @@ func (e *Engine) NotReady() (why []string) {
 		why, shards = append(why, "cluster: the meta group has no leader"), shards[:n-1]
 	}
 	if n := len(shards); n > 0 {
-		list := strings.Trim(fmt.Sprint(shards[:min(n, namedShards)]), "[]")
-		if n > namedShards {
+		list := strings.Trim(fmt.Sprint(shards[:min(n, maxListedShards)]), "[]")
+		if n > maxListedShards {
 			list += " …"
 		}
 		why = append(why, fmt.Sprintf("cluster: %d shards have no leader: %s", n, list))
@@ -375,14 +382,14 @@ func (e *Engine) NotReady() (why []string) {
 	return why
 }
 
-// Leaderless lists the shards held here that nobody can write to, in order: no leader is known, or this node leads and has
-// not opened them yet. MetaShard comes last.
+// Leaderless returns the local shards that cannot accept writes, because no leader is known or because this node leads
+// them but has not opened them yet. The list is sorted, so MetaShard comes last.
 func (e *Engine) Leaderless() []uint32 {
 	shards, _ := e.leaderless()
 	return shards
 }
 
-// leaderless also counts what is held here.
+// leaderless is like Leaderless, but also returns the number of local replicas.
 func (e *Engine) leaderless() (shards []uint32, held int) {
 	e.shards.Range(func(shard, view any) bool {
 		held++
@@ -396,14 +403,14 @@ func (e *Engine) leaderless() (shards []uint32, held int) {
 	return shards, held
 }
 
-// Receive takes messages from the transport.
+// Receive queues messages from the transport. It drops them if the inbox is full.
 func (e *Engine) Receive(from uint64, ms []Message) {
 	e.mu.Lock()
-	if e.full >= maxInbox {
+	if e.inboxBatches >= maxInbox {
 		e.mu.Unlock()
 		return
 	}
-	e.full++
+	e.inboxBatches++
 	e.mu.Unlock()
 	e.post(func() {
 		for _, m := range ms {
@@ -412,8 +419,8 @@ func (e *Engine) Receive(from uint64, ms []Message) {
 	})
 }
 
-// ReceiveSnapshot stages the rows of a MsgSnap and hands it over. It blocks while r is read. ErrBusy and ErrNoRoom come at once;
-// the sender's raft tries again with its next heartbeat.
+// ReceiveSnapshot stages a snapshot's rows and then passes its MsgSnap to raft. It blocks while it reads r. If it
+// rejects the snapshot with ErrBusy or ErrNoRoom, the sender retries after its next heartbeat.
 func (e *Engine) ReceiveSnapshot(from uint64, m Message, r io.Reader) error {
 	e.streams.Add(1)
 	defer e.streams.Done()
@@ -421,19 +428,19 @@ func (e *Engine) ReceiveSnapshot(from uint64, m Message, r io.Reader) error {
 	if e.receiving.Add(1) > maxStreams {
 		return fmt.Errorf("%w: node %d is already receiving %d snapshots", ErrBusy, e.cfg.Node, maxStreams)
 	}
-	if why := e.refusal.Load(); why != nil {
+	if why := e.lowSpaceReason.Load(); why != nil {
 		return fmt.Errorf("%w: %s", ErrNoRoom, *why)
 	}
 	staged, err := e.cfg.Store.Receive(r)
 	if err != nil {
 		return err
 	}
-	err = e.ask(func() error {
+	err = e.call(func() error {
 		if staged.Group != m.Group || staged.State.Applied != m.Raft.GetSnapshot().GetMetadata().GetIndex() {
 			return staged.Discard()
 		}
 		if e.staged[m.Group] != nil {
-			return ErrBusy // raft may have taken that one already
+			return ErrBusy // raft may already have accepted the staged one
 		}
 		e.staged[m.Group] = staged
 		e.host.Receive(from, m.Group, m.Raft)
@@ -445,21 +452,21 @@ func (e *Engine) ReceiveSnapshot(from uint64, m Message, r io.Reader) error {
 	return err
 }
 
-// Reset says that the stream from a node broke and a redial was refused.
+// Reset reports that the stream from a node broke and a redial was refused.
 func (e *Engine) Reset(node uint64) {
 	e.post(func() { e.host.Suspect(node) })
 }
 
-// Silent says that a node has not answered pings for 700 ms.
+// Silent reports that a node has not answered pings for 700 ms.
 func (e *Engine) Silent(node uint64) {
 	e.post(func() { e.host.Silent(node) })
 }
 
-// Connected says that there is a new stream from a node, or that a silent one answers again.
+// Connected reports a new stream from a node, or that a silent node is responding again.
 func (e *Engine) Connected(node uint64) {
 	e.post(func() {
-		if e.met.IsZero() {
-			e.met = time.Now()
+		if e.firstPeerAt.IsZero() {
+			e.firstPeerAt = time.Now()
 		}
 		e.host.Trust(node)
 	})

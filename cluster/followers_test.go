@@ -101,7 +101,7 @@ func TestAFollowersRowsCanBeWaitedFor(t *testing.T) {
 			return here.Last >= ahead.Last
 		})
 		began := time.Now()
-		if follower.engine.AwaitApplied(); follower.get(0, "k") != fmt.Sprint(i) && time.Since(began) < applyPatience {
+		if follower.engine.AwaitApplied(); follower.get(0, "k") != fmt.Sprint(i) && time.Since(began) < applyTimeout {
 			t.Fatalf("it has %q, want %d", follower.get(0, "k"), i)
 		}
 	}

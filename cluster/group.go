@@ -13,55 +13,55 @@ import (
 
 // group is this node's replica of one Raft group.
 type group struct {
-	host  *Host
-	id    uint32
-	raft  *raft.RawNode
-	log   *log
-	state persistence.State // as on the disk
-	hard  *raftpb.HardState // as on the disk
-	peers map[uint64]uint64 // replica → node, of senders that State.Members lacks
-	first *raftpb.ConfState // as loaded
-	dirty bool
-	gone  bool // Destroy was called
+	host        *Host
+	id          uint32
+	raft        *raft.RawNode
+	log         *log
+	state       persistence.State // as stored on disk
+	hard        *raftpb.HardState // as stored on disk
+	peers       map[uint64]uint64 // replica → node, for senders that are not in State.Members
+	initialConf *raftpb.ConfState // the configuration at startup
+	dirty       bool
+	destroyed   bool // Destroy was called
 
-	unwritten unwritten
-	applying  bool   // rows are being written
-	receiving bool   // the last message since the last tick brought entries; see defersApplies
-	trims     bool   // the next turn truncates the log, even if it applies nothing
-	dropped   uint64 // the last entry that a leader has dropped from its log
-	expired   uint64 // see Host.ExpireLogs
-	answered  bool   // a heartbeat was, since the last Ready: see tellsCommit
+	unwritten       unwritten
+	applying        bool   // rows are being written
+	receiving       bool   // the last message since the last tick brought entries; see defersApplies
+	trims           bool   // the next turn truncates the log, even if it applies nothing
+	leaderTruncated uint64 // the leader's truncation index, from its last heartbeat
+	expired         uint64 // see Host.ExpireLogs
+	answered        bool   // a heartbeat response arrived since the last Ready; see isCommitOnly
 
-	lead       uint64          // replica, as told last
-	leading    bool            // raft is leader, in term
-	term       uint64          // raft's
-	open       uint64          // the term of Opened; 0: closed
-	given      uint64          // the term that the leader before has left to this replica
-	timeoutNow *raftpb.Message // by that leader, if it came too early
-	keepUntil  time.Duration   // see keepGiven
-	timesKept  int
-	campaignAt time.Duration // 0: not planned
-	campaigns  int           // since there was a leader
+	lead          uint64          // the leader's replica ID, as last reported by LeaderChanged
+	leading       bool            // this replica is the leader of term
+	term          uint64          // raft's current term
+	open          uint64          // the term of the last Opened; 0 if closed
+	transferTerm  uint64          // the term in which this replica leads if a transfer to it succeeds
+	timeoutNow    *raftpb.Message // a MsgTimeoutNow that arrived before this replica could campaign
+	retainUntil   time.Duration   // see retainLeadership
+	timesRetained int
+	campaignAt    time.Duration // 0 if no campaign is scheduled
+	campaigns     int           // campaigns since a leader was last known
 
-	heard    map[uint64]time.Duration // replica → when it answered last, in the own term
-	yields   map[uint64]bool          // replica → its node gives away what it leads
-	caught   map[uint64]time.Duration // learner → since when it is nearly caught up
-	appended map[uint64]lastAppend    // replica → what it was sent last, in the own term
-	leaseEnd time.Duration            // a leader's lease
-	pending  pendingTransfer
+	lastResponse  map[uint64]time.Duration // replica → time of its last response in this term
+	yields        map[uint64]bool          // replica → whether its node is yielding leadership
+	caughtUpSince map[uint64]time.Duration // learner → since when it has been nearly caught up
+	appended      map[uint64]lastAppend    // replica → the last append sent to it in this term
+	leaseEnd      time.Duration            // when the leader's lease expires
+	pending       pendingTransfer
 
 	lowOnSpace map[uint64]bool // replica → its disk is low
 
-	seq      uint64             // of the last proposal of term open
-	batches  []*batch           // not yet proposed; each becomes one entry
-	inFlight []inFlightProposal // proposed, not yet applied
-	reads    reads
-	change   uint64 // index of the configuration change in flight; 0: none
-	marks    [2]mark
-	compared uint64 // index of the mark proposed last
+	seq            uint64             // seq of the last proposal in the open term
+	batches        []*batch           // not yet proposed; each becomes one entry
+	inFlight       []inFlightProposal // proposed, not yet applied
+	reads          reads
+	change         uint64 // nonzero while a configuration change is in flight
+	checkpoints    [2]checkpoint
+	lastCheckpoint uint64 // index of the last checkpoint that was proposed
 }
 
-// batch is what one entry will hold.
+// batch collects the proposals for one entry.
 type batch struct {
 	seq  uint64
 	at   int64
@@ -82,14 +82,15 @@ func newGroup(h *Host, id uint32, hard *raftpb.HardState, state persistence.Stat
 	if state.Replica < h.tombstones[id] && !h.cfg.bugs.reuseReplica {
 		return nil, fmt.Errorf("cluster: group %d: replica %d is behind the tombstone %d", id, state.Replica, h.tombstones[id]) // I5
 	}
-	g := &group{host: h, id: id, state: state, first: state.Conf, hard: hard, term: hard.GetTerm(), peers: map[uint64]uint64{}}
+	g := &group{host: h, id: id, state: state, initialConf: state.Conf, hard: hard, term: hard.GetTerm(),
+		peers: map[uint64]uint64{}}
 	g.log = newLog(g, last)
 	var err error
 	g.raft, err = raft.NewRawNode(&raft.Config{
 		ID: state.Replica, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
 		Storage: g.log, Applied: state.Applied, AsyncStorageWrites: true,
 		MaxSizePerMsg: 256 << 10, MaxCommittedSizePerReady: 4 << 20, MaxInflightMsgs: 64, MaxInflightBytes: 1 << 20,
-		MaxUncommittedEntriesSize: uint64(2 * h.cfg.ShardInFlight), // Admit refuses earlier
+		MaxUncommittedEntriesSize: uint64(2 * h.cfg.ShardInFlight), // Admit's limit is reached first
 		CheckQuorum:               true, PreVote: true, ReadOnlyOption: raft.ReadOnlySafe,
 		DisableProposalForwarding: true, StepDownOnRemoval: true, Logger: h.cfg.Logger,
 	})
@@ -98,7 +99,7 @@ func newGroup(h *Host, id uint32, hard *raftpb.HardState, state persistence.Stat
 
 func (g *group) shard() uint32 { return g.id - 1 }
 
-// node says where a replica is; 0: unknown.
+// node returns the node that holds a replica, or 0 if it is unknown.
 func (g *group) node(replica uint64) uint64 {
 	for _, m := range g.state.Members {
 		if m.Replica == replica {
@@ -117,13 +118,13 @@ func (g *group) replicas(node uint64) (ids []uint64) {
 	return ids
 }
 
-func (g *group) voter() bool {
+func (g *group) isVoter() bool {
 	return slices.Contains(g.state.Conf.GetVoters(), g.state.Replica) ||
 		slices.Contains(g.state.Conf.GetVotersOutgoing(), g.state.Replica)
 }
 
-// follow notes what raft says of term and leader, and closes what the node does not lead any more.
-func (g *group) follow(t *Turn, hard *raftpb.HardState, soft bool) {
+// trackLeadership records raft's current term and leader, and closes the shard if this node no longer leads it.
+func (g *group) trackLeadership(t *Turn, hard *raftpb.HardState, soft bool) {
 	before := g.term
 	if !raft.IsEmptyHardState(hard) {
 		if hard.GetTerm() < g.term {
@@ -144,7 +145,7 @@ func (g *group) follow(t *Turn, hard *raftpb.HardState, soft bool) {
 		g.close(t)
 	}
 	if g.leading && g.host.cfg.bugs.openEarly {
-		t.Events = append(t.Events, g.opened())
+		t.Events = append(t.Events, g.openTerm())
 	}
 	if status.Lead != raft.None {
 		g.campaignAt, g.campaigns = 0, 0
@@ -155,25 +156,25 @@ func (g *group) follow(t *Turn, hard *raftpb.HardState, soft bool) {
 	}
 }
 
-func (g *group) opened() Event {
+func (g *group) openTerm() Event {
 	g.open, g.seq = g.term, 0
-	given := g.term == g.given
+	given := g.term == g.transferTerm
 	if given {
-		g.keepGiven()
+		g.retainLeadership()
 	}
 	return Opened{Shard: g.shard(), Term: g.term, Generation: g.state.Generation, At: g.state.At, Given: given}
 }
 
-// close ends the node's term: what is in flight has an unknown outcome.
+// close ends this node's leadership of the term. The outcome of proposals in flight is unknown.
 func (g *group) close(t *Turn) {
 	if g.open != 0 {
 		t.Closed = append(t.Closed, Closed{Shard: g.shard(), Term: g.open})
 	}
 	for _, b := range g.batches {
-		g.host.budget.give(g.shard(), b.size)
+		g.host.budget.release(g.shard(), b.size)
 	}
 	for _, f := range g.inFlight {
-		g.host.budget.give(g.shard(), f.size)
+		g.host.budget.release(g.shard(), f.size)
 	}
 	g.open, g.leading, g.batches, g.inFlight, g.change, g.pending = 0, false, nil, nil, 0, pendingTransfer{}
 	g.reads.fail(g, &t.Events)
@@ -196,23 +197,23 @@ func (g *group) enqueue(seq uint64, at int64, ops []persistence.Op, size int64) 
 	b.seq, b.at, b.size, b.ops = seq, max(b.at, at), b.size+size, joinOps(b.ops, ops)
 }
 
-// flush proposes the batches, unless leadership is being given away: raft would drop them.
+// flush proposes the queued batches, except during a leadership transfer, when raft would drop them.
 func (g *group) flush() {
-	g.reads.ask(g)
+	g.reads.sendRound(g)
 	if len(g.batches) == 0 {
 		return
 	}
 	status := g.raft.BasicStatus()
 	if status.RaftState != raft.StateLeader || status.GetTerm() != g.open || status.LeadTransferee != raft.None {
-		return // follow closes, or the transfer's end flushes
+		return // trackLeadership closes the shard, or flush runs again after the transfer
 	}
 	for i, b := range g.batches {
 		c := command{term: g.open, at: max(b.at, g.state.At), seq: b.seq, ops: b.ops}
-		if m := g.marks[0]; m.index > g.compared {
-			c.mark, g.compared = m, m.index
+		if m := g.checkpoints[0]; m.index > g.lastCheckpoint {
+			c.checkpoint, g.lastCheckpoint = m, m.index
 		}
 		if err := g.raft.Propose(c.encode()); err != nil {
-			g.batches = g.batches[i:] // removed from the configuration: the term ends
+			g.batches = g.batches[i:] // this replica was removed from the configuration, so its term is ending
 			return
 		}
 		g.inFlight = append(g.inFlight, inFlightProposal{b.seq, b.size})
@@ -220,11 +221,11 @@ func (g *group) flush() {
 	g.batches = nil
 }
 
-// releaseBudget gives back the room of what is applied.
+// releaseBudget releases the budget of the proposals up to seq, which have been applied.
 func (g *group) releaseBudget(seq uint64) {
 	n := 0
 	for n < len(g.inFlight) && g.inFlight[n].seq <= seq {
-		g.host.budget.give(g.shard(), g.inFlight[n].size)
+		g.host.budget.release(g.shard(), g.inFlight[n].size)
 		n++
 	}
 	g.inFlight = g.inFlight[n:]
@@ -235,7 +236,7 @@ func (g *group) setState(s persistence.State) {
 		panic(fmt.Sprintf("cluster: I2: group %d: applied went from %d to %d", g.id, g.state.Applied, s.Applied))
 	}
 	g.state = s
-	g.log.truncated(s.Truncated, s.TruncatedTerm)
+	g.log.truncateTo(s.Truncated, s.TruncatedTerm)
 	for _, m := range s.Members {
 		delete(g.peers, m.Replica)
 	}

@@ -10,23 +10,23 @@ import (
 )
 
 const (
-	maxTransfers  = 4                      // at a time, when a node gives away all it leads
-	giveAwayEvery = 50 * time.Millisecond  // one begins: who takes a shard has work to do before it is open
-	leftTimeout   = 100 * time.Millisecond // a transfer waits so long for Left
-	changeTimeout = time.Second            // and so long for a change of the members to end
-	keepGivenFor  = 10 * time.Second       // a node without room keeps what it is given, twice as long each time
-	maxTimesKept  = 5                      // times at most
+	maxTransfers     = 4                      // concurrent transfers while a node yields
+	transferInterval = 50 * time.Millisecond  // between transfers, because the target needs time to open a shard
+	leftTimeout      = 100 * time.Millisecond // how long a transfer waits for Left
+	changeTimeout    = time.Second            // how long a transfer waits for a configuration change to finish
+	retainFor        = 10 * time.Second       // see retainLeadership; doubles each time
+	maxTimesRetained = 5                      // the most times that retainFor doubles
 )
 
-// pendingTransfer is a transfer that waits for Left, and for a change of the members to end; to 0: there is none.
+// pendingTransfer is a leadership transfer that is waiting for Left, or for a configuration change to finish.
 type pendingTransfer struct {
-	to    uint64 // replica
-	by    time.Duration
-	until time.Duration // it does not wait for the change any more
+	to      uint64 // the target replica; 0 if no transfer is pending
+	startAt time.Duration
+	until   time.Duration // when it stops waiting for the configuration change
 }
 
-// Transfer begins to give the shard's leadership to a node, or to the best one for node 0. With
-// HostConfig.TransferWaits it waits for Left first. From then on proposals wait, a second at most.
+// Transfer starts to transfer the shard's leadership to node, or to the best voter if node is 0. With
+// HostConfig.TransferWaits, it first waits for Left. Proposals then wait for the transfer, for at most a second.
 func (h *Host) Transfer(shard uint32, node uint64) error {
 	g := h.groups[shard+1]
 	if g == nil || g.open == 0 {
@@ -35,35 +35,35 @@ func (h *Host) Transfer(shard uint32, node uint64) error {
 	return g.transfer(node)
 }
 
-// Left says that nothing more need be done before the shard's leadership goes.
+// Left reports that the caller has finished handling Leaving, so the transfer can start.
 func (h *Host) Left(shard uint32, term uint64) {
 	if g := h.groups[shard+1]; g != nil && g.open == term && g.pending.to != 0 {
 		g.startTransfer()
 	}
 }
 
-// Yield has the node give away all that it leads, four groups at a time and 20 a second, and campaign last, until it
-// is told otherwise.
+// Yield turns yielding on or off. A yielding node transfers all of its leaderships, at most four at a time and 20 per
+// second, and campaigns after the other voters.
 func (h *Host) Yield(on bool) {
 	h.yield = on
-	h.giveAway()
+	h.advanceTransfers()
 }
 
-// Refuse stops Propose (but not ProposeAdmitted) and received snapshots, and yields in haste, while a reason is set;
-// "" resumes.
+// Refuse reports that the disk is low on space, or with an empty reason that it has recovered. While the reason is set,
+// the host rejects Propose (but not ProposeAdmitted) and incoming snapshots, and yields without the rate limit.
 func (h *Host) Refuse(reason string) {
 	h.refusing = reason
 	if reason == "" {
 		for _, g := range h.order {
-			g.keepUntil, g.timesKept = 0, 0
+			g.retainUntil, g.timesRetained = 0, 0
 		}
 	}
-	h.giveAway()
+	h.advanceTransfers()
 }
 
 func (h *Host) yielding() bool { return h.yield || h.refusing != "" }
 
-// Led counts the groups that this node leads and that another voter could lead.
+// Led returns the number of groups that this node leads and that another voter could lead.
 func (h *Host) Led() (n int) {
 	for _, g := range h.order {
 		if g.leading && len(g.state.Conf.GetVoters()) > 1 {
@@ -73,10 +73,11 @@ func (h *Host) Led() (n int) {
 	return n
 }
 
-// giveAway goes on with transfers: those that waited long enough, and, while the node yields, new ones.
-func (h *Host) giveAway() {
+// advanceTransfers starts the pending transfers that have waited long enough. While the node is yielding, it also
+// begins new ones.
+func (h *Host) advanceTransfers() {
 	for _, g := range h.order {
-		if g.pending.to != 0 && h.now >= g.pending.by {
+		if g.pending.to != 0 && h.now >= g.pending.startAt {
 			g.startTransfer()
 		}
 	}
@@ -92,27 +93,27 @@ func (h *Host) giveAway() {
 	for _, g := range h.order {
 		if under < maxTransfers && g.open != 0 && !g.transferring() && g.mayTransfer() && g.transfer(0) == nil {
 			under++
-			h.gaveAwayAt = h.now
+			h.lastTransferAt = h.now
 		}
 	}
 }
 
-// mayTransfer says whether the group's transfer may begin now. A node that can write nothing does not wait for its
-// turn, but keeps what it was given.
+// mayTransfer reports whether the group's transfer may begin now. A node that is low on space skips the rate limit, but
+// retains the leaderships that were transferred to it.
 func (g *group) mayTransfer() bool {
 	h := g.host
-	if h.refusing != "" && (h.yield || g.keepUntil == 0) {
+	if h.refusing != "" && (h.yield || g.retainUntil == 0) {
 		return true
 	}
-	return h.now >= max(h.gaveAwayAt+giveAwayEvery, g.keepUntil)
+	return h.now >= max(h.lastTransferAt+transferInterval, g.retainUntil)
 }
 
-// keepGiven has a node without room keep a group that it was given: the others may have none either, and the leadership
-// would go round without end.
-func (g *group) keepGiven() {
+// retainLeadership makes a node that is low on space keep a transferred leadership for a while. The other nodes may be
+// low too, and would otherwise pass the leadership around forever.
+func (g *group) retainLeadership() {
 	if g.host.refusing != "" {
-		g.keepUntil = g.host.now + keepGivenFor<<g.timesKept
-		g.timesKept = min(g.timesKept+1, maxTimesKept)
+		g.retainUntil = g.host.now + retainFor<<g.timesRetained
+		g.timesRetained = min(g.timesRetained+1, maxTimesRetained)
 	}
 }
 
@@ -120,12 +121,13 @@ func (g *group) transferring() bool {
 	return g.leading && (g.pending.to != 0 || g.raft.BasicStatus().LeadTransferee != raft.None)
 }
 
-// transfer gives the leadership to a node's voter, or to the live one with the longest log. Who names a node may not
-// know yet that it is about to end: proposals would wait for it for seconds.
+// transfer begins a transfer to the voter on node, or to the live voter with the longest log if node is 0. It rejects a
+// named node that is yielding: the caller may not know yet that the node is shutting down, and proposals would wait for
+// it for seconds.
 func (g *group) transfer(node uint64) error {
 	var best, match uint64
 	g.raft.WithProgress(func(id uint64, typ raft.ProgressType, p progress) {
-		if id == g.state.Replica || typ != raft.ProgressTypePeer || !g.live(id) ||
+		if id == g.state.Replica || typ != raft.ProgressTypePeer || !g.isLive(id) ||
 			node != 0 && (g.node(id) != node || g.yields[id]) {
 			return
 		}
@@ -137,65 +139,65 @@ func (g *group) transfer(node uint64) error {
 		return ErrNoTarget
 	}
 	if g.pending.to != 0 {
-		return nil // one is under way
+		return nil // a transfer is already pending
 	}
-	g.pending = pendingTransfer{to: best, by: g.host.now + leftTimeout, until: g.host.now + changeTimeout}
+	g.pending = pendingTransfer{to: best, startAt: g.host.now + leftTimeout, until: g.host.now + changeTimeout}
 	if !g.host.cfg.TransferWaits {
 		g.startTransfer()
 		return nil
 	}
 	g.host.nextEvents = append(g.host.nextEvents, Leaving{Shard: g.shard(), Term: g.open, To: g.node(best)})
-	g.host.touch(g)
+	g.host.markDirty(g)
 	return nil
 }
 
-// startTransfer has raft transfer the leadership. While the members change raft would not end the change, and a replica
-// that has not applied it does not campaign.
+// startTransfer asks raft to transfer the leadership. It first waits for any configuration change, because raft does
+// not finish one during a transfer, and the target does not campaign until it has applied the change.
 func (g *group) startTransfer() {
-	if (g.change != 0 || joint(g.state.Conf)) && g.host.now < g.pending.until {
-		g.pending.by = g.host.now // giveAway tries again
+	if (g.change != 0 || isJoint(g.state.Conf)) && g.host.now < g.pending.until {
+		g.pending.startAt = g.host.now // advanceTransfers retries
 		return
 	}
 	g.flush()
 	g.raft.TransferLeader(g.pending.to)
 	g.pending = pendingTransfer{}
-	g.host.touch(g)
+	g.host.markDirty(g)
 }
 
-// takeLeadership takes the leadership that was given. A replica that knows of a change of the members and has not
-// applied it does not campaign: it does once it has. So does a node that holds back.
-func (g *group) takeLeadership(m *raftpb.Message) {
+// acceptLeadership handles a MsgTimeoutNow, which asks this replica to campaign immediately. If the replica has an
+// unapplied configuration change, or HoldBack is on, it keeps the message and retries later.
+func (g *group) acceptLeadership(m *raftpb.Message) {
 	if g.host.holdsBack {
 		g.timeoutNow = m
 		return
 	}
-	g.timeoutNow, g.given = nil, m.GetTerm()+1
+	g.timeoutNow, g.transferTerm = nil, m.GetTerm()+1
 	_ = g.raft.Step(m)
 	if s := g.raft.BasicStatus(); s.RaftState == raft.StateFollower && s.GetTerm() == m.GetTerm() {
 		g.timeoutNow = m
 	}
 }
 
-// Leaver is a Leading that has something to send before a leadership goes.
+// Leaver is an optional interface of a Leading that has state to hand over before a leadership transfer.
 type Leaver interface {
-	// Leaving says that the shard's leadership is to go to a node. The transfer begins when ready is called, by
-	// any goroutine, or after 100 ms; until Closed the shard is open as before. A transfer that fails is
-	// followed by another Leaving of the same term, or by none.
+	// Leaving announces a transfer of the shard's leadership to a node. The transfer starts when any goroutine calls
+	// ready, or after 100 ms. The shard stays open until Closed. If the transfer fails, another Leaving may follow in
+	// the same term.
 	Leaving(shard uint32, term, to uint64, ready func())
 }
 
-// handOverPoll is how often HandOver looks.
+// handOverPoll is the polling interval of HandOver and AwaitApplied.
 const handOverPoll = 10 * time.Millisecond
 
-// HandOver gives all leaderships away, 20 a second, and returns when this node leads no group that another
-// voter could lead, or when ctx is over. The node takes no part in leading afterwards: Stop is to follow.
+// HandOver transfers all leaderships, 20 per second. It returns when this node leads no group that another voter could
+// lead, or when ctx ends. The node keeps yielding afterwards, so the caller should then call Stop.
 func (e *Engine) HandOver(ctx context.Context) error {
 	poll := time.NewTicker(handOverPoll)
 	defer poll.Stop()
 	for left := 0; ; {
-		err := e.ask(func() error {
+		err := e.call(func() error {
 			if !e.leaving.Swap(true) {
-				e.yield()
+				e.updateYield()
 			}
 			left = e.host.Led()
 			return nil
@@ -211,11 +213,11 @@ func (e *Engine) HandOver(ctx context.Context) error {
 	}
 }
 
-// yield tells the host whether there is a reason to lead nothing.
-func (e *Engine) yield() { e.host.Yield(e.leaving.Load() || e.wrong.Load() != nil) }
+// updateYield makes the host yield while the node is shutting down or its clock is wrong.
+func (e *Engine) updateYield() { e.host.Yield(e.leaving.Load() || e.clockProblem.Load() != nil) }
 
-// tellLeaving passes Leaving on.
-func (e *Engine) tellLeaving(ev Leaving) {
+// notifyLeaving passes a Leaving event to the Leaver. Without one, the transfer starts immediately.
+func (e *Engine) notifyLeaving(ev Leaving) {
 	ready := func() { e.post(func() { e.host.Left(ev.Shard, ev.Term) }) }
 	if l, ok := e.cfg.Leading.(Leaver); ok && ev.Shard != MetaShard {
 		l.Leaving(ev.Shard, ev.Term, ev.To, ready)

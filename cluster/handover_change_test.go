@@ -18,7 +18,7 @@ func shrink(t *testing.T) (*script, func() bool) {
 	}
 	return s, func() bool {
 		conf := s.status(1).State.Conf
-		return slices.Equal(conf.GetVoters(), []uint64{1, 2, 3}) && !joint(conf)
+		return slices.Equal(conf.GetVoters(), []uint64{1, 2, 3}) && !isJoint(conf)
 	}
 }
 

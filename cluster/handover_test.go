@@ -210,7 +210,7 @@ func TestFewTransfersAtATime(t *testing.T) {
 		g.id = id
 		h.order = append(h.order, &g)
 	}
-	h.Wake(h.now + giveAwayEvery)
+	h.Wake(h.now + transferInterval)
 	under := func(want int, when string) {
 		t.Helper()
 		n := 0
@@ -225,7 +225,7 @@ func TestFewTransfersAtATime(t *testing.T) {
 	}
 	h.Yield(true)
 	under(1, "at once")
-	h.Wake(h.now + giveAwayEvery - 1)
+	h.Wake(h.now + transferInterval - 1)
 	under(1, "before the next is due")
 	h.Wake(h.now + 1)
 	under(2, "when it is due")

@@ -17,36 +17,36 @@ const (
 	heartbeatTicks = 1
 )
 
-// Host runs this node's replicas. It has no goroutine, no clock and does no I/O but reads
-// of its Disk: inputs go in, Turn says what to do, Wrote says that it was done. Inputs may
-// come between the two, and Meanwhile says what to do about them until then.
+// Host runs this node's replicas. It has no goroutine and no clock, and its only I/O is reading its Disk. The caller
+// feeds it inputs, calls Turn to learn what to send and write, and calls Wrote when the writes are done. Inputs may
+// arrive between Turn and Wrote, and Meanwhile returns the resulting work that needs no disk.
 //
-// Equal inputs give equal turns, but for raft's own election time-outs: raft draws them
-// from crypto/rand.Reader, which a simulator replaces.
+// A Host is deterministic, except for raft's election timeouts. Raft draws those from crypto/rand.Reader, which the
+// simulator replaces.
 type Host struct {
-	cfg         HostConfig
-	disk        Disk
-	now         time.Duration
-	groups      map[uint32]*group
-	order       []*group // by number
-	dirty       []*group
-	tombstones  map[uint32]uint64 // smallest replica id a group may have here
-	suspects    map[uint64]bool
-	silent      []uint64      // to be suspected from calmAt on
-	calmAt      time.Duration // after a stall of the own loop
-	late        time.Duration // see Late
-	refusing    string
-	yield       bool
-	stopping    bool          // it takes no more entries
-	holdsBack   bool          // see HoldBack
-	gaveAwayAt  time.Duration // when the last transfer for it began
-	budget      *budget
-	nextUpdates []persistence.Update // for the next append turn
-	appends     *Turn                // its applies were a turn of their own
-	writing     *Turn                // between Turn and Wrote
-	waits       bool                 // Meanwhile or SpareDisk has left something for the disk
-	sparesDisk  bool                 // see SpareDisk
-	nextEvents  []Event              // for the next turn
+	cfg            HostConfig
+	disk           Disk
+	now            time.Duration
+	groups         map[uint32]*group
+	order          []*group // sorted by ID
+	dirty          []*group
+	tombstones     map[uint32]uint64 // group → the smallest replica ID allowed on this node
+	suspects       map[uint64]bool
+	silent         []uint64      // nodes to suspect once trustSilenceAt has passed
+	trustSilenceAt time.Duration // after a stall of this loop, silence is ignored until then
+	late           time.Duration // see Late
+	refusing       string
+	yield          bool
+	stopping       bool          // incoming entries are dropped
+	holdsBack      bool          // see HoldBack
+	lastTransferAt time.Duration // when yielding last began a transfer
+	budget         *budget
+	nextUpdates    []persistence.Update // for the next append turn
+	appends        *Turn                // the append turn that follows an apply turn
+	writing        *Turn                // the turn between Turn and Wrote
+	hasDeferred    bool                 // some group has writes that were deferred to a later turn
+	sparesDisk     bool                 // see SpareDisk
+	nextEvents     []Event              // for the next turn
 
 	defersAppends bool // see DeferAppends
 }
@@ -75,14 +75,14 @@ func NewHost(cfg HostConfig, disk Disk) (*Host, error) {
 		if err != nil {
 			return nil, err
 		}
-		if _, err := h.add(id, hard, state, last); err != nil {
+		if _, err := h.addGroup(id, hard, state, last); err != nil {
 			return nil, err
 		}
 	}
 	return h, nil
 }
 
-func (h *Host) add(id uint32, hard *raftpb.HardState, state persistence.State, last uint64) (*group, error) {
+func (h *Host) addGroup(id uint32, hard *raftpb.HardState, state persistence.State, last uint64) (*group, error) {
 	g, err := newGroup(h, id, hard, state, last)
 	if err != nil {
 		return nil, err
@@ -93,45 +93,46 @@ func (h *Host) add(id uint32, hard *raftpb.HardState, state persistence.State, l
 	switch voters := state.Conf.GetVoters(); {
 	case len(voters) == 1 && voters[0] == state.Replica && len(state.Conf.GetVotersOutgoing()) == 0:
 		_ = g.raft.Campaign()
-	case g.voter():
-		g.campaignAt = h.now + campaignStart + g.rank()
+	case g.isVoter():
+		g.campaignAt = h.now + campaignStart + g.rankDelay()
 	}
-	h.touch(g)
+	h.markDirty(g)
 	return g, nil
 }
 
-// touch puts a group into the next turn.
-func (h *Host) touch(g *group) {
+// markDirty includes a group in the next turn.
+func (h *Host) markDirty(g *group) {
 	if !g.dirty {
 		g.dirty = true
 		h.dirty = append(h.dirty, g)
 	}
 }
 
-// Tick is 100 ms gone by.
+// Tick advances raft's logical clock. Call it every 100 ms.
 func (h *Host) Tick() {
 	for _, g := range h.order {
-		if g.leading || !h.holdsBack { // raft campaigns by its own time-out
+		if g.leading || !h.holdsBack { // a follower's tick could start a campaign
 			g.raft.Tick()
 		}
 		if len(h.suspects) > 0 && h.suspects[g.node(g.raft.BasicStatus().Lead)] {
-			g.forget()
+			g.forgetLeader()
 		}
 		g.trims, g.receiving = g.hasLeftovers(), false
 		if g.trims || len(g.batches) > 0 || len(g.unwritten.applies) > 0 || g.raft.HasReady() {
-			h.touch(g)
+			h.markDirty(g)
 		}
-		g.noteCaughtUp()
+		g.trackCaughtUp()
 		g.leaveJoint()
 	}
 	h.suspectSilent()
 }
 
-// Receive takes a message from another node. Those of a suspect and those for another
-// replica than the one here are dropped.
+// Receive handles a message from another node. It drops messages from suspected nodes, and those addressed to a replica
+// other than the local one.
 func (h *Host) Receive(from uint64, group uint32, m *raftpb.Message) {
 	g := h.groups[group]
-	if g == nil || h.suspects[from] || m.GetTo() != g.state.Replica || !between(m.GetType()) || g.lacksEntries(m) {
+	if g == nil || h.suspects[from] || m.GetTo() != g.state.Replica || !isPeerMessage(m.GetType()) ||
+		g.detectLostEntries(m) {
 		return
 	}
 	if h.stopping && len(m.GetEntries()) > 0 {
@@ -145,24 +146,24 @@ func (h *Host) Receive(from uint64, group uint32, m *raftpb.Message) {
 	if m.GetType() == raftpb.MsgSnap {
 		s := m.GetSnapshot()
 		data := binary.AppendUvarint(slices.Clone(s.GetData()), from)
-		if _, _, err := decodeBase(data); err != nil || h.refusing != "" {
+		if _, _, err := decodeSnapshotData(data); err != nil || h.refusing != "" {
 			return
 		}
 		m = proto.Clone(m).(*raftpb.Message)
 		m.Snapshot.Data = data
 	}
-	g.hear(m)
+	g.recordContact(m)
 	g.receiving = len(m.GetEntries()) > 0
 	if m.GetType() == raftpb.MsgTimeoutNow {
-		g.takeLeadership(m)
+		g.acceptLeadership(m)
 	} else {
 		g.step(m)
 	}
-	h.touch(g)
+	h.markDirty(g)
 }
 
-// between lists what nodes say to each other; proposals and reads are never forwarded.
-func between(t raftpb.MessageType) bool {
+// isPeerMessage reports whether nodes exchange messages of this type. Proposals and reads are never forwarded.
+func isPeerMessage(t raftpb.MessageType) bool {
 	switch t {
 	case raftpb.MsgApp, raftpb.MsgAppResp, raftpb.MsgVote, raftpb.MsgVoteResp, raftpb.MsgPreVote, raftpb.MsgPreVoteResp,
 		raftpb.MsgSnap, raftpb.MsgHeartbeat, raftpb.MsgHeartbeatResp, raftpb.MsgTimeoutNow:
@@ -171,18 +172,18 @@ func between(t raftpb.MessageType) bool {
 	return false
 }
 
-// Admit reserves room in flight for a proposal; Propose calls it. It is the one method that any goroutine
-// may call; ProposeAdmitted must follow.
+// Admit reserves in-flight budget for a proposal, which the caller must then pass to ProposeAdmitted. It is the only
+// method of Host that is safe for concurrent use.
 func (h *Host) Admit(shard uint32, ops []persistence.Op) error {
 	size := sizeOf(ops)
 	if size > maxCommand {
 		return ErrTooLarge
 	}
-	return h.budget.take(shard, size)
+	return h.budget.reserve(shard, size)
 }
 
-// Propose adds a proposal to what the shard's next entry holds. Seq rises by one within
-// (shard, term); at is the time of the proposal, Unix ms. ops must not change any more.
+// Propose adds a proposal to the shard's next entry. seq increases by 1 for each shard and term, and at is the
+// proposal's time in Unix ms. The caller must not modify ops afterwards.
 func (h *Host) Propose(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error {
 	if h.refusing != "" {
 		return ErrNoRoom
@@ -193,31 +194,31 @@ func (h *Host) Propose(shard uint32, term, seq uint64, at int64, ops []persisten
 	return h.ProposeAdmitted(shard, term, seq, at, ops)
 }
 
-// ProposeAdmitted is Propose after Admit. Within its term it refuses nothing: the proposals after it are
-// admitted already.
+// ProposeAdmitted is Propose for a proposal that has passed Admit. It never rejects one while the term is open, because
+// later proposals may already be admitted and seq must have no gaps.
 func (h *Host) ProposeAdmitted(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error {
 	g, size := h.groups[shard+1], sizeOf(ops)
 	if g == nil || g.open == 0 || g.open != term {
-		h.budget.give(shard, size)
+		h.budget.release(shard, size)
 		return ErrNotLeader
 	}
 	g.enqueue(seq, at, ops, size)
-	h.touch(g)
+	h.markDirty(g)
 	return nil
 }
 
-// Read asks for a ReadReady with this id once all that is committed by now is applied.
+// Read requests a ReadReady event with this id, which is emitted once everything committed so far has been applied.
 func (h *Host) Read(shard uint32, id uint64) error {
 	g := h.groups[shard+1]
 	if g == nil || g.open == 0 {
 		return ErrNotLeader
 	}
-	g.reads.asked = append(g.reads.asked, id)
-	h.touch(g)
+	g.reads.requested = append(g.reads.requested, id)
+	h.markDirty(g)
 	return nil
 }
 
-// SnapshotSent says how the snapshot sent last to a node's replica of the group fared.
+// SnapshotSent reports whether the last snapshot sent to a node's replica of the group was delivered.
 func (h *Host) SnapshotSent(group uint32, node uint64, ok bool) {
 	g := h.groups[group]
 	if g == nil {
@@ -230,10 +231,10 @@ func (h *Host) SnapshotSent(group uint32, node uint64, ok bool) {
 	for _, id := range g.replicas(node) {
 		g.raft.ReportSnapshot(id, status)
 	}
-	h.touch(g)
+	h.markDirty(g)
 }
 
-// Status of a group's replica here.
+// Status returns the status of the group's local replica.
 func (h *Host) Status(group uint32) (Status, error) {
 	g := h.groups[group]
 	if g == nil {
@@ -248,7 +249,7 @@ func (h *Host) Status(group uint32) (Status, error) {
 			if g.caughtUp(id) {
 				s.CaughtUp = append(s.CaughtUp, id)
 			}
-			if !g.live(id) {
+			if !g.isLive(id) {
 				s.Silent = append(s.Silent, id)
 			}
 		})

@@ -199,7 +199,7 @@ func TestApplyDropsAnotherTerm(t *testing.T) {
 	if err := s.host.groups[1].raft.Propose(stray.encode()); err != nil {
 		t.Fatal(err)
 	}
-	s.host.touch(s.host.groups[1])
+	s.host.markDirty(s.host.groups[1])
 	if events := s.settle(); len(committed(events)) != 0 {
 		t.Errorf("events %v", events)
 	}
@@ -216,17 +216,17 @@ func TestReplicasThatDifferPanic(t *testing.T) {
 		s.settle()
 	}
 	g := s.host.groups[1]
-	if g.marks[0].index == 0 || g.compared == 0 {
-		t.Fatalf("marks %v, compared up to %d", g.marks, g.compared)
+	if g.checkpoints[0].index == 0 || g.lastCheckpoint == 0 {
+		t.Fatalf("marks %v, compared up to %d", g.checkpoints, g.lastCheckpoint)
 	}
 	defer func() {
 		if p := recover(); p == nil || !strings.Contains(fmt.Sprint(p), "I2") {
 			t.Errorf("panic %v", p)
 		}
 	}()
-	lie := command{term: term, seq: 6, mark: mark{g.marks[0].index, g.marks[0].hash + 1}}
+	lie := command{term: term, seq: 6, checkpoint: checkpoint{g.checkpoints[0].index, g.checkpoints[0].hash + 1}}
 	_ = g.raft.Propose(lie.encode())
-	s.host.touch(g)
+	s.host.markDirty(g)
 	s.settle()
 }
 
@@ -264,17 +264,17 @@ func TestLogIsTruncated(t *testing.T) {
 }
 
 func TestLogServesTailAndDisk(t *testing.T) {
-	s := newStand(t, 1, HostConfig{LogBytes: spentPart << 20})
+	s := newStand(t, 1, HostConfig{LogBytes: truncateDivisor << 20})
 	term := s.open(0)
 	for seq := range uint64(20) {
 		_ = s.host.Propose(0, term, seq+1, 0, puts(1, 40_000))
 		s.settle()
 	}
 	l := s.host.groups[1].log
-	if l.tailBytes > maxTail || len(l.tail) == 0 || l.tail[0].GetIndex() == l.before+1 {
+	if l.tailBytes > maxTail || len(l.tail) == 0 || l.tail[0].GetIndex() == l.truncatedIndex+1 {
 		t.Fatalf("tail of %d entries, %d bytes", len(l.tail), l.tailBytes)
 	}
-	for lo := l.before + 1; lo <= l.last; lo++ {
+	for lo := l.truncatedIndex + 1; lo <= l.last; lo++ {
 		es, err := l.Entries(lo, l.last+1, 1<<30)
 		if err != nil || uint64(len(es)) != l.last+1-lo || es[0].GetIndex() != lo {
 			t.Fatalf("entries from %d: %d, %v", lo, len(es), err)
@@ -333,7 +333,7 @@ func TestSuspectsAreForgottenByRank(t *testing.T) {
 	if votes != 4 { // two groups, two others
 		t.Errorf("%d pre-votes", votes)
 	}
-	if again := s.host.groups[0].campaignAt - at; again < campaignAgain || again > campaignAgain*3/2 {
+	if again := s.host.groups[0].campaignAt - at; again < campaignRetry || again > campaignRetry*3/2 {
 		t.Errorf("again after %v", again)
 	}
 	s.host.Trust(2)

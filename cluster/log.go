@@ -10,67 +10,68 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// What is kept of a log in memory, so that followers are served without the disk. A sole
-// member has nobody to serve.
+// These limits bound the bytes of a log that are cached in memory, to serve followers without reading the disk. A sole
+// member has no followers, so it caches almost nothing.
 const (
 	maxTail  = 128 << 10
 	soleTail = 1 << 10
 )
 
-// log is raft's view of a group's log on the disk, with the newest entries in memory.
+// log implements raft.Storage for a group's log on disk, and caches the newest entries in memory.
 type log struct {
-	g             *group
-	before, bTerm uint64 // the log holds (before, last]
-	last          uint64
-	tail          []*raftpb.Entry // ends with last
-	tailBytes     uint64
-	dropped       int    // entries before tail that its array still holds
-	bytes         uint64 // appended since the start or the last truncation
-	newest        uint64 // term of the last entry appended since the start
-	oneEntry      bool   // Entries returns only the first entry; see group.step
+	g                             *group
+	truncatedIndex, truncatedTerm uint64 // the log holds the indexes (truncatedIndex, last]
+	last                          uint64
+	tail                          []*raftpb.Entry // the cached entries, ending at last
+	tailBytes                     uint64
+	dropped                       int    // entries before tail that its backing array still references
+	bytes                         uint64 // estimated size of the entries appended since startup and not yet truncated
+	lastTerm                      uint64 // term of the last entry appended since startup
+	oneEntry                      bool   // Entries returns only the first entry; see group.step
 }
 
 func newLog(g *group, last uint64) *log {
-	return &log{g: g, before: g.state.Truncated, bTerm: g.state.TruncatedTerm, last: max(last, g.state.Truncated)}
+	return &log{g: g, truncatedIndex: g.state.Truncated, truncatedTerm: g.state.TruncatedTerm,
+		last: max(last, g.state.Truncated)}
 }
 
-// reset empties the log: a snapshot stands for all up to index.
+// reset empties the log after a snapshot has replaced everything up to index.
 func (l *log) reset(index, term uint64) {
-	l.before, l.bTerm, l.last, l.tail, l.tailBytes, l.bytes = index, term, index, nil, 0, 0
+	l.truncatedIndex, l.truncatedTerm, l.last, l.tail, l.tailBytes, l.bytes = index, term, index, nil, 0, 0
 }
 
-// append replaces the log from es[0] on, as the disk did.
+// append mirrors a disk write, which replaced the log from es[0] on.
 func (l *log) append(es []*raftpb.Entry) {
 	if len(es) == 0 {
 		return
 	}
 	first := es[0].GetIndex()
-	if first <= l.before || first > l.last+1 || first <= l.g.state.Applied {
+	if first <= l.truncatedIndex || first > l.last+1 || first <= l.g.state.Applied {
 		panic(fmt.Sprintf("cluster: I2: group %d: append at %d of a log (%d, %d], applied %d",
-			l.g.id, first, l.before, l.last, l.g.state.Applied))
+			l.g.id, first, l.truncatedIndex, l.last, l.g.state.Applied))
 	}
 	for n := len(l.tail); n > 0 && l.tail[n-1].GetIndex() >= first; n-- {
-		l.tailBytes -= size(l.tail[n-1])
-		l.tail = l.tail[: n-1 : n-1] // raft may hold what is replaced
+		l.tailBytes -= entrySize(l.tail[n-1])
+		l.tail = l.tail[: n-1 : n-1] // raft may still reference the replaced entries
 	}
 	l.tail = append(l.tail, es...)
-	l.last, l.newest = es[len(es)-1].GetIndex(), es[len(es)-1].GetTerm()
+	l.last, l.lastTerm = es[len(es)-1].GetIndex(), es[len(es)-1].GetTerm()
 	for _, e := range es {
-		l.tailBytes += size(e)
-		l.bytes += size(e)
+		l.tailBytes += entrySize(e)
+		l.bytes += entrySize(e)
 	}
 	l.trim()
 }
 
-// trim keeps of the tail what is to be applied or sent. Raft may hold parts of the slice, so
-// what is dropped goes with the whole slice, when half of it is waste.
+// trim evicts applied entries from the tail until it fits its limit. Raft may still reference the slice, so evicted
+// entries are not cleared. Instead, drop copies the tail once half of its array is unused.
 func (l *log) trim() {
 	limit, n := uint64(maxTail), 0
-	if sole(l.g.state.Conf) {
+	if isSoleMember(l.g.state.Conf) {
 		limit = soleTail
 	}
 	for ; l.tailBytes > limit && n < len(l.tail) && l.tail[n].GetIndex() <= l.g.state.Applied; n++ {
-		l.tailBytes -= size(l.tail[n])
+		l.tailBytes -= entrySize(l.tail[n])
 	}
 	l.drop(n)
 }
@@ -83,24 +84,24 @@ func (l *log) drop(n int) {
 	}
 }
 
-// truncated forgets entries, before the disk does.
-func (l *log) truncated(index, term uint64) {
-	if index <= l.before {
+// truncateTo discards the entries up to index. It is called before they are deleted from the disk.
+func (l *log) truncateTo(index, term uint64) {
+	if index <= l.truncatedIndex {
 		return
 	}
-	if l.last > l.before {
-		l.bytes -= l.bytes / (l.last - l.before) * (min(index, l.last) - l.before)
+	if l.last > l.truncatedIndex {
+		l.bytes -= l.bytes / (l.last - l.truncatedIndex) * (min(index, l.last) - l.truncatedIndex)
 	}
-	l.before, l.bTerm = index, term
+	l.truncatedIndex, l.truncatedTerm = index, term
 	n := 0
 	for ; n < len(l.tail) && l.tail[n].GetIndex() <= index; n++ {
-		l.tailBytes -= size(l.tail[n])
+		l.tailBytes -= entrySize(l.tail[n])
 	}
 	l.drop(n)
 	l.last = max(l.last, index)
 }
 
-func size(e *raftpb.Entry) uint64 { return uint64(len(e.GetData())) + 16 }
+func entrySize(e *raftpb.Entry) uint64 { return uint64(len(e.GetData())) + 16 }
 
 func (l *log) InitialState() (*raftpb.HardState, *raftpb.ConfState, error) {
 	return l.g.hard, l.g.state.Conf, nil
@@ -111,7 +112,7 @@ func (l *log) Entries(lo, hi, maxBytes uint64) ([]*raftpb.Entry, error) {
 		hi = min(hi, lo+1)
 	}
 	switch {
-	case lo <= l.before:
+	case lo <= l.truncatedIndex:
 		return nil, raft.ErrCompacted
 	case hi > l.last+1:
 		return nil, raft.ErrUnavailable
@@ -133,10 +134,10 @@ func (l *log) Entries(lo, hi, maxBytes uint64) ([]*raftpb.Entry, error) {
 
 func (l *log) Term(i uint64) (uint64, error) {
 	switch {
-	case i < l.before:
+	case i < l.truncatedIndex:
 		return 0, raft.ErrCompacted
-	case i == l.before:
-		return l.bTerm, nil
+	case i == l.truncatedIndex:
+		return l.truncatedTerm, nil
 	case i > l.last:
 		return 0, raft.ErrUnavailable
 	case len(l.tail) > 0 && i >= l.tail[0].GetIndex():
@@ -146,10 +147,11 @@ func (l *log) Term(i uint64) (uint64, error) {
 }
 
 func (l *log) LastIndex() (uint64, error)  { return l.last, nil }
-func (l *log) FirstIndex() (uint64, error) { return l.before + 1, nil }
+func (l *log) FirstIndex() (uint64, error) { return l.truncatedIndex + 1, nil }
 
-// Snapshot is made on demand, as of what is applied, with the configuration of that moment: one that lacks
-// its receiver would be ignored in silence. There is none while the rows change.
+// Snapshot describes the applied state and the current configuration. It is built on demand, because a receiver
+// silently ignores a snapshot whose configuration does not include it. No snapshot is available while rows are being
+// written.
 func (l *log) Snapshot() (*raftpb.Snapshot, error) {
 	g := l.g
 	if g.applying {
@@ -160,10 +162,10 @@ func (l *log) Snapshot() (*raftpb.Snapshot, error) {
 	}
 	conf := g.state.Conf
 	if g.host.cfg.bugs.oldConfState {
-		conf = g.first
+		conf = g.initialConf
 	}
 	return &raftpb.Snapshot{
-		Data: encodeBase(&g.state),
+		Data: encodeSnapshotData(&g.state),
 		Metadata: &raftpb.SnapshotMetadata{
 			Index: new(g.state.Applied), Term: new(g.state.AppliedTerm),
 			ConfState: proto.Clone(conf).(*raftpb.ConfState),

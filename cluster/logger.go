@@ -2,7 +2,7 @@ package cluster
 
 import "fmt"
 
-// silentLogger is raft's logger when nobody listens.
+// silentLogger is a raft logger that discards everything except fatal errors, on which it panics.
 type silentLogger struct{}
 
 func (silentLogger) Debug(...any)            {}

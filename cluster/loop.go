@@ -12,12 +12,12 @@ import (
 // run is the engine's goroutine.
 func (e *Engine) run() {
 	defer close(e.ended)
-	defer e.end()
+	defer e.shutDown()
 	ticker := time.NewTicker(e.cfg.Tick)
 	defer ticker.Stop()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
-	go e.disk()
+	go e.writeLoop()
 	last := time.Now()
 	for late := time.Duration(-1); !e.dead; late = -1 {
 		if at, ok := e.nextDeadline(); ok {
@@ -26,18 +26,18 @@ func (e *Engine) run() {
 		select {
 		case <-e.wake:
 		case <-timer.C:
-			late = e.due(ticker, &last)
+			late = e.pollTick(ticker, &last)
 		case <-ticker.C:
 			late = e.lateness(&last)
 		case err := <-e.written:
-			e.wrote(err)
+			e.finishTurn(err)
 		case <-e.stop:
 			return
 		}
-		e.advance(late)
+		e.advanceTime(late)
 		for !e.dead && e.findWork() {
-			e.turn()
-			e.advance(e.due(ticker, &last))
+			e.runTurn()
+			e.advanceTime(e.pollTick(ticker, &last))
 		}
 		if e.dead {
 			return
@@ -45,25 +45,25 @@ func (e *Engine) run() {
 		if e.writing != nil || e.host.defersAppends {
 			continue
 		}
-		for group, s := range e.staged { // raft did not want it
+		for group, s := range e.staged { // raft did not accept these snapshots
 			_ = s.Discard()
 			delete(e.staged, group)
 		}
 	}
 }
 
-// findWork takes the inbox and reports whether there is something to do.
+// findWork drains the inbox and reports whether there is work to do.
 func (e *Engine) findWork() bool {
 	// Go runs the loop as soon as one shard has woken it. The other shards that are ready should share its sync.
 	runtime.Gosched()
-	took := e.take()
+	took := e.drainInbox()
 	e.applyWindow()
 	return took || e.host.Busy()
 }
 
-// due is the lateness of a tick that is due, or -1. Work that never ends must not keep time from passing:
-// heartbeats would stop, and leases lapse.
-func (e *Engine) due(ticker *time.Ticker, last *time.Time) time.Duration {
+// pollTick returns how late a pending tick is, or -1 if none is pending. Ticks must continue under constant load, or
+// heartbeats would stop and leases would expire.
+func (e *Engine) pollTick(ticker *time.Ticker, last *time.Time) time.Duration {
 	select {
 	case <-ticker.C:
 		return e.lateness(last)
@@ -78,8 +78,8 @@ func (e *Engine) lateness(last *time.Time) time.Duration {
 	return late
 }
 
-// advance tells the host the time, and if late is not negative that a tick is over.
-func (e *Engine) advance(late time.Duration) {
+// advanceTime passes the current time to the host. It also runs a tick unless late is negative.
+func (e *Engine) advanceTime(late time.Duration) {
 	if e.dead {
 		return
 	}
@@ -91,10 +91,10 @@ func (e *Engine) advance(late time.Duration) {
 	}
 }
 
-// tick is one step of Raft's clock. After a stall there is one, not as many as were missed:
-// a slow node must not campaign for its own slowness.
+// tick advances raft's clock by one step. Ticks missed during a stall are skipped, so that a slow node does not start
+// an election because of its own slowness.
 func (e *Engine) tick(late time.Duration) {
-	if late > stalled {
+	if late > stallThreshold {
 		e.stalledAt.Store(time.Now().UnixNano())
 		e.log.Warn("the Raft loop stalled", "late", late)
 	}
@@ -103,42 +103,43 @@ func (e *Engine) tick(late time.Duration) {
 	}
 	e.host.Tick()
 	e.ticks++
-	if e.ticks%lookEvery == 1 || e.refusal.Load() != nil {
+	if e.ticks%spaceCheckTicks == 1 || e.lowSpaceReason.Load() != nil {
 		e.checkSpace()
 	}
 	e.checkFollowersSpace()
 	e.checkClock()
 }
 
-// judgeTime is how long a node that starts leaves it to the others to lead when their clocks do not say that its own is right. It begins when
-// it meets the first of them: nobody is elected before.
-const judgeTime = 2 * time.Second
+// clockCheckTimeout is how long a starting node refrains from campaigning if its peers' clocks do not confirm its own.
+// It counts from the first connection to a peer, since no election can succeed before that.
+const clockCheckTimeout = 2 * time.Second
 
-// checkClock gives leaderships away while the node's time is wrong, and has a node that starts campaign for none before
-// it knows.
+// checkClock makes the node yield while its time is wrong, and lets a starting node campaign once its clock has been
+// checked.
 func (e *Engine) checkClock() {
 	why := e.cfg.Clock.Wrong()
-	switch was := e.wrong.Load(); {
+	switch was := e.clockProblem.Load(); {
 	case why == "" && was != nil:
-		e.wrong.Store(nil)
+		e.clockProblem.Store(nil)
 		e.log.Info("the clock is back in sync")
 	case why != "":
-		if e.wrong.Swap(&why) == nil {
+		if e.clockProblem.Swap(&why) == nil {
 			e.log.Error("the clock is out of sync; transferring leadership to other nodes", "error", why)
 		}
 	}
-	e.yield()
-	if !e.sure {
-		e.sure = why == "" && e.cfg.Clock.Judged() || !e.met.IsZero() && time.Since(e.met) > judgeTime
-		e.host.HoldBack(!e.sure)
+	e.updateYield()
+	if !e.clockChecked {
+		e.clockChecked = why == "" && e.cfg.Clock.Judged() ||
+			!e.firstPeerAt.IsZero() && time.Since(e.firstPeerAt) > clockCheckTimeout
+		e.host.HoldBack(!e.clockChecked)
 	}
 }
 
-// take runs the inbox; true if there was something.
-func (e *Engine) take() bool {
+// drainInbox runs the posted functions and reports whether there were any.
+func (e *Engine) drainInbox() bool {
 	e.mu.Lock()
 	inbox := e.inbox
-	e.inbox, e.full = e.spare[:0], 0
+	e.inbox, e.inboxBatches = e.spareInbox[:0], 0
 	e.mu.Unlock()
 	for i, f := range inbox {
 		if !e.dead {
@@ -146,18 +147,20 @@ func (e *Engine) take() bool {
 		}
 		inbox[i] = nil
 	}
-	e.spare = inbox
+	e.spareInbox = inbox
 	return len(inbox) > 0
 }
 
-func (e *Engine) fails(at Failpoint) bool { return e.cfg.Failpoint != nil && e.cfg.Failpoint(at) }
+func (e *Engine) hitsFailpoint(at Failpoint) bool {
+	return e.cfg.Failpoint != nil && e.cfg.Failpoint(at)
+}
 
-func (e *Engine) die(at Failpoint) bool {
-	e.dead = e.dead || e.fails(at)
+func (e *Engine) crashAt(at Failpoint) bool {
+	e.dead = e.dead || e.hitsFailpoint(at)
 	return e.dead
 }
 
-// send gives each node all its messages at once. A MsgSnap goes with the rows as they are now.
+// send sends messages in one batch per node. A MsgSnap is sent separately, with a snapshot of the current rows.
 func (e *Engine) send(ms []Message) {
 	if len(ms) == 0 || e.cfg.Transport == nil {
 		return
@@ -207,8 +210,8 @@ func (e *Engine) sendSnapshot(m Message) {
 	})
 }
 
-// tell passes events on.
-func (e *Engine) tell(events []Event) {
+// dispatchEvents handles the host's events and passes them on to Leading.
+func (e *Engine) dispatchEvents(events []Event) {
 	for _, ev := range events {
 		switch ev := ev.(type) {
 		case Opened:
@@ -216,12 +219,12 @@ func (e *Engine) tell(events []Event) {
 			if !ev.Given {
 				e.failovers.Add(1)
 			}
-			e.shown(ev.Shard, ev.Term)
+			e.setOpenTerm(ev.Shard, ev.Term)
 			e.opened[ev.Shard] = ev.Term
 			e.leading(ev.Shard).Opened(ev.Shard, ev.Term, ev.Generation, ev.At)
 		case Closed:
 			e.log.Debug("shard closed", "shard", ev.Shard, "term", ev.Term)
-			e.shown(ev.Shard, 0)
+			e.setOpenTerm(ev.Shard, 0)
 			delete(e.opened, ev.Shard)
 			e.leading(ev.Shard).Closed(ev.Shard, ev.Term)
 		case Committed:
@@ -236,13 +239,13 @@ func (e *Engine) tell(events []Event) {
 				v.leader.Store(&ev)
 			}
 		case EntriesLost:
-			if !e.dead { // one of the groups is enough
+			if !e.dead { // report only the first group
 				e.fatal(ev.err())
 			}
 		case Leaving:
-			e.tellLeaving(ev)
+			e.notifyLeaving(ev)
 		case Removed:
-			if e.host.groups[ev.Group] == nil { // else the next replica has been created meanwhile
+			if e.host.groups[ev.Group] == nil { // otherwise a new replica has been created since
 				e.shards.Delete(ev.Group - 1)
 			}
 			e.log.Info("replica removed", "group", ev.Group, "replica", ev.Replica)
@@ -257,15 +260,15 @@ func (e *Engine) leading(shard uint32) Leading {
 	return e.cfg.Leading
 }
 
-func (e *Engine) shown(shard uint32, open uint64) {
+func (e *Engine) setOpenTerm(shard uint32, open uint64) {
 	if v := e.view(shard); v != nil {
 		v.open.Store(open)
 	}
 }
 
-// end closes what is open. A crash that a test asked for tells nobody.
-func (e *Engine) end() {
-	close(e.over)
+// shutDown releases the loop's resources and closes the open shards. After a crash, it does not notify Leading.
+func (e *Engine) shutDown() {
+	close(e.loopDone)
 	if e.writing != nil {
 		<-e.written
 	}
@@ -281,14 +284,14 @@ func (e *Engine) end() {
 		_ = s.Discard()
 	}
 	for shard, term := range e.opened {
-		e.shown(shard, 0)
+		e.setOpenTerm(shard, 0)
 		if !e.dead {
 			e.leading(shard).Closed(shard, term)
 		}
 	}
 }
 
-// raftLog passes on what raft warns of.
+// raftLog forwards raft's warnings and errors to slog.
 type raftLog struct {
 	silentLogger
 	log *slog.Logger

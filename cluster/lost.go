@@ -8,12 +8,12 @@ import (
 	"muster/persistence"
 )
 
-// EntriesLost says that the leader of a group counts on entries that this replica acknowledged and does not have. The
-// disk is an older copy of itself: the process must end, as raft would go on counting them.
+// EntriesLost reports that this replica lacks entries that it has acknowledged to the leader, which means that the disk
+// is an older copy. The process must exit, because the leader would keep counting those entries as replicated.
 type EntriesLost struct {
 	Group     uint32
-	Last      uint64 // here
-	Confirmed uint64 // to the leader
+	Last      uint64 // the last index of the local log
+	Confirmed uint64 // an index that this replica has acknowledged
 }
 
 func (EntriesLost) event() {}
@@ -25,14 +25,14 @@ func (l EntriesLost) err() error {
 		l.Group, l.Last, l.Confirmed)}
 }
 
-// lacksEntries finds that out: the commit index of a heartbeat is never beyond what its receiver has confirmed in the
-// sender's term.
-func (g *group) lacksEntries(m *raftpb.Message) bool {
+// detectLostEntries emits EntriesLost and returns true if a heartbeat's commit index is beyond the local log. A leader
+// never sends a commit index above what the receiver has acknowledged in that term.
+func (g *group) detectLostEntries(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgHeartbeat || m.GetCommit() <= g.log.last ||
 		m.GetTerm() < g.raft.BasicStatus().GetTerm() {
 		return false
 	}
 	g.host.nextEvents = append(g.host.nextEvents, EntriesLost{Group: g.id, Last: g.log.last, Confirmed: m.GetCommit()})
-	g.host.touch(g)
+	g.host.markDirty(g)
 	return true
 }

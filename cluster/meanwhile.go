@@ -6,58 +6,61 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Meanwhile collects what needs no disk, while that is busy with a turn or before one: Closed, Before and Events. What
-// is to be written waits for the next Turn, proposals among it: they become one entry.
+// Meanwhile returns the work that needs no disk: a Turn with only Closed, Before and Events. It may be called during a
+// write or between turns. Writes wait for the next Turn, and so do proposals, which then share one entry.
 func (h *Host) Meanwhile() *Turn {
 	t := &Turn{Events: h.nextEvents}
 	h.nextEvents = nil
-	for _, g := range h.changed() {
-		if !g.gone {
-			g.reads.ask(g)
-			g.accept(t)
+	for _, g := range h.takeDirty() {
+		if !g.destroyed {
+			g.reads.sendRound(g)
+			g.processReady(t)
 		}
-		h.waits = h.waits || g.waits()
+		h.hasDeferred = h.hasDeferred || g.hasDeferredWrites()
 	}
 	return t
 }
 
-// resume has the groups for which something waits take part in the turn.
-func (h *Host) resume() {
-	if !h.waits {
+// resumeDeferred includes the groups that have deferred writes in the next turn.
+func (h *Host) resumeDeferred() {
+	if !h.hasDeferred {
 		return
 	}
-	h.waits = false
+	h.hasDeferred = false
 	for _, g := range h.order {
-		if g.waits() {
-			h.touch(g)
+		if g.hasDeferredWrites() {
+			h.markDirty(g)
 		}
 	}
 }
 
-func (g *group) waits() bool { return g.gone || len(g.batches) > 0 || !g.unwritten.empty() }
+func (g *group) hasDeferredWrites() bool {
+	return g.destroyed || len(g.batches) > 0 || !g.unwritten.empty()
+}
 
-// unwritten is what raft wants of the disk, in order.
+// unwritten holds the writes that raft has requested, in order.
 type unwritten struct {
 	applies []*raftpb.Message
 	appends []*raftpb.Message
 	sync    bool
-	votes   []*raftpb.Message // asked for with the log that is being written
+	votes   []*raftpb.Message // vote requests, which must wait until the log is written
 }
 
 func (u *unwritten) empty() bool { return len(u.applies)+len(u.appends)+len(u.votes) == 0 }
 
-// SpareDisk has the disk written to as little as can be, until it is told otherwise: what other leaders send is kept,
-// and neither stored nor acknowledged. So a disk that does not keep up costs no leadership, and the groups go on with
-// their other members. Heartbeats are answered, votes given, and what a new leader sends first is stored, so that it
-// can begin. A leader sends a member no more than 1 MiB ahead; repeats.go bounds what it sends again.
+// SpareDisk turns the deferral of follower writes on or off. While it is on, entries from other leaders are queued, and
+// neither stored nor acknowledged. A disk that falls behind then costs no leadership, and those groups commit with
+// their other members. Followers still answer heartbeats, vote, and store a new leader's first entry so that it can
+// open. A leader sends a follower at most 1 MiB ahead, and repeats.go bounds what it resends.
 func (h *Host) SpareDisk(on bool) {
-	h.waits = h.waits || h.sparesDisk && !on
+	h.hasDeferred = h.hasDeferred || h.sparesDisk && !on
 	h.sparesDisk = on
 }
 
-// mayWait says that all which is unwritten can wait: its leader has begun, and nobody is elected by it.
-func (g *group) mayWait() bool {
-	if !g.host.sparesDisk || g.leading || g.log.newest != g.term || len(g.unwritten.votes) > 0 {
+// mayDeferWrites reports whether SpareDisk can defer all of the group's writes: the leader's first entry is stored, and
+// no vote or snapshot depends on them.
+func (g *group) mayDeferWrites() bool {
+	if !g.host.sparesDisk || g.leading || g.log.lastTerm != g.term || len(g.unwritten.votes) > 0 {
 		return false
 	}
 	return !slices.ContainsFunc(g.unwritten.appends, func(m *raftpb.Message) bool {

@@ -11,9 +11,9 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Mesh connects engines of one process, with faults. Messages pass as bytes, through one queue and
-// goroutine for each direction; snapshots stream beside them. `muster bench send` runs on it, and so do the tests inside
-// this package, which could not import it from another.
+// Mesh is an in-process transport with fault injection. Messages are serialized, and pass through one queue and
+// goroutine per direction. Snapshots are streamed separately. `muster bench send` uses it, and so do this package's own
+// tests, which could not import it from another package.
 type Mesh struct {
 	mu      sync.Mutex
 	ports   map[uint64]*port
@@ -24,17 +24,17 @@ type Mesh struct {
 	running sync.WaitGroup
 }
 
-// maxQueue is how many batches wait in one direction; more are lost.
+// maxQueue is how many batches can queue in one direction. Further batches are dropped.
 const maxQueue = 1024
 
 var errUnreachable = errors.New("cluster: the node cannot be reached")
 
-// NewMesh connects nobody yet.
+// NewMesh returns a mesh without nodes.
 func NewMesh() *Mesh {
 	return &Mesh{ports: map[uint64]*port{}, cut: map[[2]uint64]bool{}}
 }
 
-// Isolate cuts a node off from all others, both ways, until Heal. The streams stay up: a black hole.
+// Isolate drops all traffic to and from a node until Heal. The streams stay up, as with a black hole in a network.
 func (m *Mesh) Isolate(node uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -43,7 +43,7 @@ func (m *Mesh) Isolate(node uint64) {
 	}
 }
 
-// Heal ends Isolate, Drop, Delay and Break.
+// Heal undoes Isolate, Drop, Delay and Break.
 func (m *Mesh) Heal() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -51,28 +51,29 @@ func (m *Mesh) Heal() {
 	m.lost, m.delay, m.breaks = 0, 0, nil
 }
 
-// Drop loses a part of all batches, 0 to 1.
+// Drop drops a fraction of all batches, from 0 to 1.
 func (m *Mesh) Drop(part float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.lost = part
 }
 
-// Delay makes every batch take so long.
+// Delay delays every batch by d.
 func (m *Mesh) Delay(d time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.delay = d
 }
 
-// Break lets f end snapshot streams: it is asked before each piece, with the bytes that passed.
+// Break installs f, which is called before each write to a snapshot stream with the bytes written so far. If it returns
+// true, the stream fails.
 func (m *Mesh) Break(f func(m Message, written int64) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.breaks = f
 }
 
-// Crash makes a node's queues vanish; the others see their streams reset.
+// Crash discards a node's queues and resets the other nodes' streams to it.
 func (m *Mesh) Crash(node uint64) {
 	m.mu.Lock()
 	p := m.ports[node]
@@ -82,7 +83,7 @@ func (m *Mesh) Crash(node uint64) {
 	}
 }
 
-// Close ends all and waits for the goroutines.
+// Close stops all ports and waits for their goroutines.
 func (m *Mesh) Close() {
 	m.mu.Lock()
 	ports := m.ports
@@ -94,12 +95,12 @@ func (m *Mesh) Close() {
 	m.running.Wait()
 }
 
-// Port is a node's transport. A node that was stopped comes back with a new one.
+// Port returns a transport for a node. A restarted node needs a new one.
 func (m *Mesh) Port(node uint64) Transport {
 	return &port{mesh: m, node: node, links: map[uint64]*meshLink{}, stop: make(chan struct{})}
 }
 
-// port is one node in one life.
+// port is the transport of one incarnation of a node.
 type port struct {
 	mesh *Mesh
 	node uint64
@@ -111,15 +112,15 @@ type port struct {
 	links map[uint64]*meshLink
 }
 
-// meshLink is one direction.
+// meshLink queues the messages from one node to another.
 type meshLink struct {
 	to    uint64
 	mu    sync.Mutex
-	queue []parcel
+	queue []delayedBatch
 	wake  chan struct{}
 }
 
-type parcel struct {
+type delayedBatch struct {
 	at time.Time
 	ms []Message
 }
@@ -150,7 +151,7 @@ func (m *Mesh) others(node uint64) (ps []*port) {
 	return ps
 }
 
-// Stop is the end of the process: its sockets close.
+// Stop simulates the exit of the process: the other nodes see their streams reset.
 func (p *port) Stop() {
 	p.close()
 	m := p.mesh
@@ -178,8 +179,8 @@ func (p *port) stopped() bool {
 	}
 }
 
-// way says who receives at the other end and how long it takes; nil: lost.
-func (m *Mesh) way(from *port, to uint64) (*port, time.Duration) {
+// route returns the destination's port and the delay. The port is nil if the traffic is dropped.
+func (m *Mesh) route(from *port, to uint64) (*port, time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.cut[[2]uint64{from.node, to}] || m.lost > 0 && rand.Float64() < m.lost {
@@ -197,7 +198,7 @@ func (p *port) Send(to uint64, ms []Message) {
 	if l == nil {
 		l = &meshLink{to: to, wake: make(chan struct{}, 1)}
 		p.links[to] = l
-		p.mesh.running.Go(func() { p.carry(l) })
+		p.mesh.running.Go(func() { p.deliverLoop(l) })
 	}
 	p.mu.Unlock()
 	p.mesh.mu.Lock()
@@ -205,7 +206,7 @@ func (p *port) Send(to uint64, ms []Message) {
 	p.mesh.mu.Unlock()
 	l.mu.Lock()
 	if len(l.queue) < maxQueue {
-		l.queue = append(l.queue, parcel{at, ms})
+		l.queue = append(l.queue, delayedBatch{at, ms})
 	}
 	l.mu.Unlock()
 	select {
@@ -214,8 +215,8 @@ func (p *port) Send(to uint64, ms []Message) {
 	}
 }
 
-// carry delivers what one direction holds.
-func (p *port) carry(l *meshLink) {
+// deliverLoop delivers a link's messages until the port stops.
+func (p *port) deliverLoop(l *meshLink) {
 	for {
 		select {
 		case <-l.wake:
@@ -230,8 +231,8 @@ func (p *port) carry(l *meshLink) {
 			if !p.wait(time.Until(q.at)) {
 				return
 			}
-			if o, _ := p.mesh.way(p, l.to); o != nil && !o.stopped() {
-				o.r.Receive(p.node, copied(q.ms))
+			if o, _ := p.mesh.route(p, l.to); o != nil && !o.stopped() {
+				o.r.Receive(p.node, copyMessages(q.ms))
 			}
 		}
 	}
@@ -251,8 +252,8 @@ func (p *port) wait(d time.Duration) bool {
 	}
 }
 
-// copied is what arrives: encoded and decoded.
-func copied(ms []Message) []Message {
+// copyMessages copies messages by encoding and decoding them, as a network would.
+func copyMessages(ms []Message) []Message {
 	out := make([]Message, 0, len(ms))
 	for _, m := range ms {
 		b, err := proto.Marshal(m.Raft)
@@ -272,7 +273,7 @@ func (p *port) Late() time.Duration { return 0 }
 
 func (p *port) SendSnapshot(msg Message, rows io.WriterTo, done func(error)) {
 	p.mesh.running.Go(func() {
-		o, delay := p.mesh.way(p, msg.To)
+		o, delay := p.mesh.route(p, msg.To)
 		if o == nil || !p.wait(delay) {
 			done(errUnreachable)
 			return
@@ -284,14 +285,14 @@ func (p *port) SendSnapshot(msg Message, rows io.WriterTo, done func(error)) {
 			_ = w.CloseWithError(err)
 			close(over)
 		}()
-		err := o.r.ReceiveSnapshot(p.node, copied([]Message{msg})[0], r)
+		err := o.r.ReceiveSnapshot(p.node, copyMessages([]Message{msg})[0], r)
 		_ = r.CloseWithError(errUnreachable)
 		<-over
 		done(err)
 	})
 }
 
-// faultyWriter breaks when either end does.
+// faultyWriter fails when either end stops, or when the mesh injects a fault.
 type faultyWriter struct {
 	w        io.Writer
 	from, to *port
@@ -304,7 +305,7 @@ func (f *faultyWriter) Write(b []byte) (int, error) {
 	mesh.mu.Lock()
 	breaks := mesh.breaks
 	mesh.mu.Unlock()
-	o, _ := mesh.way(f.from, f.to.node)
+	o, _ := mesh.route(f.from, f.to.node)
 	if o != f.to || f.from.stopped() || f.to.stopped() || breaks != nil && breaks(f.m, f.written) {
 		return 0, errUnreachable
 	}

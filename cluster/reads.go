@@ -7,64 +7,64 @@ import (
 	"go.etcd.io/raft/v3"
 )
 
-// reads are linearizable reads: asked, then sent to the quorum in one round, then known to be
-// at an index, then applied.
+// reads tracks linearizable reads through raft's ReadIndex protocol. Requested reads are sent to a quorum in one round,
+// confirmed at an index, and answered once that index is applied.
 type reads struct {
-	asked []uint64
-	round uint64
-	sent  map[uint64][]uint64
-	known []knownReads
+	requested   []uint64
+	round       uint64
+	sent        map[uint64][]uint64
+	confirmedAt []confirmedReads
 }
 
-type knownReads struct {
+type confirmedReads struct {
 	index uint64
 	ids   []uint64
 }
 
-func (r *reads) ask(g *group) {
-	if len(r.asked) == 0 || g.open == 0 {
+func (r *reads) sendRound(g *group) {
+	if len(r.requested) == 0 || g.open == 0 {
 		return
 	}
 	if r.sent == nil {
 		r.sent = map[uint64][]uint64{}
 	}
-	r.round++ // a context is used once
-	r.sent[r.round] = r.asked
-	r.asked = nil
+	r.round++ // each round needs a unique context
+	r.sent[r.round] = r.requested
+	r.requested = nil
 	g.raft.ReadIndex(binary.BigEndian.AppendUint64(nil, r.round))
 }
 
-func (r *reads) confirmed(s raft.ReadState) {
+func (r *reads) confirmRound(s raft.ReadState) {
 	round := binary.BigEndian.Uint64(s.RequestCtx)
 	if ids, ok := r.sent[round]; ok {
 		delete(r.sent, round)
-		r.known = append(r.known, knownReads{s.Index, ids})
+		r.confirmedAt = append(r.confirmedAt, confirmedReads{s.Index, ids})
 	}
 }
 
-func (r *reads) ready(g *group, to *[]Event) {
+func (r *reads) emitReady(g *group, to *[]Event) {
 	n := 0
-	for ; n < len(r.known) && r.known[n].index <= g.state.Applied; n++ {
-		for _, id := range r.known[n].ids {
+	for ; n < len(r.confirmedAt) && r.confirmedAt[n].index <= g.state.Applied; n++ {
+		for _, id := range r.confirmedAt[n].ids {
 			*to = append(*to, ReadReady{Shard: g.shard(), ID: id})
 		}
 	}
-	r.known = r.known[n:]
+	r.confirmedAt = r.confirmedAt[n:]
 }
 
-// fail answers all reads of an ended term, in order of asking.
+// fail fails all pending reads when the term ends, in request order.
 func (r *reads) fail(g *group, to *[]Event) {
 	var ids []uint64
-	for _, k := range r.known {
+	for _, k := range r.confirmedAt {
 		ids = append(ids, k.ids...)
 	}
 	for _, s := range r.sent {
 		ids = append(ids, s...)
 	}
-	ids = append(ids, r.asked...)
+	ids = append(ids, r.requested...)
 	slices.Sort(ids)
 	for _, id := range ids {
 		*to = append(*to, ReadReady{Shard: g.shard(), ID: id, Err: ErrNotLeader})
 	}
-	r.asked, r.sent, r.known = nil, nil, nil
+	r.requested, r.sent, r.confirmedAt = nil, nil, nil
 }

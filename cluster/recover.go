@@ -13,43 +13,43 @@ import (
 )
 
 const (
-	termLeap    = 1 << 20 // the old group, if some of it still runs, does not get there by elections
-	replicaLeap = 1 << 20 // nor is so large an id planned for it already
+	termLeap    = 1 << 20 // more than any remnant of the old group can reach by elections
+	replicaLeap = 1 << 20 // more than any replica ID that is already planned
 )
 
-// Why a replica cannot be recovered, or need not.
+// Errors of Recover.
 var (
 	ErrEmpty = errors.New("cluster: the replica is empty and is waiting for its first snapshot")
 	ErrSole  = errors.New("cluster: the replica is already the only voter")
 )
 
-// recoveryKey begins the inner keys of the records that Recover leaves; no table of rows begins with it.
+// recoveryKey is the key prefix, within a group, of the records that Recover writes. No table of rows uses it.
 const recoveryKey = "\x00recovered"
 
-// Recovery is the record of a group that was made to go on with one survivor.
+// Recovery records that a group was recovered from one surviving replica.
 type Recovery struct {
 	Group      uint32   `json:"group"`
 	At         int64    `json:"at"` // Unix ms
 	Node       uint64   `json:"node"`
-	Replica    uint64   `json:"replica"` // new
-	Was        uint64   `json:"was"`     // replica id before
-	Voters     []uint64 `json:"voters"`  // replica ids before
-	Applied    uint64   `json:"applied"` // index
-	Last       uint64   `json:"last"`    // index; entries from Applied on become valid, whether they had been committed or not
+	Replica    uint64   `json:"replica"` // the new replica ID
+	Was        uint64   `json:"was"`     // the previous replica ID
+	Voters     []uint64 `json:"voters"`  // replica IDs of the previous voters
+	Applied    uint64   `json:"applied"` // the applied index
+	Last       uint64   `json:"last"`    // the last index; all entries up to it will commit
 	WasTerm    uint64   `json:"was_term"`
 	Term       uint64   `json:"term"`
-	Generation uint64   `json:"generation"` // new
+	Generation uint64   `json:"generation"` // the new generation
 }
 
-// Recover makes this store's replica the only one of its group, for when a majority of the voters is lost for
-// good. What only the lost ones had committed is lost with them. No process may run on the data directory: opening the
-// store has seen to that, and no Engine may have been started on it.
+// Recover makes this store's replica the only member of its group, after the permanent loss of a majority of the
+// voters. Writes that only the lost replicas stored are lost. Nothing else may use the data directory: the open store
+// locks out other processes, and the caller must not have started an Engine on it.
 //
-// The replica gets an id that no old message can name, a term that no old election reaches, and a new
-// generation, which is part of every stream's epoch. Its log stays, without the configuration changes that
-// it had not applied. Replicas of the old group must never run again as such: group 0 has them destroyed.
+// The replica gets an ID that no old message addresses, a term that no old election reaches, and a new generation,
+// which is part of every stream's epoch. It keeps its log, except for unapplied configuration changes. The old group's
+// other replicas must never run again; the meta group has them destroyed.
 //
-// ErrEmpty: the replica never received its rows. ErrSole: it is the only voter already.
+// Recover returns ErrEmpty if the replica never received a snapshot, and ErrSole if it is already the only voter.
 func Recover(store *persistence.Store, group uint32, at time.Time) (Recovery, error) {
 	hard, state, _, last, err := store.Load(group)
 	if err != nil {
@@ -59,7 +59,7 @@ func Recover(store *persistence.Store, group uint32, at time.Time) (Recovery, er
 	switch {
 	case state.Applied == 0:
 		return Recovery{}, fmt.Errorf("group %d: replica %d: %w", group, state.Replica, ErrEmpty)
-	case len(conf.GetVoters()) == 1 && conf.GetVoters()[0] == state.Replica && !joint(conf):
+	case len(conf.GetVoters()) == 1 && conf.GetVoters()[0] == state.Replica && !isJoint(conf):
 		return Recovery{}, fmt.Errorf("group %d: replica %d: %w", group, state.Replica, ErrSole)
 	}
 	entries, err := survivingLog(store, group, state.Applied, last)
@@ -67,7 +67,8 @@ func Recover(store *persistence.Store, group uint32, at time.Time) (Recovery, er
 		return Recovery{}, fmt.Errorf("cluster: group %d: %w", group, err)
 	}
 	r := Recovery{
-		Group: group, At: at.UnixMilli(), Node: store.Identity().Node, Replica: highest(&state) + replicaLeap, Was: state.Replica, Voters: conf.GetVoters(),
+		Group: group, At: at.UnixMilli(), Node: store.Identity().Node,
+		Replica: highestReplicaID(&state) + replicaLeap, Was: state.Replica, Voters: conf.GetVoters(),
 		Applied: state.Applied, Last: last, WasTerm: hard.GetTerm(), Term: max(hard.GetTerm()+termLeap, uint64(at.Unix())), Generation: persistence.NextGeneration(state.Generation, at),
 	}
 	record, err := json.Marshal(r)
@@ -84,8 +85,8 @@ func Recover(store *persistence.Store, group uint32, at time.Time) (Recovery, er
 	}}, true)
 }
 
-// survivingLog is the log after applied, with empty entries in the place of configuration changes, and so without the
-// hashes that the leader had for comparison.
+// survivingLog returns the entries after applied, with configuration changes replaced by empty entries. That changes
+// the rolling hash, so it also removes the old leader's checkpoints.
 func survivingLog(store *persistence.Store, group uint32, applied, last uint64) ([]*raftpb.Entry, error) {
 	if last == applied {
 		return nil, nil
@@ -103,14 +104,14 @@ func survivingLog(store *persistence.Store, group uint32, applied, last uint64) 
 		if err != nil {
 			return nil, fmt.Errorf("entry %d: %w", e.GetIndex(), err)
 		}
-		c.mark = mark{}
+		c.checkpoint = checkpoint{}
 		entries[i].Data = c.encode()
 	}
 	return entries, nil
 }
 
-// highest is the largest replica id that the group has had, as far as its state knows.
-func highest(s *persistence.State) uint64 {
+// highestReplicaID returns the largest replica ID that the state records.
+func highestReplicaID(s *persistence.State) uint64 {
 	id := s.Replica
 	for _, m := range s.Members {
 		id = max(id, m.Replica)
@@ -118,7 +119,7 @@ func highest(s *persistence.State) uint64 {
 	return id
 }
 
-// Recoveries are the records of a group, oldest first.
+// Recoveries returns a group's recovery records, oldest first.
 func Recoveries(store *persistence.Store, group uint32) (all []Recovery, err error) {
 	var bad error
 	err = store.Scan(group-1, []byte(recoveryKey), []byte(recoveryKey+"\xff\xff\xff\xff\xff\xff\xff\xff\xff"), func(_, value []byte) bool {

@@ -147,21 +147,21 @@ func TestRecoverTail(t *testing.T) {
 	if err := Bootstrap(store, 1, members, time.Unix(1_700_000_000, 0)); err != nil {
 		t.Fatal(err)
 	}
-	change := (&Change{Remove: []uint64{1}}).raft()
+	change := (&Change{Remove: []uint64{1}}).toConfChange()
 	data, err := proto.Marshal(change)
 	if err != nil {
 		t.Fatal(err)
 	}
 	term := uint64(1_700_000_005)
-	command := func(seq uint64, m mark) []byte {
-		c := command{term: term, seq: seq, mark: m, ops: puts(int(seq), 1)}
+	command := func(seq uint64, m checkpoint) []byte {
+		c := command{term: term, seq: seq, checkpoint: m, ops: puts(int(seq), 1)}
 		return c.encode()
 	}
 	err = store.Write([]persistence.Update{{Group: 1, Hard: &raftpb.HardState{Term: new(term), Vote: new(uint64(2)), Commit: new(uint64(3))}, Entries: []*raftpb.Entry{
 		{Index: new(uint64(2)), Term: new(term)},
-		{Index: new(uint64(3)), Term: new(term), Data: command(1, mark{})},
+		{Index: new(uint64(3)), Term: new(term), Data: command(1, checkpoint{})},
 		{Index: new(uint64(4)), Term: new(term), Type: raftpb.EntryConfChangeV2.Enum(), Data: data},
-		{Index: new(uint64(5)), Term: new(term), Data: command(2, mark{index: 4, hash: 1})},
+		{Index: new(uint64(5)), Term: new(term), Data: command(2, checkpoint{index: 4, hash: 1})},
 	}}}, true)
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 func swap(t *testing.T, lose func(m Message, end uint64) bool) *script {
 	s := newScript(t, &raftpb.ConfState{Voters: []uint64{1, 2, 3}, Learners: []uint64{4}})
 	s.lead(1)
-	if !s.run(caughtFor+time.Second, func() bool { return slices.Contains(s.status(1).CaughtUp, 4) }) {
+	if !s.run(minCaughtUpTime+time.Second, func() bool { return slices.Contains(s.status(1).CaughtUp, 4) }) {
 		t.Fatal("4 has not caught up")
 	}
 	var end uint64
@@ -40,7 +40,7 @@ func reaches(m Message, index uint64) bool {
 func (s *script) has(last map[uint64]uint64, final map[uint64]bool) {
 	s.t.Helper()
 	for id, want := range last {
-		if st := s.status(id); st.Last != want || joint(st.State.Conf) == final[id] {
+		if st := s.status(id); st.Last != want || isJoint(st.State.Conf) == final[id] {
 			s.t.Fatalf("node %d: entries up to %d, %v", id, st.Last, st.State.Conf)
 		}
 	}
@@ -80,7 +80,7 @@ func ahead(t *testing.T) (s *script, leader uint64) {
 	}
 	s.settle()
 	committing = true
-	s.run(600*time.Millisecond, func() bool { return !joint(s.status(4).State.Conf) })
+	s.run(600*time.Millisecond, func() bool { return !isJoint(s.status(4).State.Conf) })
 	s.has(map[uint64]uint64{1: end + 1, 2: end + 1, 3: end, 4: end}, map[uint64]bool{1: true, 4: true})
 	return s, 2
 }
@@ -116,7 +116,7 @@ func TestRemovedReplicaVotes(t *testing.T) {
 // ends checks that 2 and 4 leave the joint configuration, and need 3 no more.
 func (s *script) ends(leader uint64) {
 	s.t.Helper()
-	if !s.run(time.Second, func() bool { return !joint(s.status(2).State.Conf) && !joint(s.status(4).State.Conf) }) {
+	if !s.run(time.Second, func() bool { return !isJoint(s.status(2).State.Conf) && !isJoint(s.status(4).State.Conf) }) {
 		s.t.Fatalf("2 has %v, 4 has %v", s.status(2).State.Conf, s.status(4).State.Conf)
 	}
 	s.hosts[3].Destroy(1, 4)

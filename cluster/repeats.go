@@ -9,8 +9,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// A follower that defers its writes answers heartbeats but not appends. Raft takes that for lost messages and repeats
-// its last append after every heartbeat. This file bounds what the repetition costs both sides.
+// A follower that defers its writes answers heartbeats but not appends. Raft assumes that messages were lost, and
+// repeats its last append after every heartbeat. This file bounds what the repetition costs both sides.
 
 // lastAppend is the most recent append with entries that a leader sent to one follower in its term.
 type lastAppend struct {
@@ -26,15 +26,15 @@ func (g *group) trimRepeatedProbe(m *raftpb.Message) {
 		return
 	}
 	last, ok := g.appended[m.GetTo()]
-	repeated := ok && last.after == m.GetIndex() && g.probes(m.GetTo())
+	repeated := ok && last.after == m.GetIndex() && g.isProbing(m.GetTo())
 	g.appended[m.GetTo()] = lastAppend{after: m.GetIndex(), repeated: repeated}
 	if repeated {
 		m.Entries = nil
 	}
 }
 
-// probes reports whether the leader is still looking for the end of a follower's log.
-func (g *group) probes(replica uint64) (probing bool) {
+// isProbing reports whether the leader is still looking for the end of a follower's log.
+func (g *group) isProbing(replica uint64) (probing bool) {
 	g.raft.WithProgress(func(id uint64, _ raft.ProgressType, p progress) {
 		probing = probing || id == replica && p.State == tracker.StateProbe
 	})

@@ -194,7 +194,7 @@ func (s *script) lead(id uint64) {
 	s.t.Helper()
 	g := s.hosts[id].groups[1]
 	_ = g.raft.Campaign()
-	s.hosts[id].touch(g)
+	s.hosts[id].markDirty(g)
 	if !s.run(time.Second, func() bool { return s.open[id] != 0 }) {
 		s.t.Fatalf("node %d does not lead", id)
 	}

@@ -326,7 +326,7 @@ func (s *sim) stray() {
 					{Key: dedupeKey(stream, id), Value: numbers(off)},
 				}}
 				_ = g.raft.Propose(c.encode())
-				n.host.touch(g)
+				n.host.markDirty(g)
 			})
 		}
 	}
@@ -420,7 +420,7 @@ func (s *sim) diverged() string {
 	}
 	for _, g := range s.plan.groups {
 		truth := s.plan.truth(g)
-		if joint(truth.Conf) {
+		if isJoint(truth.Conf) {
 			return "a joint configuration" + s.stuck()
 		}
 		for _, v := range members(truth.Conf) {

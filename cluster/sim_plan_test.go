@@ -216,7 +216,7 @@ func (p *planner) drive(g *groupPlan, st *persistence.State) {
 			left++
 		}
 	}
-	if voting == len(mv.add) && left == len(mv.remove) && !joint(st.Conf) {
+	if voting == len(mv.add) && left == len(mv.remove) && !isJoint(st.Conf) {
 		s.moves++
 		g.move = nil
 		return
@@ -315,7 +315,7 @@ func (p *planner) final(g *groupPlan, st *persistence.State) bool {
 			}
 		}
 	}
-	return !joint(st.Conf) && has > len(st.Conf.GetVoters())/2
+	return !isJoint(st.Conf) && has > len(st.Conf.GetVoters())/2
 }
 
 // safe is a replica's state after a power loss.
@@ -358,7 +358,7 @@ func (p *planner) spares(n *vnode) bool {
 	}
 	for _, g := range p.groups {
 		st := p.truth(g)
-		if st == nil || joint(st.Conf) || p.changing(g, n) {
+		if st == nil || isJoint(st.Conf) || p.changing(g, n) {
 			return false
 		}
 		whole := 0

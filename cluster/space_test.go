@@ -51,7 +51,7 @@ func TestFullFollowerStoresNothingUntilItHasSpace(t *testing.T) {
 	free[full.id].Store(fullFree)
 	eventually(t, "replication pauses", func() bool {
 		var spares bool
-		_ = full.engine.ask(func() error { spares = full.engine.host.sparesDisk; return nil })
+		_ = full.engine.call(func() error { spares = full.engine.host.sparesDisk; return nil })
 		return spares
 	})
 	c.leader(0, full)
@@ -61,7 +61,7 @@ func TestFullFollowerStoresNothingUntilItHasSpace(t *testing.T) {
 		c.put(0, key, "v")
 		c.put(0, "k", key)
 		var deferred bool
-		_ = full.engine.ask(func() error { deferred = !full.engine.host.groups[1].unwritten.empty(); return nil })
+		_ = full.engine.call(func() error { deferred = !full.engine.host.groups[1].unwritten.empty(); return nil })
 		return deferred && full.get(0, key) != "v"
 	})
 	c.put(0, "k", "v")

@@ -1,8 +1,9 @@
 package cluster
 
-// Statuses of all replicas here, by group, at one moment. The loop answers it: a node whose disk hangs does not.
+// Statuses returns the status of every local replica at one moment, by group. It blocks until the engine's goroutine
+// has handled the request.
 func (e *Engine) Statuses() (all map[uint32]Status, err error) {
-	err = e.ask(func() error {
+	err = e.call(func() error {
 		all = make(map[uint32]Status, len(e.host.order))
 		for _, g := range e.host.order {
 			s, err := e.host.Status(g.id)

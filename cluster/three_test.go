@@ -334,7 +334,7 @@ func TestGrowAndRemove(t *testing.T) {
 	if err := one.engine.Change(1, add); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "added", func() bool { return len(conf().From.GetLearners()) == 2 && !joint(conf().From) })
+	eventually(t, "added", func() bool { return len(conf().From.GetLearners()) == 2 && !isJoint(conf().From) })
 	promote := conf()
 	promote.Promote = []uint64{2, 3}
 	if err := one.engine.Change(1, promote); !errors.Is(err, ErrNotCaught) {
@@ -349,7 +349,7 @@ func TestGrowAndRemove(t *testing.T) {
 		}
 	}
 	eventually(t, "promoted", func() bool { return one.engine.Change(1, promote) == nil })
-	eventually(t, "three voters", func() bool { return len(conf().From.GetVoters()) == 3 && !joint(conf().From) })
+	eventually(t, "three voters", func() bool { return len(conf().From.GetVoters()) == 3 && !isJoint(conf().From) })
 	for _, n := range c.nodes {
 		eventually(t, "replicated", func() bool { return n.get(0, "k199") == "v" })
 	}
@@ -358,7 +358,7 @@ func TestGrowAndRemove(t *testing.T) {
 	if err := one.engine.Change(1, remove); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "removed", func() bool { return len(conf().From.GetVoters()) == 2 && !joint(conf().From) })
+	eventually(t, "removed", func() bool { return len(conf().From.GetVoters()) == 2 && !isJoint(conf().From) })
 	three := c.nodes[2]
 	if err := three.engine.Destroy(1, 4); err != nil {
 		t.Fatal(err)

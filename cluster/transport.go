@@ -5,26 +5,25 @@ import (
 	"time"
 )
 
-// Transport carries messages between nodes. It may lose, double and reorder them, but never change one.
+// Transport carries messages between nodes. It may drop, duplicate and reorder them, but never corrupts one.
 type Transport interface {
-	// Start hands over who receives; calls may come before it returns.
+	// Start sets the receiver, which may be called before Start returns.
 	Start(r Receiver)
-	// Send never blocks. The messages' memory is shared with raft: they are encoded or
-	// copied, never passed on.
+	// Send never blocks. The messages share memory with raft, so it must encode or copy them.
 	Send(to uint64, ms []Message)
-	// SendSnapshot streams rows along with their MsgSnap and calls done once: nil when the receiver has staged them.
+	// SendSnapshot streams a MsgSnap and its rows. It calls done once, with nil if the receiver has staged the rows.
 	SendSnapshot(m Message, rows io.WriterTo, done func(error))
-	// Late is how long other nodes took lately to answer, at worst, as far as that is to be borne with.
+	// Late returns the longest recent response delay of any other node, up to a cap.
 	Late() time.Duration
-	// Stop ends all streams; nothing is received after it.
+	// Stop closes all streams. Nothing is received after it returns.
 	Stop()
 }
 
-// Receiver is an Engine, for its transport.
+// Receiver is the part of Engine that a Transport calls.
 type Receiver interface {
 	Receive(from uint64, ms []Message)
 	ReceiveSnapshot(from uint64, m Message, rows io.Reader) error
 	Reset(node uint64)     // the stream broke and a redial was refused
 	Silent(node uint64)    // pings went unanswered for 700 ms
-	Connected(node uint64) // a new stream, or an answer after Silent
+	Connected(node uint64) // a new stream, or a response after Silent
 }

@@ -12,13 +12,13 @@ import (
 	"muster/persistence"
 )
 
-// maxLogs bounds all logs together, in LogBytes: a leader's may grow beyond its own bound for live followers as long
-// as there is room in this one.
+// maxLogs bounds the total size of all logs, as a multiple of LogBytes. Within it, a leader's log may exceed its own
+// bound to serve live followers.
 const maxLogs = 128
 
-// truncation picks what of the log may go and says so in the state; 0: nothing.
-func (g *group) truncation(s *persistence.State) uint64 {
-	to := max(g.overBound(s), g.spent(s), g.overdue())
+// planTruncation returns the index up to which the log can be truncated, or 0, and records it in s.
+func (g *group) planTruncation(s *persistence.State) uint64 {
+	to := max(g.overflowIndex(s), g.replicatedIndex(s), g.expiredIndex())
 	if to <= s.Truncated || to > g.state.Applied {
 		return 0
 	}
@@ -30,18 +30,19 @@ func (g *group) truncation(s *persistence.State) uint64 {
 	return to
 }
 
-// spentPart is the part of a log's bound that is dropped at once when all members have it.
-const spentPart = 128
+// truncateDivisor sets the step size of early truncation: replicated entries are dropped once the log exceeds its bound
+// divided by this.
+const truncateDivisor = 128
 
-// spent is the last entry that every member has, when enough have come together; else 0. Such entries go while they
-// are in the memtable: a log that is kept to its bound is most of a store, and each compaction writes it again. A
-// follower drops what its leader has dropped.
-func (g *group) spent(s *persistence.State) uint64 {
+// replicatedIndex returns the last entry that every member has, or 0 if the log is too short to be worth truncating.
+// Dropping entries early deletes them while they are still in the memtable. Logs kept at their bound would make up most
+// of the store, and every compaction would rewrite them. A follower truncates as far as its leader has.
+func (g *group) replicatedIndex(s *persistence.State) uint64 {
 	if !g.leading {
-		return min(g.dropped, g.state.Applied)
+		return min(g.leaderTruncated, g.state.Applied)
 	}
 	cfg := &g.host.cfg
-	if s.Applied-s.Truncated <= cfg.LogEntries/spentPart && g.log.bytes <= cfg.LogBytes/spentPart {
+	if s.Applied-s.Truncated <= cfg.LogEntries/truncateDivisor && g.log.bytes <= cfg.LogBytes/truncateDivisor {
 		return 0
 	}
 	least := g.state.Applied
@@ -52,43 +53,43 @@ func (g *group) spent(s *persistence.State) uint64 {
 // hasLeftovers reports whether a large part of the log can be dropped. Logs are truncated when entries are applied, so
 // a group that has become idle would otherwise keep the end of its last burst.
 func (g *group) hasLeftovers() bool {
-	return g.log.bytes > g.host.cfg.LogBytes/spentPart && g.spent(&g.state) > g.state.Truncated ||
-		g.overdue() > g.state.Truncated
+	return g.log.bytes > g.host.cfg.LogBytes/truncateDivisor && g.replicatedIndex(&g.state) > g.state.Truncated ||
+		g.expiredIndex() > g.state.Truncated
 }
 
-// overdue returns the last entry that ExpireLogs lets go now, or 0. A leader waits for its live followers. The others
-// will need a snapshot.
-func (g *group) overdue() uint64 {
+// expiredIndex returns the last entry that can be dropped now because of ExpireLogs, or 0. A leader keeps the entries
+// that its live followers need. Other followers will need a snapshot.
+func (g *group) expiredIndex() uint64 {
 	switch {
 	case g.expired <= g.state.Truncated:
 		return 0
 	case g.leading:
-		return min(g.expired, g.needed(g.state.Truncated))
+		return min(g.expired, g.liveFollowersIndex(g.state.Truncated))
 	}
 	return g.expired
 }
 
-// ExpireLogs has every replica drop the entries that it has applied so far, however few they are. An idle group would
-// otherwise keep them for good, with data that has since been deleted from its rows.
+// ExpireLogs makes every replica drop the entries that it has applied so far, however few they are. An idle group would
+// otherwise keep them forever, with data that has since been deleted from its rows.
 func (h *Host) ExpireLogs() {
 	for _, g := range h.order {
 		g.expired = g.state.Applied
 	}
 }
 
-// HasExpiredLogs reports whether a replica still has entries that ExpireLogs has let go.
+// HasExpiredLogs reports whether a replica still has entries that ExpireLogs has expired.
 func (h *Host) HasExpiredLogs() bool {
 	return slices.ContainsFunc(h.order, func(g *group) bool { return g.state.Truncated < g.expired })
 }
 
-// DropLogs deletes all applied entries from this node's logs, and waits for that.
+// DropLogs deletes all applied entries from this node's logs, and waits until they are gone.
 func (e *Engine) DropLogs(ctx context.Context) error {
 	e.AwaitApplied()
-	err := e.ask(func() error { e.host.ExpireLogs(); return nil })
+	err := e.call(func() error { e.host.ExpireLogs(); return nil })
 	for left := true; err == nil && left; {
 		select {
 		case <-time.After(e.cfg.Tick):
-			err = e.ask(func() error { left = e.host.HasExpiredLogs(); return nil })
+			err = e.call(func() error { left = e.host.HasExpiredLogs(); return nil })
 		case <-ctx.Done():
 			err = ctx.Err()
 		}
@@ -96,8 +97,8 @@ func (e *Engine) DropLogs(ctx context.Context) error {
 	return err
 }
 
-// overBound is the last entry that goes because the log is near its bound; 0: none.
-func (g *group) overBound(s *persistence.State) uint64 {
+// overflowIndex returns the last entry to drop because the log is near its bound, or 0.
+func (g *group) overflowIndex(s *persistence.State) uint64 {
 	kept, most := s.Applied-s.Truncated, g.host.cfg.LogEntries
 	over := kept > most || g.log.bytes > g.host.cfg.LogBytes
 	if !over && kept <= most/2+most/8 && g.log.bytes <= g.host.cfg.LogBytes/2 {
@@ -108,8 +109,8 @@ func (g *group) overBound(s *persistence.State) uint64 {
 	if g.log.bytes > g.host.cfg.LogBytes/2 {
 		to = s.Applied - half/2
 	}
-	if !over || g.leading && g.host.logged() <= maxLogs*g.host.cfg.LogBytes {
-		to = min(to, g.needed(s.Truncated))
+	if !over || g.leading && g.host.totalLogBytes() <= maxLogs*g.host.cfg.LogBytes {
+		to = min(to, g.liveFollowersIndex(s.Truncated))
 	}
 	if to < s.Truncated+kept/16 {
 		return 0
@@ -117,10 +118,10 @@ func (g *group) overBound(s *persistence.State) uint64 {
 	return to
 }
 
-// needed is the last entry that every live follower has, or gets with a snapshot that is on its way: without what
-// follows, that one would be in vain, and so would the next. Who lacks what went before needs a new one in any case. On
-// a follower none may go early.
-func (g *group) needed(truncated uint64) uint64 {
+// liveFollowersIndex returns the last entry that every live follower has, or will have once a snapshot in flight
+// arrives. Truncating beyond it would make that snapshot useless, and the next one too. Followers that are already
+// behind truncated are ignored, since they need a new snapshot anyway. On a follower it returns 0.
+func (g *group) liveFollowersIndex(truncated uint64) uint64 {
 	if !g.leading {
 		return 0
 	}
@@ -130,15 +131,15 @@ func (g *group) needed(truncated uint64) uint64 {
 		if p.State != tracker.StateReplicate {
 			has = p.Next - 1
 		}
-		if id != g.state.Replica && g.live(id) && has >= truncated {
+		if id != g.state.Replica && g.isLive(id) && has >= truncated {
 			least = min(least, has)
 		}
 	})
 	return least
 }
 
-// logged is what has been appended to all logs and not been truncated since.
-func (h *Host) logged() (bytes uint64) {
+// totalLogBytes returns the estimated size of all logs.
+func (h *Host) totalLogBytes() (bytes uint64) {
 	for _, g := range h.order {
 		bytes += g.log.bytes
 	}

@@ -8,14 +8,14 @@ import (
 	"muster/persistence"
 )
 
-// Turn says what to do, in this order: tell Closed, send Before, ingest Ingests, write
-// Updates as one batch, synced if Sync, call Wrote, send After, tell Events. A MsgSnap in
-// Before stands for the rows as they are on the disk at that moment.
+// Turn is the work that the caller must do, in this order: deliver Closed, send Before, ingest Ingests, write Updates
+// as one batch (synced if Sync is set), call Wrote, send After, and deliver Events. A MsgSnap in Before refers to the
+// rows as they are on disk at that moment.
 //
-// Rows never wait for a sync: when entries are to be applied and others to be appended, the
-// applies are a turn of their own, which asks for no sync unless a configuration changes, and the appends are the next.
+// Applying never waits for the sync of new entries. If there are entries both to apply and to append, the applies get
+// their own turn, which needs no sync unless a configuration changes. The appends follow in the next turn.
 type Turn struct {
-	Before  []Message // they say nothing of what is on the own disk
+	Before  []Message // messages that do not depend on this turn's writes
 	Closed  []Event   // Closed and LeaderChanged
 	Ingests []Ingest
 	Updates []persistence.Update
@@ -28,12 +28,12 @@ type Turn struct {
 	appends []*groupAppend
 }
 
-// Ingest replaces all a replica has by a received snapshot: its rows by those received from From,
-// the rest by what Update says.
+// Ingest replaces a replica's state with a received snapshot. The rows are those staged from node From, and the rest of
+// the state is in Update.
 type Ingest struct {
-	From        uint64 // node
+	From        uint64 // node ID
 	Index, Term uint64
-	Update      persistence.Update // Hard and State alone
+	Update      persistence.Update // only Hard and State are set
 }
 
 // groupApply is what one group applies in a turn.
@@ -49,8 +49,8 @@ type groupApply struct {
 type groupAppend struct {
 	g         *group
 	entries   []*raftpb.Entry
-	hard      *raftpb.HardState  // nil: unchanged
-	restored  *persistence.State // by a snapshot
+	hard      *raftpb.HardState  // nil if unchanged
+	restored  *persistence.State // the state from a snapshot, if any
 	responses []*raftpb.Message
 }
 
@@ -59,26 +59,26 @@ func (t *Turn) empty() bool {
 		len(t.applies) == 0 && len(t.appends) == 0 && len(t.After) == 0 && len(t.Events) == 0
 }
 
-// Busy says that Turn has something to do; until Wrote, that Meanwhile has.
+// Busy reports whether Turn has work to return. Between Turn and Wrote, it reports whether Meanwhile has.
 func (h *Host) Busy() bool {
-	return len(h.dirty) > 0 || h.writing == nil && (h.appends != nil || len(h.nextUpdates) > 0 || h.waits)
+	return len(h.dirty) > 0 || h.writing == nil && (h.appends != nil || len(h.nextUpdates) > 0 || h.hasDeferred)
 }
 
-// Turn collects what all groups that changed want. Wrote must follow.
+// Turn collects the work of all dirty groups. The caller must call Wrote before the next Turn.
 func (h *Host) Turn() *Turn {
 	if h.writing != nil {
 		panic("cluster: Turn before Wrote")
 	}
 	h.writing, h.appends = h.appends, nil
 	if h.writing == nil {
-		h.resume()
-		h.writing = h.collect()
+		h.resumeDeferred()
+		h.writing = h.collectTurn()
 	}
 	return h.writing
 }
 
-// changed takes the groups to which something happened.
-func (h *Host) changed() (list []*group) {
+// takeDirty returns the dirty groups and marks them clean.
+func (h *Host) takeDirty() (list []*group) {
 	list, h.dirty = h.dirty, nil
 	for _, g := range list {
 		g.dirty = false
@@ -86,21 +86,21 @@ func (h *Host) changed() (list []*group) {
 	return list
 }
 
-func (h *Host) collect() *Turn {
+func (h *Host) collectTurn() *Turn {
 	first, second := &Turn{}, &Turn{Updates: h.nextUpdates, Sync: len(h.nextUpdates) > 0}
 	first.Events, h.nextEvents, h.nextUpdates = h.nextEvents, nil, nil
-	for _, g := range h.changed() {
-		if g.gone {
-			h.drop(g, first, second)
+	for _, g := range h.takeDirty() {
+		if g.destroyed {
+			h.removeGroup(g, first, second)
 			continue
 		}
-		g.reads.ask(g)
+		g.reads.sendRound(g)
 		g.flush()
-		g.accept(first)
-		g.store(first, second)
+		g.processReady(first)
+		g.collectWrites(first, second)
 	}
 	if len(first.applies) == 0 {
-		second.Before = append(first.Before, second.Before...) // second's: only of a bug
+		second.Before = append(first.Before, second.Before...) // second.Before is set only by an injected bug
 		second.Closed, second.Events = first.Closed, append(first.Events, second.Events...)
 		return second
 	}
@@ -110,26 +110,26 @@ func (h *Host) collect() *Turn {
 	return first
 }
 
-// drop forgets a replica whose destruction the turns at hand write.
-func (h *Host) drop(g *group, first, second *Turn) {
+// removeGroup forgets a destroyed replica. The second turn deletes it from the disk.
+func (h *Host) removeGroup(g *group, first, second *Turn) {
 	g.close(first)
 	delete(h.groups, g.id)
 	h.order = slices.DeleteFunc(h.order, func(o *group) bool { return o == g })
 	second.Events = append(second.Events, Removed{Group: g.id, Replica: g.state.Replica})
 }
 
-// accept takes one Ready. Closed comes first, so that nothing of an ended term is
-// acknowledged by the entries applied with it.
-func (g *group) accept(t *Turn) {
+// processReady handles one raft Ready. It emits Closed first, so that entries applied in the same Ready acknowledge
+// nothing of a term that has ended.
+func (g *group) processReady(t *Turn) {
 	if !g.raft.HasReady() {
 		return
 	}
 	rd := g.raft.Ready()
-	g.follow(t, rd.HardState, rd.SoftState != nil)
+	g.trackLeadership(t, rd.HardState, rd.SoftState != nil)
 	for _, s := range rd.ReadStates {
-		g.reads.confirmed(s)
+		g.reads.confirmRound(s)
 	}
-	g.reads.ready(g, &t.Events)
+	g.reads.emitReady(g, &t.Events)
 	for _, m := range rd.Messages {
 		switch m.GetType() {
 		case raftpb.MsgStorageAppend:
@@ -140,18 +140,18 @@ func (g *group) accept(t *Turn) {
 		case raftpb.MsgVote, raftpb.MsgPreVote:
 			g.unwritten.addVote(m)
 		case raftpb.MsgHeartbeat:
-			m.Index = new(g.state.Truncated) // raft has no use for this field
+			m.Index = new(g.state.Truncated) // raft does not use this field in heartbeats
 			g.send(&t.Before, m)
 		case raftpb.MsgHeartbeatResp:
 			if g.host.yield {
-				m.Reject = new(true) // nor for this one: it says that the node wants to lead nothing
+				m.Reject = new(true) // also unused by raft; here it means that the node is yielding
 			}
 			if g.host.refusing != "" {
 				reportLowSpace(m)
 			}
 			g.send(&t.Before, m)
 		default:
-			if !g.tellsCommit(m) {
+			if !g.isCommitOnly(m) {
 				g.trimRepeatedProbe(m)
 				g.send(&t.Before, m)
 			}
@@ -160,18 +160,20 @@ func (g *group) accept(t *Turn) {
 	g.answered = false
 }
 
-// tellsCommit reports an append that only says how far a shard's log is committed. Followers answer no reads,
-// so that is left to the next append or heartbeat: it would double the messages and the turns of a commit. One that
-// follows the answer to a heartbeat looks for entries that were lost; and members learn at once who they are.
-func (g *group) tellsCommit(m *raftpb.Message) bool {
+// isCommitOnly reports whether m is an empty append that only announces a shard's commit index, and can be dropped.
+// Followers serve no reads, so they can wait for the next append or heartbeat; sending it would double the messages and
+// turns of each commit. An empty append is still sent after a heartbeat response, where it probes for lost entries, and
+// in the meta group or during a configuration change, where followers must learn of commits promptly.
+func (g *group) isCommitOnly(m *raftpb.Message) bool {
 	changes := g.change != 0 || len(g.state.Conf.GetVotersOutgoing()) > 0 || g.shard() == MetaShard
 	return m.GetType() == raftpb.MsgApp && len(m.GetEntries()) == 0 && !g.answered && !changes
 }
 
-// store puts what raft wants of the disk into the turns: rows into the first, all else into the second. A snapshot takes the place
-// of the log: what comes before it, and what comes after it, are in other turns.
-func (g *group) store(first, second *Turn) {
-	if g.shard() != MetaShard && g.mayWait() { // a node with a full disk must still learn that it may drop replicas
+// collectWrites adds the group's queued writes to the turns: applies to first, and everything else to second. A
+// snapshot replaces the log, so the appends before and after it go into other turns.
+func (g *group) collectWrites(first, second *Turn) {
+	// The meta group never defers: a node with a full disk must still learn that it may drop replicas.
+	if g.shard() != MetaShard && g.mayDeferWrites() {
 		return
 	}
 	var applied uint64
@@ -183,8 +185,8 @@ func (g *group) store(first, second *Turn) {
 		return
 	}
 	for i, m := range g.unwritten.appends {
-		if hasSnapshot(m) && second.updates(g.id) || i > 0 && hasSnapshot(g.unwritten.appends[i-1]) {
-			g.unwritten.appends, g.host.waits = g.unwritten.appends[i:], true
+		if hasSnapshot(m) && second.hasUpdate(g.id) || i > 0 && hasSnapshot(g.unwritten.appends[i-1]) {
+			g.unwritten.appends, g.host.hasDeferred = g.unwritten.appends[i:], true
 			return
 		}
 		g.append(second, m, applied, g.unwritten.sync && !g.host.cfg.bugs.noSync)
@@ -195,22 +197,22 @@ func (g *group) store(first, second *Turn) {
 	g.unwritten = unwritten{applies: g.unwritten.applies}
 }
 
-// defersApplies reports whether committed entries wait for the next heartbeat or tick. A follower's rows answer no
-// reads, and applying many entries at once writes its state and its commit index once for all of them.
+// defersApplies reports whether committed entries wait for the next heartbeat or tick. A follower serves no reads, and
+// applying many entries at once writes its state and its commit index once for all of them.
 func (g *group) defersApplies() bool {
 	return g.receiving && !g.leading && g.campaignAt == 0 && g.timeoutNow == nil && g.shard() != MetaShard &&
 		!slices.ContainsFunc(g.unwritten.appends, hasSnapshot)
 }
 
-// hasSnapshot says that a snapshot is to be stored.
+// hasSnapshot reports whether a storage message contains a snapshot.
 func hasSnapshot(m *raftpb.Message) bool { return m.GetSnapshot().GetMetadata().GetIndex() != 0 }
 
-func (t *Turn) updates(group uint32) bool {
+func (t *Turn) hasUpdate(group uint32) bool {
 	return slices.ContainsFunc(t.Updates, func(u persistence.Update) bool { return u.Group == group })
 }
 
-// append takes entries, hard state and snapshot to the disk; what depends on them waits for Wrote. A
-// commit index alone is not written if an apply covers it, in this turn or a deferred one.
+// append adds a storage message's entries, hard state and snapshot to the turn. The responses that depend on them wait
+// for Wrote. A change of only the commit index is not written if an apply covers it, in this turn or a deferred one.
 func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 	u := persistence.Update{Group: g.id, Entries: m.GetEntries()}
 	a := groupAppend{g: g, entries: m.GetEntries(), responses: m.GetResponses()}
@@ -220,13 +222,13 @@ func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 		a.hard = u.Hard
 	}
 	if hasSnapshot(m) {
-		in := g.restore(m.GetSnapshot(), or(u.Hard, g.hard))
+		in := g.restoreSnapshot(m.GetSnapshot(), or(u.Hard, g.hard))
 		a.restored = in.Update.State
 		t.Ingests = append(t.Ingests, in)
 		sync = true
 	}
 	if g.host.cfg.bugs.answerBeforeSync {
-		a.responses = g.answer(&t.Before, a.responses)
+		a.responses = g.sendResponses(&t.Before, a.responses)
 	}
 	t.appends = append(t.appends, &a)
 	if u.Hard != nil || len(u.Entries) > 0 {
@@ -235,8 +237,8 @@ func (g *group) append(t *Turn, m *raftpb.Message, applied uint64, sync bool) {
 	}
 }
 
-// answer sends what is for others and returns what is for the replica itself.
-func (g *group) answer(to *[]Message, responses []*raftpb.Message) (own []*raftpb.Message) {
+// sendResponses sends the responses for other replicas, and returns those for this one.
+func (g *group) sendResponses(to *[]Message, responses []*raftpb.Message) (own []*raftpb.Message) {
 	for _, m := range responses {
 		if m.GetTo() == g.state.Replica {
 			own = append(own, m)
@@ -255,7 +257,7 @@ func (g *group) send(to *[]Message, m *raftpb.Message) {
 	*to = append(*to, Message{Group: g.id, From: g.host.cfg.Node, To: node, Raft: m})
 }
 
-// Wrote says that the turn's writes are done: synced if asked, readable in any case.
+// Wrote reports that the turn's writes are readable, and synced if Sync was set.
 func (h *Host) Wrote(t *Turn) {
 	if h.writing != t {
 		panic("cluster: Wrote of another turn")
@@ -270,13 +272,13 @@ func (h *Host) Wrote(t *Turn) {
 		a.g.hard = or(a.hard, a.g.hard)
 	}
 	for _, a := range t.applies {
-		a.g.hard = a.g.covering(a.state.Applied)
+		a.g.hard = a.g.hardStateCovering(a.state.Applied)
 		a.g.setState(a.state)
 		a.g.applying = false
 	}
 	for _, a := range t.applies {
-		if a.opens && a.g.leading && a.g.term == a.state.AppliedTerm { // else the term has ended meanwhile
-			t.Events = append(t.Events, a.g.opened())
+		if a.opens && a.g.leading && a.g.term == a.state.AppliedTerm { // otherwise the term ended during the write
+			t.Events = append(t.Events, a.g.openTerm())
 		}
 		for _, c := range a.events {
 			if c.Term == a.g.open {
@@ -284,34 +286,34 @@ func (h *Host) Wrote(t *Turn) {
 				a.g.releaseBudget(c.Seq)
 			}
 		}
-		a.g.done(a.responses)
-		if a.g.timeoutNow != nil && !a.g.gone {
-			a.g.takeLeadership(a.g.timeoutNow)
+		a.g.stepLocal(a.responses)
+		if a.g.timeoutNow != nil && !a.g.destroyed {
+			a.g.acceptLeadership(a.g.timeoutNow)
 		}
 	}
 	for _, a := range t.appends {
-		a.g.done(a.g.answer(&t.After, a.responses))
+		a.g.stepLocal(a.g.sendResponses(&t.After, a.responses))
 	}
 	for _, a := range t.applies {
-		a.g.reads.ready(a.g, &t.Events)
+		a.g.reads.emitReady(a.g, &t.Events)
 	}
 }
 
-// done hands raft's own responses back to it.
-func (g *group) done(own []*raftpb.Message) {
-	if g.gone {
+// stepLocal passes raft the storage responses that are addressed to this replica.
+func (g *group) stepLocal(own []*raftpb.Message) {
+	if g.destroyed {
 		return
 	}
 	for _, m := range own {
 		_ = g.raft.Step(m)
 	}
 	if g.raft.HasReady() {
-		g.host.touch(g)
+		g.host.markDirty(g)
 	}
 }
 
-// covering is the hard state on the disk with a commit index that covers what is applied. raft's
-// newest may name entries that are not on the disk yet.
-func (g *group) covering(applied uint64) *raftpb.HardState {
+// hardStateCovering returns the stored hard state with its commit index raised to applied. Raft's latest hard state
+// cannot be used, because it may refer to entries that are not on disk yet.
+func (g *group) hardStateCovering(applied uint64) *raftpb.HardState {
 	return &raftpb.HardState{Term: g.hard.Term, Vote: g.hard.Vote, Commit: new(max(g.hard.GetCommit(), applied))}
 }

@@ -24,6 +24,6 @@ func (e *Engine) nextDeadline() (at time.Duration, ok bool) {
 // DeferAppends keeps the following turns from syncing, until it is called with false. They still send entries to
 // followers and apply committed ones.
 func (h *Host) DeferAppends(on bool) {
-	h.waits = h.waits || h.defersAppends && !on
+	h.hasDeferred = h.hasDeferred || h.defersAppends && !on
 	h.defersAppends = on
 }

@@ -8,22 +8,22 @@ import (
 	"muster/persistence"
 )
 
-// diskPatience is how long the loop waits for the disk. Most writes are done by then, and what came meanwhile shares
-// the next one. When a disk takes longer, the loop goes on with all that needs none: heartbeats, answers to pings,
-// reads.
-const diskPatience = 20 * time.Millisecond
+// diskWait is how long the loop blocks on a write. Most writes finish by then, and the inputs that arrived meanwhile
+// share the next one. If a write takes longer, the loop continues with work that needs no disk: heartbeats, ping
+// responses and reads.
+const diskWait = 20 * time.Millisecond
 
-// errDied ends the engine as a crash would, for a test.
-var errDied = errors.New("cluster: a failpoint")
+// errCrashed stops the engine at a failpoint, as a crash would.
+var errCrashed = errors.New("cluster: a failpoint")
 
-// write is a turn that the disk is busy with.
+// write is a turn that is being written to disk.
 type write struct {
 	turn *Turn
-	rows []*persistence.Staged // of its Ingests
+	rows []*persistence.Staged // the rows for turn.Ingests
 }
 
-// disk does the writes of one turn after the other.
-func (e *Engine) disk() {
+// writeLoop is the disk goroutine. It writes one turn at a time.
+func (e *Engine) writeLoop() {
 	for w := range e.writes {
 		e.written <- e.write(w)
 	}
@@ -36,35 +36,36 @@ func (e *Engine) write(w *write) error {
 		if err := e.cfg.Store.Ingest(w.rows[i], u.Hard.GetTerm(), u.Hard.GetVote(), u.State.Replica); err != nil {
 			return err
 		}
-		if e.fails(MidSnapshotIngest) {
-			return errDied
+		if e.hitsFailpoint(MidSnapshotIngest) {
+			return errCrashed
 		}
 	}
 	if len(t.Updates) == 0 {
 		return nil
 	}
-	if t.Sync && e.fails(BeforeAppend) {
-		return errDied
+	if t.Sync && e.hitsFailpoint(BeforeAppend) {
+		return errCrashed
 	}
 	begun := time.Now()
 	if err := e.cfg.Store.Write(t.Updates, t.Sync); err != nil {
 		return err
 	}
 	if now := time.Now(); t.Sync {
-		e.pace.synced(now, now.Sub(begun))
+		e.syncStats.recordSync(now, now.Sub(begun))
 	}
-	if t.Sync && e.fails(AfterAppendBeforeSend) {
-		return errDied
+	if t.Sync && e.hitsFailpoint(AfterAppendBeforeSend) {
+		return errCrashed
 	}
 	return nil
 }
 
-// turn does what the host wants, in the order that Turn says. While the disk is busy it does what needs none.
-func (e *Engine) turn() {
+// runTurn executes the host's next turn in the order that Turn documents. If a write is still in progress, it only does
+// the work that needs no disk.
+func (e *Engine) runTurn() {
 	if e.writing != nil {
 		select {
 		case err := <-e.written:
-			e.wrote(err)
+			e.finishTurn(err)
 		default:
 			e.runWithoutDisk()
 			return
@@ -74,54 +75,54 @@ func (e *Engine) turn() {
 		return
 	}
 	t := e.host.Turn()
-	e.tell(t.Closed)
+	e.dispatchEvents(t.Closed)
 	e.send(t.Before)
-	rows, err := e.received(t.Ingests)
+	rows, err := e.takeStaged(t.Ingests)
 	e.writing = &write{turn: t, rows: rows}
 	if err != nil || len(t.Ingests)+len(t.Updates) == 0 {
-		e.wrote(err)
+		e.finishTurn(err)
 		return
 	}
 	if t.Sync {
 		e.nextSync = time.Since(e.start) + e.cfg.Window
 	}
-	e.begun.Store(time.Now().UnixNano())
+	e.writeStartedAt.Store(time.Now().UnixNano())
 	e.writes <- e.writing
-	e.patience.Reset(diskPatience)
+	e.diskTimer.Reset(diskWait)
 	select {
 	case err := <-e.written:
-		e.wrote(err)
-	case <-e.patience.C:
+		e.finishTurn(err)
+	case <-e.diskTimer.C:
 	}
 }
 
-// runWithoutDisk does what needs no disk.
+// runWithoutDisk does the work that needs no disk.
 func (e *Engine) runWithoutDisk() {
 	t := e.host.Meanwhile()
-	e.tell(t.Closed)
+	e.dispatchEvents(t.Closed)
 	e.send(t.Before)
-	e.tell(t.Events)
+	e.dispatchEvents(t.Events)
 }
 
-// wrote goes on with a turn when the disk is done with it.
-func (e *Engine) wrote(err error) {
+// finishTurn completes a turn after its write.
+func (e *Engine) finishTurn(err error) {
 	t := e.writing.turn
 	e.writing = nil
-	e.begun.Store(0)
+	e.writeStartedAt.Store(0)
 	if err != nil {
 		e.fatal(err)
 		return
 	}
 	e.host.Wrote(t)
 	e.send(t.After)
-	if len(t.Events) > 0 && e.die(AfterCommitBeforeAck) {
+	if len(t.Events) > 0 && e.crashAt(AfterCommitBeforeAck) {
 		return
 	}
-	e.tell(t.Events)
+	e.dispatchEvents(t.Events)
 }
 
-// received are the rows of snapshots that the host takes.
-func (e *Engine) received(ins []Ingest) (rows []*persistence.Staged, err error) {
+// takeStaged returns the staged rows of the snapshots that the host has accepted.
+func (e *Engine) takeStaged(ins []Ingest) (rows []*persistence.Staged, err error) {
 	for _, in := range ins {
 		s := e.staged[in.Update.Group]
 		delete(e.staged, in.Update.Group)
@@ -133,31 +134,32 @@ func (e *Engine) received(ins []Ingest) (rows []*persistence.Staged, err error) 
 	return rows, nil
 }
 
-// holdingFactor is how many times as long a write may take that waits for others.
+// holdingFactor multiplies EngineConfig.Hang while the store is deliberately holding writes back.
 const holdingFactor = 10
 
-// writeTime is for how long the disk has been busy with the write under way.
+// writeTime returns how long the current write has been running, or 0 if there is none.
 func (e *Engine) writeTime() time.Duration {
-	if begun := e.begun.Load(); begun != 0 {
+	if begun := e.writeStartedAt.Load(); begun != 0 {
 		return time.Since(time.Unix(0, begun))
 	}
 	return 0
 }
 
-// hangs says that the disk has been busy with one write for so long that it may never end.
-func (e *Engine) hangs() bool {
+// diskHung reports whether the current write has run for so long that it may never finish.
+func (e *Engine) diskHung() bool {
 	if e.cfg.Store.Holding() {
 		return e.writeTime() > holdingFactor*e.cfg.Hang
 	}
 	return e.writeTime() > e.cfg.Hang
 }
 
-// Behind says that the disk does not keep up: what is new should be refused for now, so that what was taken is soon
-// done.
-func (e *Engine) Behind() bool { return e.behind.Load() || e.writeTime() > stalled }
+// Behind reports whether the disk is falling behind. Callers should then reject new work, so that accepted work
+// finishes soon.
+func (e *Engine) Behind() bool { return e.behind.Load() || e.writeTime() > stallThreshold }
 
-// watch asks the store, beside the loop: it may have to wait for the disk.
-func (e *Engine) watch() {
+// watchStore polls whether the store is falling behind. It runs outside the loop, because the check may block on the
+// disk.
+func (e *Engine) watchStore() {
 	ticker := time.NewTicker(e.cfg.Tick)
 	defer ticker.Stop()
 	for spares := false; ; {
@@ -169,7 +171,7 @@ func (e *Engine) watch() {
 				spares = far
 				e.post(func() { e.host.SpareDisk(far) })
 			}
-		case <-e.over:
+		case <-e.loopDone:
 			return
 		}
 	}
@@ -177,7 +179,7 @@ func (e *Engine) watch() {
 
 func (e *Engine) fatal(err error) {
 	e.dead = true
-	if errors.Is(err, errDied) {
+	if errors.Is(err, errCrashed) {
 		return
 	}
 	e.log.Error("the store failed", "error", err)

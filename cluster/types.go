@@ -11,11 +11,10 @@ import (
 	"muster/persistence"
 )
 
-// MetaShard is the shard number under which Propose, Read and Transfer mean group 0.
+// MetaShard is the shard number of group 0 in Propose, Read and Transfer.
 const MetaShard = persistence.MetaShard
 
-// Why an input was refused. The caller may try again after all but ErrTooLarge,
-// ErrRetired and ErrBadPlan.
+// Errors for rejected inputs. All are retryable except ErrTooLarge, ErrRetired and ErrBadPlan.
 var (
 	ErrNotLeader = errors.New("cluster: this node is not the active leader of the shard in this term")
 	ErrBusy      = errors.New("cluster: too many writes in flight")
@@ -31,7 +30,7 @@ var (
 	ErrNoTarget  = errors.New("cluster: no live voter can take over leadership")
 )
 
-// Disk is what a Host reads. Get and Scan of rows are not among it: the Host never looks at them.
+// Disk is the part of the store that a Host reads. A Host never reads rows.
 type Disk interface {
 	Groups() ([]uint32, error)
 	Tombstones() (map[uint32]uint64, error)
@@ -40,19 +39,19 @@ type Disk interface {
 	Term(group uint32, index uint64) (uint64, error)
 }
 
-// HostConfig is what a Host needs to know. Zero limits mean the defaults.
+// HostConfig configures a Host. A zero limit selects its default.
 type HostConfig struct {
-	Node   uint64      // own node id
-	Rand   *rand.Rand  // spreads repeated campaigns
-	Logger raft.Logger // nil: silent
+	Node   uint64      // this node's ID
+	Rand   *rand.Rand  // jitters campaign retries
+	Logger raft.Logger // nil discards raft's log
 
-	ShardInFlight int64         // bytes of a shard proposed and not yet applied; 4 MiB
-	TotalInFlight int64         // of all shards; 64 MiB
-	LogEntries    uint64        // most entries kept of a log, unless a live follower needs more; 4096
-	LogBytes      uint64        // most bytes, likewise; 8 MiB
+	ShardInFlight int64         // bytes per shard that are proposed but not applied; default: 4 MiB
+	TotalInFlight int64         // the same for all shards together; default: 64 MiB
+	LogEntries    uint64        // entries kept per log, unless a live follower needs more; default: 4096
+	LogBytes      uint64        // the same in bytes; default: 8 MiB
 	TransferWaits bool          // a transfer waits for Left
-	Lease         time.Duration // how long a leader serves without an answer of a quorum; 700 ms
-	CompareEvery  uint64        // entries between two comparisons of the replicas' hashes; 1024
+	Lease         time.Duration // how long a leader serves without a quorum's response; default: 700 ms
+	CompareEvery  uint64        // entries between comparisons of the replicas' hashes; default: 1024
 
 	bugs bugs
 }
@@ -60,49 +59,48 @@ type HostConfig struct {
 // Message is one Raft message between two nodes.
 type Message struct {
 	Group    uint32
-	From, To uint64 // nodes
+	From, To uint64 // node IDs
 	Raft     *raftpb.Message
 }
 
-// Event is what a Host tells its shell.
+// Event is a notification from a Host to its caller.
 type Event interface{ event() }
 
 type (
-	// Opened says that this node leads the shard in Term and has applied all that was
-	// committed before.
+	// Opened reports that this node leads the shard in Term and has applied all entries of earlier terms.
 	Opened struct {
 		Shard            uint32
 		Term, Generation uint64
 		At               int64 // shard time, Unix ms
-		Given            bool  // by the leader before; else that one had ended or was not heard
+		Given            bool  // the previous leader transferred leadership; false after a failover
 	}
-	// Closed ends what Opened began: nothing of the term may leave after it.
+	// Closed reports that an opened term has ended. The caller must send no more output of that term.
 	Closed struct {
 		Shard uint32
 		Term  uint64
 	}
-	// Committed says that all proposals of the term up to Seq are committed and applied.
+	// Committed reports that the term's proposals up to Seq are committed and applied.
 	Committed struct {
 		Shard            uint32
 		Term, Seq, Index uint64
 	}
-	// ReadReady answers Read: a read of the shard's rows now is linearizable, or Err.
+	// ReadReady answers Read. Unless Err is set, a read of the shard's rows is now linearizable.
 	ReadReady struct {
 		Shard uint32
 		ID    uint64
 		Err   error
 	}
-	// LeaderChanged says what the node believes; Node 0 is nobody.
+	// LeaderChanged reports the group's leader as far as this node knows. Node is 0 if it knows none.
 	LeaderChanged struct {
 		Group      uint32
 		Term, Node uint64
 	}
-	// Leaving says that the leadership is to be given to a node, as soon as Left says so or 100 ms are over.
+	// Leaving announces a leadership transfer to node To, which starts when Left is called or after 100 ms.
 	Leaving struct {
 		Shard    uint32
 		Term, To uint64
 	}
-	// Removed says that the replica is gone from here, for good.
+	// Removed reports that the local replica has been destroyed.
 	Removed struct {
 		Group   uint32
 		Replica uint64
@@ -117,15 +115,15 @@ func (LeaderChanged) event() {}
 func (Leaving) event()       {}
 func (Removed) event()       {}
 
-// Status is what a replica knows of itself and its group.
+// Status is a replica's view of itself and its group.
 type Status struct {
-	Term, Leader uint64 // Leader: node
-	Open         uint64 // term; 0: not open here
+	Term, Leader uint64 // Leader is a node ID
+	Open         uint64 // the open term; 0 if the shard is not open here
 	Commit, Last uint64
 	State        persistence.State
-	Behind       map[uint64]uint64 // replica → entries it lacks, on the leader
-	CaughtUp     []uint64          // on the leader: learners that for 2 s answered and lacked at most 64 committed entries
-	Silent       []uint64          // on the leader: replicas that it does not hear, and so cannot give the leadership to
+	Behind       map[uint64]uint64 // leader only: replica → number of entries that it lacks
+	CaughtUp     []uint64          // leader only: learners that stayed live and within 64 entries for 2 s
+	Silent       []uint64          // leader only: unresponsive replicas, which cannot receive leadership
 }
 
 func (cfg *HostConfig) setDefaults() {

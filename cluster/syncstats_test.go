@@ -22,15 +22,15 @@ func TestPace(t *testing.T) {
 		{"a bad one with little to do", 2 * time.Second, []time.Duration{400 * ms}, true, true},
 		{"too little to tell", time.Minute, []time.Duration{400 * ms}, false, true},
 	} {
-		p, now := &pace{}, time.Unix(1_700_000_000, 0)
+		p, now := &syncStats{}, time.Unix(1_700_000_000, 0)
 		for i := range 60 {
 			now = now.Add(c.every)
-			p.synced(now, c.took[i%len(c.took)])
+			p.recordSync(now, c.took[i%len(c.took)])
 		}
 		if got := p.isSlow(now); got != c.want {
 			t.Errorf("%s: slow %v, want %v", c.name, got, c.want)
 		}
-		if got := p.falters(now); got != (c.long && !c.want) {
+		if got := p.hadLongSync(now); got != (c.long && !c.want) {
 			t.Errorf("%s: falters: %v", c.name, got)
 		}
 		if p.isSlow(now.Add(slowFor + time.Nanosecond)) {
@@ -47,11 +47,11 @@ func TestTransferWhileTheDiskFalters(t *testing.T) {
 	if to == n.id {
 		to = c.nodes[1].id
 	}
-	n.engine.pace.long.Store(time.Now().Add(time.Hour).UnixNano())
+	n.engine.syncStats.long.Store(time.Now().Add(time.Hour).UnixNano())
 	if err := n.engine.Transfer(0, to); !errors.Is(err, ErrBusy) {
 		t.Errorf("while it falters: %v", err)
 	}
-	n.engine.pace.slow.Store(time.Now().Add(time.Hour).UnixNano())
+	n.engine.syncStats.slow.Store(time.Now().Add(time.Hour).UnixNano())
 	eventually(t, "it is known to be slow, and the other one is heard", func() bool {
 		return n.engine.Transfer(0, to) == nil
 	})
