@@ -24,33 +24,34 @@ func (n *Net) service() *grpc.ServiceDesc {
 	}}
 }
 
-// refuse says why, here and to the peer.
-func (n *Net) refuse(h hello, err error) error {
+// reject logs why a handshake was rejected, and returns the error for the peer.
+func (n *Net) reject(h hello, err error) error {
 	n.repeats.warn("rejected a node",
 		fmt.Sprint(h.self.Name, err), "node", h.self.Name, "addr", h.self.Addr, "why", err)
 	return status.Error(codes.FailedPrecondition, "refused: "+err.Error())
 }
 
-// admit checks who speaks, and picks the version; member is false when one of the two has no cluster yet.
+// admit authenticates the sender of a handshake and negotiates the version. member is false if either node has no
+// cluster yet.
 func (n *Net) admit(ctx context.Context) (h hello, socket net.Conn, member bool, err error) {
 	md, _ := metadata.FromIncomingContext(ctx)
 	if h, err = parseHello(md); err == nil {
-		socket, err = n.proven(ctx, identity{h.cluster, h.self.Node})
+		socket, err = n.authenticate(ctx, identity{h.cluster, h.self.Node})
 	}
 	own := n.cluster()
 	if err == nil && h.cluster != own && h.cluster != "" && own != "" {
-		err = n.foreign(h)
+		err = n.clusterMismatchError(h)
 	}
 	if err == nil {
 		var v uint8
-		v, err = n.agree(h)
+		v, err = n.negotiateVersion(h)
 		h.wire = [2]uint8{v, v}
 	}
 	if err == nil {
 		err = n.cfg.Marked(h.self, h.mark)
 	}
 	if err != nil {
-		return h, nil, false, n.refuse(h, err)
+		return h, nil, false, n.reject(h, err)
 	}
 	return h, socket, own != "" && h.cluster == own, nil
 }
@@ -60,14 +61,14 @@ func (n *Net) acceptClass(s grpc.ServerStream) error {
 	f := fields{md: md}
 	index := int(f.number(keyStream, 10, 8))
 	if f.err != nil {
-		return n.refuse(hello{}, f.err)
+		return n.reject(hello{}, f.err)
 	}
 	if index == 0 {
 		return n.acceptEpoch(s)
 	}
 	e, err := n.epochOf(s.Context(), &f)
 	if err != nil {
-		return n.refuse(hello{}, err)
+		return n.reject(hello{}, err)
 	}
 	if index >= len(e.queues) {
 		return status.Error(codes.Unimplemented, "no such class")
@@ -75,7 +76,8 @@ func (n *Net) acceptClass(s grpc.ServerStream) error {
 	return e.serve(s, index)
 }
 
-// epochOf finds the epoch that a further stream names; it must come from the same node.
+// epochOf returns the epoch that an additional stream belongs to. The stream must come from the epoch's node and
+// connection.
 func (n *Net) epochOf(ctx context.Context, f *fields) (*epoch, error) {
 	id, node := f.number(keyEpoch, 16, 64), f.number(keyNode, 16, 64)
 	if f.err != nil {
@@ -87,27 +89,28 @@ func (n *Net) epochOf(ctx context.Context, f *fields) (*epoch, error) {
 	if e == nil || e.peer.Node != node {
 		return nil, errors.New("the stream belongs to an unknown epoch")
 	}
-	socket, err := n.proven(ctx, identity{n.cluster(), node})
+	socket, err := n.authenticate(ctx, identity{n.cluster(), node})
 	if err == nil && socket != e.socket() {
 		err = errors.New("the stream belongs to another connection's epoch")
 	}
 	return e, err
 }
 
-// acceptEpoch answers hello; when all streams are there the peer's keeper gets the epoch.
+// acceptEpoch answers the hello on an epoch's first stream. Once all streams have joined, the epoch is offered to the
+// peer's goroutine.
 func (n *Net) acceptEpoch(s grpc.ServerStream) error {
 	h, socket, member, err := n.admit(s.Context())
 	if err != nil {
 		return err
 	}
 	if !member {
-		return n.refuse(h, n.foreign(h))
+		return n.reject(h, n.clusterMismatchError(h))
 	}
 	if h.self.Node == n.cfg.Self.Node {
-		return n.refuse(h, errors.New("the peer has the same ID as this node"))
+		return n.reject(h, errors.New("the peer has the same ID as this node"))
 	}
 	e := n.newEpoch(n.ctx, h, min(h.classes, n.cfg.Classes))
-	e.connected(socket)
+	e.setSocket(socket)
 	e.first = s.Context()
 	n.mu.Lock()
 	ready := n.started && n.accepted[e.id] == nil
@@ -124,13 +127,13 @@ func (n *Net) acceptEpoch(s grpc.ServerStream) error {
 		delete(n.accepted, e.id)
 		n.mu.Unlock()
 	}()
-	late := time.AfterFunc(shakeTimeout, func() {
+	late := time.AfterFunc(handshakeTimeout, func() {
 		if !e.complete() {
 			e.fail(context.DeadlineExceeded)
 		}
 	})
 	defer late.Stop()
-	answer := n.to(h.self.Node, n.hello(e.id, h.wire, len(e.queues)-firstClass)).metadata()
+	answer := n.withMark(h.self.Node, n.hello(e.id, h.wire, len(e.queues)-firstClass)).metadata()
 	if err := s.SendHeader(answer); err != nil {
 		e.fail(err)
 		return err
@@ -138,7 +141,7 @@ func (n *Net) acceptEpoch(s grpc.ServerStream) error {
 	return e.serve(s, 0)
 }
 
-// serve is the accepting end of one stream.
+// serve runs the accepting end of one stream.
 func (e *epoch) serve(s grpc.ServerStream, index int) error {
 	complete, ok := e.join()
 	if !ok {

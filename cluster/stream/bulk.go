@@ -15,22 +15,23 @@ import (
 	"google.golang.org/grpc/metadata"
 )
 
-// A bulk stream is a kind (one byte) with a header, parts, and an answer the other way.
+// A bulk stream starts with a kind byte and a header, and continues with parts of these types. The receiver sends one
+// response.
 const (
 	partData = iota // bytes of the body
-	partEnd         // all of it was sent
-	partFail        // the sender failed; its error's text
+	partEnd         // the body is complete
+	partFail        // the sender failed; the error text follows
 )
 
 const chunkBytes = 256 << 10
 
-// pull is a bulk stream that the other end opens for us.
+// pull is a bulk stream that this end has asked the dialer to open.
 type pull struct {
-	opened chan wire
-	ctx    context.Context // its end lets the stream's handler return, which ends the stream
+	opened chan grpcStream
+	ctx    context.Context // when it ends, the gRPC handler returns, which closes the stream
 }
 
-// socket is closed with the connection's last use, so that nothing waits for a peer that hangs.
+// socket holds the TCP connection of a one-off call. Closing it directly avoids waiting for a hung peer.
 type socket struct {
 	mu     sync.Mutex
 	conn   net.Conn
@@ -55,7 +56,7 @@ func (s *socket) close() {
 	}
 }
 
-// frameBuffer joins parts into what raw sends.
+// frameBuffer concatenates parts into a pooled buffer for rawCodec to send.
 func frameBuffer(parts ...[]byte) mem.Buffer {
 	size := 0
 	for _, p := range parts {
@@ -71,8 +72,9 @@ func frameBuffer(parts ...[]byte) mem.Buffer {
 	return mem.NewBuffer(buf, pool)
 }
 
-// Stream sends a body of any length beside the messages, in chunks of at most 256 KiB, and returns what the peer's OnStream did:
-// a *RemoteError when that failed. It goes at the pace of the reader, and never over a relay. ErrDown, ErrLost.
+// Stream sends a body of any length on its own stream, in chunks of at most 256 KiB, as fast as the receiver reads it.
+// It returns a *RemoteError if the peer's OnStream fails, ErrDown if the peer is not directly connected, and ErrLost if
+// the connection breaks.
 func (n *Net) Stream(ctx context.Context, to uint64, kind byte, header []byte, body io.WriterTo) error {
 	if len(header) > MaxPayload {
 		return ErrTooLarge
@@ -84,7 +86,7 @@ func (n *Net) Stream(ctx context.Context, to uint64, kind byte, header []byte, b
 	both, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(e.ctx, cancel)()
-	s, err := e.bulk(both)
+	s, err := e.startBulk(both)
 	if err == nil {
 		err = sendBulk(both, s, kind, header, body)
 	}
@@ -99,12 +101,12 @@ func (n *Net) Stream(ctx context.Context, to uint64, kind byte, header []byte, b
 	return err
 }
 
-// bulk opens a bulk stream, or asks the end that dialled to do it. When ctx ends the stream does.
-func (e *epoch) bulk(ctx context.Context) (wire, error) {
+// startBulk opens a bulk stream, or asks the dialer to open one. The stream closes when ctx ends.
+func (e *epoch) startBulk(ctx context.Context) (grpcStream, error) {
 	if e.conn != nil {
 		return e.openBulk(ctx, nil)
 	}
-	id, p := rand.Uint64(), &pull{make(chan wire), ctx}
+	id, p := rand.Uint64(), &pull{make(chan grpcStream), ctx}
 	e.mu.Lock()
 	e.pulls[id] = p
 	e.mu.Unlock()
@@ -113,7 +115,8 @@ func (e *epoch) bulk(ctx context.Context) (wire, error) {
 		delete(e.pulls, id)
 		e.mu.Unlock()
 	}()
-	if err := e.wait(ctx, callStream, envelope{kind: pullKind, payload: binary.BigEndian.AppendUint64(nil, id)}); err != nil {
+	v := envelope{kind: pullKind, payload: binary.BigEndian.AppendUint64(nil, id)}
+	if err := e.putWait(ctx, callStream, v); err != nil {
 		return nil, err
 	}
 	select {
@@ -124,13 +127,13 @@ func (e *epoch) bulk(ctx context.Context) (wire, error) {
 	}
 }
 
-func (e *epoch) openBulk(ctx context.Context, extra metadata.MD) (wire, error) {
+func (e *epoch) openBulk(ctx context.Context, extra metadata.MD) (grpcStream, error) {
 	md := metadata.Pairs(keyEpoch, strconv.FormatUint(e.id, 16), keyNode, strconv.FormatUint(e.net.cfg.Self.Node, 16))
-	return e.conn.NewStream(metadata.NewOutgoingContext(ctx, metadata.Join(md, extra)), bothWays, bulkMethod)
+	return e.conn.NewStream(metadata.NewOutgoingContext(ctx, metadata.Join(md, extra)), bidiStream, bulkMethod)
 }
 
-// pulled opens the bulk stream that the other end asked for, and receives from it.
-func (e *epoch) pulled(id uint64) {
+// servePull opens the bulk stream that the other end asked for, and receives from it.
+func (e *epoch) servePull(id uint64) {
 	if e.conn == nil {
 		return
 	}
@@ -147,7 +150,7 @@ func (n *Net) acceptBulk(s grpc.ServerStream) error {
 	f := fields{md: md}
 	e, err := n.epochOf(s.Context(), &f)
 	if err != nil {
-		return n.refuse(hello{}, err)
+		return n.reject(hello{}, err)
 	}
 	if len(md.Get(keyPull)) == 0 {
 		e.receiveBulk(s)
@@ -168,10 +171,10 @@ func (n *Net) acceptBulk(s grpc.ServerStream) error {
 	return nil
 }
 
-// bulkWriter cuts a body into chunks; it stops when the answer comes early.
+// bulkWriter splits a body into chunks. It stops if the receiver responds early.
 type bulkWriter struct {
 	ctx      context.Context
-	s        wire
+	s        grpcStream
 	buf      []byte
 	answered chan struct{}
 }
@@ -208,8 +211,8 @@ func (w *bulkWriter) flush() error {
 	return err
 }
 
-// sendBulk returns the receiver's answer.
-func sendBulk(ctx context.Context, s wire, kind byte, header []byte, body io.WriterTo) error {
+// sendBulk sends a body and returns the receiver's result.
+func sendBulk(ctx context.Context, s grpcStream, kind byte, header []byte, body io.WriterTo) error {
 	if err := s.SendMsg(&message{out: frameBuffer([]byte{kind}, header)}); err != nil {
 		return err
 	}
@@ -242,12 +245,12 @@ func sendBulk(ctx context.Context, s wire, kind byte, header []byte, body io.Wri
 	if broken != nil {
 		return broken
 	}
-	return answerOf(got.in).err
+	return decodeAnswer(got.in).err
 }
 
-// bulkReader is a body that arrives.
+// bulkReader reads the body of an incoming bulk stream.
 type bulkReader struct {
-	s    wire
+	s    grpcStream
 	part []byte
 	err  error
 }
@@ -278,8 +281,9 @@ func (r *bulkReader) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// receiveBulk hands a body to its receiver, answers, and reads what is left of it, so that the sender never waits.
-func (e *epoch) receiveBulk(s wire) {
+// receiveBulk passes a body to its handler and sends the result. It then discards the rest of the body, so that the
+// sender never blocks.
+func (e *epoch) receiveBulk(s grpcStream) {
 	var first message
 	if err := s.RecvMsg(&first); err != nil || len(first.in) == 0 {
 		return
@@ -292,7 +296,7 @@ func (e *epoch) receiveBulk(s wire) {
 	}
 	if s.SendMsg(&message{out: frameBuffer(out)}) == nil {
 		_, _ = io.Copy(io.Discard, body)
-		_ = s.RecvMsg(&message{}) // the other end closes
+		_ = s.RecvMsg(&message{}) // wait for the other end to close
 	}
 }
 
@@ -300,7 +304,7 @@ var errNoStream = errors.New("stream: this node has no handler for this kind of 
 
 func (n *Net) receiveStream(from Peer, kind byte, header []byte, body io.Reader) error {
 	if n.raft != nil && kind == raftStream {
-		return n.raft.snapshot(from, header, body)
+		return n.raft.receiveSnapshot(from, header, body)
 	}
 	if n.cfg.OnStream == nil {
 		return errNoStream

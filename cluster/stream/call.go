@@ -13,17 +13,18 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// What runs on the stream of calls. All begin with the id that the caller chose, 8 bytes.
+// The kinds of envelope on the call stream. Except for the relay handshake, each starts with an 8-byte ID that the
+// caller chose.
 const (
 	requestKind  = iota // timeout in ms and length of the method (uvarints), the method, the request
-	responseKind        // outcome, the response or the error's text
-	cancelKind          // nobody waits any more
-	pullKind            // the id of a bulk stream that the dialling end is to open
-	helloKind           // relayed: begins an epoch; hello
-	welcomeKind         // relayed: its answer
+	responseKind        // the outcome, then the response or the error text
+	cancelKind          // the caller has stopped waiting
+	pullKind            // asks the dialer to open the bulk stream with this ID
+	helloKind           // starts a relayed epoch; carries a hello
+	welcomeKind         // the response to helloKind
 )
 
-// outcome of a call.
+// The outcomes of a call.
 const (
 	outcomeOK = iota
 	outcomeError
@@ -33,10 +34,10 @@ const (
 
 const (
 	callTimeout = 10 * time.Second
-	maxCalls    = 256 // of a peer, in progress here
+	maxCalls    = 256 // concurrent incoming calls per peer
 )
 
-// Handler answers a call. ctx ends when nobody waits any more.
+// Handler answers a call. ctx ends when the caller stops waiting.
 type Handler func(ctx context.Context, from Peer, req []byte) ([]byte, error)
 
 type handler struct {
@@ -49,12 +50,12 @@ type answer struct {
 	err     error
 }
 
-// RemoteError is what a handler of another node returned.
+// RemoteError is an error that another node's handler returned.
 type RemoteError struct{ Text string }
 
 func (e *RemoteError) Error() string { return e.Text }
 
-// Handle answers calls of a method; open: also those of nodes that belong to no cluster yet, or when this one does not.
+// Handle registers the handler of a method. An open method can also be called while either node has no cluster yet.
 func (n *Net) Handle(method string, open bool, h Handler) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -68,18 +69,19 @@ func (n *Net) handler(method string) (handler, bool) {
 	return h, ok
 }
 
-// within gives a call its deadline.
-func within(ctx context.Context) (context.Context, context.CancelFunc) {
+// withCallTimeout adds the default timeout to a context that has no deadline.
+func withCallTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if _, ok := ctx.Deadline(); ok {
 		return context.WithCancel(ctx)
 	}
 	return context.WithTimeout(ctx, callTimeout)
 }
 
-// Call asks a connected node, or this one. An error of its handler is a *RemoteError; when ctx has no deadline, 10 s is it. After
-// ErrLost and an ended ctx the outcome is unknown; after ErrDown, ErrNoMethod and ErrBusy nothing happened.
+// Call calls a method on a connected node, or on this one. The timeout is 10 s unless ctx has a deadline. A handler's
+// error is returned as a *RemoteError. After ErrLost or a context error, the outcome is unknown. After ErrDown,
+// ErrNoMethod or ErrBusy, the handler did not run.
 func (n *Net) Call(ctx context.Context, to uint64, method string, req []byte) ([]byte, error) {
-	ctx, cancel := within(ctx)
+	ctx, cancel := withCallTimeout(ctx)
 	defer cancel()
 	if to == n.cfg.Self.Node {
 		return n.callSelf(ctx, method, req)
@@ -120,7 +122,8 @@ func (e *epoch) call(ctx context.Context, id uint64, method string, req []byte) 
 		delete(e.calls, id)
 		e.mu.Unlock()
 	}()
-	if err := e.wait(ctx, callStream, envelope{kind: requestKind, payload: request(ctx, id, method, req)}); err != nil {
+	v := envelope{kind: requestKind, payload: encodeRequest(ctx, id, method, req)}
+	if err := e.putWait(ctx, callStream, v); err != nil {
 		return nil, err
 	}
 	select {
@@ -132,7 +135,7 @@ func (e *epoch) call(ctx context.Context, id uint64, method string, req []byte) 
 	}
 }
 
-func request(ctx context.Context, id uint64, method string, req []byte) []byte {
+func encodeRequest(ctx context.Context, id uint64, method string, req []byte) []byte {
 	left := callTimeout
 	if at, ok := ctx.Deadline(); ok {
 		left = max(0, time.Until(at))
@@ -143,10 +146,10 @@ func request(ctx context.Context, id uint64, method string, req []byte) []byte {
 	return append(append(b, method...), req...)
 }
 
-// takeCall takes what came on the stream of calls.
-func (e *epoch) takeCall(v envelope) {
+// handleCallEnvelope handles an envelope from the call stream.
+func (e *epoch) handleCallEnvelope(v envelope) {
 	if e.via != nil && v.kind == welcomeKind {
-		e.takeWelcome(v.payload)
+		e.handleWelcome(v.payload)
 		return
 	}
 	if len(v.payload) < 8 {
@@ -156,14 +159,14 @@ func (e *epoch) takeCall(v envelope) {
 	id, rest := binary.BigEndian.Uint64(v.payload), v.payload[8:]
 	switch v.kind {
 	case requestKind:
-		e.requested(id, rest)
+		e.serveRequest(id, rest)
 	case responseKind:
 		e.mu.Lock()
 		wait := e.calls[id]
 		delete(e.calls, id)
 		e.mu.Unlock()
 		if wait != nil {
-			wait <- answerOf(rest)
+			wait <- decodeAnswer(rest)
 		}
 	case cancelKind:
 		e.mu.Lock()
@@ -173,13 +176,13 @@ func (e *epoch) takeCall(v envelope) {
 			cancel()
 		}
 	case pullKind:
-		e.net.running.Go(func() { e.pulled(id) })
+		e.net.running.Go(func() { e.servePull(id) })
 	default:
 		e.net.skipped.Add(1)
 	}
 }
 
-func answerOf(b []byte) answer {
+func decodeAnswer(b []byte) answer {
 	if len(b) == 0 {
 		return answer{err: errFrame}
 	}
@@ -195,8 +198,8 @@ func answerOf(b []byte) answer {
 	}
 }
 
-// requested answers a call in a goroutine of its own.
-func (e *epoch) requested(id uint64, b []byte) {
+// serveRequest decodes a request and runs its handler in a new goroutine.
+func (e *epoch) serveRequest(id uint64, b []byte) {
 	ms, k := binary.Uvarint(b)
 	if k <= 0 {
 		e.net.skipped.Add(1)
@@ -222,41 +225,42 @@ func (e *epoch) requested(id uint64, b []byte) {
 		if ok {
 			what = outcomeBusy
 		}
-		_ = e.put(callStream, response(id, what, nil))
+		_ = e.put(callStream, encodeResponse(id, what, nil))
 		return
 	}
 	e.net.running.Go(func() {
 		defer cancel()
 		resp, err := h.f(ctx, e.peer, req)
-		r := response(id, outcomeOK, resp)
+		r := encodeResponse(id, outcomeOK, resp)
 		if err == nil && len(resp) > MaxPayload {
 			err = ErrTooLarge
 		}
 		if err != nil {
-			r = response(id, outcomeError, []byte(err.Error()))
+			r = encodeResponse(id, outcomeError, []byte(err.Error()))
 		}
 		e.mu.Lock()
 		delete(e.serving, id)
 		e.mu.Unlock()
-		_ = e.wait(e.ctx, callStream, r)
+		_ = e.putWait(e.ctx, callStream, r)
 	})
 }
 
-func response(id uint64, outcome byte, payload []byte) envelope {
+func encodeResponse(id uint64, outcome byte, payload []byte) envelope {
 	b := binary.BigEndian.AppendUint64(make([]byte, 0, 9+len(payload)), id)
 	return envelope{kind: responseKind, payload: append(append(b, outcome), payload...)}
 }
 
-// CallAddr asks a node that is not a peer yet, on a connection for this call alone. Between two
-// nodes of one cluster it reaches every method, else the open ones. Errors are those of Call; a refusal says why.
+// CallAddr calls a node that is not a peer yet, over a connection for this call only. If both nodes are in the same
+// cluster it can reach every method, and otherwise only the open ones. It returns the same errors as Call, or the
+// reason why the handshake was rejected.
 func (n *Net) CallAddr(ctx context.Context, addr, method string, req []byte) ([]byte, error) {
 	if len(req) > MaxPayload {
 		return nil, ErrTooLarge
 	}
-	ctx, cancel := within(ctx)
+	ctx, cancel := withCallTimeout(ctx)
 	defer cancel()
 	sock := socket{}
-	conn, err := n.client(addr, sock.set)
+	conn, err := n.newClient(addr, sock.set)
 	if err != nil {
 		return nil, err
 	}
@@ -266,7 +270,7 @@ func (n *Net) CallAddr(ctx context.Context, addr, method string, req []byte) ([]
 	defer stop()
 	md := n.hello(0, n.cfg.Wire, 0).metadata()
 	md.Set(keyMethod, method)
-	s, err := conn.NewStream(metadata.NewOutgoingContext(ctx, md), bothWays, callMethod)
+	s, err := conn.NewStream(metadata.NewOutgoingContext(ctx, md), bidiStream, callMethod)
 	if err != nil {
 		return nil, callError(err)
 	}
@@ -283,7 +287,7 @@ func (n *Net) CallAddr(ctx context.Context, addr, method string, req []byte) ([]
 	}
 	h, err := parseHello(header)
 	if err == nil {
-		_, err = n.proven(s.Context(), identity{h.cluster, h.self.Node})
+		_, err = n.authenticate(s.Context(), identity{h.cluster, h.self.Node})
 	}
 	if err == nil {
 		err = n.cfg.Marked(h.self, h.mark)
@@ -291,11 +295,11 @@ func (n *Net) CallAddr(ctx context.Context, addr, method string, req []byte) ([]
 	if err != nil {
 		return nil, err
 	}
-	a := answerOf(m.in)
+	a := decodeAnswer(m.in)
 	return a.payload, a.err
 }
 
-// callError is what gRPC said, in our words.
+// callError translates a gRPC error into this package's errors.
 func callError(err error) error {
 	s, _ := status.FromError(err)
 	switch s.Code() {
@@ -310,7 +314,8 @@ func callError(err error) error {
 	}
 }
 
-// acceptCall is the other end of CallAddr. It reads the request first: whoever opened the stream may have waited, until it is let in no more.
+// acceptCall serves CallAddr. It reads the request before it authenticates the caller, whose secret may have been
+// revoked since it opened the stream.
 func (n *Net) acceptCall(s grpc.ServerStream) error {
 	var m message
 	if err := s.RecvMsg(&m); err != nil {
@@ -324,9 +329,9 @@ func (n *Net) acceptCall(s grpc.ServerStream) error {
 	f := fields{md: md}
 	method := f.text(keyMethod)
 	if f.err != nil {
-		return n.refuse(h, f.err)
+		return n.reject(h, f.err)
 	}
-	if err := s.SendHeader(n.to(h.self.Node, n.hello(0, h.wire, 0)).metadata()); err != nil {
+	if err := s.SendHeader(n.withMark(h.self.Node, n.hello(0, h.wire, 0)).metadata()); err != nil {
 		return err
 	}
 	send := func(outcome byte, payload []byte) error {

@@ -1,59 +1,65 @@
-// Package stream connects the nodes of a cluster: messages in order with bounded queues, calls, bulk streams,
-// and the pings that say who is alive.
+// Package stream connects the nodes of a cluster. It provides ordered messages with bounded queues, calls, bulk
+// streams, and pings for failure detection.
 //
 // # One connection
 //
-// A pair of nodes shares one gRPC connection; of two, the one with the smaller id dials, unless Peer.Dial says
-// otherwise. On it run one stream per class of messages, one for pings and one for calls, so that a class whose receiver is
-// slow holds up nobody else: HTTP/2 gives each stream its own window. Either end may call and open bulk streams;
-// the one that did not dial asks the other to open the stream for it.
+// Each pair of nodes shares one gRPC connection. The node with the smaller ID dials, unless Peer.Dial overrides that.
+// The connection has one stream per message class, one for pings and one for calls. HTTP/2 gives each stream its own
+// flow control window, so a slow receiver of one class does not block the others. Either end can make calls and send
+// bulk streams. Only the dialer can open gRPC streams, so the other end asks it to open one.
 //
 // # Epochs
 //
-// An epoch is one life of that connection. Up begins it and Down ends it, and what one end sent in it the other receives in order and
-// without gaps up to some point. When one stream breaks, all do. Down comes after everything received was handed over,
-// and at the latest 100 ms after the loss, with what an immediate redial found: a refusal means that the
-// process is gone. Reconnecting goes on with a jittered pause of 20 ms to 1 s.
+// An epoch is the lifetime of one connection, from Up to Down. Within an epoch, the receiver gets a prefix of what was
+// sent, in order and without gaps. If one stream breaks, they all do. Down follows the delivery of everything received.
+// It also waits up to 100 ms for the result of an immediate redial: a refused connection means that the process is
+// gone. Reconnection continues with a jittered backoff of 20 ms to 1 s.
 //
-// Payloads waiting for one stream leave together in one frame, which is most of what makes small messages cheap. A queue is bounded by
-// bytes; Send refuses when it is full and SendWait waits. Behind the queue stand gRPC's windows, so a peer that hangs costs at
-// most the queue, and a receiver that blocks stops its sender.
+// The payloads queued for a stream are sent together in one frame, which is the main reason that small messages are
+// cheap. Queues are bounded in bytes. When one is full, Send fails and SendWait blocks. gRPC's flow control limits the
+// rest, so a hung peer costs at most the queue's memory, and a receiver that blocks stops its sender.
 //
-// # Alive
+// # Failure detection
 //
-// Pings go every 200 ms and the node's main loop answers them (Config.Ping), so that a hung disk looks dead. 700 ms without an answer
-// are silence; when our own pinging ran more than 200 ms late, that time does not count, and a peer whose answers take long is given as much longer. The answers carry a note and the clock.
+// Pings are sent every 200 ms. The node's main loop answers them (Config.Ping), so a node with a hung disk appears
+// dead. A peer is silent after 700 ms without a response. If the local ping loop runs more than 200 ms late, that delay
+// is not counted against the peer. A peer whose recent responses were slow gets that much extra time. Each response
+// carries the peer's clock and a note (Config.Note).
 //
-// # Who may talk
+// # Authentication
 //
-// Keys derives a CA from the cluster's secret: every node computes the same one and makes its own certificate at start. It names node and
-// cluster, both ends check it, and a handshake that says otherwise is refused. Each stream checks it again, since the secret may have been
-// replaced meanwhile (SetKeys). A node without a cluster yet may only make calls to methods that are marked open.
+// Keys derives a CA from the cluster secret. Every node computes the same CA and issues its own certificate, which
+// names the node and the cluster. Both ends verify the certificate, and reject a handshake that claims a different
+// identity. Each new stream repeats the check, because the secret may have been rotated (SetKeys). A node that has no
+// cluster yet can only call methods that are marked open.
 //
 // # Files
 //
-//	net.go, peer.go               a port, and what is known of another node
+//	net.go, peer.go               the listener and the API; the state of each peer
 //	dial.go, accept.go, hello.go  the two ends of a handshake
-//	epoch.go, frame.go, queue.go  one life of a connection, and what is on it
-//	call.go, bulk.go, ping.go     calls, long streams, who is alive
-//	keys.go, security.go          certificates, and who is believed
-//	raft.go, relay.go             Raft's messages; a way over a third node
+//	epoch.go, frame.go, queue.go  one connection, its framing and its send queues
+//	call.go, bulk.go, ping.go     calls, bulk streams and failure detection
+//	keys.go, security.go          certificates and their verification
+//	raft.go, relay.go             the Raft transport; relaying through a third node
 //
 // # Relays
 //
-// With Config.Relay a peer that cannot be dialled is reached through one that is connected with both ends, and dialled on. Up tells it in
-// Peer.Via; messages and calls are as ever, bulk streams are not carried. The relay keeps nothing: what does not fit its queue ends the epoch.
+// With Config.Relay, a peer that cannot be dialed is reached through a node that is connected to both ends, while
+// direct dials continue. Up reports the relay in Peer.Via. Messages and calls work as usual, but bulk streams are not
+// relayed. The relay has no buffer beyond its send queues, and ends the epoch if a message does not fit.
 //
 // # Versions
 //
-// A handshake carries the versions a build speaks as [min, max]; the highest common one holds for the epoch and stands in each frame.
-// Envelopes of unknown form, unknown kinds and classes that only one build has are counted and skipped. All else in a handshake that a build does not know, it ignores.
+// A handshake carries the range of protocol versions that the build supports. The epoch uses the highest common
+// version, and each frame starts with it. Envelopes of an unknown form or kind, and classes that only one end has, are
+// counted and skipped. Unknown handshake fields are ignored.
 //
 // # Costs
 //
-// Measured over loopback with mTLS, both ends in one process on two cores: a message of 64 bytes in a stream of them takes
-// 0.4 µs of a processor, one of 1 KiB 2.5 µs; a call 180 µs, 57 µs of them a processor's; a bulk stream carries 50 MB/s or more. A connection that carries only pings costs
-// 170 KiB and 15 goroutines at each end, and 0.5 ms of a processor a second there; who has hundreds of peers pings them less often.
+// These figures were measured over loopback with mTLS, with both ends in one process on two cores. In a continuous
+// stream, a message takes 0.4 µs of CPU time at 64 bytes and 2.5 µs at 1 KiB. A call takes 180 µs, of which 57 µs is
+// CPU time. A bulk stream carries at least 50 MB/s. A connection with only pings costs each end 170 KiB, 15 goroutines
+// and 0.5 ms of CPU time per second, so a node with hundreds of peers should ping less often.
 //
-// Raft adapts a Net to what cluster.Engine wants. Entries have a class of their own, so that heartbeats do not wait behind them.
+// Raft adapts a Net to cluster.Transport. Entries have their own class, so that heartbeats do not queue behind them.
 package stream

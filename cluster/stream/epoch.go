@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// The streams of an epoch: two of our own, then one per class.
+// The stream indexes of an epoch: two internal streams, then one per class.
 const (
 	pingStream = iota
 	callStream
@@ -18,14 +18,14 @@ const (
 
 const maxClasses = 16
 
-// wire is a gRPC stream, whichever end.
-type wire interface {
+// grpcStream is either end of a gRPC stream.
+type grpcStream interface {
 	Context() context.Context
 	SendMsg(m any) error
 	RecvMsg(m any) error
 }
 
-// epoch is one life of the connection to a peer.
+// epoch is one connection to a peer, from its handshake until it breaks.
 type epoch struct {
 	net     *Net
 	id      uint64
@@ -33,35 +33,35 @@ type epoch struct {
 	version uint8
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
-	conn    *grpc.ClientConn // nil: the peer dialled
-	first   context.Context  // of the first stream, which knows how the connection was proven; nil: relayed
-	via     *epoch           // with the node that relays; nil: direct
-	farNode uint64           // with via: the other end
-	welcome chan hello       // of a relayed epoch that this node began; nil: the peer did
+	conn    *grpc.ClientConn // nil if the peer dialed
+	first   context.Context  // the first stream's context, with the TLS state; nil if relayed
+	via     *epoch           // the epoch with the relay node; nil if direct
+	farNode uint64           // the node at the other end of a relayed epoch
+	welcome chan hello       // receives the response if this node started a relayed epoch; else nil
 	queues  []*queue
-	began   chan struct{} // Up was told: receive
+	began   chan struct{} // closed after Up, to start receiving
 	running sync.WaitGroup
 
-	mu        sync.Mutex
-	raw       net.Conn
-	joined    int  // streams that are there
-	over      bool // nothing joins any more
-	calls     map[uint64]chan answer
-	pulls     map[uint64]*pull
-	serving   map[uint64]context.CancelFunc
-	reach     map[uint64]bool // nodes that the peer is connected with
-	toldReach uint64          // what of our own it was told
+	mu               sync.Mutex
+	raw              net.Conn
+	joined           int  // number of streams that have joined
+	over             bool // no more streams may join
+	calls            map[uint64]chan answer
+	pulls            map[uint64]*pull
+	serving          map[uint64]context.CancelFunc
+	reach            map[uint64]bool // the nodes that the peer is connected to
+	sentReachVersion uint64          // the Net.reachVersion last sent to the peer
 }
 
 var (
-	errStopped  = errors.New("this node is shutting down")
-	errReplaced = errors.New("replaced by a newer connection")
-	errDropped  = errors.New("the node is no longer a peer")
-	errSilent   = errors.New("the peer stopped responding")
-	errUnproven = errors.New("the peer authenticated with a secret that is no longer valid")
+	errStopped   = errors.New("this node is shutting down")
+	errReplaced  = errors.New("replaced by a newer connection")
+	errDropped   = errors.New("the node is no longer a peer")
+	errSilent    = errors.New("the peer stopped responding")
+	errUntrusted = errors.New("the peer authenticated with a secret that is no longer valid")
 )
 
-// newEpoch ends with parent.
+// newEpoch returns an epoch that ends when parent does.
 func (n *Net) newEpoch(parent context.Context, h hello, classes int) *epoch {
 	e := &epoch{
 		net: n, id: h.epoch, peer: h.self, version: h.wire[1], began: make(chan struct{}),
@@ -79,7 +79,7 @@ func (n *Net) newEpoch(parent context.Context, h hello, classes int) *epoch {
 	return e
 }
 
-// fail ends the epoch. The socket goes first: closing by gRPC would wait for a peer that hangs.
+// fail ends the epoch. It closes the socket directly, because closing through gRPC would wait for a hung peer.
 func (e *epoch) fail(err error) {
 	e.cancel(err)
 	e.mu.Lock()
@@ -93,8 +93,8 @@ func (e *epoch) fail(err error) {
 	}
 }
 
-// connected says which socket fail must close.
-func (e *epoch) connected(c net.Conn) {
+// setSocket records the socket that fail must close.
+func (e *epoch) setSocket(c net.Conn) {
 	e.mu.Lock()
 	e.raw = c
 	e.mu.Unlock()
@@ -109,7 +109,7 @@ func (e *epoch) socket() net.Conn {
 	return e.raw
 }
 
-// dropClasses leaves out classes that the peer does not know, before any stream runs.
+// dropClasses removes the classes that the peer does not have. It must be called before any stream runs.
 func (e *epoch) dropClasses(classes int) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -122,7 +122,7 @@ func (e *epoch) complete() bool {
 	return e.joined == len(e.queues)
 }
 
-// join counts one more running stream; false when the epoch is over. The last one completes it.
+// join registers a stream. complete is true for the epoch's last stream, and ok is false if the epoch has ended.
 func (e *epoch) join() (complete, ok bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -134,8 +134,8 @@ func (e *epoch) join() (complete, ok bool) {
 	return e.joined == len(e.queues), true
 }
 
-// run carries one stream until the epoch ends; join was called.
-func (e *epoch) run(s wire, index int) {
+// run reads and writes one stream until the epoch ends. The caller must have called join.
+func (e *epoch) run(s grpcStream, index int) {
 	var writing sync.WaitGroup
 	writing.Go(func() { e.write(s, e.queues[index]) })
 	e.read(s, index)
@@ -143,14 +143,14 @@ func (e *epoch) run(s wire, index int) {
 	writing.Wait()
 }
 
-func (e *epoch) write(s wire, q *queue) {
+func (e *epoch) write(s grpcStream, q *queue) {
 	var batch []envelope
 	for {
 		var ok bool
-		if batch, ok = q.take(batch[:0]); !ok {
+		if batch, ok = q.takeBatch(batch[:0]); !ok {
 			return
 		}
-		if err := s.SendMsg(&message{out: frameOf(e.version, batch)}); err != nil {
+		if err := s.SendMsg(&message{out: encodeFrame(e.version, batch)}); err != nil {
 			e.fail(err)
 			return
 		}
@@ -161,7 +161,7 @@ func (e *epoch) write(s wire, q *queue) {
 	}
 }
 
-func (e *epoch) read(s wire, index int) {
+func (e *epoch) read(s grpcStream, index int) {
 	select {
 	case <-e.began:
 	case <-s.Context().Done():
@@ -174,7 +174,7 @@ func (e *epoch) read(s wire, index int) {
 			e.fail(err)
 			return
 		}
-		unknown, err := openFrame(m.in, e.version, func(v envelope) { e.receive(index, v) })
+		unknown, err := decodeFrame(m.in, e.version, func(v envelope) { e.receive(index, v) })
 		if unknown > 0 {
 			e.net.skipped.Add(uint64(unknown))
 		}
@@ -193,15 +193,15 @@ func (e *epoch) receive(index int, v envelope) {
 	}
 	switch index {
 	case pingStream:
-		e.takePing(v)
+		e.handlePingEnvelope(v)
 	case callStream:
-		e.takeCall(v)
+		e.handleCallEnvelope(v)
 	default:
 		e.net.receive(e.peer, Class(index-firstClass), v)
 	}
 }
 
-// put queues an envelope for a stream; a relayed one goes the way of the relay.
+// put queues an envelope on a stream. For a relayed epoch, it uses the connection to the relay.
 func (e *epoch) put(index int, v envelope) error {
 	q, v, err := e.route(index, v)
 	if err != nil || q == nil {
@@ -210,13 +210,13 @@ func (e *epoch) put(index int, v envelope) error {
 	return q.put(v)
 }
 
-// wait is put that waits for room.
-func (e *epoch) wait(ctx context.Context, index int, v envelope) error {
+// putWait is like put, but blocks while the queue is full.
+func (e *epoch) putWait(ctx context.Context, index int, v envelope) error {
 	q, v, err := e.route(index, v)
 	if err != nil || q == nil {
 		return err
 	}
-	return q.wait(ctx, v)
+	return q.putWait(ctx, v)
 }
 
 func (e *epoch) route(index int, v envelope) (*queue, envelope, error) {
@@ -231,14 +231,14 @@ func (e *epoch) route(index int, v envelope) (*queue, envelope, error) {
 		e = e.via
 	}
 	if index >= len(e.queues) {
-		e.net.skipped.Add(1) // a class that the peer does not know
+		e.net.skipped.Add(1) // the peer does not have this class
 		return nil, v, nil
 	}
 	return e.queues[index], v, nil
 }
 
-// end waits until nothing is received any more; the epoch has failed.
-func (e *epoch) end() {
+// drain fails the pending calls of a failed epoch, and waits until its streams have stopped receiving.
+func (e *epoch) drain() {
 	e.mu.Lock()
 	e.over = true
 	calls := e.calls

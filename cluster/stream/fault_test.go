@@ -110,11 +110,11 @@ func TestRefusals(t *testing.T) {
 			}
 			a, b := startNode(t, 1, change), startNode(t, 2)
 			if c.forge {
-				cert, err := testKeys(t).certificate(identity{"c", 9}, time.Now())
+				cert, err := testKeys(t).issueCertificate(identity{"c", 9}, time.Now())
 				if err != nil {
 					t.Fatal(err)
 				}
-				a.prover = prover{cert: cert, by: a.keys.Load(), of: identity{"c", 1}, at: time.Now()}
+				a.certs = certCache{cert: cert, issuer: a.keys.Load(), subject: identity{"c", 1}, issuedAt: time.Now()}
 			}
 			far := b.self
 			if c.wrongNodeID {
@@ -217,7 +217,7 @@ func TestSetKeys(t *testing.T) {
 
 // believe says whether a node with these keys lets one with others in.
 func (k *Keys) believe(t *testing.T, other *Keys) bool {
-	cert, err := other.certificate(identity{"c", 7}, time.Now())
+	cert, err := other.issueCertificate(identity{"c", 7}, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,28 +7,29 @@ import (
 	"google.golang.org/grpc/mem"
 )
 
-// A frame is one gRPC message: the epoch's version, one byte, and envelopes. An envelope is its length (uvarint), form, kind,
-// for relayed forms the far node and its epoch (8 bytes each, big endian), and the payload.
+// A frame is one gRPC message: the epoch's version in one byte, followed by envelopes. An envelope consists of its
+// length (uvarint), form, kind and payload. Relayed forms have the far node and the epoch ID before the payload (8
+// bytes each, big endian).
 
-// form says what follows in an envelope.
+// form distinguishes direct envelopes from relayed ones.
 type form byte
 
 const (
 	direct    form = iota
-	relayTo        // pass it on to the far node
-	relayFrom      // from the far node, passed on
+	relayTo        // to be forwarded to farNode
+	relayFrom      // forwarded from farNode
 )
 
 type envelope struct {
 	form    form
 	kind    byte
-	farNode uint64 // node, of relayed forms
-	epoch   uint64 // with it
+	farNode uint64 // relayed forms only: the node at the other end
+	epoch   uint64 // relayed forms only: the ID of the relayed epoch
 	payload []byte
 }
 
 const (
-	frameBytes = 256 << 10 // a frame holds so much, or one larger payload
+	frameBytes = 256 << 10 // the size limit of a frame, unless it has one larger payload
 	headBytes  = 2
 	farBytes   = 16
 	maxMessage = MaxPayload + 1<<10
@@ -52,7 +53,7 @@ func (e *envelope) append(b []byte) []byte {
 	return append(b, e.payload...)
 }
 
-// parse is the other way; false for a form that this build does not know.
+// parse decodes an envelope without its length prefix. It returns false if b is too short or has an unknown form.
 func (e *envelope) parse(b []byte) bool {
 	if len(b) < headBytes || form(b[0]) > relayFrom {
 		return false
@@ -68,8 +69,8 @@ func (e *envelope) parse(b []byte) bool {
 	return true
 }
 
-// frameOf encodes envelopes into a buffer that gRPC gives back to its pool.
-func frameOf(wire uint8, es []envelope) mem.Buffer {
+// encodeFrame encodes envelopes into a buffer that gRPC returns to its pool.
+func encodeFrame(wire uint8, es []envelope) mem.Buffer {
 	size := 1
 	for i := range es {
 		size += es[i].size() + binary.MaxVarintLen32
@@ -91,8 +92,9 @@ func appendFrame(b []byte, wire uint8, es []envelope) []byte {
 	return b
 }
 
-// openFrame reads a frame's envelopes; their payloads share its memory. Envelopes of unknown form are counted and skipped.
-func openFrame(b []byte, wire uint8, each func(envelope)) (unknown int, err error) {
+// decodeFrame calls each for every envelope in a frame. The payloads share b's memory. Envelopes of unknown form are
+// counted and skipped.
+func decodeFrame(b []byte, wire uint8, each func(envelope)) (unknown int, err error) {
 	if len(b) == 0 || b[0] != wire {
 		return 0, errFrame
 	}
@@ -113,16 +115,16 @@ func openFrame(b []byte, wire uint8, each func(envelope)) (unknown int, err erro
 	return unknown, nil
 }
 
-// raw is the codec: messages are bytes.
-type raw struct{}
+// rawCodec is a gRPC codec that passes bytes through unchanged.
+type rawCodec struct{}
 
-// message is what raw carries: out is sent, in was received.
+// message is the value that rawCodec encodes from out and decodes into in.
 type message struct {
 	out mem.Buffer
 	in  []byte
 }
 
-func (raw) Marshal(v any) (mem.BufferSlice, error) {
+func (rawCodec) Marshal(v any) (mem.BufferSlice, error) {
 	m, ok := v.(*message)
 	if !ok {
 		return nil, errFrame
@@ -130,7 +132,7 @@ func (raw) Marshal(v any) (mem.BufferSlice, error) {
 	return mem.BufferSlice{m.out}, nil
 }
 
-func (raw) Unmarshal(data mem.BufferSlice, v any) error {
+func (rawCodec) Unmarshal(data mem.BufferSlice, v any) error {
 	m, ok := v.(*message)
 	if !ok {
 		return errFrame
@@ -139,4 +141,4 @@ func (raw) Unmarshal(data mem.BufferSlice, v any) error {
 	return nil
 }
 
-func (raw) Name() string { return "muster" }
+func (rawCodec) Name() string { return "muster" }

@@ -9,17 +9,17 @@ import (
 
 func FuzzFrame(f *testing.F) {
 	es := []envelope{{kind: 1, payload: []byte("a")}, {form: relayTo, kind: 2, farNode: 3, epoch: 4, payload: []byte("b")}, {form: relayFrom, farNode: 1}}
-	f.Add(frameOf(1, es).ReadOnlyData())
+	f.Add(encodeFrame(1, es).ReadOnlyData())
 	f.Add([]byte{1, 2, 9, 9})
 	f.Add([]byte{1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var read []envelope
-		unknown, err := openFrame(b, 1, func(e envelope) { read = append(read, e) })
+		unknown, err := decodeFrame(b, 1, func(e envelope) { read = append(read, e) })
 		if err != nil || unknown > 0 {
 			return
 		}
 		var again []envelope
-		if _, err := openFrame(frameOf(1, read).ReadOnlyData(), 1, func(e envelope) { again = append(again, e) }); err != nil || len(again) != len(read) {
+		if _, err := decodeFrame(encodeFrame(1, read).ReadOnlyData(), 1, func(e envelope) { again = append(again, e) }); err != nil || len(again) != len(read) {
 			t.Fatalf("%d envelopes became %d: %v", len(read), len(again), err)
 		}
 		for i, e := range read {
@@ -32,9 +32,9 @@ func FuzzFrame(f *testing.F) {
 
 func TestFrames(t *testing.T) {
 	es := []envelope{{kind: 1, payload: []byte("a")}, {form: relayTo, kind: 2, farNode: 3, epoch: 4, payload: bytes.Repeat([]byte("b"), 300)}, {}}
-	frame := frameOf(1, es).ReadOnlyData()
+	frame := encodeFrame(1, es).ReadOnlyData()
 	n := 0
-	if unknown, err := openFrame(frame, 1, func(e envelope) {
+	if unknown, err := decodeFrame(frame, 1, func(e envelope) {
 		if w := es[n]; e.form != w.form || e.kind != w.kind || e.farNode != w.farNode || e.epoch != w.epoch || !bytes.Equal(e.payload, w.payload) {
 			t.Errorf("%+v became %+v", w, e)
 		}
@@ -42,12 +42,12 @@ func TestFrames(t *testing.T) {
 	}); err != nil || unknown != 0 || n != len(es) {
 		t.Error(n, unknown, err)
 	}
-	if _, err := openFrame(frame, 2, func(envelope) {}); err == nil {
+	if _, err := decodeFrame(frame, 2, func(envelope) {}); err == nil {
 		t.Error("a frame of another version")
 	}
 	for cut := range len(frame) {
 		n := 0
-		_, err := openFrame(frame[:cut], 1, func(envelope) { n++ })
+		_, err := decodeFrame(frame[:cut], 1, func(envelope) { n++ })
 		if n == len(es) || err == nil && cut != 1 && n == 0 {
 			t.Errorf("%d of %d bytes: %d envelopes, %v", cut, len(frame), n, err)
 		}
@@ -62,11 +62,11 @@ func TestQueueClosedHalfTaken(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, ok := q.take(nil); len(got) != 1 || !ok {
+	if got, ok := q.takeBatch(nil); len(got) != 1 || !ok {
 		t.Fatalf("took %d, %v", len(got), ok)
 	}
 	q.close()
-	if got, ok := q.take(nil); len(got) != 0 || ok {
+	if got, ok := q.takeBatch(nil); len(got) != 0 || ok {
 		t.Fatalf("took %d after the end, %v", len(got), ok)
 	}
 	if err := q.put(envelope{}); err != ErrDown {
@@ -86,14 +86,14 @@ func TestQueue(t *testing.T) {
 		t.Error(err)
 	}
 	waited := make(chan error)
-	go func() { waited <- q.wait(t.Context(), envelope{kind: 3}) }()
+	go func() { waited <- q.putWait(t.Context(), envelope{kind: 3}) }()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	if err := q.wait(ctx, envelope{kind: 9, payload: make([]byte, 100)}); err != context.DeadlineExceeded {
+	if err := q.putWait(ctx, envelope{kind: 9, payload: make([]byte, 100)}); err != context.DeadlineExceeded {
 		t.Error(err)
 	}
 	for next := byte(0); next < 4; {
-		es, ok := q.take(nil)
+		es, ok := q.takeBatch(nil)
 		if !ok {
 			t.Fatal("closed")
 		}
@@ -114,7 +114,7 @@ func TestQueue(t *testing.T) {
 	if err := put(0); err != ErrDown {
 		t.Error(err)
 	}
-	if _, ok := q.take(nil); ok {
+	if _, ok := q.takeBatch(nil); ok {
 		t.Error("taken from a closed queue")
 	}
 }

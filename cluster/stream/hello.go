@@ -9,20 +9,20 @@ import (
 	"google.golang.org/grpc/metadata"
 )
 
-// The versions of envelopes that this build speaks: its own, and that of the minor version before.
+// The range of protocol versions that this build supports. It must include the previous release's version.
 const (
 	OldestWire = 1
 	NewestWire = 1
 )
 
-// hello opens an epoch, both ways, as metadata of the first stream. What a build does not know in it, it ignores.
+// hello is the handshake that each end sends as the metadata of an epoch's first stream. Unknown keys are ignored.
 type hello struct {
 	self    Peer
 	cluster string
-	wire    [2]uint8 // in the answer both are the chosen version
+	wire    [2]uint8 // the supported versions; in the response, both are the chosen one
 	epoch   uint64
 	classes int
-	mark    string // that the sender has of the receiver's disk; "": none
+	mark    string // the sender's record of the receiver's disk, if any; see Config.Mark
 }
 
 func (h hello) metadata() metadata.MD {
@@ -74,8 +74,8 @@ func parseHello(md metadata.MD) (h hello, err error) {
 	return h, f.err
 }
 
-// agree picks the highest version that both speak.
-func (n *Net) agree(h hello) (uint8, error) {
+// negotiateVersion returns the highest version that both ends support.
+func (n *Net) negotiateVersion(h hello) (uint8, error) {
 	own := n.cfg.Wire
 	v := min(own[1], h.wire[1])
 	if v < max(own[0], h.wire[0]) {
@@ -85,8 +85,8 @@ func (n *Net) agree(h hello) (uint8, error) {
 	return v, nil
 }
 
-// foreign says that two nodes are not of one cluster.
-func (n *Net) foreign(h hello) error {
+// clusterMismatchError returns the error for a peer that is not in this node's cluster.
+func (n *Net) clusterMismatchError(h hello) error {
 	if h.cluster == "" || n.cluster() == "" {
 		starting := n.cfg.Self.Name
 		if h.cluster == "" {
@@ -98,17 +98,17 @@ func (n *Net) foreign(h hello) error {
 		h.self.Name, h.cluster, n.cfg.Self.Name, n.cluster())
 }
 
-// hello of this node for an epoch.
+// hello returns this node's handshake for an epoch.
 func (n *Net) hello(epoch uint64, wire [2]uint8, classes int) hello {
 	return hello{self: n.cfg.Self, cluster: n.cluster(), wire: wire, epoch: epoch, classes: classes}
 }
 
-// to adds what only one node is told.
-func (n *Net) to(node uint64, h hello) hello {
-	var lives uint64
+// withMark adds this node's record of the receiver's disk to a handshake.
+func (n *Net) withMark(node uint64, h hello) hello {
+	var connected uint64
 	if e := n.epoch(node); e != nil {
-		lives = e.peer.Incarnation
+		connected = e.peer.Incarnation
 	}
-	h.mark = n.cfg.Mark(node, lives)
+	h.mark = n.cfg.Mark(node, connected)
 	return h
 }

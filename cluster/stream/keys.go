@@ -25,29 +25,29 @@ import (
 const MinSecret = 16
 
 const (
-	renewCert = 24 * time.Hour      // a node's certificate is made anew for handshakes after that
-	certValid = 30 * 24 * time.Hour // and valid for so long
-	certEarly = 24 * time.Hour      // clocks may be so far apart
+	certRenewAge = 24 * time.Hour      // a node reissues its certificate when it is this old
+	certLifetime = 30 * 24 * time.Hour // a certificate's lifetime
+	certBackdate = 24 * time.Hour      // certificates are backdated by this much, for clock skew
 )
 
-// Keys is what a node proves itself with: a CA that makes the node's certificate, and those that it believes.
+// Keys holds the CA that issues this node's certificate, and the CAs that the node trusts.
 type Keys struct {
 	ca     *x509.Certificate
 	signer crypto.Signer
-	cas    []*x509.Certificate // that are believed
+	cas    []*x509.Certificate // the trusted CAs
 }
 
-// String names the CA that makes the node's certificate: nodes that use one secret say the same.
+// String returns a fingerprint of the issuing CA. Nodes with the same secret have the same fingerprint.
 func (k *Keys) String() string {
 	id := sha256.Sum256(k.ca.RawSubjectPublicKeyInfo)
 	return hex.EncodeToString(id[:4])
 }
 
-// Accepts is how many CAs are believed.
+// Accepts returns the number of trusted CAs.
 func (k *Keys) Accepts() int { return len(k.cas) }
 
-// derive takes 32 bytes for one purpose from the secret.
-func derive(secret []byte, purpose string) ([]byte, error) {
+// deriveKey derives a 32-byte key for one purpose from the secret.
+func deriveKey(secret []byte, purpose string) ([]byte, error) {
 	if len(secret) < MinSecret {
 		return nil, fmt.Errorf("stream: the cluster secret has %d bytes, but needs at least %d",
 			len(secret), MinSecret)
@@ -55,11 +55,11 @@ func derive(secret []byte, purpose string) ([]byte, error) {
 	return hkdf.Key(sha256.New, secret, []byte("muster"), purpose, 32)
 }
 
-// GossipKey derives the key of the gossip, 32 bytes, from the cluster's secret of at least 16 bytes.
-func GossipKey(secret []byte) ([]byte, error) { return derive(secret, "gossip key 1") }
+// GossipKey derives the 32-byte gossip encryption key from the cluster secret, which must have at least 16 bytes.
+func GossipKey(secret []byte) ([]byte, error) { return deriveKey(secret, "gossip key 1") }
 
-// NewKeys derives the keys of a cluster from its secret: at least 16 bytes. Every node computes the same CA, to the byte. While a
-// secret is replaced, nodes that prove themselves with one of the others are believed too.
+// NewKeys derives a cluster's keys from its secret, which must have at least 16 bytes. Every node computes an identical
+// CA. The CAs of the other secrets are trusted too, which allows rotating the secret.
 func NewKeys(secret []byte, others ...[]byte) (*Keys, error) {
 	k, err := keysFrom(secret)
 	if err != nil {
@@ -76,7 +76,7 @@ func NewKeys(secret []byte, others ...[]byte) (*Keys, error) {
 }
 
 func keysFrom(secret []byte) (*Keys, error) {
-	seed, err := derive(secret, "node ca 1")
+	seed, err := deriveKey(secret, "node ca 1")
 	if err != nil {
 		return nil, err
 	}
@@ -99,8 +99,8 @@ func keysFrom(secret []byte) (*Keys, error) {
 	return &Keys{ca: ca, signer: signer, cas: []*x509.Certificate{ca}}, nil
 }
 
-// KeysFromCA takes a CA of one's own, in PEM: its certificate first, and its private key (PKCS 8). The certificates of
-// nodes are made from it at their start, as with a secret. Nodes with certificates of the other CAs in the file are believed too.
+// KeysFromCA loads an operator's CA from PEM data with its certificate first and its PKCS #8 private key. The node
+// issues its own certificate from that CA, as it does with a secret. Any further CAs in the file are trusted too.
 func KeysFromCA(file []byte) (*Keys, error) {
 	var cas []*x509.Certificate
 	var signer crypto.Signer
@@ -133,9 +133,9 @@ func KeysFromCA(file []byte) (*Keys, error) {
 	return &Keys{ca: cas[0], signer: signer, cas: cas}, nil
 }
 
-// identity is what a certificate says: a URI muster:/<cluster>/<node in hex>.
+// identity is the node that a certificate names, in the URI muster:/<cluster>/<node in hex>.
 type identity struct {
-	cluster string // "": none yet
+	cluster string // "" if the node has no cluster yet
 	node    uint64
 }
 
@@ -158,8 +158,8 @@ func identityOf(c *x509.Certificate) (identity, error) {
 	return identity{}, errors.New("the certificate contains no node ID")
 }
 
-// certificate makes one for a node, valid for certValid.
-func (k *Keys) certificate(id identity, now time.Time) (*tls.Certificate, error) {
+// issueCertificate issues a node certificate that is valid for certLifetime.
+func (k *Keys) issueCertificate(id identity, now time.Time) (*tls.Certificate, error) {
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		return nil, err
@@ -170,7 +170,7 @@ func (k *Keys) certificate(id identity, now time.Time) (*tls.Certificate, error)
 	}
 	template := &x509.Certificate{
 		SerialNumber: serial, Subject: pkix.Name{CommonName: "muster node"}, URIs: []*url.URL{id.url()},
-		NotBefore: now.Add(-certEarly), NotAfter: now.Add(certValid), KeyUsage: x509.KeyUsageDigitalSignature,
+		NotBefore: now.Add(-certBackdate), NotAfter: now.Add(certLifetime), KeyUsage: x509.KeyUsageDigitalSignature,
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, k.ca, public, k.signer)
@@ -180,7 +180,7 @@ func (k *Keys) certificate(id identity, now time.Time) (*tls.Certificate, error)
 	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: private}, nil
 }
 
-// verify checks the other end's certificate, whichever end it is: there are no host names here.
+// verify checks the peer's certificate, on both clients and servers. It checks no host name.
 func (k *Keys) verify(cs *tls.ConnectionState) error {
 	if len(cs.PeerCertificates) == 0 {
 		return errors.New("no certificate")
@@ -196,8 +196,8 @@ func (k *Keys) verify(cs *tls.ConnectionState) error {
 	return err
 }
 
-// signed says whether a connection that was made with a certificate is still good: one of the CAs that are believed now made it. It may have
-// expired since, as connections outlive certificates.
-func (k *Keys) signed(cert *x509.Certificate) bool {
+// trusts reports whether a currently trusted CA signed an established connection's certificate. It ignores expiry,
+// because connections outlive certificates.
+func (k *Keys) trusts(cert *x509.Certificate) bool {
 	return slices.ContainsFunc(k.cas, func(ca *x509.Certificate) bool { return cert.CheckSignatureFrom(ca) == nil })
 }

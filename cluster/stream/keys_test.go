@@ -20,21 +20,21 @@ func TestOldConnectionsAreOver(t *testing.T) {
 	core, other := startNode(t, 1, old), startNode(t, 2, old)
 	core.Handle("m", false, func(context.Context, Peer, []byte) ([]byte, error) { return nil, nil })
 	sock := socket{}
-	conn, err := other.client(core.self.Addr, sock.set)
+	conn, err := other.newClient(core.self.Addr, sock.set)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
 	md := other.hello(0, other.cfg.Wire, 0).metadata()
 	md.Set(keyMethod, "m")
-	open := func() wire {
-		s, err := conn.NewStream(metadata.NewOutgoingContext(t.Context(), md), bothWays, callMethod)
+	open := func() grpcStream {
+		s, err := conn.NewStream(metadata.NewOutgoingContext(t.Context(), md), bidiStream, callMethod)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return s
 	}
-	ask := func(s wire) error {
+	ask := func(s grpcStream) error {
 		if err := s.SendMsg(&message{out: frameBuffer(nil)}); err != nil {
 			return err
 		}
@@ -90,7 +90,7 @@ func TestKeysReplacedMeanwhile(t *testing.T) {
 // TestConnectionOutlivesCertificate: one that has expired opens no new connection, and ends none.
 func TestConnectionOutlivesCertificate(t *testing.T) {
 	k := secrets(t, was)
-	made, err := k.certificate(identity{"c", 7}, time.Now().Add(-certValid-time.Hour))
+	made, err := k.issueCertificate(identity{"c", 7}, time.Now().Add(-certLifetime-time.Hour))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func TestConnectionOutlivesCertificate(t *testing.T) {
 	if k.verify(&tls.ConnectionState{PeerCertificates: []*x509.Certificate{cert}}) == nil {
 		t.Error("it opens a new connection")
 	}
-	if !k.signed(cert) || !secrets(t, is, was).signed(cert) || secrets(t, is).signed(cert) {
+	if !k.trusts(cert) || !secrets(t, is, was).trusts(cert) || secrets(t, is).trusts(cert) {
 		t.Error("a connection lasts as long as the secret is believed, and no longer")
 	}
 }

@@ -11,7 +11,7 @@ const (
 	maxSubjects = 1024
 )
 
-// repeatLog logs what happens again and again once per subject and 10 s.
+// repeatLog logs a recurring warning at most once per subject every 10 s.
 type repeatLog struct {
 	log  *slog.Logger
 	mu   sync.Mutex

@@ -14,62 +14,73 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Dial says which of two nodes dials the other. Both must agree.
+// Dial selects which of two nodes dials the other. Both nodes must agree.
 type Dial uint8
 
 const (
-	BySmaller Dial = iota // the one with the smaller id
-	Here                  // this node does, as an edge does with its cores
-	There                 // the peer does
+	BySmaller Dial = iota // the node with the smaller ID dials
+	Here                  // this node dials, as an edge node does to core nodes
+	There                 // the peer dials
 )
 
-// Peer is another node, or this one.
+// Peer describes another node, or this one.
 type Peer struct {
 	Node        uint64 // never 0
 	Name        string
 	Addr        string // host:port
 	Incarnation uint64
-	Dial        Dial   // for SetPeers
-	Wire        uint8  // of an epoch: the version that both speak
-	Via         uint64 // of an epoch: the node that relays; 0: nobody
+	Dial        Dial   // an input to SetPeers
+	Wire        uint8  // in callbacks: the epoch's protocol version
+	Via         uint64 // in callbacks: the relay node, or 0 for a direct connection
 }
 
-// Class is a stream of its own between each two nodes: 0 to Config.Classes-1.
+// Class identifies a message stream between two nodes, from 0 to Config.Classes-1.
 type Class uint8
 
-// Config is what Listen needs. Zero durations and sizes mean the defaults.
+// Config configures Listen. Zero durations and sizes select the defaults.
 //
-// Callbacks about one peer come one after the other, except for Noted, Ping, Silent, OnStream and handlers; Receive of two
-// classes may overlap. Between Down and Up of a peer nothing of it is received. None may call Stop.
+// Callbacks for one peer are serialized, except for Noted, Ping, Silent, OnStream and call handlers. Receive may run
+// concurrently for different classes. Nothing is received from a peer between its Down and the next Up. Callbacks must
+// not call Stop.
 type Config struct {
 	Self     Peer
-	Cluster  string       // id; "" until SetCluster: until then only open calls pass
-	Listener net.Listener // is closed by Stop
-	Keys     *Keys        // until SetKeys; nil: plain text, between loopback addresses only
+	Cluster  string       // the cluster ID; while it is "", only open methods can be called
+	Listener net.Listener // Stop closes it
+	Keys     *Keys        // the initial keys; nil means plaintext, which is allowed only on loopback
 	Classes  int          // 1 to 16
-	Relay    bool         // reach peers through others where no connection can be had; not for Raft
+	Relay    bool         // reach peers through other nodes if dialing fails; not for use with Raft
 
-	Receive  func(from Peer, c Class, kind byte, payload []byte)              // payload is the receiver's to keep; blocking is back-pressure
-	OnStream func(from Peer, kind byte, header []byte, body io.Reader) error  // what it returns is Stream's answer; nil: refused
-	Up       func(p Peer)                                                     // an epoch begins
-	Down     func(p Peer, refused bool)                                       // it ended; refused: so was an immediate redial, the process is gone
-	Silent   func(p Peer, silent bool)                                        // no answer to pings for Silence; there is one again
-	Ping     func(from uint64, pong func())                                   // calls pong when the node's main loop runs; nil: at once
-	Note     func() []byte                                                    // travels with pongs, at most 1 KiB
-	Noted    func(from Peer, note []byte, clock time.Time, rtt time.Duration) // the peer's, with its clock when it answered
-	Clock    func() time.Time                                                 // the machine's, which pongs tell; default: time.Now
+	// Receive handles a message, and may keep payload. Blocking in it applies backpressure to the sender.
+	Receive func(from Peer, c Class, kind byte, payload []byte)
+	// OnStream handles a bulk stream, and the sender's Stream returns its result. If it is nil, streams are rejected.
+	OnStream func(from Peer, kind byte, header []byte, body io.Reader) error
+	// Up is called when an epoch begins.
+	Up func(p Peer)
+	// Down is called when an epoch has ended. If an immediate redial was refused, the peer's process is gone.
+	Down func(p Peer, refused bool)
+	// Silent is called when a peer has not answered pings for Silence, and when it answers again.
+	Silent func(p Peer, silent bool)
+	// Ping must call pong from the node's main loop. If it is nil, pings are answered immediately.
+	Ping func(from uint64, pong func())
+	// Note returns up to 1 KiB to attach to each pong.
+	Note func() []byte
+	// Noted receives the note and the clock in a peer's pong, and the round-trip time.
+	Noted func(from Peer, note []byte, clock time.Time, rtt time.Duration)
+	// Clock returns the system time to report in pongs. The default is time.Now.
+	Clock func() time.Time
 
-	// Mark is what this node knows of another one's disk, told in each handshake; "": nothing. lives is the incarnation with which there is an
-	// epoch, or 0. Marked takes the other's word of this node's disk; an error refuses the connection.
-	Mark   func(node, lives uint64) string
+	// Mark returns this node's record of a peer's disk, or "", to send in each handshake. connected is the peer's
+	// incarnation in the current epoch, or 0. Marked receives the peer's record of this node's disk, and rejects the
+	// connection by returning an error.
+	Mark   func(node, connected uint64) string
 	Marked func(from Peer, mark string) error
 
-	PingEvery time.Duration // 200 ms
-	Silence   time.Duration // 700 ms, and as long as answers took lately
-	Lost      time.Duration // silence that ends an epoch; 5 s, Silence for Raft
-	Queue     int           // most bytes waiting per (peer, class); 4 MiB
-	Wire      [2]uint8      // oldest and newest version spoken; those of this build
-	Logger    *slog.Logger  // slog.Default()
+	PingEvery time.Duration // default: 200 ms
+	Silence   time.Duration // default: 700 ms; extended by the peer's recent response delay
+	Lost      time.Duration // a silence this long ends the epoch; default: 5 s; Raft uses Silence
+	Queue     int           // the most bytes queued per peer and class; default: 4 MiB
+	Wire      [2]uint8      // the oldest and newest supported version; default: this build's
+	Logger    *slog.Logger  // default: slog.Default()
 }
 
 // MaxPayload is the largest message, and the largest request and response of a call, in bytes.
@@ -84,7 +95,7 @@ var (
 	ErrBusy     = errors.New("stream: the node has too many calls in progress")
 )
 
-// Net is a node's end of all its connections on one port.
+// Net manages all of a node's connections on one port.
 type Net struct {
 	cfg     Config
 	start   time.Time
@@ -92,27 +103,27 @@ type Net struct {
 	cancel  context.CancelCauseFunc
 	server  *grpc.Server
 	repeats repeatLog
-	prover  prover
-	keys    atomic.Pointer[Keys] // nil: plain text
-	raft    *raftPort
-	id      atomic.Pointer[string] // of the cluster
+	certs   certCache
+	keys    atomic.Pointer[Keys] // nil means plaintext
+	raft    *raftTransport
+	id      atomic.Pointer[string] // the cluster ID
 	skipped atomic.Uint64
 	sent    atomic.Uint64
 	calls   atomic.Uint64
-	late    atomic.Int64 // how late answers to pings have come lately, ns
+	late    atomic.Int64 // the longest recent ping delay of any peer, in ns
 	running sync.WaitGroup
 
-	mu       sync.Mutex
-	peers    map[uint64]*peer
-	accepted map[uint64]*epoch // by id
-	relayed  map[uint64]*epoch // relayed, by id
-	reach    uint64            // counts changes of whom we are connected with
-	handlers map[string]handler
-	started  bool // SetPeers was called: epochs are accepted
-	stopped  bool
+	mu           sync.Mutex
+	peers        map[uint64]*peer
+	accepted     map[uint64]*epoch // by epoch ID
+	relayed      map[uint64]*epoch // by epoch ID
+	reachVersion uint64            // incremented whenever a peer connects or disconnects
+	handlers     map[string]handler
+	started      bool // SetPeers was called, so epochs are accepted
+	stopped      bool
 }
 
-// Listen begins to accept connections. Without keys the listener must be on a loopback address.
+// Listen starts accepting connections. Without keys, the listener must be on a loopback address.
 func Listen(cfg Config) (*Net, error) {
 	if cfg.Self.Node == 0 || cfg.Listener == nil {
 		return nil, errors.New("stream: a node id and a listener are needed")
@@ -120,7 +131,7 @@ func Listen(cfg Config) (*Net, error) {
 	if cfg.Classes < 1 || cfg.Classes > maxClasses {
 		return nil, fmt.Errorf("stream: 1 to %d classes, not %d", maxClasses, cfg.Classes)
 	}
-	if cfg.Keys == nil && !loopback(cfg.Listener.Addr().String()) {
+	if cfg.Keys == nil && !isLoopback(cfg.Listener.Addr().String()) {
 		return nil, errPlain
 	}
 	cfg.setDefaults()
@@ -134,7 +145,7 @@ func Listen(cfg Config) (*Net, error) {
 	n.server = grpc.NewServer(n.serverOptions()...)
 	n.server.RegisterService(n.service(), n)
 	n.running.Go(func() {
-		if err := n.server.Serve(counting{cfg.Listener, &n.sent}); err != nil && !n.stopping() {
+		if err := n.server.Serve(countingListener{cfg.Listener, &n.sent}); err != nil && !n.stopping() {
 			cfg.Logger.Error("stream: the listener failed", "error", err)
 		}
 	})
@@ -194,18 +205,18 @@ func (cfg *Config) setDefaults() {
 
 func (n *Net) cluster() string { return *n.id.Load() }
 
-// SetCluster says which cluster the node belongs to, once.
+// SetCluster sets the node's cluster ID. Call it at most once.
 func (n *Net) SetCluster(id string) {
 	n.id.Store(&id)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, p := range n.peers {
-		p.nudge()
+		p.wake()
 	}
 }
 
-// SetPeers says with whom to be connected; those it no longer names are let go. An authenticated node of the
-// cluster that connects by itself is taken too, from the first SetPeers on: Raft and Handle come before.
+// SetPeers sets the nodes to stay connected to, and disconnects those that are no longer listed. After the first call,
+// the Net also accepts any authenticated node of the cluster that dials in, so call Raft and Handle before it.
 func (n *Net) SetPeers(peers []Peer) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -216,7 +227,7 @@ func (n *Net) SetPeers(peers []Peer) {
 			continue
 		}
 		named[info.Node] = true
-		if p := n.peerOf(info.Node); p != nil {
+		if p := n.ensurePeer(info.Node); p != nil {
 			p.want(info)
 		}
 	}
@@ -227,22 +238,22 @@ func (n *Net) SetPeers(peers []Peer) {
 	}
 }
 
-// peerOf finds or makes a peer; nil when the Net stops. The caller holds mu.
-func (n *Net) peerOf(node uint64) *peer {
+// ensurePeer finds or creates a peer. It creates none once the Net is stopping. The caller must hold mu.
+func (n *Net) ensurePeer(node uint64) *peer {
 	p := n.peers[node]
 	if p == nil && !n.stopped {
-		p = &peer{net: n, node: node, poke: make(chan struct{}, 1)}
+		p = &peer{net: n, node: node, wakeup: make(chan struct{}, 1)}
 		n.peers[node] = p
 		n.running.Go(p.run)
 	}
 	return p
 }
 
-// offer hands an accepted epoch to its peer; false when the Net stops.
+// offer passes an accepted epoch to its peer. It returns false if the Net is stopping.
 func (n *Net) offer(e *epoch) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	p := n.peerOf(e.peer.Node)
+	p := n.ensurePeer(e.peer.Node)
 	if p == nil {
 		return false
 	}
@@ -250,7 +261,7 @@ func (n *Net) offer(e *epoch) bool {
 	return true
 }
 
-// epoch with a node; nil: none.
+// epoch returns the current epoch with a node, or nil.
 func (n *Net) epoch(node uint64) *epoch {
 	n.mu.Lock()
 	p := n.peers[node]
@@ -261,20 +272,21 @@ func (n *Net) epoch(node uint64) *epoch {
 	return p.current.Load()
 }
 
-// Connected says whether there is an epoch with the node.
+// Connected reports whether there is an epoch with the node.
 func (n *Net) Connected(node uint64) bool { return n.epoch(node) != nil }
 
-// Skipped counts what was received, or not sent, because one of two builds does not know it.
+// Skipped returns the number of envelopes that were dropped because one end's build does not support them.
 func (n *Net) Skipped() uint64 { return n.skipped.Load() }
 
-// knows says whether a peer's build has a class.
-func (n *Net) knows(to uint64, c Class) bool {
+// hasClass reports whether a peer is connected and supports a class.
+func (n *Net) hasClass(to uint64, c Class) bool {
 	e := n.epoch(to)
 	return e != nil && firstClass+int(c) < len(e.queues)
 }
 
-// Send queues a message; it never blocks, and payload must not change any more. ErrDown, ErrFull, ErrTooLarge.
-// After nil it arrives, or the epoch ends. Classes that the peer's build does not know are skipped.
+// Send queues a message without blocking. The caller must not modify payload afterwards. Send can fail with ErrDown,
+// ErrFull or ErrTooLarge. If it returns nil, the message arrives unless the epoch ends. A message of a class that the
+// peer does not support is skipped.
 func (n *Net) Send(to uint64, c Class, kind byte, payload []byte) error {
 	e := n.epoch(to)
 	if e == nil {
@@ -283,13 +295,13 @@ func (n *Net) Send(to uint64, c Class, kind byte, payload []byte) error {
 	return e.put(firstClass+int(c), envelope{kind: kind, payload: payload})
 }
 
-// SendWait is Send that waits for room in the queue.
+// SendWait is like Send, but blocks while the queue is full.
 func (n *Net) SendWait(ctx context.Context, to uint64, c Class, kind byte, payload []byte) error {
 	e := n.epoch(to)
 	if e == nil {
 		return ErrDown
 	}
-	return e.wait(ctx, firstClass+int(c), envelope{kind: kind, payload: payload})
+	return e.putWait(ctx, firstClass+int(c), envelope{kind: kind, payload: payload})
 }
 
 func (n *Net) stopping() bool {
@@ -306,12 +318,12 @@ func (n *Net) receive(from Peer, c Class, v envelope) {
 	n.cfg.Receive(from, c, v.kind, v.payload)
 }
 
-// Stop ends all epochs and waits for all callbacks. Down is told of each.
+// Stop ends all epochs, calls Down for each, and waits for all callbacks to return.
 func (n *Net) Stop() {
 	n.mu.Lock()
 	n.stopped = true
 	n.mu.Unlock()
-	_ = n.cfg.Listener.Close() // first: peers that lose us find the port refused
+	_ = n.cfg.Listener.Close() // close it first, so that peers' redials are refused
 	n.cancel(errStopped)
 	n.server.Stop()
 	n.running.Wait()

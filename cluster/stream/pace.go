@@ -7,10 +7,10 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// snapshotRate is how fast a node sends snapshots, all of them together, in bytes a second: what is moved must leave room for messages.
+// snapshotRate limits a node's outgoing snapshots in total, in bytes per second, to leave bandwidth for messages.
 const snapshotRate = 32_000_000
 
-// paced is a body that is sent no faster than a limit allows, which it may share with others. The limit's burst is chunkBytes.
+// paced is a body with a rate limit, which it may share with other bodies. The limiter's burst must be chunkBytes.
 type paced struct {
 	ctx   context.Context
 	limit *rate.Limiter

@@ -71,7 +71,7 @@ func TestSnapshotsArePaced(t *testing.T) {
 	a, b := startNode(t, 1), startNode(t, 2)
 	to := &taker{}
 	Raft(b.Net).Start(to)
-	from := Raft(a.Net).(*raftPort)
+	from := Raft(a.Net).(*raftTransport)
 	from.Start(&events{})
 	join(t, a, b)
 	if from.limit.Limit() != snapshotRate || from.limit.Burst() != chunkBytes {

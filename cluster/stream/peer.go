@@ -8,26 +8,26 @@ import (
 	"time"
 )
 
-// peer is what is known of another node over all epochs. One goroutine, its keeper, tells Up and Down.
+// peer is the state of another node across epochs. Its goroutine, run, dials the node and calls Up and Down.
 type peer struct {
 	net     *Net
 	node    uint64
 	current atomic.Pointer[epoch]
-	poke    chan struct{} // something changed
+	wakeup  chan struct{} // wakes the goroutine after a change
 
 	mu          sync.Mutex
 	info        Peer
-	wanted      bool   // SetPeers names it
-	dropped     bool   // SetPeers named it, and no longer does
-	changed     bool   // by SetPeers: redial at once
+	wanted      bool   // SetPeers lists it
+	dropped     bool   // SetPeers listed it, but no longer does
+	changed     bool   // SetPeers changed info, so the backoff restarts
 	offered     *epoch // accepted, not yet current
 	liveness    liveness
-	endedSilent bool // the last epoch ended in silence: dialling will take long
+	endedSilent bool // the last epoch ended in silence, so a dial will probably time out
 }
 
-func (p *peer) nudge() {
+func (p *peer) wake() {
 	select {
-	case p.poke <- struct{}{}:
+	case p.wakeup <- struct{}{}:
 	default:
 	}
 }
@@ -37,11 +37,11 @@ func (p *peer) want(info Peer) {
 	defer p.mu.Unlock()
 	if !p.wanted || p.info != info {
 		p.wanted, p.dropped, p.info, p.changed = true, false, info, true
-		p.nudge()
+		p.wake()
 	}
 }
 
-// drop ends what want began. Who came uninvited stays.
+// drop undoes want. A peer that SetPeers never listed stays connected.
 func (p *peer) drop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -52,20 +52,20 @@ func (p *peer) drop() {
 	if e := p.current.Load(); e != nil {
 		e.fail(errDropped)
 	}
-	p.nudge()
+	p.wake()
 }
 
-// checkCertificate ends the epoch if its certificate is good no more. One that begins meanwhile looks at the keys under
-// the same lock.
+// checkCertificate ends the current epoch if its certificate is no longer trusted. beginEpoch checks the keys under the
+// same lock, so no epoch can slip through.
 func (p *peer) checkCertificate() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if e := p.current.Load(); e != nil && !e.believed() {
-		e.fail(errUnproven)
+	if e := p.current.Load(); e != nil && !e.isTrusted() {
+		e.fail(errUntrusted)
 	}
 }
 
-// offer is an epoch that the peer dialled: it replaces whatever there is.
+// offer replaces the current epoch, and any earlier offer, with a newly connected one.
 func (p *peer) offer(e *epoch) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -74,20 +74,20 @@ func (p *peer) offer(e *epoch) {
 	if old := p.current.Load(); old != nil {
 		old.fail(errReplaced)
 	}
-	p.nudge()
+	p.wake()
 }
 
-// discard ends an epoch that was never told.
+// discard ends an epoch for which Up was never called.
 func (p *peer) discard(e *epoch, why error) {
 	if e != nil {
 		e.fail(why)
-		p.net.running.Go(e.end)
+		p.net.running.Go(e.drain)
 	}
 }
 
 func (p *peer) run() {
 	for {
-		e := p.next()
+		e := p.nextEpoch()
 		if e == nil {
 			p.mu.Lock()
 			p.discard(p.offered, errStopped)
@@ -98,12 +98,12 @@ func (p *peer) run() {
 	}
 }
 
-// next waits for an epoch: one that the peer dialled, or that this node did; nil: nobody wants it any more.
-func (p *peer) next() *epoch {
+// nextEpoch waits for an epoch, either accepted or dialed. It returns nil once the peer is no longer wanted.
+func (p *peer) nextEpoch() *epoch {
 	n := p.net
 	for attempt := 0; ; {
 		p.mu.Lock()
-		e, info, dials, fell := p.offered, p.info, p.dials(), p.endedSilent
+		e, info, dials, wentSilent := p.offered, p.info, p.shouldDial(), p.endedSilent
 		p.offered = nil
 		if p.changed {
 			attempt, p.changed = 0, false
@@ -113,22 +113,22 @@ func (p *peer) next() *epoch {
 			return e
 		}
 		p.discard(e, errReplaced)
-		if n.ctx.Err() != nil || n.forget(p) {
+		if n.ctx.Err() != nil || n.removeIfUnwanted(p) {
 			return nil
 		}
 		var due <-chan time.Time
 		if dials {
-			due = time.After(pause(attempt))
+			due = time.After(redialDelay(attempt))
 		}
 		select {
-		case <-p.poke:
+		case <-p.wakeup:
 			continue
 		case <-n.ctx.Done():
 			return nil
 		case <-due:
 		}
-		if fell && attempt == 0 {
-			if e := n.relay(info); e != nil {
+		if wentSilent && attempt == 0 {
+			if e := n.dialRelayed(info); e != nil {
 				return e
 			}
 		}
@@ -137,27 +137,27 @@ func (p *peer) next() *epoch {
 		if err == nil {
 			return e
 		}
-		if e := n.relay(info); e != nil {
+		if e := n.dialRelayed(info); e != nil {
 			return e
 		}
 		p.discard(e, errReplaced)
 		if n.ctx.Err() == nil {
 			n.repeats.warn("cannot connect to a node",
-				info.Name, "to", info.Name, "addr", info.Addr, "why", plainText(err))
+				info.Name, "to", info.Name, "addr", info.Addr, "why", errorText(err))
 		}
 	}
 }
 
-// dials says whether this node is the one that dials. The caller holds mu.
-func (p *peer) dials() bool {
+// shouldDial reports whether this node dials the peer. The caller must hold mu.
+func (p *peer) shouldDial() bool {
 	if !p.wanted || p.info.Dial == There || p.net.cluster() == "" {
 		return false
 	}
 	return p.info.Dial == Here || p.net.cfg.Self.Node < p.node
 }
 
-// forget ends a peer that nobody wants.
-func (n *Net) forget(p *peer) bool {
+// removeIfUnwanted removes a peer that is neither listed nor offering an epoch, and reports whether it did.
+func (n *Net) removeIfUnwanted(p *peer) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	p.mu.Lock()
@@ -169,7 +169,7 @@ func (n *Net) forget(p *peer) bool {
 	return true
 }
 
-// serve tells an epoch from its beginning to its end.
+// serve runs an epoch from Up to Down.
 func (p *peer) serve(e *epoch) {
 	n := p.net
 	if !p.beginEpoch(e) {
@@ -179,12 +179,12 @@ func (p *peer) serve(e *epoch) {
 	n.cfg.Logger.Debug("stream: connected", "to", e.peer.Name, "wire", e.version)
 	n.cfg.Up(e.peer)
 	if n.raft != nil {
-		n.raft.update(p, e, false)
+		n.raft.reportPeer(p, e, false)
 	}
 	close(e.began)
 	n.reachChanged()
 	if e.via != nil {
-		p.keepDialling(e)
+		p.maintainRelayed(e)
 	}
 	<-e.ctx.Done()
 	p.current.Store(nil)
@@ -196,19 +196,20 @@ func (p *peer) serve(e *epoch) {
 	e.fail(why)
 	gone := make(chan bool, 1)
 	n.running.Go(func() { gone <- p.processGone(e, why) })
-	e.end()
+	e.drain()
 	refused := <-gone
 	p.endEpoch()
-	n.cfg.Logger.Debug("stream: disconnected", "from", e.peer.Name, "why", plainText(why), "refused", refused)
+	n.cfg.Logger.Debug("stream: disconnected", "from", e.peer.Name, "why", errorText(why), "refused", refused)
 	n.cfg.Down(e.peer, refused)
 	if n.raft != nil {
-		n.raft.update(p, nil, refused)
+		n.raft.reportPeer(p, nil, refused)
 	}
 }
 
-// processGone says whether the process behind a broken connection is gone: its port refuses.
+// processGone reports whether the process behind a broken connection is gone, which is when its port refuses
+// connections.
 func (p *peer) processGone(e *epoch, why error) bool {
-	for _, own := range []error{errStopped, errReplaced, errDropped, errSilent, errUnproven} {
+	for _, own := range []error{errStopped, errReplaced, errDropped, errSilent, errUntrusted} {
 		if errors.Is(why, own) {
 			return false
 		}

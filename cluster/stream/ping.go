@@ -5,52 +5,52 @@ import (
 	"time"
 )
 
-// What runs on the stream of pings.
+// The kinds of envelope on the ping stream.
 const (
-	pingKind  = iota // the sender's clock, which pong repeats: 8 bytes
-	pongKind         // that, the wall clock (Unix ns, 8 bytes) and a note
-	reachKind        // the nodes that the sender is connected with, 8 bytes each
-	goneKind         // relayed: there is no such epoch, or it lost a message
+	pingKind  = iota // the sender's monotonic time (8 bytes)
+	pongKind         // the ping's payload, the wall clock (Unix ns, 8 bytes) and a note
+	reachKind        // the nodes that the sender is connected to, 8 bytes each
+	goneKind         // the relayed epoch is unknown or has lost a message
 )
 
 const (
-	stall   = 200 * time.Millisecond // our own pings may be so late
+	stall   = 200 * time.Millisecond // a ping loop that is later than this has stalled
 	maxNote = 1 << 10
 
-	waits    = 5                       // of a ping and its answer for processors, each as long as our own pinging waited
-	lateFor  = 5 * time.Second         // a slow answer counts for so long, and up to twice that
-	mostLate = 1300 * time.Millisecond // it adds no more to Config.Silence
+	schedulingHops = 5                       // how often a ping and its pong wait for a CPU; multiplies local lateness
+	delayWindow    = 5 * time.Second         // a slow response is remembered for one to two times this
+	maxDelay       = 1300 * time.Millisecond // the most that is added to Config.Silence
 )
 
-// liveness is when a peer last answered a ping.
+// liveness tracks a peer's responses to pings.
 type liveness struct {
 	live   bool // between Up and Down
-	known  bool // it ever was
+	known  bool // the peer has been live at least once
 	silent bool
 	pong   time.Time
-	begin  time.Time        // of the epoch
-	late   [2]time.Duration // the slowest answer since lateAt, and in the time before
+	begin  time.Time        // when the epoch began
+	late   [2]time.Duration // the slowest response since lateAt, and in the window before
 	lateAt time.Time
 }
 
-// delay is how late the peer's answers have come lately. On machines whose processors are all in use a ping waits at each step of its
-// way, so what one answer took the next one may take, too.
-func (a *liveness) delay() time.Duration { return min(max(a.late[0], a.late[1]), mostLate) }
+// delay returns the peer's recent response delay. On a machine with saturated CPUs, a ping waits at every hop, so the
+// next response may take as long as the slowest recent one.
+func (a *liveness) delay() time.Duration { return min(max(a.late[0], a.late[1]), maxDelay) }
 
-// noteTime notes at which pace answers come.
-func (a *liveness) noteTime(now time.Time, rtt time.Duration) {
-	if now.Sub(a.lateAt) > lateFor {
+// recordDelay records the round-trip time of a ping.
+func (a *liveness) recordDelay(now time.Time, rtt time.Duration) {
+	if now.Sub(a.lateAt) > delayWindow {
 		a.late, a.lateAt = [2]time.Duration{0, a.late[0]}, now
 	}
 	a.late[0] = max(a.late[0], rtt)
 }
 
-// beginEpoch makes an epoch the current one; false when the peer was let go or dialled meanwhile, or the keys were
-// replaced.
+// beginEpoch makes e the current epoch. It returns false if the peer was dropped, a newer epoch was offered, or e's
+// certificate is no longer trusted.
 func (p *peer) beginEpoch(e *epoch) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.dropped || p.offered != nil || !e.believed() {
+	if p.dropped || p.offered != nil || !e.isTrusted() {
 		return false
 	}
 	p.current.Store(e)
@@ -68,8 +68,8 @@ func (p *peer) endEpoch() {
 	p.liveness.live = false
 }
 
-// pingAll pings all peers and checks which are silent. Pings follow the wall clock, so that a node wakes up once for
-// those of all its peers.
+// pingAll pings all peers and checks which are silent. Pings are aligned to the wall clock, so that a node wakes up
+// once for the pings of all its peers.
 func (n *Net) pingAll() {
 	for last := time.Now(); ; {
 		// Unlike Truncate, this keeps the monotonic reading, so setting the clock cannot prolong the wait.
@@ -94,25 +94,25 @@ func (n *Net) pingAll() {
 		}
 		n.late.Store(int64(slowest))
 		if n.cfg.Relay {
-			n.tellReach(peers)
+			n.announceReach(peers)
 		}
 	}
 }
 
-// ping returns how late the peer's answers have come lately.
+// ping pings the peer, checks it for silence, and returns its recent response delay.
 func (p *peer) ping(now time.Time, late time.Duration) (delay time.Duration) {
 	n := p.net
 	e := p.current.Load()
 	p.mu.Lock()
 	a := &p.liveness
-	if late > stall { // we were away, not the peer
+	if late > stall { // this node stalled, so the gap is not the peer's fault
 		a.pong, a.begin = a.pong.Add(late), a.begin.Add(late)
 	} else {
-		a.noteTime(now, waits*late) // known before the first answer is late
+		a.recordDelay(now, schedulingHops*late) // predicts slow responses before the first one arrives
 	}
 	silence, delay := now.Sub(a.pong), a.delay()
-	fell := a.known && !a.silent && silence > n.cfg.Silence+delay
-	a.silent = a.silent || fell
+	wentSilent := a.known && !a.silent && silence > n.cfg.Silence+delay
+	a.silent = a.silent || wentSilent
 	lost := silence > n.cfg.Lost && now.Sub(a.begin) > n.cfg.Lost
 	info := p.info
 	p.mu.Unlock()
@@ -120,26 +120,26 @@ func (p *peer) ping(now time.Time, late time.Duration) (delay time.Duration) {
 		info = e.peer
 		_ = e.put(pingStream, envelope{kind: pingKind, payload: binary.BigEndian.AppendUint64(nil, uint64(now.Sub(n.start)))})
 	}
-	if fell {
+	if wentSilent {
 		n.repeats.warn("a node is not responding",
 			info.Name, "node", info.Name, "for", silence.Round(time.Millisecond))
 		n.cfg.Silent(info, true)
 	}
 	switch {
-	case e != nil && (fell && n.raft != nil || lost):
+	case e != nil && (wentSilent && n.raft != nil || lost):
 		e.fail(errSilent)
-	case fell && n.raft != nil:
-		n.raft.update(p, nil, false)
+	case wentSilent && n.raft != nil:
+		n.raft.reportPeer(p, nil, false)
 	}
 	return delay
 }
 
-// takePing takes what came on the stream of pings.
-func (e *epoch) takePing(v envelope) {
+// handlePingEnvelope handles an envelope from the ping stream.
+func (e *epoch) handlePingEnvelope(v envelope) {
 	n := e.net
 	switch {
 	case v.kind == reachKind && e.via == nil:
-		e.noteReach(v.payload)
+		e.recordReach(v.payload)
 	case v.kind == goneKind && e.via != nil:
 		e.fail(ErrLost)
 	case v.kind == pingKind && len(v.payload) == 8:
@@ -155,15 +155,16 @@ func (e *epoch) takePing(v envelope) {
 		if rtt < 0 {
 			return
 		}
-		e.noteAnswer(now.Add(-rtt))
+		e.recordPong(now.Add(-rtt))
 		n.cfg.Noted(e.peer, v.payload[16:], time.Unix(0, int64(binary.BigEndian.Uint64(v.payload[8:]))), rtt)
 	default:
 		n.skipped.Add(1)
 	}
 }
 
-// noteAnswer says that a ping of that time was answered: an old one, of before a hang, ends no silence.
-func (e *epoch) noteAnswer(sent time.Time) {
+// recordPong records the response to a ping from the given time. A response to an old ping, sent before a hang, does
+// not end the peer's silence.
+func (e *epoch) recordPong(sent time.Time) {
 	n := e.net
 	n.mu.Lock()
 	p := n.peers[e.peer.Node]
@@ -174,7 +175,7 @@ func (e *epoch) noteAnswer(sent time.Time) {
 	p.mu.Lock()
 	now := time.Now()
 	again := p.liveness.silent && now.Sub(sent) < n.cfg.Silence+p.liveness.delay()
-	p.liveness.noteTime(now, now.Sub(sent))
+	p.liveness.recordDelay(now, now.Sub(sent))
 	if sent.After(p.liveness.pong) {
 		p.liveness.pong = sent
 	}
@@ -185,7 +186,7 @@ func (e *epoch) noteAnswer(sent time.Time) {
 	if again {
 		n.cfg.Silent(e.peer, false)
 		if n.raft != nil {
-			n.raft.update(p, nil, false)
+			n.raft.reportPeer(p, nil, false)
 		}
 	}
 }

@@ -97,7 +97,7 @@ func TestSlowAnswers(t *testing.T) {
 		p := &peer{net: n.Net, node: 2, liveness: liveness{known: true, pong: now}}
 		for _, took := range answers {
 			now = now.Add(time.Second)
-			p.liveness.noteTime(now, took)
+			p.liveness.recordDelay(now, took)
 		}
 		for p.liveness.pong = now; !p.liveness.silent; silence += 100 * time.Millisecond {
 			p.ping(now.Add(silence), 0)

@@ -51,12 +51,12 @@ func TestDialsAreSpaced(t *testing.T) {
 			_ = c.Close()
 		}
 	}()
-	conn, err := n.client(ln.Addr().String(), func(net.Conn) {})
+	conn, err := n.newClient(ln.Addr().String(), func(net.Conn) {})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	if _, err := conn.NewStream(t.Context(), bothWays, classMethod); err == nil {
+	if _, err := conn.NewStream(t.Context(), bidiStream, classMethod); err == nil {
 		t.Fatal("a stream opens where nobody speaks")
 	}
 	over := time.After(200 * time.Millisecond)

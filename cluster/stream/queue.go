@@ -6,25 +6,25 @@ import (
 	"sync"
 )
 
-// cost of a waiting envelope in bytes.
+// cost returns the bytes that an envelope counts against a queue's limit.
 func cost(e envelope) int { return 64 + len(e.payload) }
 
-// queue is what waits for one stream of an epoch.
+// queue holds the outgoing envelopes of one stream.
 type queue struct {
 	limit int // bytes
 
 	mu      sync.Mutex
 	waiting []envelope
-	taken   int // of waiting
+	taken   int // how many envelopes at the start of waiting were already dequeued
 	bytes   int
 	closed  bool
-	wake    chan struct{} // something waits
-	room    chan struct{} // closed when something was taken; nil: nobody asks
+	wake    chan struct{} // signals that envelopes are waiting
+	room    chan struct{} // closed when space is freed; nil if no sender is blocked
 }
 
 func newQueue(limit int) *queue { return &queue{limit: limit, wake: make(chan struct{}, 1)} }
 
-// put adds one; it may pass the limit only when nothing else waits.
+// put adds an envelope. It may exceed the limit only if the queue is empty.
 func (q *queue) put(e envelope) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -43,8 +43,8 @@ func (q *queue) put(e envelope) error {
 	return nil
 }
 
-// wait is put that waits for room.
-func (q *queue) wait(ctx context.Context, e envelope) error {
+// putWait is like put, but blocks while the queue is full.
+func (q *queue) putWait(ctx context.Context, e envelope) error {
 	for {
 		err := q.put(e)
 		if err != ErrFull {
@@ -67,8 +67,8 @@ func (q *queue) wait(ctx context.Context, e envelope) error {
 	}
 }
 
-// take moves a frame's worth into into; false when the queue is closed.
-func (q *queue) take(into []envelope) ([]envelope, bool) {
+// takeBatch waits for envelopes and appends up to one frame of them to into. It returns false once the queue is closed.
+func (q *queue) takeBatch(into []envelope) ([]envelope, bool) {
 	for range q.wake {
 		runtime.Gosched() // goroutines that are ready to run may have more for this frame
 		q.mu.Lock()
@@ -91,7 +91,7 @@ func (q *queue) take(into []envelope) ([]envelope, bool) {
 				q.waiting = nil
 			}
 		}
-		q.free()
+		q.wakeSenders()
 		if rest > 0 && !q.closed {
 			select {
 			case q.wake <- struct{}{}:
@@ -106,20 +106,20 @@ func (q *queue) take(into []envelope) ([]envelope, bool) {
 	return into, false
 }
 
-func (q *queue) free() {
+func (q *queue) wakeSenders() {
 	if q.room != nil {
 		close(q.room)
 		q.room = nil
 	}
 }
 
-// close drops what waits.
+// close closes the queue and drops its envelopes.
 func (q *queue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if !q.closed {
 		q.closed, q.waiting, q.taken, q.bytes = true, nil, 0, 0
-		q.free()
+		q.wakeSenders()
 		close(q.wake)
 	}
 }

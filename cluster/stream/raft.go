@@ -16,22 +16,22 @@ import (
 )
 
 const (
-	raftClass    = 0 // entries, in order
-	urgentClass  = 1 // all else: a heartbeat that waits behind megabytes of entries comes too late, and one for which no room is left never
+	raftClass    = 0 // appends, in order
+	urgentClass  = 1 // all other messages, so that entries cannot delay heartbeats or crowd them out
 	raftStream   = 0
-	raftMessages = 0 // kind: for each message its group and size (uvarints) and raftpb.Message
+	raftMessages = 0 // envelope kind; per message: its group and size (uvarints), then the raftpb.Message
 
-	raftBytes = 1 << 20 // a payload holds so much, or one larger message
+	raftBytes = 1 << 20 // the size limit of a payload, unless it has one larger message
 )
 
 var errMessage = errors.New("stream: invalid Raft message")
 
-// raftPort is a Net as cluster.Transport.
-type raftPort struct {
+// raftTransport adapts a Net to cluster.Transport.
+type raftTransport struct {
 	net   *Net
 	ctx   context.Context
 	end   context.CancelFunc
-	limit *rate.Limiter // of all snapshots sent, in bytes
+	limit *rate.Limiter // shared by all outgoing snapshots, in bytes
 
 	mu           sync.Mutex // also orders Reset and Connected
 	r            cluster.Receiver
@@ -42,23 +42,25 @@ type raftPort struct {
 // RaftClasses is how many classes Raft uses.
 const RaftClasses = 2
 
-// Raft carries Raft messages over its classes and snapshots over streams of kind 0, all together at 32 MB/s at most, and takes their callbacks over; the others stay
-// the Config's. Call it before SetPeers. A peer that falls silent is disconnected at once, so that
-// what it sent before cannot arrive after the suspicion. Its Stop leaves the Net to its owner.
+// Raft returns a transport that sends Raft messages on the first RaftClasses classes, and snapshots on bulk streams of
+// kind 0, at up to 32 MB/s in total. Config's callbacks receive only the other classes and kinds. Call Raft before
+// SetPeers. A peer that falls silent is disconnected immediately, so that its earlier messages cannot arrive after it
+// is suspected. The transport's Stop does not stop the Net.
 func Raft(n *Net) cluster.Transport {
 	ctx, end := context.WithCancel(n.ctx)
-	n.raft = &raftPort{net: n, ctx: ctx, end: end, limit: rate.NewLimiter(snapshotRate, chunkBytes), incarnations: map[uint64]uint64{}}
+	n.raft = &raftTransport{net: n, ctx: ctx, end: end, limit: rate.NewLimiter(snapshotRate, chunkBytes),
+		incarnations: map[uint64]uint64{}}
 	return n.raft
 }
 
-func (r *raftPort) Start(to cluster.Receiver) {
+func (r *raftTransport) Start(to cluster.Receiver) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.r = to
 }
 
-// Stop waits for what is being received; snapshots break off.
-func (r *raftPort) Stop() {
+// Stop aborts snapshots and waits for the deliveries in progress.
+func (r *raftTransport) Stop() {
 	r.mu.Lock()
 	r.r = nil
 	r.mu.Unlock()
@@ -66,8 +68,9 @@ func (r *raftPort) Stop() {
 	r.receiving.Wait()
 }
 
-// enter gives the receiver, until leave; nil: stopped, or not yet started.
-func (r *raftPort) enter() cluster.Receiver {
+// acquireReceiver returns the receiver, or nil before Start and after Stop. If it returns one, the caller must call
+// r.receiving.Done.
+func (r *raftTransport) acquireReceiver() cluster.Receiver {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.r != nil {
@@ -76,9 +79,9 @@ func (r *raftPort) enter() cluster.Receiver {
 	return r.r
 }
 
-// Send keeps entries apart from what is urgent, unless the other build knows one class alone.
-func (r *raftPort) Send(to uint64, ms []cluster.Message) {
-	if !r.net.knows(to, urgentClass) {
+// Send sends appends and other messages on separate classes, unless the peer has only one class.
+func (r *raftTransport) Send(to uint64, ms []cluster.Message) {
+	if !r.net.hasClass(to, urgentClass) {
 		r.send(to, raftClass, ms)
 		return
 	}
@@ -94,17 +97,18 @@ func (r *raftPort) Send(to uint64, ms []cluster.Message) {
 	r.send(to, raftClass, entries)
 }
 
-// send takes several payloads for what a node that comes back gets at once: each group sends it up to 256 KiB.
-func (r *raftPort) send(to uint64, c Class, ms []cluster.Message) {
+// send splits messages into several payloads if necessary. A node that reconnects can get up to 256 KiB from each group
+// at once.
+func (r *raftTransport) send(to uint64, c Class, ms []cluster.Message) {
 	for len(ms) > 0 {
-		b, n := encode(ms)
-		_ = r.net.Send(to, c, raftMessages, b) // raft repeats what is lost
+		b, n := encodeMessages(ms)
+		_ = r.net.Send(to, c, raftMessages, b) // raft resends lost messages
 		ms = ms[n:]
 	}
 }
 
-// encode makes a payload of the first n messages.
-func encode(ms []cluster.Message) (b []byte, n int) {
+// encodeMessages encodes as many messages as fit into one payload, and returns their number.
+func encodeMessages(ms []cluster.Message) (b []byte, n int) {
 	size := 0
 	for ; n < len(ms); n++ {
 		more := 2*binary.MaxVarintLen32 + proto.Size(ms[n].Raft)
@@ -119,13 +123,13 @@ func encode(ms []cluster.Message) (b []byte, n int) {
 		b = binary.AppendUvarint(b, uint64(proto.Size(m.Raft)))
 		var err error
 		if b, err = (proto.MarshalOptions{UseCachedSize: true}).MarshalAppend(b, m.Raft); err != nil {
-			panic(err) // raft made it
+			panic(err) // raft's messages always encode
 		}
 	}
 	return b, n
 }
 
-func decode(b []byte, from, to uint64) (ms []cluster.Message, err error) {
+func decodeMessages(b []byte, from, to uint64) (ms []cluster.Message, err error) {
 	for len(b) > 0 {
 		group, n := binary.Uvarint(b)
 		if n <= 0 || group > 1<<32-1 {
@@ -145,62 +149,62 @@ func decode(b []byte, from, to uint64) (ms []cluster.Message, err error) {
 	return ms, nil
 }
 
-func (r *raftPort) receive(from Peer, v envelope) {
+func (r *raftTransport) receive(from Peer, v envelope) {
 	if v.kind != raftMessages {
 		r.net.skipped.Add(1)
 		return
 	}
-	ms, err := decode(v.payload, from.Node, r.net.cfg.Self.Node)
+	ms, err := decodeMessages(v.payload, from.Node, r.net.cfg.Self.Node)
 	if err != nil {
 		r.net.repeats.warn("cannot decode Raft messages", from.Name, "from", from.Name, "error", err)
 		return
 	}
-	if to := r.enter(); to != nil {
+	if to := r.acquireReceiver(); to != nil {
 		defer r.receiving.Done()
 		to.Receive(from.Node, ms)
 	}
 }
 
 // Late implements cluster.Transport.
-func (r *raftPort) Late() time.Duration { return time.Duration(r.net.late.Load()) }
+func (r *raftTransport) Late() time.Duration { return time.Duration(r.net.late.Load()) }
 
-func (r *raftPort) SendSnapshot(m cluster.Message, rows io.WriterTo, done func(error)) {
-	header, _ := encode([]cluster.Message{m})
+func (r *raftTransport) SendSnapshot(m cluster.Message, rows io.WriterTo, done func(error)) {
+	header, _ := encodeMessages([]cluster.Message{m})
 	body := &paced{r.ctx, r.limit, rows}
 	go func() { done(r.net.Stream(r.ctx, m.To, raftStream, header, body)) }()
 }
 
-func (r *raftPort) snapshot(from Peer, header []byte, body io.Reader) error {
-	ms, err := decode(header, from.Node, r.net.cfg.Self.Node)
+func (r *raftTransport) receiveSnapshot(from Peer, header []byte, body io.Reader) error {
+	ms, err := decodeMessages(header, from.Node, r.net.cfg.Self.Node)
 	if err != nil {
 		return err
 	}
 	if len(ms) != 1 {
 		return errMessage
 	}
-	to := r.enter()
+	to := r.acquireReceiver()
 	if to == nil {
 		return ErrDown
 	}
 	defer r.receiving.Done()
-	return to.ReceiveSnapshot(from.Node, ms[0], &until{r.ctx, body})
+	return to.ReceiveSnapshot(from.Node, ms[0], &contextReader{r.ctx, body})
 }
 
-// until is a body that breaks off with ctx.
-type until struct {
+// contextReader is a reader that fails once ctx has ended.
+type contextReader struct {
 	ctx  context.Context
 	body io.Reader
 }
 
-func (u *until) Read(b []byte) (int, error) {
+func (u *contextReader) Read(b []byte) (int, error) {
 	if err := u.ctx.Err(); err != nil {
 		return 0, err
 	}
 	return u.body.Read(b)
 }
 
-// update tells the receiver what became of a peer: up is an epoch that begins.
-func (r *raftPort) update(p *peer, up *epoch, refused bool) {
+// reportPeer reports a peer's state to the receiver. up is the epoch that is beginning, if any.
+func (r *raftTransport) reportPeer(p *peer, up *epoch, refused bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.mu.Lock()
@@ -213,7 +217,7 @@ func (r *raftPort) update(p *peer, up *epoch, refused bool) {
 		old, known := r.incarnations[p.node]
 		r.incarnations[p.node] = up.peer.Incarnation
 		if known && old != up.peer.Incarnation {
-			r.r.Reset(p.node) // it restarted faster than anybody noticed
+			r.r.Reset(p.node) // the peer restarted before its failure was detected
 		}
 	}
 	switch {

@@ -474,12 +474,12 @@ func TestHungPeerIsSuspectedUntilItAnswers(t *testing.T) {
 
 func TestRestartIsSuspicious(t *testing.T) {
 	n, seen := startNode(t, 1), &events{}
-	r := Raft(n.Net).(*raftPort)
+	r := Raft(n.Net).(*raftTransport)
 	r.Start(seen)
 	p := &peer{net: n.Net, node: 2, liveness: liveness{live: true}}
-	r.update(p, &epoch{peer: Peer{Node: 2, Incarnation: 1}}, false)
-	r.update(p, &epoch{peer: Peer{Node: 2, Incarnation: 1}}, false)
-	r.update(p, &epoch{peer: Peer{Node: 2, Incarnation: 2}}, false)
+	r.reportPeer(p, &epoch{peer: Peer{Node: 2, Incarnation: 1}}, false)
+	r.reportPeer(p, &epoch{peer: Peer{Node: 2, Incarnation: 1}}, false)
+	r.reportPeer(p, &epoch{peer: Peer{Node: 2, Incarnation: 2}}, false)
 	want := []string{"connected 2", "connected 2", "reset 2", "connected 2"}
 	if got := seen.list(); !slices.Equal(got, want) {
 		t.Errorf("%q, not %q", got, want)
@@ -488,14 +488,14 @@ func TestRestartIsSuspicious(t *testing.T) {
 
 func TestRaftDecodes(t *testing.T) {
 	for _, b := range [][]byte{{1}, {1, 5, 0}, {0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1, 0}, {1, 2, 0xff, 0xff}} {
-		if _, err := decode(b, 1, 2); err == nil {
+		if _, err := decodeMessages(b, 1, 2); err == nil {
 			t.Errorf("%x was decoded", b)
 		}
 	}
-	if ms, err := decode([]byte{3, 0}, 1, 2); err != nil || len(ms) != 1 || ms[0].Group != 3 || ms[0].From != 1 || ms[0].To != 2 {
+	if ms, err := decodeMessages([]byte{3, 0}, 1, 2); err != nil || len(ms) != 1 || ms[0].Group != 3 || ms[0].From != 1 || ms[0].To != 2 {
 		t.Error(ms, err)
 	}
-	if _, err := decode(nil, 1, 2); err != nil {
+	if _, err := decodeMessages(nil, 1, 2); err != nil {
 		t.Error(err)
 	}
 }

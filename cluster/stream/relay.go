@@ -11,22 +11,22 @@ import (
 	"google.golang.org/grpc/metadata"
 )
 
-// A relayed epoch is one over a third node that is connected with both ends: its envelopes travel on the streams of the
-// connections there. Nodes tell each other with whom they are connected. The relay keeps nothing: what it cannot pass on it answers with
-// goneKind, and so does an end that does not know the epoch; either ends it.
+// A relayed epoch runs through a third node that is connected to both ends, on the streams of those two connections. To
+// find relays, nodes announce which nodes they are connected to. The relay keeps no state. It answers an envelope that
+// it cannot forward with goneKind, and so does an end that does not know the epoch. Either ends the epoch.
 
 const welcomeTimeout = time.Second
 
 func (n *Net) reachChanged() {
 	n.mu.Lock()
-	n.reach++
+	n.reachVersion++
 	n.mu.Unlock()
 }
 
-// tellReach tells those who do not know it yet with whom this node is connected.
-func (n *Net) tellReach(peers []*peer) {
+// announceReach sends the list of directly connected nodes to the peers that lack its current version.
+func (n *Net) announceReach(peers []*peer) {
 	n.mu.Lock()
-	now := n.reach
+	now := n.reachVersion
 	n.mu.Unlock()
 	var list []byte
 	var to []*epoch
@@ -38,19 +38,19 @@ func (n *Net) tellReach(peers []*peer) {
 	}
 	for _, e := range to {
 		e.mu.Lock()
-		old := e.toldReach != now
-		e.toldReach = now
+		old := e.sentReachVersion != now
+		e.sentReachVersion = now
 		e.mu.Unlock()
 		if old && e.put(pingStream, envelope{kind: reachKind, payload: list}) != nil {
 			e.mu.Lock()
-			e.toldReach = 0
+			e.sentReachVersion = 0
 			e.mu.Unlock()
 		}
 	}
 }
 
-// noteReach notes with whom the peer is connected; epochs that it relayed to others end.
-func (e *epoch) noteReach(list []byte) {
+// recordReach records which nodes the peer is connected to, and ends the epochs that it relayed to any other node.
+func (e *epoch) recordReach(list []byte) {
 	reach := map[uint64]bool{}
 	for ; len(list) >= 8; list = list[8:] {
 		reach[binary.BigEndian.Uint64(list)] = true
@@ -72,7 +72,7 @@ func (e *epoch) noteReach(list []byte) {
 	}
 }
 
-// relayEnvelope takes an envelope that is for another node, or from one.
+// relayEnvelope forwards an envelope for another node, or handles one that was forwarded to this node.
 func (e *epoch) relayEnvelope(index int, v envelope) {
 	n := e.net
 	if !n.cfg.Relay {
@@ -83,7 +83,7 @@ func (e *epoch) relayEnvelope(index int, v envelope) {
 		on := n.epoch(v.farNode)
 		pass := v
 		pass.form, pass.farNode = relayFrom, e.peer.Node
-		if on != nil && on.via == nil && index < len(on.queues) && on.pass(e.ctx, index, pass) == nil {
+		if on != nil && on.via == nil && index < len(on.queues) && on.forward(e.ctx, index, pass) == nil {
 			return
 		}
 		if index != pingStream || v.kind != goneKind {
@@ -104,22 +104,22 @@ func (e *epoch) relayEnvelope(index int, v envelope) {
 	}
 }
 
-// relayRoom is how long a relay waits for room on the way to the far node before it gives the epoch up.
-const relayRoom = 2 * time.Second
+// relayTimeout is how long a relay waits for space in the queue to the far node before it ends the epoch.
+const relayTimeout = 2 * time.Second
 
-// pass queues what is relayed. While there is no room for a message nothing more is read of its class, so that its sender waits as on a
-// direct connection.
-func (e *epoch) pass(ctx context.Context, index int, v envelope) error {
+// forward queues a relayed envelope. While the queue is full, the relay reads no more of that class, so the sender gets
+// the same backpressure as on a direct connection.
+func (e *epoch) forward(ctx context.Context, index int, v envelope) error {
 	err := e.queues[index].put(v)
 	if err != ErrFull || index < firstClass {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, relayRoom)
+	ctx, cancel := context.WithTimeout(ctx, relayTimeout)
 	defer cancel()
-	return e.queues[index].wait(ctx, v)
+	return e.queues[index].putWait(ctx, v)
 }
 
-// deliver hands a relayed envelope over, once Up was told; the welcome comes before.
+// deliver delivers a relayed envelope. It first waits for Up, except for welcomeKind and goneKind.
 func (e *epoch) deliver(index int, v envelope) {
 	e.mu.Lock()
 	if e.over {
@@ -140,7 +140,7 @@ func (e *epoch) deliver(index int, v envelope) {
 	e.receive(index, v)
 }
 
-// newRelayed makes a relayed epoch; it ends with the connection to the relay.
+// newRelayed returns a relayed epoch, which ends when the connection to the relay does.
 func (n *Net) newRelayed(via *epoch, h hello) *epoch {
 	e := n.newEpoch(via.ctx, h, 0)
 	e.via, e.farNode, e.queues, e.peer.Via = via, h.self.Node, nil, via.peer.Node
@@ -155,15 +155,15 @@ func (n *Net) newRelayed(via *epoch, h hello) *epoch {
 	return e
 }
 
-// relay begins an epoch with a peer over one of those that are connected with it; nil: nobody is.
-func (n *Net) relay(p Peer) *epoch {
+// dialRelayed starts an epoch with a peer through any node that is connected to it. It returns nil if none works.
+func (n *Net) dialRelayed(p Peer) *epoch {
 	if !n.cfg.Relay {
 		return nil
 	}
 	n.mu.Lock()
 	var ways []*epoch
 	for _, q := range n.peers {
-		if e := q.current.Load(); e != nil && e.via == nil && e.reached(p.Node) {
+		if e := q.current.Load(); e != nil && e.via == nil && e.reaches(p.Node) {
 			ways = append(ways, e)
 		}
 	}
@@ -177,7 +177,7 @@ func (n *Net) relay(p Peer) *epoch {
 	return nil
 }
 
-func (e *epoch) reached(node uint64) bool {
+func (e *epoch) reaches(node uint64) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.reach[node]
@@ -221,18 +221,18 @@ func relayedHello(b []byte, far uint64) (hello, error) {
 	return h, err
 }
 
-// acceptRelayed takes a relayed epoch that its other end began.
+// acceptRelayed accepts a relayed epoch that the other end started.
 func (n *Net) acceptRelayed(via *epoch, v envelope) {
 	h, err := relayedHello(v.payload, v.farNode)
 	if err == nil && (h.cluster != n.cluster() || h.epoch != v.epoch) {
-		err = n.foreign(h)
+		err = n.clusterMismatchError(h)
 	}
 	var version uint8
 	if err == nil {
-		version, err = n.agree(h)
+		version, err = n.negotiateVersion(h)
 	}
 	if err != nil {
-		_ = n.refuse(h, err)
+		_ = n.reject(h, err)
 		return
 	}
 	h.wire = [2]uint8{version, version}
@@ -241,7 +241,7 @@ func (n *Net) acceptRelayed(via *epoch, v envelope) {
 	}
 }
 
-func (e *epoch) takeWelcome(b []byte) {
+func (e *epoch) handleWelcome(b []byte) {
 	h, err := relayedHello(b, e.farNode)
 	if err == nil && e.welcome != nil {
 		select {
@@ -251,8 +251,9 @@ func (e *epoch) takeWelcome(b []byte) {
 	}
 }
 
-// keepDialling answers the one who began a relayed epoch, or goes on dialling until there is a better one.
-func (p *peer) keepDialling(e *epoch) {
+// maintainRelayed sends the welcome if the peer started the relayed epoch. Otherwise it keeps dialing the peer in the
+// background, to replace the epoch with a direct one.
+func (p *peer) maintainRelayed(e *epoch) {
 	n := p.net
 	if e.welcome == nil {
 		text, err := json.Marshal(n.hello(e.id, [2]uint8{e.version, e.version}, n.cfg.Classes).metadata())
@@ -269,17 +270,17 @@ func (p *peer) keepDialling(e *epoch) {
 			select {
 			case <-e.ctx.Done():
 				return
-			case <-time.After(backoffMost + rand.N(backoffMost)):
+			case <-time.After(maxBackoff + rand.N(maxBackoff)):
 			}
 			p.mu.Lock()
-			info, dials := p.info, p.dials()
+			info, dials := p.info, p.shouldDial()
 			p.mu.Unlock()
 			if !dials {
 				return
 			}
 			if better, err := n.dial(info); err == nil && !n.offer(better) {
 				better.fail(errStopped)
-				better.end()
+				better.drain()
 				return
 			}
 		}

@@ -17,8 +17,8 @@ import (
 
 var errPlain = errors.New("stream: a cluster secret is required for addresses other than loopback")
 
-// loopback says whether an address can be reached from this machine alone.
-func loopback(addr string) bool {
+// isLoopback reports whether an address is reachable only from this machine.
+func isLoopback(addr string) bool {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {
 		return false
@@ -27,40 +27,41 @@ func loopback(addr string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// prover makes this node's certificate when a handshake needs one.
-type prover struct {
-	mu   sync.Mutex
-	cert *tls.Certificate
-	by   *Keys
-	of   identity
-	at   time.Time
+// certCache issues this node's certificate when a handshake needs one, and caches it.
+type certCache struct {
+	mu       sync.Mutex
+	cert     *tls.Certificate
+	issuer   *Keys
+	subject  identity
+	issuedAt time.Time
 }
 
-func (p *prover) certificate(k *Keys, id identity) (*tls.Certificate, error) {
+func (p *certCache) certificate(k *Keys, id identity) (*tls.Certificate, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if now := time.Now(); p.cert == nil || p.by != k || p.of != id || now.Sub(p.at) > renewCert {
-		cert, err := k.certificate(id, now)
+	if now := time.Now(); p.cert == nil || p.issuer != k || p.subject != id || now.Sub(p.issuedAt) > certRenewAge {
+		cert, err := k.issueCertificate(id, now)
 		if err != nil {
 			return nil, err
 		}
-		p.cert, p.by, p.of, p.at = cert, k, id, now
+		p.cert, p.issuer, p.subject, p.issuedAt = cert, k, id, now
 	}
 	return p.cert, nil
 }
 
-// credentials of both roles; every handshake uses what the node is at that moment.
+// credentials returns the credentials for both client and server. Each handshake uses the node's current keys and
+// identity.
 func (n *Net) credentials() credentials.TransportCredentials {
 	if n.keys.Load() == nil {
 		return &creds{insecure.NewCredentials(), n}
 	}
 	own := func() (*tls.Certificate, error) {
-		return n.prover.certificate(n.keys.Load(), identity{n.cluster(), n.cfg.Self.Node})
+		return n.certs.certificate(n.keys.Load(), identity{n.cluster(), n.cfg.Self.Node})
 	}
 	return &creds{credentials.NewTLS(&tls.Config{
 		MinVersion:             tls.VersionTLS13,
 		ClientAuth:             tls.RequireAnyClientCert,
-		InsecureSkipVerify:     true, // of names; VerifyConnection checks the chain and the identity
+		InsecureSkipVerify:     true, // skips host names; VerifyConnection checks the chain and identity
 		VerifyConnection:       func(cs tls.ConnectionState) error { return n.keys.Load().verify(&cs) },
 		SessionTicketsDisabled: true,
 		GetCertificate:         func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return own() },
@@ -68,7 +69,7 @@ func (n *Net) credentials() credentials.TransportCredentials {
 	}), n}
 }
 
-// creds says aloud whom it refuses and remembers the socket, for closing it.
+// creds logs rejected handshakes, and records each socket so that it can be closed directly.
 type creds struct {
 	credentials.TransportCredentials
 	net *Net
@@ -86,7 +87,7 @@ func (c *creds) Clone() credentials.TransportCredentials {
 func (c *creds) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
 	conn, info, err := c.TransportCredentials.ServerHandshake(raw)
 	if err != nil {
-		if !errors.Is(err, io.EOF) { // of a peer that looks whether the port answers
+		if !errors.Is(err, io.EOF) { // EOF is just a peer's probe
 			host, _, _ := net.SplitHostPort(raw.RemoteAddr().String())
 			c.net.repeats.warn("rejected a connection", host, "from", raw.RemoteAddr().String(), "why", err.Error())
 		}
@@ -95,8 +96,8 @@ func (c *creds) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, e
 	return conn, authInfo{info, raw}, nil
 }
 
-// secured is what a stream's connection was proven with, nil for plain text, and its socket.
-func secured(ctx context.Context) (*tls.ConnectionState, net.Conn, error) {
+// connectionState returns the TLS state of a stream's connection, which is nil for plaintext, and its socket.
+func connectionState(ctx context.Context) (*tls.ConnectionState, net.Conn, error) {
 	p, ok := grpcpeer.FromContext(ctx)
 	if !ok {
 		return nil, nil, errors.New("no peer")
@@ -111,16 +112,16 @@ func secured(ctx context.Context) (*tls.ConnectionState, net.Conn, error) {
 	return nil, raw, nil
 }
 
-// proven checks that a handshake's words are those of the certificate, and that this is still good: the connection may be older than the keys. It
-// returns the socket.
-func (n *Net) proven(ctx context.Context, claimed identity) (net.Conn, error) {
-	state, raw, err := secured(ctx)
+// authenticate checks that the identity in a handshake matches the connection's certificate. It also checks that the
+// certificate is still trusted, because the keys may have changed since the connection was made. It returns the socket.
+func (n *Net) authenticate(ctx context.Context, claimed identity) (net.Conn, error) {
+	state, raw, err := connectionState(ctx)
 	if state == nil || err != nil {
 		return raw, err
 	}
 	cert := state.PeerCertificates[0]
-	if !n.keys.Load().signed(cert) {
-		return nil, errUnproven
+	if !n.keys.Load().trusts(cert) {
+		return nil, errUntrusted
 	}
 	is, err := identityOf(cert)
 	if err != nil {
@@ -133,8 +134,8 @@ func (n *Net) proven(ctx context.Context, claimed identity) (net.Conn, error) {
 	return raw, nil
 }
 
-// SetKeys replaces what the node proves itself with and whom it believes. Connections with those whom it no longer believes end; who has
-// proven itself with an older certificate comes back at once with a new one.
+// SetKeys replaces the node's issuing CA and its trusted CAs, and closes the connections whose certificates are no
+// longer trusted. A peer that already has the new secret reconnects immediately with a new certificate.
 func (n *Net) SetKeys(k *Keys) error {
 	if n.keys.Load() == nil || k == nil {
 		return errors.New("stream: cannot turn encryption on or off while the node is running")
@@ -148,11 +149,12 @@ func (n *Net) SetKeys(k *Keys) error {
 	return nil
 }
 
-// believed says whether the peer's certificate is good under the present keys. What is relayed is proven to the relay.
-func (e *epoch) believed() bool {
+// isTrusted reports whether the current keys trust the peer's certificate. For a relayed epoch, the relay has
+// authenticated the peer.
+func (e *epoch) isTrusted() bool {
 	if e.first == nil {
 		return true
 	}
-	state, _, err := secured(e.first)
-	return err == nil && (state == nil || e.net.keys.Load().signed(state.PeerCertificates[0]))
+	state, _, err := connectionState(e.first)
+	return err == nil && (state == nil || e.net.keys.Load().trusts(state.PeerCertificates[0]))
 }
