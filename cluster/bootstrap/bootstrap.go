@@ -18,33 +18,34 @@ import (
 )
 
 const (
-	tickEvery  = 200 * time.Millisecond
-	callTime   = 2 * time.Second
-	sayEvery   = 10 * time.Second
-	maxMessage = 4096
+	tickEvery   = 200 * time.Millisecond
+	callTimeout = 2 * time.Second
+	logEvery    = 10 * time.Second
+	maxMessage  = 4096
 )
 
 // Config describes this node and how it was started.
 type Config struct {
-	Dir     string   // the data directory; made if it is not there
-	Node    uint64   // node id if the data directory holds one; else 0: the file's, or a new one
+	Dir     string   // the data directory; created if necessary
+	Node    uint64   // the node ID in the data directory; 0 uses the file's ID or generates one
 	Name    string   // node name
-	Cluster string   // the cluster that the data directory holds; "" if it holds none
-	Expect  int      // --expect; 0: not given
+	Cluster string   // the ID of the cluster in the data directory, or ""
+	Expect  int      // --expect; 0 if not set
 	Join    []string // --join
-	Addr    string   // where others reach this node's gossip; tells whether Join names this node too
+	Addr    string   // this node's advertised gossip address, to recognize it in Join
 	Logger  *slog.Logger
 }
 
-// Env is what a bootstrap needs of the world.
+// Env gives a Bootstrap access to the other nodes.
 type Env interface {
-	// Candidates are the nodes that gossip shows; this node may be among them.
+	// Candidates returns the nodes that gossip knows, which may include this one.
 	Candidates() []Node
-	// Call hands req to the Serve of another node and returns its answer.
+	// Call passes req to another node's Serve and returns the response.
 	Call(ctx context.Context, to Node, req []byte) ([]byte, error)
 }
 
-// Bootstrap is this node's part. It must be open as long as others may ask, that is while the process runs.
+// Bootstrap runs the protocol on one node. Keep it open while the process runs, because other nodes may call at any
+// time.
 type Bootstrap struct {
 	cfg  Config
 	log  *slog.Logger
@@ -52,16 +53,16 @@ type Bootstrap struct {
 
 	mu     sync.Mutex
 	m      *machine
-	failed error // the disk: nothing is decided or answered any more
+	failed error // a disk error, after which the node neither decides nor replies
 }
 
-// Open reads the file in the data directory, or makes it with a new node id. It fails if the flags contradict each other, another
-// process has the directory open, or the file cannot be read or written.
+// Open reads the state file in the data directory, or creates it with a new node ID. It fails if the flags contradict
+// each other, another process has the directory open, or the file cannot be read or written.
 func Open(cfg Config) (*Bootstrap, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
 	}
-	if err := cfg.check(); err != nil {
+	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
@@ -95,7 +96,7 @@ func (b *Bootstrap) load() (state, error) {
 		return s, fmt.Errorf("bootstrap: %s belongs to node %d, but the data belongs to node %d",
 			filepath.Join(b.cfg.Dir, fileName), s.Node, b.cfg.Node)
 	case b.cfg.Expect > 0 && s.Attempt != nil && len(s.Attempt.Parties) == 1:
-		// It was to bootstrap alone, which did not come to pass, or Cluster would say so.
+		// An earlier run decided to bootstrap alone, but did not finish, or Cluster would be set.
 		s.Attempt, s.Pledge = nil, nil
 		s.Number++
 	default:
@@ -104,12 +105,12 @@ func (b *Bootstrap) load() (state, error) {
 	return s, save(b.cfg.Dir, s)
 }
 
-// check refuses what could make two clusters.
-func (c *Config) check() error {
-	planned := c.planned()
+// validate rejects settings that could form two clusters.
+func (c *Config) validate() error {
+	planned := c.plannedNodes()
 	switch {
 	case c.Cluster != "":
-		return nil // the flags of a first start no longer count
+		return nil // the flags matter only on the first start
 	case c.Expect < 0:
 		return fmt.Errorf("bootstrap: expect is %d, but must not be negative", c.Expect)
 	case c.Expect > 0 && len(c.Join) == 0:
@@ -123,8 +124,9 @@ func (c *Config) check() error {
 	return nil
 }
 
-// planned is the number of nodes the join list stands for: one more than it names if none of them can be this one.
-func (c *Config) planned() int {
+// plannedNodes returns the cluster size that the join list implies: its length, plus one if no address in it can be
+// this node's.
+func (c *Config) plannedNodes() int {
 	list := slices.Compact(slices.Sorted(slices.Values(c.Join)))
 	for _, addr := range list {
 		host, _, err := net.SplitHostPort(addr)
@@ -138,12 +140,13 @@ func (c *Config) planned() int {
 	return len(list) + 1
 }
 
-// Node is this node's id: made once per data directory, never 0.
+// Node returns this node's ID, which is generated once per data directory and is never 0.
 func (b *Bootstrap) Node() uint64 { return b.m.self.ID }
 
-// Decide waits until it is decided what this node does. Each decision is on the disk before it is returned; the caller makes a
-// bootstrap durable in its own data before anybody can join it. A restart before that decides the same again.
-// It fails when ctx ends, when the disk fails, or when a node started alone is still bound to others.
+// Decide blocks until it is known whether this node bootstraps or joins. A decision to bootstrap is persisted before it
+// is returned, so a restart reaches the same decision. The caller must make the new cluster durable before any node can
+// join it. Decide fails if ctx ends, if the disk fails, or if a node that is started alone still has a pledge that
+// involves other nodes.
 func (b *Bootstrap) Decide(ctx context.Context, env Env) (Decision, error) {
 	if b.cfg.Expect == 0 || b.cfg.Cluster != "" {
 		return b.decideAlone()
@@ -154,11 +157,11 @@ func (b *Bootstrap) Decide(ctx context.Context, env Env) (Decision, error) {
 	defer cancel()
 	ticker := time.NewTicker(tickEvery)
 	defer ticker.Stop()
-	said := ""
-	saidAt := time.Time{}
+	logged := ""
+	loggedAt := time.Time{}
 	for {
-		sight := env.Candidates()
-		e, text, err := b.tick(sight)
+		visible := env.Candidates()
+		e, text, err := b.tick(visible)
 		if err != nil {
 			return Decision{}, err
 		}
@@ -166,12 +169,12 @@ func (b *Bootstrap) Decide(ctx context.Context, env Env) (Decision, error) {
 			return *e.decision, nil
 		}
 		for _, msg := range e.sends {
-			to := sight[slices.IndexFunc(sight, func(n Node) bool { return n.ID == msg.To })]
+			to := visible[slices.IndexFunc(visible, func(n Node) bool { return n.ID == msg.To })]
 			all.Go(func() { b.call(calls, env, to, msg) })
 		}
-		if text != said && time.Since(saidAt) > time.Second || time.Since(saidAt) > sayEvery {
+		if text != logged && time.Since(loggedAt) > time.Second || time.Since(loggedAt) > logEvery {
 			b.log.Info("bootstrap: waiting: "+text, "file", filepath.Join(b.cfg.Dir, fileName))
-			said, saidAt = text, time.Now()
+			logged, loggedAt = text, time.Now()
 		}
 		select {
 		case <-ctx.Done():
@@ -181,7 +184,7 @@ func (b *Bootstrap) Decide(ctx context.Context, env Env) (Decision, error) {
 	}
 }
 
-// decideAlone is for those that need no pledges: nobody else can bootstrap with this node, or it never does.
+// decideAlone decides for a node that needs no pledges, because it either bootstraps alone or only joins.
 func (b *Bootstrap) decideAlone() (Decision, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -206,17 +209,17 @@ func (b *Bootstrap) decideAlone() (Decision, error) {
 	return Decision{Bootstrap: true, Cluster: s.Attempt.Cluster, BornAt: time.UnixMilli(s.Attempt.BornAt)}, nil
 }
 
-func (b *Bootstrap) tick(sight []Node) (e effect, waiting string, err error) {
+func (b *Bootstrap) tick(visible []Node) (e effect, waiting string, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.failed != nil {
 		return e, "", b.failed
 	}
-	e = b.m.tick(time.Now(), sight)
+	e = b.m.tick(time.Now(), visible)
 	if e.save {
 		err = b.save()
 	}
-	return e, b.m.waiting(sight), err
+	return e, b.m.describeWait(visible), err
 }
 
 func (b *Bootstrap) save() error {
@@ -224,9 +227,9 @@ func (b *Bootstrap) save() error {
 	return b.failed
 }
 
-// call asks another node. That it does not answer is normal: the machine asks again.
+// call sends a message to another node and handles the reply. A missing reply is normal, and the machine retries.
 func (b *Bootstrap) call(ctx context.Context, env Env, to Node, msg message) {
-	ctx, cancel := context.WithTimeout(ctx, callTime)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	req, err := json.Marshal(msg)
 	if err != nil {
@@ -247,11 +250,11 @@ func (b *Bootstrap) call(ctx context.Context, env Env, to Node, msg message) {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.m.replied(r)
+	b.m.handleReply(r)
 }
 
-// Serve answers the Call of another node; what it says is on the disk. It fails if req cannot be read or the disk fails. It may be
-// called at any time after Open.
+// Serve answers another node's Call, after persisting any state that the reply depends on. It fails if req is invalid
+// or the disk fails. It may be called at any time after Open.
 func (b *Bootstrap) Serve(req []byte) ([]byte, error) {
 	var msg message
 	if len(req) > maxMessage {
@@ -265,7 +268,7 @@ func (b *Bootstrap) Serve(req []byte) ([]byte, error) {
 	if b.failed != nil {
 		return nil, b.failed
 	}
-	r, dirty := b.m.answer(msg)
+	r, dirty := b.m.handleMessage(msg)
 	if dirty {
 		if err := b.save(); err != nil {
 			return nil, err
@@ -288,7 +291,7 @@ func newNodeID() uint64 {
 	return binary.BigEndian.Uint64(b[:])>>1 | 1
 }
 
-// newClusterID is a random UUID.
+// newClusterID returns a random UUID.
 func newClusterID() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails

@@ -322,7 +322,7 @@ func FuzzState(f *testing.F) {
 		}
 		m := newMachine(time.Unix(0, 0), Node{ID: s.Node, Name: "a", Expect: 3}, s, newClusterID, func(time.Duration) time.Duration { return 0 })
 		m.tick(time.Unix(10, 0), []Node{{ID: 1, Expect: 3}, {ID: 2, Expect: 3}})
-		m.answer(message{From: party{ID: 1}, To: s.Node, Number: 9, Cluster: "x", Expect: 3})
-		m.waiting(nil)
+		m.handleMessage(message{From: party{ID: 1}, To: s.Node, Number: 9, Cluster: "x", Expect: 3})
+		m.describeWait(nil)
 	})
 }

@@ -1,45 +1,46 @@
-// Package bootstrap lets empty nodes agree which of them starts a cluster, so that there is at most one. Users read of
-// the birth of a cluster, and so the file and the log lines are named.
+// Package bootstrap lets empty nodes agree on which of them starts a cluster, so that at most one cluster forms.
 //
-// A cluster begins with one node, and everybody else joins it. The question is who that one is, asked of nodes that
-// know nothing of each other but what gossip says, which may be late or wrong. Systems that let N nodes start "when
-// they see each other" have rolled back data when a node that had data was counted among them, made two clusters of
-// four nodes that saw each other in pairs, or made none when each waited for the other.
+// A cluster starts with one node, and all others join it. The nodes must choose that one using only gossip, which may
+// be stale or wrong. Systems that let N nodes start "when they see each other" have rolled back data by counting a node
+// that had data, formed two clusters from four nodes that saw each other in pairs, or formed none because each node
+// waited for another.
 //
 // # The rules
 //
-//   - A node with a cluster in its data directory joins, always (Config.Cluster).
-//   - No join list, no expect: this node alone bootstraps, at once.
-//   - A join list, no expect: never; it joins.
-//   - A join list and expect N: pledges. N is at least 2 and more than half of the planned nodes.
+//   - A node whose data directory holds a cluster always joins it (Config.Cluster).
+//   - Without a join list or expect, the node bootstraps immediately, alone.
+//   - With a join list but no expect, it never bootstraps, and only joins.
+//   - With a join list and expect N, the nodes exchange pledges. N is at least 2 and a majority of the planned nodes.
 //
 // # Pledges
 //
-// When a node sees N uninitialised nodes, itself included, that expect N too, the one with the smallest id of the N
-// smallest is the initiator. It makes up a cluster id, writes it down with the N nodes, and asks each of the others for
-// a pledge. A pledge binds a node to one cluster id and is on its disk before it answers. With all N pledges, its own
-// included, the initiator writes down that it has won and bootstraps. If somebody refuses, or is silent for 5 s, it
-// gives the attempt up and tries again after 1 to 3 s. Any initialised node in sight ends the procedure: join it.
+// A node becomes the initiator when it sees at least N uninitialized nodes that expect N, itself included, and it has
+// the smallest ID. It generates a cluster ID, persists it with the N smallest nodes, and asks each of the others for a
+// pledge. A pledge binds a node to one cluster ID, and is persisted before the node replies. With all N pledges,
+// including its own, the initiator persists that it has won, and bootstraps. If a node refuses, or does not reply
+// within 5 s, the initiator abandons the attempt and retries after 1 to 3 s. A node that sees any initialized node
+// stops and joins its cluster.
 //
-// An initiator numbers its attempts. To give one up it writes down the next number, and only then says that number to
-// the others: whoever is pledged to an earlier one is free, and takes no message with an earlier number any more,
-// however late it comes. So nobody need remember whom to free: each message frees.
+// An initiator numbers its attempts. To abandon one, it persists the next number, and only then sends that number to
+// the others. A node that receives it is released from its pledge to an earlier attempt, and rejects any delayed
+// message with an earlier number. Every message carries the number, so the initiator need not remember which nodes to
+// release.
 //
-// Two bootstraps need two sets of N nodes with all their pledges. If N is more than half of the planned nodes, the two
-// sets share a node, and a node pledges to one id at a time: it is let go only by an initiator that can no longer win.
-// Views, clocks and messages can delay this, never break it. What does break it is outside: more nodes than the join
-// list names, or a disk that is wiped in the midst of a bootstrap, because its pledge is gone with it.
+// Two bootstraps would need two sets of N pledges. Since N is a majority of the planned nodes, the sets would share a
+// node. But a node pledges to one ID at a time, and is released only by an initiator that can no longer win. Stale
+// gossip, wrong clocks and lost messages can delay a bootstrap, but cannot cause a second one. Only two things can:
+// running more nodes than the join list names, or wiping a disk, and with it a pledge, during a bootstrap.
 //
-// An initiator whose disk is lost while others are pledged to it leaves them waiting for ever, because it may have
-// bootstrapped. The log then names that node and the file to remove.
+// If an initiator loses its disk while other nodes are pledged to it, they wait forever, because it may have
+// bootstrapped. Their logs then name that node and the file to remove.
 //
 // # Durability
 //
-// The file "birth" in the data directory holds the node's id, its own attempt, the pledge it gave and the attempts of
-// others given up. It is replaced as a whole, synced with its directory. It stays when the node is initialised. The
-// directory is locked while it is open.
+// The file "birth" in the data directory holds the node's ID, its own attempt, its pledge, and the highest attempt
+// number received from each other node. The file is replaced atomically, and synced along with its directory. It
+// remains after the node is initialized. The directory is locked while a Bootstrap is open.
 //
-// machine is all of this without clock, disk, network or goroutine; Bootstrap is the thin driver around it, and a
-// simulator runs the machine through thousands of seeds with lost, doubled and reordered messages, partitions, stale
-// views and crashes on both sides of every write.
+// Type machine implements the protocol without a clock, disk, network or goroutine, and Bootstrap is a thin driver
+// around it. A simulator runs the machine through thousands of seeds with lost, duplicated and reordered messages,
+// partitions, stale gossip, and crashes before and after every write.
 package bootstrap

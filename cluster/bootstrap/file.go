@@ -15,7 +15,7 @@ const (
 	fileFormat = 1
 )
 
-// load reads the state, or returns that of a directory which has none yet.
+// load reads the state file, or returns an empty state if there is none.
 func load(dir string) (s state, found bool, err error) {
 	path := filepath.Join(dir, fileName)
 	b, err := os.ReadFile(path)
@@ -49,7 +49,7 @@ func decodeState(b []byte) (s state, err error) {
 	return s, nil
 }
 
-// save replaces the file; when it returns nil, the state is on the disk.
+// save replaces the state file atomically and durably.
 func save(dir string, s state) error {
 	b, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-// lockDir locks nothing here: the port of gossip, which two processes cannot share, has to do.
+// lockDir takes no lock on this platform. The gossip port, which two processes cannot share, is the only guard.
 func lockDir(dir string) (*os.File, error) {
 	d, err := os.Open(dir)
 	if err != nil {

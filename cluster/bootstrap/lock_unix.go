@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// lockDir keeps a second process out: two that know nothing of each other's pledges could each give one.
+// lockDir locks out a second process, which could otherwise give a second pledge for the same node.
 func lockDir(dir string) (*os.File, error) {
 	d, err := os.Open(dir)
 	if err != nil {

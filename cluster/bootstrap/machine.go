@@ -9,27 +9,27 @@ import (
 )
 
 const (
-	patience   = 5 * time.Second        // of an initiator, for all pledges
-	askEvery   = 500 * time.Millisecond // again to who has not answered
-	settleTime = 500 * time.Millisecond // the N smallest must stay the same
-	restMin    = time.Second            // between two attempts, at least
-	restRandom = 2 * time.Second        // and up to this much more
-	maxHeard   = 256
+	pledgeTimeout = 5 * time.Second        // how long an initiator waits for all pledges
+	askEvery      = 500 * time.Millisecond // between messages to a node that has not replied
+	settleTime    = 500 * time.Millisecond // how long the N smallest nodes must stay the same
+	minRetryDelay = time.Second            // the minimum delay between two attempts
+	retryJitter   = 2 * time.Second        // the maximum random delay added to that
+	maxHeard      = 256
 )
 
-// Node is one that gossip shows.
+// Node is a node as gossip reports it.
 type Node struct {
 	ID      uint64
 	Name    string
 	Expect  int
-	Cluster string // "" until initialised
+	Cluster string // "" until the node is initialized
 }
 
-// Decision is what this node does: start Cluster, or join.
+// Decision is whether this node bootstraps a cluster or joins one.
 type Decision struct {
 	Bootstrap bool
-	Cluster   string    // to be started, or to be joined if it is known already
-	BornAt    time.Time // of a bootstrap; whole milliseconds, the same each time the same is decided
+	Cluster   string    // the cluster to bootstrap, or the one to join if it is already known
+	BornAt    time.Time // the bootstrap time, in whole milliseconds; stable across restarts
 }
 
 type party struct {
@@ -37,20 +37,20 @@ type party struct {
 	Name string `json:"name"`
 }
 
-// state is what must be on the disk.
+// state is the persistent state of a node.
 type state struct {
 	Format  int               `json:"format"`
 	Node    uint64            `json:"node"`
-	Number  uint64            `json:"number"`            // of this node's attempt, or of its next one: those before are given up
-	Attempt *attempt          `json:"attempt,omitempty"` // this node's own
+	Number  uint64            `json:"number"`            // of the current or next attempt; earlier ones are abandoned
+	Attempt *attempt          `json:"attempt,omitempty"` // this node's own attempt
 	Pledge  *pledge           `json:"pledge,omitempty"`
-	Heard   map[uint64]uint64 `json:"heard,omitempty"` // node → its highest number heard; at most maxHeard
+	Heard   map[uint64]uint64 `json:"heard,omitempty"` // node → its highest attempt number; at most maxHeard
 }
 
 type attempt struct {
 	Cluster string  `json:"cluster"`
 	Parties []party `json:"parties"` // this node first
-	BornAt  int64   `json:"born_at"` // Unix ms; not 0: it has won
+	BornAt  int64   `json:"born_at"` // Unix ms; nonzero once the attempt has won
 }
 
 type pledge struct {
@@ -59,12 +59,12 @@ type pledge struct {
 	Number  uint64 `json:"number"`
 }
 
-// message says that From has given up its attempts before Number, and asks for a pledge.
+// message announces that From has abandoned its attempts before Number. If Cluster is set, it also requests a pledge.
 type message struct {
 	From    party  `json:"from"`
 	To      uint64 `json:"to"`
 	Number  uint64 `json:"number"`
-	Cluster string `json:"cluster,omitempty"` // "" asks for nothing
+	Cluster string `json:"cluster,omitempty"`
 	Expect  int    `json:"expect"`
 }
 
@@ -73,50 +73,52 @@ type reply struct {
 	Number  uint64 `json:"number"`
 	Cluster string `json:"cluster,omitempty"`
 	Pledged bool   `json:"pledged"`
-	Reason  string `json:"reason,omitempty"` // why not
+	Reason  string `json:"reason,omitempty"` // why the pledge was refused
 }
 
-// machine decides. Its caller must have saved the state, if told to, before it acts on anything else of an effect.
+// machine is the protocol's state machine. If a step asks for a save, the caller must persist the state before it acts
+// on the step's other results.
 type machine struct {
 	self   Node
 	newID  func() string
-	random func(time.Duration) time.Duration // in [0, d)
+	random func(time.Duration) time.Duration // returns a duration in [0, d)
 	state  state
 
 	decided bool
-	granted map[uint64]bool // pledges to the attempt
-	refusal string          // of the attempt
-	begun   time.Time       // the attempt, in this process
-	rest    time.Time       // no attempt before
-	seen    []party         // the N smallest in sight
+	granted map[uint64]bool // the nodes that pledged to the current attempt
+	refusal string          // why a node refused the last attempt
+	begun   time.Time       // when this process started or resumed the attempt
+	retryAt time.Time       // no attempt starts before this time
+	seen    []party         // the N smallest visible nodes
 	seenAt  time.Time
-	spokeAt map[uint64]time.Time
-	told    map[uint64]uint64 // node → the number it confirmed
+	sentAt  map[uint64]time.Time
+	acked   map[uint64]uint64 // node → the highest attempt number that it acknowledged
 }
 
-// effect is what follows from an input.
+// effect is the result of a tick.
 type effect struct {
 	save     bool
 	sends    []message
 	decision *Decision
 }
 
-func newMachine(now time.Time, self Node, s state, newID func() string, random func(time.Duration) time.Duration) *machine {
-	m := &machine{self: self, newID: newID, random: random, state: s, told: map[uint64]uint64{}}
-	m.begin(now)
+func newMachine(now time.Time, self Node, s state, newID func() string,
+	random func(time.Duration) time.Duration) *machine {
+	m := &machine{self: self, newID: newID, random: random, state: s, acked: map[uint64]uint64{}}
+	m.resetAttempt(now)
 	return m
 }
 
-func (m *machine) begin(now time.Time) {
+func (m *machine) resetAttempt(now time.Time) {
 	m.begun, m.refusal = now, ""
-	m.granted, m.spokeAt = map[uint64]bool{m.self.ID: true}, map[uint64]time.Time{}
+	m.granted, m.sentAt = map[uint64]bool{m.self.ID: true}, map[uint64]time.Time{}
 }
 
 func (m *machine) me() party { return party{m.self.ID, m.self.Name} }
 
-// tick looks at what is in sight and at the clock. It is to be called at least each 500 ms.
-func (m *machine) tick(now time.Time, sight []Node) (e effect) {
-	for _, n := range sight {
+// tick advances the machine, given the time and the nodes that gossip reports. Call it at least every 500 ms.
+func (m *machine) tick(now time.Time, visible []Node) (e effect) {
+	for _, n := range visible {
 		if n.ID != m.self.ID && n.Cluster != "" {
 			m.decided = true
 			e.decision = &Decision{Cluster: n.Cluster}
@@ -124,13 +126,13 @@ func (m *machine) tick(now time.Time, sight []Node) (e effect) {
 		}
 	}
 	if m.state.Attempt == nil && m.state.Pledge == nil {
-		e.save = m.initiate(now, sight)
+		e.save = m.initiate(now, visible)
 	}
 	if a := m.state.Attempt; a != nil && a.BornAt == 0 {
 		switch {
 		case len(m.granted) == len(a.Parties):
 			a.BornAt, e.save = max(now.UnixMilli(), 1), true
-		case m.refusal != "" || now.Sub(m.begun) >= patience:
+		case m.refusal != "" || now.Sub(m.begun) >= pledgeTimeout:
 			m.abandon(now)
 			e.save = true
 		}
@@ -140,29 +142,30 @@ func (m *machine) tick(now time.Time, sight []Node) (e effect) {
 		e.decision = &Decision{Bootstrap: true, Cluster: a.Cluster, BornAt: time.UnixMilli(a.BornAt)}
 		return e
 	}
-	e.sends = m.speak(now, sight)
+	e.sends = m.dueMessages(now, visible)
 	return e
 }
 
-// initiate starts an attempt if it is this node's turn.
-func (m *machine) initiate(now time.Time, sight []Node) (save bool) {
-	parties := m.parties(sight)
+// initiate starts an attempt if this node should be the initiator.
+func (m *machine) initiate(now time.Time, visible []Node) (save bool) {
+	parties := m.parties(visible)
 	if !slices.Equal(parties, m.seen) {
 		m.seen, m.seenAt = parties, now
 	}
-	if len(parties) < m.self.Expect || parties[0].ID != m.self.ID || now.Before(m.rest) || now.Sub(m.seenAt) < settleTime {
+	if len(parties) < m.self.Expect || parties[0].ID != m.self.ID || now.Before(m.retryAt) ||
+		now.Sub(m.seenAt) < settleTime {
 		return false
 	}
 	m.state.Attempt = &attempt{Cluster: m.newID(), Parties: parties}
 	m.state.Pledge = &pledge{m.state.Attempt.Cluster, m.me(), m.state.Number}
-	m.begin(now)
+	m.resetAttempt(now)
 	return true
 }
 
-// parties are the nodes in sight that may take part, this one included, the N smallest by id.
-func (m *machine) parties(sight []Node) []party {
+// parties returns the N smallest eligible nodes by ID, chosen from this node and the visible ones.
+func (m *machine) parties(visible []Node) []party {
 	out := []party{m.me()}
-	for _, n := range sight {
+	for _, n := range visible {
 		if n.ID != m.self.ID && n.Cluster == "" && n.Expect == m.self.Expect {
 			out = append(out, party{n.ID, n.Name})
 		}
@@ -172,25 +175,26 @@ func (m *machine) parties(sight []Node) []party {
 	return out[:min(len(out), m.self.Expect)]
 }
 
-// abandon gives the attempt up: from the moment this is saved it cannot win.
+// abandon abandons the current attempt. Once that is saved, the attempt can never win.
 func (m *machine) abandon(now time.Time) {
 	m.state.Attempt, m.state.Pledge = nil, nil
 	m.state.Number++
-	m.rest = now.Add(restMin + m.random(restRandom))
+	m.retryAt = now.Add(minRetryDelay + m.random(retryJitter))
 }
 
-// speak asks, and frees who may be bound to what was given up.
-func (m *machine) speak(now time.Time, sight []Node) (out []message) {
-	for _, n := range sight {
-		if at, ok := m.spokeAt[n.ID]; n.ID == m.self.ID || ok && now.Sub(at) < askEvery {
+// dueMessages returns the messages to send now: pledge requests, and releases for nodes that may be pledged to an
+// abandoned attempt.
+func (m *machine) dueMessages(now time.Time, visible []Node) (out []message) {
+	for _, n := range visible {
+		if at, ok := m.sentAt[n.ID]; n.ID == m.self.ID || ok && now.Sub(at) < askEvery {
 			continue
 		}
 		msg := message{From: m.me(), To: n.ID, Number: m.state.Number, Expect: m.self.Expect}
 		if a := m.state.Attempt; a != nil && !m.granted[n.ID] && a.has(n.ID) {
 			msg.Cluster = a.Cluster
 		}
-		if msg.Cluster != "" || m.told[n.ID] < m.state.Number {
-			m.spokeAt[n.ID] = now
+		if msg.Cluster != "" || m.acked[n.ID] < m.state.Number {
+			m.sentAt[n.ID] = now
 			out = append(out, msg)
 		}
 	}
@@ -201,8 +205,9 @@ func (a *attempt) has(id uint64) bool {
 	return slices.ContainsFunc(a.Parties, func(p party) bool { return p.ID == id })
 }
 
-// answer takes a message; the reply must not leave before the state is saved.
-func (m *machine) answer(msg message) (r reply, save bool) {
+// handleMessage returns the reply to a message. If save is true, the caller must persist the state before it sends the
+// reply.
+func (m *machine) handleMessage(msg message) (r reply, save bool) {
 	r = reply{From: m.self.ID, Number: msg.Number, Cluster: msg.Cluster}
 	switch heard := m.state.Heard[msg.From.ID]; {
 	case msg.To != m.self.ID || msg.From.ID == m.self.ID:
@@ -211,7 +216,7 @@ func (m *machine) answer(msg message) (r reply, save bool) {
 		r.Reason = "the attempt was abandoned"
 		return r, false
 	case msg.Number > heard:
-		m.hear(msg)
+		m.recordNumber(msg)
 		save = true
 	}
 	if msg.Cluster == "" {
@@ -236,10 +241,10 @@ func (m *machine) answer(msg message) (r reply, save bool) {
 	return r, save
 }
 
-// hear takes a higher number of a node: a pledge to an earlier attempt of it is void.
-func (m *machine) hear(msg message) {
+// recordNumber records a node's new attempt number, which releases any pledge to an earlier attempt of that node.
+func (m *machine) recordNumber(msg message) {
 	if len(m.state.Heard) >= maxHeard {
-		clear(m.state.Heard) // a late message may bind this node again, until the sender's next one
+		clear(m.state.Heard) // a delayed message may then bind this node again, until its sender's next one
 	}
 	if m.state.Heard == nil {
 		m.state.Heard = map[uint64]uint64{}
@@ -250,9 +255,9 @@ func (m *machine) hear(msg message) {
 	}
 }
 
-// replied takes the answer to a message; what follows from it comes with the next tick.
-func (m *machine) replied(r reply) {
-	m.told[r.From] = max(m.told[r.From], r.Number)
+// handleReply records a reply. The next tick acts on it.
+func (m *machine) handleReply(r reply) {
+	m.acked[r.From] = max(m.acked[r.From], r.Number)
 	a := m.state.Attempt
 	if a == nil || r.Cluster != a.Cluster || !a.has(r.From) {
 		return
@@ -269,8 +274,8 @@ func (m *machine) replied(r reply) {
 	}
 }
 
-// waiting says in words what this node waits for.
-func (m *machine) waiting(sight []Node) string {
+// describeWait describes what this node is waiting for, for the log.
+func (m *machine) describeWait(visible []Node) string {
 	if a := m.state.Attempt; a != nil {
 		var left []string
 		for _, p := range a.Parties {
@@ -282,13 +287,13 @@ func (m *machine) waiting(sight []Node) string {
 	}
 	if p := m.state.Pledge; p != nil {
 		text := fmt.Sprintf("agreed to form cluster %s with node %s (%d)", p.Cluster, p.To.Name, p.To.ID)
-		if !slices.ContainsFunc(sight, func(n Node) bool { return n.ID == p.To.ID }) {
+		if !slices.ContainsFunc(visible, func(n Node) bool { return n.ID == p.To.ID }) {
 			text += ", which is unreachable"
 		}
 		return text
 	}
 	var names []string
-	for _, p := range m.parties(sight) {
+	for _, p := range m.parties(visible) {
 		names = append(names, p.Name)
 	}
 	text := fmt.Sprintf("found %d of %d expected empty nodes: %s",

@@ -288,14 +288,14 @@ func (w *world) deliver() {
 			continue
 		}
 		if p.resp != nil {
-			n.m.replied(*p.resp)
+			n.m.handleReply(*p.resp)
 			continue
 		}
 		if w.f.lateQuestions {
 			n.m.state.Heard = nil
 		}
 		bound := n.m.state.Pledge
-		r, save := n.m.answer(*p.msg)
+		r, save := n.m.handleMessage(*p.msg)
 		switch {
 		case bound != nil && n.m.state.Pledge != bound:
 			w.met["pledge freed"]++
