@@ -8,16 +8,17 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// delegate is what memberlist calls, mostly with its own lock held: it takes g.mu and never calls back.
+// delegate implements memberlist's callbacks. memberlist usually holds its own lock during them, so they may take g.mu
+// but must never call memberlist.
 type delegate struct{ g *Gossip }
 
-// NodeMeta is this node's metadata; Start and Update have checked its size.
+// NodeMeta returns this node's metadata. Start and Update have checked its size.
 func (d delegate) NodeMeta(int) []byte {
 	d.g.mu.Lock()
 	defer d.g.mu.Unlock()
 	meta, err := encodeMeta(&d.g.table.self, d.g.leaving)
 	if err != nil {
-		d.g.log.say(slog.LevelError, "meta", "node metadata is too large", "error", err)
+		d.g.log.print(slog.LevelError, "meta", "node metadata is too large", "error", err)
 	}
 	return meta
 }
@@ -27,7 +28,7 @@ func (d delegate) GetBroadcasts(int, int) [][]byte { return nil }
 func (d delegate) LocalState(bool) []byte          { return nil }
 func (d delegate) MergeRemoteState([]byte, bool)   {}
 
-// NotifyMerge refuses the whole exchange if anybody of the other side belongs to a foreign cluster.
+// NotifyMerge cancels a merge if any live node on the other side belongs to a foreign cluster.
 func (d delegate) NotifyMerge(peers []*memberlist.Node) (err error) {
 	for _, n := range peers {
 		if n.State != memberlist.StateDead && n.State != memberlist.StateLeft {
@@ -37,7 +38,7 @@ func (d delegate) NotifyMerge(peers []*memberlist.Node) (err error) {
 	return err
 }
 
-// NotifyAlive refuses a single node: gossip brings it also through a third one.
+// NotifyAlive rejects a single foreign node, whose alive message may arrive through a third node.
 func (d delegate) NotifyAlive(n *memberlist.Node) error {
 	return d.admit(n, "rejected a node")
 }
@@ -46,8 +47,8 @@ func (d delegate) admit(n *memberlist.Node, text string) error {
 	m, _, err := memberOf(n)
 	if err == nil {
 		d.g.mu.Lock()
-		err = d.g.table.refuse(&m)
-		before := m.Gossip == d.g.table.self.Gossip // others may still see the process that was here before this one
+		err = d.g.table.checkMember(&m)
+		before := m.Gossip == d.g.table.self.Gossip // this node's previous process, which others may still list
 		d.g.refresh()
 		d.g.mu.Unlock()
 		if err != nil && err != errLeft && !before && d.g.cfg.Foreign != nil {
@@ -55,25 +56,25 @@ func (d delegate) admit(n *memberlist.Node, text string) error {
 		}
 	}
 	if err != nil && err != errLeft {
-		d.g.log.say(slog.LevelWarn, text+n.Name, text, "reason", err)
+		d.g.log.print(slog.LevelWarn, text+n.Name, text, "reason", err)
 	}
 	return err
 }
 
-func (d delegate) NotifyJoin(n *memberlist.Node)   { d.hear(n) }
-func (d delegate) NotifyUpdate(n *memberlist.Node) { d.hear(n) }
+func (d delegate) NotifyJoin(n *memberlist.Node)   { d.recordAlive(n) }
+func (d delegate) NotifyUpdate(n *memberlist.Node) { d.recordAlive(n) }
 
-func (d delegate) hear(n *memberlist.Node) {
+func (d delegate) recordAlive(n *memberlist.Node) {
 	m, leaving, err := memberOf(n)
 	if err != nil {
-		return // NotifyAlive has refused it
+		return // NotifyAlive has rejected it
 	}
 	d.g.mu.Lock()
 	defer d.g.mu.Unlock()
 	if m.process() == d.g.table.self.process() {
 		d.g.table.self.Gossip = m.Gossip
 	}
-	d.g.table.hear(m, leaving)
+	d.g.table.recordAlive(m, leaving)
 	d.g.refresh()
 }
 
@@ -84,12 +85,12 @@ func (d delegate) NotifyLeave(n *memberlist.Node) {
 	}
 	d.g.mu.Lock()
 	defer d.g.mu.Unlock()
-	d.g.table.lose(process{name, incarnation}, time.Now())
+	d.g.table.recordDeparture(process{name, incarnation}, time.Now())
 	d.g.refresh()
 }
 
-// NotifyConflict: one process at two addresses.
+// NotifyConflict logs that one process is announced at two addresses.
 func (d delegate) NotifyConflict(existing, other *memberlist.Node) {
-	d.g.log.say(slog.LevelError, "conflict "+existing.Name, "one node is announced at two addresses",
+	d.g.log.print(slog.LevelError, "conflict "+existing.Name, "one node is announced at two addresses",
 		"member", existing.Name, "at", existing.Address(), "other_at", other.Address())
 }

@@ -15,41 +15,41 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// The times of failure detection; doc.go says what follows from them.
+// The timing of failure detection. doc.go describes the resulting delays.
 const (
 	probeInterval    = 500 * time.Millisecond
 	probeTimeout     = 200 * time.Millisecond
 	gossipInterval   = 100 * time.Millisecond
 	pushPullInterval = 10 * time.Second
 	streamTimeout    = 5 * time.Second
-	conflictCheck    = 5 * time.Second // logged when seen twice in a row
+	conflictCheck    = 5 * time.Second // a conflict is logged when two checks in a row find it
 )
 
-// Config is what Start needs.
+// Config configures Start.
 type Config struct {
 	Self        Member
-	ClusterName string   // label on every packet, at most 255 bytes; others are not heard
+	ClusterName string   // memberlist's label, at most 255 bytes; packets with another are dropped
 	Bind        string   // IP address
-	Port        int      // UDP and TCP; 0: any free one
-	Advertise   string   // IP, IP:port, host or host:port that others reach this node at; "": Bind, which then must not be 0.0.0.0 or ::
-	Keys        [][]byte // 16, 24 or 32 bytes each, the first encrypts, all decrypt; none: plain text
+	Port        int      // for UDP and TCP; 0 picks a free port
+	Advertise   string   // host or IP, with an optional port; default: Bind, unless that is 0.0.0.0 or ::
+	Keys        [][]byte // 16, 24 or 32 bytes each; the first encrypts, all decrypt; none means plaintext
 	Logger      *slog.Logger
 
-	// Changed says that Members would answer otherwise than before. Changed and Dead are called one at a time by a goroutine
-	// of Gossip; they may call its methods, except for Leave and Close, and should not block.
+	// Changed is called when the result of Members has changed. One goroutine makes all calls of Changed and Dead. They
+	// should not block, and may call any method of Gossip except Leave and Close.
 	Changed func()
-	// Dead says that a process is no longer a member, because it left or because it is believed dead. After a partition it may be
-	// alive again, and Changed says so.
+	// Dead is called when a process has left or is declared dead. After a partition it may be alive again, which
+	// Changed reports.
 	Dead func(m Member, left bool)
-	// Foreign says that a process of another cluster was met, and refused. It must neither block nor call methods of Gossip.
+	// Foreign is called when a process of another cluster is rejected. It must not block or call methods of Gossip.
 	Foreign func(m Member)
 
-	Admit func(net.Conn) bool // whether a connection over TCP may stay, or is closed; nil: all
+	Admit func(net.Conn) bool // filters incoming TCP connections, and closes those it rejects; optional
 
-	Transport memberlist.Transport // nil: sockets on Bind and Port
+	Transport memberlist.Transport // default: sockets on Bind and Port
 }
 
-// Gossip is a member of a cluster. Its methods may be called from any goroutine.
+// Gossip is this node's membership in a cluster. It is safe for concurrent use.
 type Gossip struct {
 	cfg  Config
 	log  *repeatLog
@@ -64,14 +64,14 @@ type Gossip struct {
 
 	traffic atomic.Uint64
 
-	update sync.Mutex // serialises what Update and Leave tell memberlist
+	update sync.Mutex // serializes the calls to memberlist from Update, Leave and SetKeys
 	wake   chan struct{}
 	stop   chan struct{}
 	once   sync.Once
 	done   sync.WaitGroup
 }
 
-// Start listens and makes this node the only member of its own view; Join or JoinLoop finds the others.
+// Start starts listening, with this node as the only member. Use Join or JoinLoop to find the others.
 func Start(cfg Config) (*Gossip, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
@@ -101,7 +101,8 @@ func Start(cfg Config) (*Gossip, error) {
 	return g, nil
 }
 
-// checkSelf leaves room in the metadata for what comes later: the cluster id and the goodbye.
+// checkSelf validates this node's metadata. It reserves space for the fields that are set later: the cluster ID and the
+// draining and leaving flags.
 func checkSelf(m Member) error {
 	if err := m.check(); err != nil {
 		return err
@@ -122,7 +123,7 @@ func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
 	conf.ProbeInterval, conf.ProbeTimeout = probeInterval, probeTimeout
 	conf.SuspicionMult, conf.SuspicionMaxTimeoutMult = 3, 2
 	conf.AwarenessMaxMultiplier = 4
-	conf.RetransmitMult = 6 // small clusters: four copies to random members can all miss the same one
+	conf.RetransmitMult = 6 // in a small cluster, the default of four copies can all miss one member
 	conf.GossipInterval, conf.PushPullInterval = gossipInterval, pushPullInterval
 	conf.TCPTimeout = streamTimeout
 	conf.Logger = log.New(memberlistLog{g.log}, "", 0)
@@ -139,11 +140,12 @@ func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
 		}
 		g.ring, conf.Keyring = ring, ring
 	}
-	return conf, g.addresses(conf)
+	return conf, g.setAddresses(conf)
 }
 
-// addresses refuses what memberlist would read as "everywhere": an address that does not parse.
-func (g *Gossip) addresses(conf *memberlist.Config) error {
+// setAddresses validates and sets the bind and advertise addresses. memberlist would treat an unparsable bind address
+// as all interfaces.
+func (g *Gossip) setAddresses(conf *memberlist.Config) error {
 	if g.cfg.Port < 0 || g.cfg.Port > 65535 {
 		return fmt.Errorf("gossip: invalid port %d", g.cfg.Port)
 	}
@@ -185,21 +187,21 @@ func (g *Gossip) addresses(conf *memberlist.Config) error {
 	return nil
 }
 
-// Self describes this node as the others see it.
+// Self returns this node as other members see it.
 func (g *Gossip) Self() Member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.table.self
 }
 
-// Members are those alive, this node included until it leaves, sorted by name.
+// Members returns the live members, sorted by name. It includes this node until it leaves.
 func (g *Gossip) Members() []Member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.table.members()
 }
 
-// Any reports that something is true of one of the Members, without a copy of them.
+// Any reports whether any live member satisfies the predicate, without copying the list.
 func (g *Gossip) Any(is func(Member) bool) bool {
 	g.mu.Lock()
 	all := g.table.sorted
@@ -207,15 +209,15 @@ func (g *Gossip) Any(is func(Member) bool) bool {
 	return slices.ContainsFunc(all, is)
 }
 
-// Status says what became of a process.
+// Status returns the status of a process.
 func (g *Gossip) Status(name string, incarnation uint64) Status {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.table.status(process{name, incarnation})
 }
 
-// Update changes what this node says of itself and spreads it. Node, Name, Incarnation and Gossip must stay.
-// On an error nothing has changed.
+// Update changes this node's metadata and gossips it. Node, Name, Incarnation and Gossip must not change. If Update
+// fails, it changes nothing.
 func (g *Gossip) Update(change func(*Member)) error {
 	g.update.Lock()
 	defer g.update.Unlock()
@@ -240,13 +242,13 @@ func (g *Gossip) Update(change func(*Member)) error {
 	}
 	g.table.self = m
 	g.mu.Unlock()
-	// The error says only that the message has not been sent yet.
+	// An error only means that the broadcast has not been sent yet.
 	_ = g.ml.UpdateNode(time.Nanosecond)
 	return nil
 }
 
-// Leave tells the others that this process ends, waits at most timeout until that is on its way, and closes.
-// It does not matter who hears it: the process is found dead otherwise.
+// Leave announces that this process is leaving, waits at most timeout for the broadcast, and calls Close. A member that
+// misses the broadcast detects the process as dead instead.
 func (g *Gossip) Leave(timeout time.Duration) {
 	g.update.Lock()
 	defer g.update.Unlock()
@@ -255,20 +257,20 @@ func (g *Gossip) Leave(timeout time.Duration) {
 	g.leaving = true
 	g.mu.Unlock()
 	if !again && timeout > 0 && !g.closed() {
-		// The flag in the metadata first: a death that memberlist spreads does not tell whether it was announced.
+		// Set the leaving flag first, because NotifyLeave does not distinguish a graceful leave from a failure.
 		start := time.Now()
 		err := g.ml.UpdateNode(timeout)
 		if err == nil {
 			err = g.ml.Leave(max(timeout-time.Since(start), time.Millisecond))
 		}
 		if err != nil {
-			g.log.say(slog.LevelInfo, "leave", "left the cluster before all nodes were notified", "error", err)
+			g.log.print(slog.LevelInfo, "leave", "left the cluster before all nodes were notified", "error", err)
 		}
 	}
 	g.Close()
 }
 
-// Close ends without a word: the others find out by their probes.
+// Close stops gossiping without an announcement. The other members find out when their probes fail.
 func (g *Gossip) Close() {
 	g.once.Do(func() {
 		close(g.stop)
@@ -287,7 +289,7 @@ func (g *Gossip) closed() bool {
 	}
 }
 
-// refresh is called with mu held after every change of the table.
+// refresh updates the visible members and schedules the callbacks. Call it with mu held after each change to the table.
 func (g *Gossip) refresh() {
 	departed, changed := g.table.refresh(time.Now())
 	g.departed = append(g.departed, departed...)
@@ -301,7 +303,7 @@ func (g *Gossip) refresh() {
 	}
 }
 
-// run calls back outside of all locks, memberlist's included.
+// run invokes the callbacks without holding any lock, including memberlist's, and checks for conflicts.
 func (g *Gossip) run() {
 	ticker := time.NewTicker(conflictCheck)
 	defer ticker.Stop()
@@ -311,14 +313,14 @@ func (g *Gossip) run() {
 		case <-g.stop:
 			return
 		case <-g.wake:
-			g.callBack()
+			g.runCallbacks()
 		case <-ticker.C:
-			before = g.sayConflicts(before)
+			before = g.logConflicts(before)
 		}
 	}
 }
 
-func (g *Gossip) callBack() {
+func (g *Gossip) runCallbacks() {
 	g.mu.Lock()
 	departed, changed := g.departed, g.changed
 	g.departed, g.changed = nil, false
@@ -333,14 +335,14 @@ func (g *Gossip) callBack() {
 	}
 }
 
-func (g *Gossip) sayConflicts(before []conflict) []conflict {
+func (g *Gossip) logConflicts(before []conflict) []conflict {
 	g.mu.Lock()
 	now := g.table.conflicts()
 	g.mu.Unlock()
 	for _, c := range now {
 		for _, b := range before {
 			if b.a.process() == c.a.process() && b.b.process() == c.b.process() {
-				g.log.say(slog.LevelError, "conflict "+c.a.Name, "two running nodes have the same name or node ID",
+				g.log.print(slog.LevelError, "conflict "+c.a.Name, "two running nodes have the same name or node ID",
 					"name", c.a.Name, "node", c.a.Node, "at", c.a.Gossip, "other_name", c.b.Name, "other_node", c.b.Node, "other_at", c.b.Gossip)
 			}
 		}

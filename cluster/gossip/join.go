@@ -15,45 +15,45 @@ import (
 )
 
 const (
-	firstRetry  = 500 * time.Millisecond
-	lastRetry   = 5 * time.Second
-	resolveTime = 3 * time.Second
-	lostPerTurn = 3
+	firstRetry     = 500 * time.Millisecond
+	lastRetry      = 5 * time.Second
+	resolveTimeout = 3 * time.Second
+	lostPerRound   = 3
 )
 
-// Restarted core nodes know no edge node, and show its users as gone unless it finds them within seconds. A member that
-// was lost less than recentLoss ago is therefore contacted more often.
+// A restarted core node knows no edge nodes, and shows their users as offline unless they reconnect within seconds. A
+// member that was lost less than recentLoss ago is therefore contacted more often.
 const (
 	lostRetry  = time.Second
 	recentLoss = 10 * time.Minute
 )
 
-// Join exchanges all that is known with each of addrs (host:port, or a host at this node's own port) and returns
-// how many addresses answered. It fails if none did.
+// Join runs a push/pull sync with each address, and returns how many responded. It fails if none did. An address
+// without a port uses this node's port.
 func (g *Gossip) Join(addrs []string) (n int, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), resolveTime)
+	ctx, cancel := context.WithTimeout(context.Background(), resolveTimeout)
 	defer cancel()
 	targets, err := g.resolve(ctx, addrs)
-	n, failed := g.contact(targets)
+	n, failed := g.joinAll(targets)
 	if n > 0 {
 		return n, nil
 	}
 	return 0, errors.Join(err, failed)
 }
 
-// JoinLoop keeps this node in touch until ctx ends or the node leaves or closes: it contacts each of addrs that no live member has,
-// and members that were lost, at first after 0.5 s, later each 5 s, and each second after a recent loss.
-// addrs is asked each time, and may name this node too.
+// JoinLoop keeps this node joined until ctx ends or the node leaves or closes. It contacts lost members, and each
+// listed address that no live member has. The interval grows from 0.5 s to 5 s, but is at most a second after a recent
+// loss. addrs is called for each round, and its result may include this node.
 func (g *Gossip) JoinLoop(ctx context.Context, addrs func() []string) {
 	wait := firstRetry
 	for {
-		targets, err := g.missing(ctx, addrs())
+		targets, err := g.missingAddrs(ctx, addrs())
 		if len(targets) == 0 && err == nil {
 			wait = lastRetry
 		} else {
-			_, failed := g.contact(targets)
+			_, failed := g.joinAll(targets)
 			if err = errors.Join(err, failed); err != nil && g.alone() {
-				g.log.say(slog.LevelWarn, "alone", "no node in the join list responds", "error", err)
+				g.log.print(slog.LevelWarn, "alone", "no node in the join list responds", "error", err)
 			}
 		}
 		if !g.awaitRetry(ctx, wait*3/4+rand.N(wait/2)) || g.hasLeft() {
@@ -83,7 +83,7 @@ func (g *Gossip) awaitRetry(ctx context.Context, d time.Duration) bool {
 func (g *Gossip) hasRecentLoss() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.table.lost(time.Now(), recentLoss)) > 0
+	return len(g.table.lostAddrs(time.Now(), recentLoss)) > 0
 }
 
 func (g *Gossip) hasLeft() bool {
@@ -95,29 +95,29 @@ func (g *Gossip) hasLeft() bool {
 func (g *Gossip) alone() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.table.shown) < 2
+	return len(g.table.visible) < 2
 }
 
-// missing are the addresses to try: what the list names and nobody alive has, and a few of the lost.
-func (g *Gossip) missing(ctx context.Context, addrs []string) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, resolveTime)
+// missingAddrs returns the addresses to contact: the listed ones that no live member has, and a few of lost members.
+func (g *Gossip) missingAddrs(ctx context.Context, addrs []string) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, resolveTimeout)
 	defer cancel()
 	targets, err := g.resolve(ctx, addrs)
 	g.mu.Lock()
-	lost := g.table.lost(time.Now(), goneKept)
+	lost := g.table.lostAddrs(time.Now(), goneRetention)
 	alive := map[string]bool{}
-	for _, m := range g.table.shown {
+	for _, m := range g.table.visible {
 		alive[m.Gossip] = true
 	}
 	g.mu.Unlock()
 	targets = slices.DeleteFunc(targets, func(a string) bool { return alive[a] })
 	rand.Shuffle(len(lost), func(i, j int) { lost[i], lost[j] = lost[j], lost[i] })
-	targets = append(targets, lost[:min(len(lost), lostPerTurn)]...)
+	targets = append(targets, lost[:min(len(lost), lostPerRound)]...)
 	slices.Sort(targets)
 	return slices.Compact(targets), err
 }
 
-// resolve returns IP:port of all that can be resolved, and why others cannot.
+// resolve resolves addresses to IP:port. It returns those that resolve, along with the errors for the others.
 func (g *Gossip) resolve(ctx context.Context, addrs []string) (out []string, failed error) {
 	_, ownPort, _ := net.SplitHostPort(g.Self().Gossip)
 	for _, addr := range addrs {
@@ -144,8 +144,8 @@ func (g *Gossip) resolve(ctx context.Context, addrs []string) (out []string, fai
 	return out, failed
 }
 
-// contact joins all targets but this node itself, at once: one that does not answer costs the others nothing.
-func (g *Gossip) contact(targets []string) (n int, failed error) {
+// joinAll joins all targets except this node. It does so concurrently, so that an unresponsive one delays no other.
+func (g *Gossip) joinAll(targets []string) (n int, failed error) {
 	own := g.Self().Gossip
 	var mu sync.Mutex
 	var all sync.WaitGroup

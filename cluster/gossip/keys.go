@@ -11,8 +11,9 @@ import (
 
 var errPlain = errors.New("gossip: cannot enable encryption on a node that started without keys")
 
-// SetKeys replaces the keys, 16, 24 or 32 bytes each: the first encrypts, all decrypt. A key is replaced in three steps, each on all
-// nodes before the next begins: the new one is added, then it is the first, then it is alone. On an error nothing has changed.
+// SetKeys replaces the keys, which have 16, 24 or 32 bytes each. The first encrypts, and all decrypt. If SetKeys fails,
+// it changes nothing. To rotate a key, complete each of three steps on all nodes before the next: add the new key, move
+// it to the front, and remove the old one.
 func (g *Gossip) SetKeys(keys [][]byte) error {
 	if g.ring == nil {
 		return errPlain
@@ -28,7 +29,7 @@ func (g *Gossip) SetKeys(keys [][]byte) error {
 	g.update.Lock()
 	defer g.update.Unlock()
 	for _, k := range keys {
-		_ = g.ring.AddKey(slices.Clone(k)) // valid: it was checked
+		_ = g.ring.AddKey(slices.Clone(k)) // validated above
 	}
 	_ = g.ring.UseKey(keys[0])
 	for _, old := range slices.Clone(g.ring.GetKeys()) {
@@ -39,8 +40,8 @@ func (g *Gossip) SetKeys(keys [][]byte) error {
 	return nil
 }
 
-// removeKey forgets a key that does not encrypt. memberlist removes in place, under the feet of those who decrypt, unless the key is
-// the last: so it is made the last.
+// removeKey removes a key other than the primary. memberlist removes keys in place, which races with decryption unless
+// the key is last in the ring, so removeKey first moves it there.
 func (g *Gossip) removeKey(key []byte) {
 	keys := slices.Clone(g.ring.GetKeys())
 	at := slices.IndexFunc(keys, func(k []byte) bool { return bytes.Equal(k, key) })

@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	repeatEvery = 30 * time.Second // one line per key in this time
+	repeatEvery = 30 * time.Second // the minimum interval between two lines with the same key
 	maxKeys     = 256
 	maxLine     = 300
 	keyBytes    = 24
 )
 
-// repeatLog writes one line per key each 30 s and says how many it left out.
+// repeatLog logs at most one line per key every 30 s, with the number of lines that it omitted.
 type repeatLog struct {
 	log *slog.Logger
 	// closed drops memberlist's lines: it closes its sockets before it stops sending, and reports each failed send.
@@ -35,7 +35,7 @@ func newRepeatLog(log *slog.Logger) *repeatLog {
 	return &repeatLog{log: log, said: map[string]lastLine{}}
 }
 
-func (l *repeatLog) say(level slog.Level, key, text string, args ...any) {
+func (l *repeatLog) print(level slog.Level, key, text string, args ...any) {
 	if !l.log.Enabled(context.Background(), level) {
 		return
 	}
@@ -59,8 +59,9 @@ func (l *repeatLog) say(level slog.Level, key, text string, args ...any) {
 	l.log.Log(context.Background(), level, "gossip: "+text, args...)
 }
 
-// memberlistLog takes memberlist's lines: "[LEVEL] memberlist: text". Its errors say that one exchange failed, which
-// gossip is made to survive: they are warnings here. The start of the text is the key, as names and addresses come later.
+// memberlistLog parses memberlist's log lines, which have the form "[LEVEL] memberlist: text". It logs errors as
+// warnings, because gossip tolerates failed exchanges. The start of the text is the rate limit's key, since names and
+// addresses come later in a line.
 type memberlistLog struct{ l *repeatLog }
 
 func (w memberlistLog) Write(line []byte) (int, error) {
@@ -79,9 +80,9 @@ func (w memberlistLog) Write(line []byte) (int, error) {
 	}
 	text = strings.TrimPrefix(text, "memberlist: ")
 	if strings.HasPrefix(text, "ignoring alive message") || strings.HasPrefix(text, "Failed push/pull merge") {
-		level = slog.LevelDebug // the delegate has said why
+		level = slog.LevelDebug // the delegate has logged the reason
 	}
 	text = text[:min(len(text), maxLine)]
-	w.l.say(level, text[:min(len(text), keyBytes)], text)
+	w.l.print(level, text[:min(len(text), keyBytes)], text)
 	return len(line), nil
 }

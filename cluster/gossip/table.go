@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// Status is what is known of one process.
+// Status is the membership status of one process.
 type Status uint8
 
 // The statuses.
 const (
-	Unknown Status = iota // never heard of, or forgotten
+	Unknown Status = iota // never seen, or forgotten
 	Alive
-	Dead // probes failed, or a newer process took its place
-	Left // it said goodbye
+	Dead // probes failed, or a newer process replaced it
+	Left // it left gracefully
 )
 
 func (s Status) String() string {
@@ -25,8 +25,8 @@ func (s Status) String() string {
 }
 
 const (
-	maxGone  = 1024
-	goneKept = 24 * time.Hour
+	maxGone       = 1024
+	goneRetention = 24 * time.Hour
 )
 
 type process struct {
@@ -47,20 +47,21 @@ type goneMember struct {
 	at   time.Time
 }
 
-// table is what memberlist told, and what is shown of it. It has no lock, clock or I/O.
+// table holds the members that memberlist has reported, and derives the visible ones. It has no lock, clock or I/O.
 type table struct {
-	self   Member
-	live   map[process]liveMember
-	shown  map[process]Member
-	sorted []Member // the same; never changed, but replaced
-	gone   map[process]goneMember
+	self    Member
+	live    map[process]liveMember
+	visible map[process]Member
+	sorted  []Member // the visible members by name; replaced, never modified
+	gone    map[process]goneMember
 }
 
 func newTable(self Member) *table {
-	return &table{self: self, live: map[process]liveMember{}, shown: map[process]Member{}, gone: map[process]goneMember{}}
+	return &table{self: self, live: map[process]liveMember{},
+		visible: map[process]Member{}, gone: map[process]goneMember{}}
 }
 
-// cluster is the id of the cluster that this node belongs to, or else of the one it sees.
+// cluster returns this node's cluster ID. If it has none yet, it returns that of any live member.
 func (t *table) cluster() string {
 	if t.self.Cluster != "" {
 		return t.self.Cluster
@@ -73,9 +74,10 @@ func (t *table) cluster() string {
 	return ""
 }
 
-// refuse says why m must not become a member. A member that turns out to be foreign is one no more.
-func (t *table) refuse(m *Member) error {
-	if own := t.cluster(); foreign(own, m) {
+// checkMember returns an error if m must not be a member. If an existing member turns out to be foreign, checkMember
+// records its cluster ID, which hides it.
+func (t *table) checkMember(m *Member) error {
+	if own := t.cluster(); isForeign(own, m) {
 		if h, ok := t.live[m.process()]; ok {
 			h.Cluster = m.Cluster
 			t.live[m.process()] = h
@@ -89,26 +91,26 @@ func (t *table) refuse(m *Member) error {
 	return nil
 }
 
-// errLeft is no news: copies of what the process said before its goodbye are still on their way.
+// errLeft is expected and not logged: a process's earlier alive messages can still arrive after it has left.
 var errLeft = errors.New("gossip: a process that has left cannot rejoin without restarting")
 
-func foreign(own string, m *Member) bool { return own != "" && m.Cluster != "" && m.Cluster != own }
+func isForeign(own string, m *Member) bool { return own != "" && m.Cluster != "" && m.Cluster != own }
 
-// hear takes news of a live process.
-func (t *table) hear(m Member, leaving bool) { t.live[m.process()] = liveMember{m, leaving} }
+// recordAlive records a live process and its metadata.
+func (t *table) recordAlive(m Member, leaving bool) { t.live[m.process()] = liveMember{m, leaving} }
 
-// lose takes the news that a process is dead or has left.
-func (t *table) lose(p process, now time.Time) {
+// recordDeparture records that a process is dead or has left.
+func (t *table) recordDeparture(p process, now time.Time) {
 	if h, ok := t.live[p]; ok && h.leaving {
-		t.forget(h.Member, true, now)
+		t.markGone(h.Member, true, now)
 	}
 	delete(t.live, p)
 }
 
 type address struct{ name, addr string }
 
-// visible is the live processes less those that leave, belong to another cluster or were superseded.
-func (t *table) visible() map[process]Member {
+// computeVisible returns the live processes, except those that are leaving, foreign or replaced by a newer process.
+func (t *table) computeVisible() map[process]Member {
 	byNode, byPlace := map[uint64]uint64{}, map[address]uint64{}
 	for p, h := range t.live {
 		byNode[h.Node] = max(byNode[h.Node], p.incarnation)
@@ -118,7 +120,8 @@ func (t *table) visible() map[process]Member {
 	own := t.cluster()
 	view := make(map[process]Member, len(t.live))
 	for p, h := range t.live {
-		if h.leaving || foreign(own, &h.Member) || byNode[h.Node] > p.incarnation || byPlace[address{h.Name, h.Gossip}] > p.incarnation {
+		if h.leaving || isForeign(own, &h.Member) || byNode[h.Node] > p.incarnation ||
+			byPlace[address{h.Name, h.Gossip}] > p.incarnation {
 			continue
 		}
 		view[p] = h.Member
@@ -126,24 +129,24 @@ func (t *table) visible() map[process]Member {
 	return view
 }
 
-// refresh brings what is shown up to date and returns who departed, and whether anything changed.
+// refresh recomputes the visible members. It returns those that departed, and whether anything changed.
 func (t *table) refresh(now time.Time) (departed []goneMember, changed bool) {
-	view := t.visible()
-	for p, m := range t.shown {
+	view := t.computeVisible()
+	for p, m := range t.visible {
 		if _, ok := view[p]; ok {
 			continue
 		}
 		g := goneMember{m, t.live[p].leaving || t.gone[p].left, now}
-		t.forget(g.Member, g.left, now)
+		t.markGone(g.Member, g.left, now)
 		departed = append(departed, g)
 	}
 	for p, m := range view {
-		if old, ok := t.shown[p]; !ok || old != m {
+		if old, ok := t.visible[p]; !ok || old != m {
 			changed = true
 		}
 		delete(t.gone, p)
 	}
-	t.shown, t.sorted = view, slices.SortedFunc(maps.Values(view), byName)
+	t.visible, t.sorted = view, slices.SortedFunc(maps.Values(view), byName)
 	slices.SortFunc(departed, func(a, b goneMember) int { return byName(a.Member, b.Member) })
 	return departed, changed || len(departed) > 0
 }
@@ -152,7 +155,7 @@ func byName(a, b Member) int {
 	return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Incarnation, b.Incarnation))
 }
 
-func (t *table) forget(m Member, left bool, now time.Time) {
+func (t *table) markGone(m Member, left bool, now time.Time) {
 	t.gone[m.process()] = goneMember{m, left, now}
 	for len(t.gone) > maxGone {
 		var oldest process
@@ -169,7 +172,7 @@ func (t *table) forget(m Member, left bool, now time.Time) {
 func (t *table) members() []Member { return slices.Clone(t.sorted) }
 
 func (t *table) status(p process) Status {
-	if _, ok := t.shown[p]; ok {
+	if _, ok := t.visible[p]; ok {
 		return Alive
 	}
 	if g, ok := t.gone[p]; ok {
@@ -181,10 +184,10 @@ func (t *table) status(p process) Status {
 	return Unknown
 }
 
-// lost is where members were that died within maxAge and whose address nobody has taken.
-func (t *table) lost(now time.Time, maxAge time.Duration) []string {
+// lostAddrs returns the addresses of the members that died within maxAge, except those that a live member now has.
+func (t *table) lostAddrs(now time.Time, maxAge time.Duration) []string {
 	taken := map[string]bool{}
-	for _, m := range t.shown {
+	for _, m := range t.visible {
 		taken[m.Gossip] = true
 	}
 	var out []string
@@ -200,7 +203,7 @@ func (t *table) lost(now time.Time, maxAge time.Duration) []string {
 // conflict is a name or a node id that two live processes at different addresses claim.
 type conflict struct{ a, b Member }
 
-// conflicts come sorted, each pair once, the smaller address first.
+// conflicts returns each conflicting pair once, sorted by address, with the smaller address as a.
 func (t *table) conflicts() []conflict {
 	var live []Member
 	for _, h := range t.live {

@@ -41,10 +41,10 @@ func history(seed uint64, bug func(*table)) string {
 		}
 		switch rng.IntN(4) {
 		case 0:
-			tab.lose(m.process(), now)
+			tab.recordDeparture(m.process(), now)
 		default:
-			if tab.refuse(&m) == nil {
-				tab.hear(m, rng.IntN(8) == 0 || tab.live[m.process()].leaving)
+			if tab.checkMember(&m) == nil {
+				tab.recordAlive(m, rng.IntN(8) == 0 || tab.live[m.process()].leaving)
 			}
 		}
 		if bug != nil {
@@ -113,8 +113,8 @@ func defect(name string, bug func(*table)) injected.Bug {
 var defects = []injected.Bug{
 	defect("departed nodes forgotten", func(tab *table) { clear(tab.gone) }),
 	defect("departures not reported", func(tab *table) {
-		tab.shown = maps.Clone(tab.shown)
-		maps.DeleteFunc(tab.shown, func(p process, _ Member) bool { return tab.live[p].leaving })
+		tab.visible = maps.Clone(tab.visible)
+		maps.DeleteFunc(tab.visible, func(p process, _ Member) bool { return tab.live[p].leaving })
 	}),
 	defect("graceful departures not recorded", func(tab *table) {
 		for p, g := range tab.gone {
@@ -136,19 +136,19 @@ func TestGoneIsBounded(t *testing.T) {
 	for i := range 3 * maxGone {
 		m := member(uint64(i+2), fmt.Sprint("n", i))
 		m.Gossip = fmt.Sprintf("10.0.%d.%d:1", i/250, i%250)
-		tab.hear(m, i%2 == 0)
+		tab.recordAlive(m, i%2 == 0)
 		tab.refresh(now)
-		tab.lose(m.process(), now)
+		tab.recordDeparture(m.process(), now)
 		tab.refresh(now)
 		now = now.Add(time.Second)
 	}
 	if len(tab.gone) != maxGone {
 		t.Errorf("%d kept", len(tab.gone))
 	}
-	if n := len(tab.lost(now, goneKept)); n != maxGone/2 {
+	if n := len(tab.lostAddrs(now, goneRetention)); n != maxGone/2 {
 		t.Errorf("%d to be tried again", n)
 	}
-	if n := len(tab.lost(now.Add(goneKept), goneKept)); n != 0 {
+	if n := len(tab.lostAddrs(now.Add(goneRetention), goneRetention)); n != 0 {
 		t.Errorf("%d to be tried again after a day", n)
 	}
 }

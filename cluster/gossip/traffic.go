@@ -11,11 +11,11 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Traffic counts the bytes of packets that this node sent, and of exchanges over TCP that it began, both ways: summed over
-// the nodes it is what gossip carries. 0 with a transport of the caller's.
+// Traffic returns the bytes of the packets that this node sent, plus both directions of the TCP connections that it
+// dialed. The sum over all nodes is the total gossip traffic. It returns 0 if Config.Transport is set.
 func (g *Gossip) Traffic() uint64 { return g.traffic.Load() }
 
-// sockets is memberlist's own transport, which counts and refuses.
+// sockets wraps memberlist's NetTransport to count traffic and filter incoming connections.
 type sockets struct {
 	*memberlist.NetTransport
 	bytes    *atomic.Uint64
@@ -25,7 +25,8 @@ type sockets struct {
 
 var _ memberlist.NodeAwareTransport = sockets{}
 
-// listen opens the sockets that memberlist would. Of port 0 another try may find a port that is free for UDP and TCP.
+// listen opens the sockets as memberlist would. For port 0, it retries until it finds a port that is free for both UDP
+// and TCP.
 func (g *Gossip) listen(conf *memberlist.Config) (memberlist.Transport, error) {
 	nc := &memberlist.NetTransportConfig{BindAddrs: []string{conf.BindAddr}, BindPort: conf.BindPort, Logger: conf.Logger}
 	t, err := memberlist.NewNetTransport(nc)
@@ -48,7 +49,7 @@ func (g *Gossip) listen(conf *memberlist.Config) (memberlist.Transport, error) {
 	return s, nil
 }
 
-// admit passes on the connections that may stay.
+// admit forwards the incoming connections that Config.Admit accepts.
 func (s sockets) admit(ctx context.Context, may func(net.Conn) bool) {
 	for {
 		select {
@@ -70,7 +71,8 @@ func (s sockets) admit(ctx context.Context, may func(net.Conn) bool) {
 // StreamCh implements memberlist.Transport.
 func (s sockets) StreamCh() <-chan net.Conn { return s.admitted }
 
-// Shutdown implements memberlist.Transport. The listener ends first: it may be handing over a connection.
+// Shutdown implements memberlist.Transport. It stops the listener before admit, because the listener may be blocked
+// handing over a connection.
 func (s sockets) Shutdown() error {
 	defer s.stop()
 	return s.NetTransport.Shutdown()
@@ -98,22 +100,22 @@ func (s sockets) counted(c net.Conn, err error) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return exchange{c, s.bytes}, nil
+	return countingConn{c, s.bytes}, nil
 }
 
-// exchange is a connection that this node dialled.
-type exchange struct {
+// countingConn counts the bytes in both directions of a connection that this node dialed.
+type countingConn struct {
 	net.Conn
 	bytes *atomic.Uint64
 }
 
-func (e exchange) Read(b []byte) (int, error) {
+func (e countingConn) Read(b []byte) (int, error) {
 	n, err := e.Conn.Read(b)
 	e.bytes.Add(uint64(max(n, 0)))
 	return n, err
 }
 
-func (e exchange) Write(b []byte) (int, error) {
+func (e countingConn) Write(b []byte) (int, error) {
 	n, err := e.Conn.Write(b)
 	e.bytes.Add(uint64(max(n, 0)))
 	return n, err
