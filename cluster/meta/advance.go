@@ -10,8 +10,9 @@ import (
 	"muster/persistence"
 )
 
-// advance brings a group's move further: by what the leader's configuration says, never by what was ordered.
-func (p *planner) advance(v *groupView) {
+// advanceMove plans the next step of a group's move. It relies only on the configuration that the leader reports, never
+// on earlier orders.
+func (p *planner) advanceMove(v *groupView) {
 	if v.leader == nil {
 		v.busy = true
 		return
@@ -19,25 +20,25 @@ func (p *planner) advance(v *groupView) {
 	conf, m := v.leader.Conf, v.g.Move
 	switch {
 	case len(conf.GetVotersOutgoing()) > 0:
-		v.busy = true // it leaves the joint configuration by itself
-	case foreign(v.g, v.leader):
+		v.busy = true // raft leaves the joint configuration automatically
+	case wasRecovered(v.g, v.leader):
 		v.busy = true
 		p.adoptRecovered(v)
-	case !same(conf.GetVoters(), v.g.voters()):
+	case !sameIDs(conf.GetVoters(), v.g.voters()):
 		v.busy = true
 		p.adoptConfig(v)
 	case m == nil:
 		p.removeStrays(v)
 	case len(m.Add) > 0:
-		p.swap(v, m)
+		p.advanceAddition(v, m)
 	default:
-		p.remove(v, m)
+		p.advanceRemoval(v, m)
 	}
 }
 
-// foreign says that a leader's group has a history that is not the recorded one: see AdoptRecovered. An id that was
-// never given out can only be of such a one.
-func foreign(g *Group, leader *ReplicaReport) bool {
+// wasRecovered reports whether the leader's group has a different history than the recorded one; see AdoptRecovered.
+// Only such a group can contain a replica ID that was never assigned.
+func wasRecovered(g *Group, leader *ReplicaReport) bool {
 	if leader.Generation < g.Generation {
 		return false
 	}
@@ -52,29 +53,29 @@ func (p *planner) adoptRecovered(v *groupView) {
 			cmd.Replicas = append(cmd.Replicas, Replica{ID: m.Replica, Node: m.Node, Voter: slices.Contains(v.leader.Conf.GetVoters(), m.Replica)})
 		}
 	}
-	if p.known(v, cmd.Replicas) {
+	if p.isConfigDurable(v, cmd.Replicas) {
 		p.do(cmd)
 	}
 }
 
-func same(a, b []uint64) bool {
+func sameIDs(a, b []uint64) bool {
 	a, b = slices.Clone(a), slices.Clone(b)
 	slices.Sort(a)
 	slices.Sort(b)
 	return slices.Equal(a, b)
 }
 
-// adoptConfig lists the leader's configuration: what it does not name may be destroyed.
+// adoptConfig records the leader's configuration, after which the replicas outside it may be destroyed.
 func (p *planner) adoptConfig(v *groupView) {
-	if conf := v.leader.Conf; p.known(v, v.g.Replicas) {
+	if conf := v.leader.Conf; p.isConfigDurable(v, v.g.Replicas) {
 		p.do(AdoptConfig{Group: v.id, Term: v.leader.Open, Voters: conf.GetVoters(), Learners: conf.GetLearners()})
 	}
 }
 
-// known says that the leader's configuration is on the disks of a majority of its voters, and of all that keep up: as long as one of
-// these is in the joint configuration before it, it may have more of the log than those who left that, and then needs votes of the
-// replicas that are to go.
-func (p *planner) known(v *groupView, replicas []Replica) bool {
+// isConfigDurable reports whether the leader's configuration is stored by a majority of its voters, and by all voters
+// that keep up. A voter that is still in the previous joint configuration may have a longer log than those that left
+// it, and would then need the votes of the replicas that are being removed.
+func (p *planner) isConfigDurable(v *groupView, replicas []Replica) bool {
 	conf, has := v.leader.Conf, 0
 	for _, r := range replicas {
 		if !slices.Contains(conf.GetVoters(), r.ID) {
@@ -84,14 +85,15 @@ func (p *planner) known(v *groupView, replicas []Replica) bool {
 		switch {
 		case own != nil && own.Conf != nil && own.Conf.Equivalent(conf) == nil:
 			has++
-		case p.alive(v, r) == 1:
+		case p.liveness(v, r) == 1:
 			return false
 		}
 	}
 	return has > len(conf.GetVoters())/2
 }
 
-// removeStrays are learners that an order added after its move had been given up. Nobody creates them.
+// removeStrays removes learners that a late order added after their move was canceled. No node will create those
+// replicas.
 func (p *planner) removeStrays(v *groupView) {
 	var ids []uint64
 	for _, id := range v.leader.Conf.GetLearners() {
@@ -105,8 +107,9 @@ func (p *planner) removeStrays(v *groupView) {
 	}
 }
 
-// swap adds learners, waits until they have caught up, and makes them voters in place of those who leave.
-func (p *planner) swap(v *groupView, m *Move) {
+// advanceAddition adds a move's learners, waits until they have caught up, and promotes them in place of the replicas
+// to remove.
+func (p *planner) advanceAddition(v *groupView, m *Move) {
 	conf := v.leader.Conf
 	var missing []persistence.Member
 	var failed []uint64
@@ -114,14 +117,14 @@ func (p *planner) swap(v *groupView, m *Move) {
 	for _, id := range m.Add {
 		r := v.g.find(id)
 		in := slices.Contains(conf.GetLearners(), id)
-		if p.hopeless(r.Node) || !p.caught(v, r) && p.stalled(v, r) {
+		if p.isInvalidTarget(r.Node) || !p.isCaughtUp(v, r) && p.stalled(v, r) {
 			failed = append(failed, id)
 		}
 		if !in {
 			missing = append(missing, persistence.Member{Replica: id, Node: r.Node})
 		}
-		there = there && in && p.caught(v, r)
-		ready = ready && in && slices.Contains(v.leader.CaughtUp, id) && p.caught(v, r)
+		there = there && in && p.isCaughtUp(v, r)
+		ready = ready && in && slices.Contains(v.leader.CaughtUp, id) && p.isCaughtUp(v, r)
 	}
 	switch {
 	case len(failed) > 0:
@@ -136,51 +139,53 @@ func (p *planner) swap(v *groupView, m *Move) {
 	}
 }
 
-func (p *planner) hopeless(node uint64) bool {
+func (p *planner) isInvalidTarget(node uint64) bool {
 	s := p.Nodes[node].State
 	return s != Joining && s != Active
 }
 
-// promote makes the joint change, or what must come before it.
+// promote orders the joint change, or the leadership transfer that must precede it.
 func (p *planner) promote(v *groupView, m *Move) {
 	remove := m.Remove
-	if !p.touchable(v, remove) {
-		if p.lostOne(v) {
-			p.do(CancelMove{Group: v.id}) // its learners can replace the lost one
+	if !p.mayReconfigure(v, remove) {
+		if p.hasLostVoter(v) {
+			p.do(CancelMove{Group: v.id}) // frees its learners to replace the lost voter
 		}
 		return
 	}
 	if slices.Contains(remove, v.leader.ID) {
-		if to := p.successor(v, remove); to != 0 {
-			p.giveLeadership(v, to)
+		if to := p.pickSuccessor(v, remove); to != 0 {
+			p.orderTransfer(v, to)
 			return
 		}
-		remove = nil // the sole voter: it leaves when another can lead
+		remove = nil // the sole voter is removed later, once another can lead
 	}
 	voters := slices.Concat(v.g.voters(), m.Add)
 	voters = slices.DeleteFunc(voters, func(id uint64) bool { return slices.Contains(remove, id) })
-	if p.majority(v, voters) {
+	if p.hasHealthyMajority(v, voters) {
 		p.orderChange(v, cluster.Change{Promote: m.Add, Remove: remove})
 	}
 }
 
-func (p *planner) lostOne(v *groupView) bool {
-	return slices.ContainsFunc(v.g.Replicas, func(r Replica) bool { return r.Voter && p.leaving(r.Node) && p.alive(v, r) == 0 })
+func (p *planner) hasLostVoter(v *groupView) bool {
+	return slices.ContainsFunc(v.g.Replicas, func(r Replica) bool {
+		return r.Voter && p.leaving(r.Node) && p.liveness(v, r) == 0
+	})
 }
 
-// majority says that most of these replicas are alive and keep up.
-func (p *planner) majority(v *groupView, ids []uint64) bool {
+// hasHealthyMajority reports whether a majority of these replicas is alive and keeps up.
+func (p *planner) hasHealthyMajority(v *groupView, ids []uint64) bool {
 	alive := 0
 	for _, id := range ids {
-		if r := v.g.find(id); r != nil && p.within(v, r, keepsUp) {
+		if r := v.g.find(id); r != nil && p.lagsAtMost(v, r, maxHealthyLag) {
 			alive++
 		}
 	}
 	return alive > len(ids)/2
 }
 
-// remove is a move without new voters.
-func (p *planner) remove(v *groupView, m *Move) {
+// advanceRemoval advances a move that only removes replicas.
+func (p *planner) advanceRemoval(v *groupView, m *Move) {
 	var left []uint64
 	for _, id := range m.Remove {
 		if inConf(v.leader.Conf, id) {
@@ -193,12 +198,12 @@ func (p *planner) remove(v *groupView, m *Move) {
 	case p.now.Sub(time.UnixMilli(m.Since)) > stuckFor:
 		p.do(CancelMove{Group: v.id})
 	case slices.Contains(left, v.leader.ID):
-		if to := p.successor(v, left); to != 0 {
-			p.giveLeadership(v, to)
+		if to := p.pickSuccessor(v, left); to != 0 {
+			p.orderTransfer(v, to)
 		}
 	default:
 		voters := slices.DeleteFunc(v.g.voters(), func(id uint64) bool { return slices.Contains(left, id) })
-		if len(voters) > 0 && p.majority(v, voters) {
+		if len(voters) > 0 && p.hasHealthyMajority(v, voters) {
 			p.orderChange(v, cluster.Change{Remove: left})
 		}
 	}
@@ -208,9 +213,10 @@ func inConf(c *raftpb.ConfState, id uint64) bool {
 	return slices.Contains(c.GetVoters(), id) || slices.Contains(c.GetLearners(), id)
 }
 
-// successor is the node to lead next: of the voters that stay and can, one whose disk is not slow and that leads few.
-func (p *planner) successor(v *groupView, without []uint64) (to uint64) {
-	leads := p.leads()
+// pickSuccessor returns the node that should lead the group next, or 0 if there is none. Among the eligible voters, it
+// prefers a disk that is not slow, and then the fewest leaderships.
+func (p *planner) pickSuccessor(v *groupView, without []uint64) (to uint64) {
+	leads := p.countLeaderships()
 	better := func(a, b uint64) bool {
 		if slow := p.slowDisk(a); slow != p.slowDisk(b) {
 			return !slow
@@ -234,6 +240,6 @@ func (p *planner) orderChange(v *groupView, c cluster.Change) {
 	p.orders = append(p.orders, Order{Node: v.node, Group: v.id, Term: v.leader.Open, Change: &c})
 }
 
-func (p *planner) giveLeadership(v *groupView, to uint64) {
+func (p *planner) orderTransfer(v *groupView, to uint64) {
 	p.orders = append(p.orders, Order{Node: v.node, Group: v.id, Term: v.leader.Open, Lead: to})
 }

@@ -15,7 +15,7 @@ import (
 	"muster/persistence"
 )
 
-// Engine is a *cluster.Engine.
+// Engine is the part of *cluster.Engine that an Agent uses.
 type Engine interface {
 	Propose(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error
 	ReadIndex(shard uint32, done func(error))
@@ -29,7 +29,7 @@ type Engine interface {
 	Destroy(group uint32, min uint64) error
 }
 
-// Rows is a *persistence.Store.
+// Rows is the part of *persistence.Store that Load uses.
 type Rows interface {
 	Scan(shard uint32, from, to []byte, visit func(key, value []byte) bool) error
 }
@@ -39,46 +39,46 @@ type Net interface {
 	Call(ctx context.Context, node uint64, method string, req []byte) ([]byte, error)
 }
 
-// Config of an Agent. Self, Rows and Net are required.
+// Config configures an Agent. Self, Rows and Net are required.
 type Config struct {
-	Self      Node            // State and what follows it are ignored
-	Bootstrap Cluster         // that the data directory was made for; recorded when group 0 opens without rows of it. ID "": the node joined
-	Known     []Node          // of Join's answer: who may be asked at first
-	Peers     func() []uint64 // more cores that may be asked who leads group 0
+	Self      Node            // State and the fields after it are ignored
+	Bootstrap Cluster         // recorded if group 0 does not have this cluster yet; ID is "" on a node that joined
+	Known     []Node          // from Join: the nodes to ask first
+	Peers     func() []uint64 // returns further core nodes that may know the leader of group 0
 	Rows      Rows
-	Sizes     Sizes // nil: the progress of snapshots is not reported
+	Sizes     Sizes // if nil, the progress of snapshots is not reported
 	Net       Net
-	OnNodes   func(Cluster, []Node) // the node table, each time it comes, every second; must not block
-	Logger    *slog.Logger          // default: discards
+	OnNodes   func(Cluster, []Node) // receives the node table in each round; must not block
+	Logger    *slog.Logger          // default: discard
 	Now       func() time.Time      // default: time.Now
-	Every     time.Duration         // between rounds; default 1 s. A tenth of it while something moves
+	Every     time.Duration         // the interval between rounds, or a tenth of it during moves; default: 1 s
 }
 
 const (
-	holdEvery = time.Minute
-	holdAgain = time.Second // after a failure
+	holdingsInterval = time.Minute
+	holdingsRetry    = time.Second // after a failure
 )
 
-// Agent of a core. Any goroutine may call its methods.
+// Agent manages the replicas of one core node. It is safe for concurrent use.
 type Agent struct {
-	cfg      Config
-	log      *slog.Logger
-	began    time.Time
-	director director
-	ctx      context.Context // of Run
-	running  sync.WaitGroup
-	opens    chan struct{}
-	differs  chan struct{}
+	cfg            Config
+	log            *slog.Logger
+	began          time.Time
+	director       director
+	ctx            context.Context // from Run
+	running        sync.WaitGroup
+	roundDue       chan struct{}
+	holdingsDiffer chan struct{}
 
 	mu     sync.Mutex
 	engine Engine
 	table  clusterTable
-	err    error // why the node does not belong; nil: it does, or nobody said
+	err    error // why the cluster rejected this node, if it did
 }
 
 var _ cluster.Leading = (*Agent)(nil)
 
-// NewAgent makes an agent that refuses everything until Run.
+// NewAgent returns an agent, which rejects all calls until Run is called.
 func NewAgent(cfg Config) *Agent {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -95,17 +95,18 @@ func NewAgent(cfg Config) *Agent {
 	if cfg.Peers == nil {
 		cfg.Peers = func() []uint64 { return nil }
 	}
-	a := &Agent{cfg: cfg, log: cfg.Logger, began: cfg.Now(), opens: make(chan struct{}, 1), differs: make(chan struct{}, 1)}
+	a := &Agent{cfg: cfg, log: cfg.Logger, began: cfg.Now(),
+		roundDue: make(chan struct{}, 1), holdingsDiffer: make(chan struct{}, 1)}
 	a.director.cfg = &a.cfg
 	a.table = clusterTable{Cluster: cfg.Bootstrap, Nodes: cfg.Known}
-	if s, err := Load(cfg.Rows); err == nil && s.Exists() { // an error is the director's to tell
+	if s, err := Load(cfg.Rows); err == nil && s.Exists() { // the director reports errors
 		a.table.Cluster, a.table.Nodes = s.Cluster, slices.Collect(maps.Values(s.Nodes))
-		byName(a.table.Nodes)
+		sortByName(a.table.Nodes)
 	}
 	return a
 }
 
-// Run works until ctx ends; then nothing of it runs any more.
+// Run runs the agent until ctx ends, and then waits for its goroutines.
 func (a *Agent) Run(ctx context.Context, engine Engine) {
 	a.ctx = ctx
 	a.mu.Lock()
@@ -123,7 +124,7 @@ func (a *Agent) Run(ctx context.Context, engine Engine) {
 		case <-ctx.Done():
 			return
 		case <-timer.C:
-		case <-a.opens:
+		case <-a.roundDue:
 		}
 		next := a.cfg.Every
 		if a.round(ctx) {
@@ -140,34 +141,34 @@ func kick(ch chan struct{}) {
 	}
 }
 
-// Opened implements cluster.Leading, of group 0.
+// Opened implements cluster.Leading for group 0.
 func (a *Agent) Opened(_ uint32, term, _ uint64, _ int64) {
 	a.director.opened(term)
-	kick(a.opens)
+	kick(a.roundDue)
 }
 
-// Closed implements cluster.Leading, of group 0.
+// Closed implements cluster.Leading for group 0.
 func (a *Agent) Closed(uint32, uint64) { a.director.closed() }
 
-// Committed implements cluster.Leading, of group 0.
-func (a *Agent) Committed(_ uint32, term, seq, _ uint64) { a.director.wrote(term, seq) }
+// Committed implements cluster.Leading for group 0.
+func (a *Agent) Committed(_ uint32, term, seq, _ uint64) { a.director.recordCommit(term, seq) }
 
-// View is the cluster as the leader of group 0 sees it.
+// View returns the cluster as the leader of group 0 sees it.
 func (a *Agent) View(ctx context.Context) (v View, err error) {
-	err = a.ask(ctx, methodView, struct{}{}, &v)
+	err = a.callLeader(ctx, methodView, struct{}{}, &v)
 	v.inferLive()
 	return v, err
 }
 
-// Drain empties the node of a name, and lets it leave when it is empty; reduce: even if that lowers the number of voters. drain
-// false takes it back.
+// Drain moves all replicas off the named node, which then leaves the cluster. With reduce, it does so even if that
+// lowers the number of voters. Passing false for drain cancels the drain.
 func (a *Agent) Drain(ctx context.Context, name string, drain, reduce bool) error {
-	return a.ask(ctx, methodDrain, drainRequest{Name: name, Drain: drain, Reduce: reduce}, new(struct{}))
+	return a.callLeader(ctx, methodDrain, drainRequest{Name: name, Drain: drain, Reduce: reduce}, new(struct{}))
 }
 
-// Remove says that the node of a name, which is down, is lost: it is replaced without further wait.
+// Remove declares the named node lost, so that its replicas are replaced immediately. The node must be down.
 func (a *Agent) Remove(ctx context.Context, name string) error {
-	return a.ask(ctx, methodRemove, name, new(struct{}))
+	return a.callLeader(ctx, methodRemove, name, new(struct{}))
 }
 
 type drainRequest struct {
@@ -176,7 +177,7 @@ type drainRequest struct {
 	Reduce bool   `json:"reduce"`
 }
 
-// Leader is a hint who leads a shard; 0: unknown.
+// Leader returns the node that probably leads a shard, or 0 if it is unknown.
 func (a *Agent) Leader(shard uint32) uint64 {
 	a.mu.Lock()
 	engine, told := a.engine, a.table.Leaders
@@ -192,15 +193,15 @@ func (a *Agent) Leader(shard uint32) uint64 {
 	return 0
 }
 
-// Nodes is the table as it came last, by name.
+// Nodes returns the latest node table, sorted by name.
 func (a *Agent) Nodes() []Node {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return slices.Clone(a.table.Nodes)
 }
 
-// NotReady says why the node should not serve: it does not belong any more, or a bootstrap with Expect is not whole
-// yet. Empty: it may.
+// NotReady returns the reasons why the node should not serve, if any: the cluster has rejected it, or a cluster that
+// was bootstrapped with Expect does not have all of its voters yet.
 func (a *Agent) NotReady() (why []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -214,27 +215,27 @@ func (a *Agent) NotReady() (why []string) {
 	return why
 }
 
-// ask finds the leader of group 0 and asks it.
-func (a *Agent) ask(ctx context.Context, method string, req, body any) error {
+// callLeader calls a method on the leader of group 0. It retries until it finds the leader or ctx ends.
+func (a *Agent) callLeader(ctx context.Context, method string, req, body any) error {
 	b := marshal(req)
 	for {
-		err := a.askAll(ctx, method, b, body)
+		err := a.callCandidates(ctx, method, b, body)
 		if !errors.Is(err, ErrNoLeader) {
 			return err
 		}
 		select {
-		case <-time.After(askAgain):
+		case <-time.After(leaderRetry):
 		case <-ctx.Done():
 			return err
 		}
 	}
 }
 
-// askAgain is the pause between two rounds of asking who leads group 0.
-const askAgain = 100 * time.Millisecond
+// leaderRetry is the delay between two searches for the leader of group 0.
+const leaderRetry = 100 * time.Millisecond
 
-// askAll asks everybody who may lead group 0 or know who does, once.
-func (a *Agent) askAll(ctx context.Context, method string, b []byte, body any) error {
+// callCandidates tries each node that may lead group 0 once, and follows their hints to the leader.
+func (a *Agent) callCandidates(ctx context.Context, method string, b []byte, body any) error {
 	var last error
 	seen := map[uint64]bool{0: true}
 	for queue := a.candidates(); len(queue) > 0 && ctx.Err() == nil; {
@@ -249,7 +250,7 @@ func (a *Agent) askAll(ctx context.Context, method string, b []byte, body any) e
 		switch {
 		case err == nil:
 			return nil
-		case said && r.of == ErrNotLeader:
+		case said && r.cause == ErrNotLeader:
 			queue = append([]uint64{r.leader}, queue...)
 		case said:
 			return err
@@ -283,9 +284,9 @@ func (a *Agent) candidates() []uint64 {
 	return append(nodes, a.cfg.Peers()...)
 }
 
-// call asks one node, which may be this one.
+// call calls a method on one node, which may be this one.
 func (a *Agent) call(ctx context.Context, node uint64, method string, req []byte, body any) error {
-	ctx, cancel := context.WithTimeout(ctx, callFor)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	var b []byte
 	var err error
@@ -300,7 +301,7 @@ func (a *Agent) call(ctx context.Context, node uint64, method string, req []byte
 	return decodeAnswer(b, body)
 }
 
-// Handle answers a call of a node: see Methods. What is refused is in the answer.
+// Handle answers a call to one of the Methods. A rejection is encoded in the response, not returned as an error.
 func (a *Agent) Handle(ctx context.Context, method string, from uint64, req []byte) ([]byte, error) {
 	handler, ok := handlers[method]
 	if !ok {

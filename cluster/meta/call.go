@@ -7,7 +7,7 @@ import (
 	"fmt"
 )
 
-// Why the leader of group 0 refused, or none was found.
+// Errors of calls to the leader of group 0.
 var (
 	ErrNotLeader  = errors.New("meta: this node is not the leader of the meta group")
 	ErrNoLeader   = errors.New("meta: the meta group has no reachable leader")
@@ -19,50 +19,50 @@ var (
 	ErrVersion    = errors.New("meta: this build's version is incompatible with the cluster")
 )
 
-// refusals travel by their number. Only append.
-var refusals = []error{nil, ErrNotLeader, ErrNoLeader, ErrNameInUse, ErrGone, ErrNoNode, ErrAlive, ErrBadRequest, ErrVersion}
+// errorsByCode lists the errors that are sent between nodes as their index. Only append to it.
+var errorsByCode = []error{nil, ErrNotLeader, ErrNoLeader, ErrNameInUse, ErrGone, ErrNoNode, ErrAlive, ErrBadRequest, ErrVersion}
 
-// Method is one that Handle answers.
+// Method describes a method that Handle answers.
 type Method struct {
 	Name string
-	Open bool // also for a node that does not belong yet
+	Open bool // nodes outside the cluster may call it
 }
 
 const (
 	methodJoin   = "meta.join"   // Node → Joined; to the leader
-	methodHold   = "meta.hold"   // node id → holding; to the leader
+	methodHold   = "meta.hold"   // node ID → holdings; to the leader
 	methodView   = "meta.view"   // → View; to the leader
 	methodDrain  = "meta.drain"  // drainRequest; to the leader
 	methodRemove = "meta.remove" // name; to the leader
-	methodReport = "meta.report" // told → Report; from the leader
-	methodOrder  = "meta.order"  // ordered; from the leader
+	methodReport = "meta.report" // clusterTable → Report; from the leader
+	methodOrder  = "meta.order"  // termOrder; from the leader
 )
 
-// Methods are all that Handle answers.
+// Methods returns all methods that Handle answers.
 func Methods() []Method {
 	return []Method{{methodJoin, true}, {methodHold, false}, {methodView, false}, {methodDrain, false},
 		{methodRemove, false}, {methodReport, false}, {methodOrder, false}}
 }
 
-// answer is what comes back of every call, as JSON. Fields that are not known are ignored.
+// answer is the JSON response to every call. Unknown fields are ignored.
 type answer struct {
-	Code   int             `json:"code,omitempty"` // of refusals
+	Code   int             `json:"code,omitempty"` // an index into errorsByCode
 	Error  string          `json:"error,omitempty"`
-	Leader uint64          `json:"leader,omitempty"` // of group 0: a hint with ErrNotLeader
+	Leader uint64          `json:"leader,omitempty"` // with ErrNotLeader: the probable leader of group 0
 	Addr   string          `json:"addr,omitempty"`   // its Raft address
 	Body   json.RawMessage `json:"body,omitempty"`
 }
 
-// refusal is an answer's error.
+// refusal is the error in an answer.
 type refusal struct {
-	of     error // one of refusals; nil: none of them
+	cause  error // one of errorsByCode, or nil
 	text   string
 	leader uint64
 	addr   string
 }
 
 func (r *refusal) Error() string { return r.text }
-func (r *refusal) Unwrap() error { return r.of }
+func (r *refusal) Unwrap() error { return r.cause }
 
 func encodeAnswer(body any, err error) []byte {
 	var a answer
@@ -71,7 +71,7 @@ func encodeAnswer(body any, err error) []byte {
 	}
 	if err != nil {
 		a.Error = err.Error()
-		for i, known := range refusals {
+		for i, known := range errorsByCode {
 			if i > 0 && errors.Is(err, known) {
 				a.Code = i
 			}
@@ -87,7 +87,7 @@ func encodeAnswer(body any, err error) []byte {
 	return b
 }
 
-// decodeAnswer reads an answer into body.
+// decodeAnswer decodes an answer into body, or returns its error.
 func decodeAnswer(b []byte, body any) error {
 	var a answer
 	if err := json.Unmarshal(b, &a); err != nil {
@@ -95,8 +95,8 @@ func decodeAnswer(b []byte, body any) error {
 	}
 	if a.Error != "" {
 		r := &refusal{text: a.Error, leader: a.Leader, addr: a.Addr}
-		if a.Code > 0 && a.Code < len(refusals) {
-			r.of = refusals[a.Code]
+		if a.Code > 0 && a.Code < len(errorsByCode) {
+			r.cause = errorsByCode[a.Code]
 		}
 		return r
 	}
@@ -106,23 +106,23 @@ func decodeAnswer(b []byte, body any) error {
 	return nil
 }
 
-func request(b []byte, into any) error {
+func decodeRequest(b []byte, into any) error {
 	if err := json.Unmarshal(b, into); err != nil {
 		return fmt.Errorf("%w: %w", ErrBadRequest, err)
 	}
 	return nil
 }
 
-// Joined is the answer to Join.
+// Joined is the result of Join.
 type Joined struct {
 	Cluster Cluster `json:"cluster"`
 	Nodes   []Node  `json:"nodes"`
 }
 
-// Join asks cores at addrs, one after the other, to let a node belong to their cluster; they name their leader if they do not
-// lead it. A node repeats it at each start: what is known of it is renewed.
+// Join asks the core nodes at addrs, one at a time, to admit a node to their cluster. A node that does not lead group 0
+// redirects the call to the leader. A node joins again at each start, which updates its record.
 //
-// ErrNameInUse, ErrGone and ErrVersion are final; all else may be tried again.
+// ErrNameInUse, ErrGone and ErrVersion are final. All other errors are retryable.
 func Join(ctx context.Context, call func(ctx context.Context, addr, method string, req []byte) ([]byte, error), addrs []string, self Node) (Joined, error) {
 	req, err := json.Marshal(self)
 	if err != nil {

@@ -571,7 +571,7 @@ func TestForgottenNodeEntersAgain(t *testing.T) {
 	two := w.start(2, nil)
 	w.state(2, Active)
 	eventually(t, "node 2 is forgotten", func() error { return one.agent.director.commit(t.Context(), forget{2}) })
-	kick(two.agent.differs) // else it asks within a minute
+	kick(two.agent.holdingsDiffer) // else it asks within a minute
 	w.state(2, Active)
 }
 

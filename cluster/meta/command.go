@@ -15,53 +15,53 @@ type Command interface {
 }
 
 type (
-	// Bootstrap records a new cluster. Its ids of replicas and nodes are those on the disk.
+	// Bootstrap records a new cluster. Its replica and node IDs must match those on disk.
 	Bootstrap struct {
 		Cluster Cluster
 		Nodes   []Node
 		Groups  []Group
 	}
-	// EnterNode adds a node or learns of its new process. A node that is not alive loses its name to a new one.
+	// EnterNode adds a node, or records its new process. A new node can take over the name of one that is down or lost.
 	EnterNode struct{ Node Node }
 	// MarkNode changes the state of a node.
 	MarkNode struct {
 		Node uint64
 		To   NodeState
 	}
-	// DrainNode says whether a node is to be empty, even if that lowers the number of voters.
+	// DrainNode starts or cancels the drain of a node. Reduce allows the drain to lower the number of voters.
 	DrainNode struct {
 		Node          uint64
 		Drain, Reduce bool
 	}
-	// BeginMove starts a move: new replicas on Nodes and the learners Promote become voters (or stay learners),
-	// Remove leave.
+	// BeginMove starts a move. It creates replicas on Nodes, promotes them and the learners in Promote, and removes the
+	// replicas in Remove. If Learner is set, the new replicas stay learners.
 	BeginMove struct {
 		Group           uint32
 		Nodes           []uint64
-		Promote, Remove []uint64 // replica ids
+		Promote, Remove []uint64 // replica IDs
 		Learner         bool
 	}
-	// CancelMove makes of the move in flight one that removes some of those it added.
+	// CancelMove replaces the current move with one that removes Remove, a subset of the replicas that it was adding.
 	CancelMove struct {
 		Group  uint32
 		Remove []uint64
 	}
-	// AdoptConfig lists what a group's configuration says, and ends its move.
+	// AdoptConfig records a group's reported configuration, and ends its move.
 	AdoptConfig struct {
 		Group    uint32
 		Term     uint64 // of the leader that reported it
 		Voters   []uint64
 		Learners []uint64
 	}
-	// AdoptRecovered lists what a group's leader has in the place of what was recorded: cluster.Recover made the group
-	// go on with one survivor, or group 0 itself, which then lacks what only the lost ones had committed.
+	// AdoptRecovered replaces a group's record with the members that its leader reports. That is needed after
+	// cluster.Recover ran on the group. It is also needed after it ran on group 0, which may have lost recent records.
 	AdoptRecovered struct {
 		Group            uint32
 		Term, Generation uint64 // of the leader that reported it
-		Next             uint64 // above all ids that the group had
+		Next             uint64 // greater than every replica ID that the group has used
 		Replicas         []Replica
 	}
-	// MarkComplete says that the cluster has been whole once.
+	// MarkComplete sets Cluster.Whole.
 	MarkComplete struct{}
 	// RaiseRecords makes the next version of records the one that is written: from now on no build that does not know
 	// it is let in.
@@ -79,7 +79,7 @@ func (AdoptRecovered) step() {}
 func (MarkComplete) step()   {}
 func (RaiseRecords) step()   {}
 
-// change is a State that commands change, and what of it they did.
+// change is a State that a command is modifying, with the set of rows that it has modified.
 type change struct {
 	State
 	now       int64
@@ -89,7 +89,7 @@ type change struct {
 	groups    map[uint32]bool
 }
 
-// Apply says what the State becomes and which ops make it so. The State itself stays.
+// Apply returns the State after a command, and the ops that store the change. It does not modify s.
 func (s *State) Apply(cmd Command, now time.Time) (State, []persistence.Op, error) {
 	c := change{State: s.Clone(), now: now.UnixMilli(), nodes: map[uint64]bool{}, groups: map[uint32]bool{}}
 	if c.Nodes == nil {
@@ -228,7 +228,7 @@ func (cmd BeginMove) apply(c *change) error {
 		if _, err := c.node(node); err != nil {
 			return err
 		}
-		if g.on(node) != nil {
+		if g.replicaOn(node) != nil {
 			return fmt.Errorf("%w: group %d has a replica on node %d", ErrBadRequest, cmd.Group, node)
 		}
 		g.Replicas = append(g.Replicas, Replica{ID: g.Next, Node: node})

@@ -12,22 +12,22 @@ import (
 	"muster/persistence"
 )
 
-// director is the part of an agent whose node leads group 0: it holds the State of its term.
+// director is the part of an agent that runs while its node leads group 0. It holds the State for the current term.
 type director struct {
 	cfg *Config
 
 	mu        sync.Mutex
 	engine    Engine
-	term      uint64 // 0: not leader
-	loaded    bool   // state is of term
-	state     State  // with what is proposed and not yet committed
-	seq       uint64 // proposed last
+	term      uint64 // 0 if this node is not the leader
+	loaded    bool   // state was loaded in this term
+	state     State  // includes proposals that are not committed yet
+	seq       uint64 // of the last proposal
 	committed uint64
 	waiters   []waiter
 	reports   Reports
 	asking    map[uint64]bool
 	ordering  map[uint32]bool
-	movedAt   time.Time // when a leadership was moved last
+	movedAt   time.Time // time of the last leadership transfer
 	estimate  estimator
 	progress  *Progress // as of the last round
 }
@@ -37,7 +37,7 @@ type waiter struct {
 	done chan error
 }
 
-// Opened, Closed and Committed come from the engine's goroutine.
+// opened resets the director for a new term. Like closed and recordCommit, it runs on the engine's goroutine.
 func (d *director) opened(term uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -56,7 +56,7 @@ func (d *director) closed() {
 	d.waiters = nil
 }
 
-func (d *director) wrote(term, seq uint64) {
+func (d *director) recordCommit(term, seq uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if term != d.term {
@@ -71,8 +71,8 @@ func (d *director) wrote(term, seq uint64) {
 	})
 }
 
-// load reads the rows of a new term, and records the bootstrap if there are none of this cluster. Nothing comes between
-// the two: the bootstrap would make it undone.
+// load reads the State once per term, and records the bootstrap if the rows are not this cluster's. No other command
+// may come between the two, because the bootstrap would undo it.
 func (d *director) load(ctx context.Context) error {
 	d.mu.Lock()
 	term, loaded, engine := d.term, d.loaded, d.engine
@@ -95,34 +95,35 @@ func (d *director) load(ctx context.Context) error {
 		}
 		first = append(first, b)
 	}
-	done, err := d.adopt(term, s, first)
+	done, err := d.adoptState(term, s, first)
 	if err != nil || done == nil {
 		return err
 	}
-	return wait(ctx, done)
+	return awaitResult(ctx, done)
 }
 
-// adopt takes over the rows of a term and proposes what comes first; done is nil if there is nothing to wait for.
-func (d *director) adopt(term uint64, s State, first []Command) (done chan error, err error) {
+// adoptState installs the State for a term and proposes the first commands. done is nil if there is nothing to wait
+// for.
+func (d *director) adoptState(term uint64, s State, first []Command) (done chan error, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.term != term {
 		return nil, ErrNotLeader
 	}
-	if d.loaded { // by somebody faster: what was decided since is not in s
+	if d.loaded { // another goroutine was faster, and s may be stale
 		return nil, nil
 	}
 	d.state, d.loaded = s, true
 	if len(first) == 0 {
 		return nil, nil
 	}
-	if done, err = d.offer(first); err != nil {
-		d.loaded = false // the next round tries again: the disk may have had no room
+	if done, err = d.proposeLocked(first); err != nil {
+		d.loaded = false // retry in the next round; the disk may have been full
 	}
 	return done, err
 }
 
-// bootstrap describes the groups that are on this node's disk.
+// bootstrap returns a Bootstrap command that describes the groups on this node's disk.
 func (d *director) bootstrap(engine Engine) (Bootstrap, error) {
 	all, err := engine.Statuses()
 	if err != nil {
@@ -153,15 +154,16 @@ func (d *director) bootstrap(engine Engine) (Bootstrap, error) {
 	return b, nil
 }
 
-// propose commits commands in order; done hears of the last. Those that have become impossible are left out.
+// propose proposes commands in order, and done reports when all are committed. It skips commands that are no longer
+// valid, and returns the first such error.
 func (d *director) propose(cmds ...Command) (done chan error, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.offer(cmds)
+	return d.proposeLocked(cmds)
 }
 
-// offer is propose with d.mu held.
-func (d *director) offer(cmds []Command) (done chan error, err error) {
+// proposeLocked is propose for a caller that holds d.mu.
+func (d *director) proposeLocked(cmds []Command) (done chan error, err error) {
 	if d.term == 0 || !d.loaded {
 		return nil, ErrNotLeader
 	}
@@ -183,14 +185,14 @@ func (d *director) offer(cmds []Command) (done chan error, err error) {
 	return d.whenCommitted(), err
 }
 
-// allCommitted says that all that was proposed is committed.
+// allCommitted reports whether every proposal is committed.
 func (d *director) allCommitted() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.committed >= d.seq
 }
 
-// whenCommitted hears when all that is proposed is committed. The caller holds mu.
+// whenCommitted returns a channel that reports when all proposals so far are committed. The caller must hold mu.
 func (d *director) whenCommitted() chan error {
 	done := make(chan error, 1)
 	if d.committed >= d.seq {
@@ -201,7 +203,7 @@ func (d *director) whenCommitted() chan error {
 	return done
 }
 
-func wait(ctx context.Context, done chan error) error {
+func awaitResult(ctx context.Context, done chan error) error {
 	select {
 	case err := <-done:
 		return err
@@ -210,29 +212,30 @@ func wait(ctx context.Context, done chan error) error {
 	}
 }
 
-// commit returns when a command is committed.
+// commit proposes a command and waits until it is committed.
 func (d *director) commit(ctx context.Context, cmd Command) error {
 	done, err := d.propose(cmd)
 	if err != nil {
 		return err
 	}
-	return wait(ctx, done)
+	return awaitResult(ctx, done)
 }
 
-// confirmed is the State at a moment after the call, all of it committed: by a read index of group 0.
-func (d *director) confirmed(ctx context.Context) (State, uint64, error) {
+// confirmedState returns a fully committed State and its term, after a ReadIndex on group 0 has confirmed that this
+// node still leads.
+func (d *director) confirmedState(ctx context.Context) (State, uint64, error) {
 	if err := d.load(ctx); err != nil {
 		return State{}, 0, err
 	}
 	d.mu.Lock()
 	s, term, engine, done := d.state, d.term, d.engine, d.whenCommitted()
 	d.mu.Unlock()
-	if err := wait(ctx, done); err != nil {
+	if err := awaitResult(ctx, done); err != nil {
 		return State{}, 0, err
 	}
 	read := make(chan error, 1)
 	engine.ReadIndex(persistence.MetaShard, func(err error) { read <- err })
-	if err := wait(ctx, read); err != nil {
+	if err := awaitResult(ctx, read); err != nil {
 		return State{}, 0, fmt.Errorf("%w: %w", ErrNotLeader, err)
 	}
 	d.mu.Lock()
@@ -243,7 +246,7 @@ func (d *director) confirmed(ctx context.Context) (State, uint64, error) {
 	return s, term, nil
 }
 
-// snapshot is the State and the reports now; term 0: not leader.
+// snapshot returns the current State, the reports and the term, which is 0 if this node is not the leader.
 func (d *director) snapshot(now time.Time) (State, Reports, uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -258,8 +261,8 @@ func (d *director) snapshot(now time.Time) (State, Reports, uint64) {
 	return d.state, maps.Clone(d.reports), d.term
 }
 
-// heard keeps a report unless a newer one is known.
-func (d *director) heard(term uint64, r Report) {
+// recordReport stores a report, unless a newer one is already stored.
+func (d *director) recordReport(term uint64, r Report) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.term == term && !r.Asked.Before(d.reports[r.Node].Asked) {
@@ -268,20 +271,21 @@ func (d *director) heard(term uint64, r Report) {
 	}
 }
 
-// leadEvery is the time between two leaderships that are moved: who takes a shard has work to do before it is open, and so have all edges.
-const leadEvery = 250 * time.Millisecond
+// transferInterval is the minimum time between two leadership transfers. Each costs work on the new leader before the
+// shard opens, and on every edge node.
+const transferInterval = 250 * time.Millisecond
 
-// mayMoveLeader says whether another leadership may be moved now.
+// mayMoveLeader reports whether a leadership transfer may start now, and if so records it.
 func (d *director) mayMoveLeader(now time.Time) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if now.Sub(d.movedAt) < leadEvery {
+	if now.Sub(d.movedAt) < transferInterval {
 		return false
 	}
 	d.movedAt = now
 	return true
 }
 
-func byName(nodes []Node) {
+func sortByName(nodes []Node) {
 	slices.SortFunc(nodes, func(a, b Node) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 }

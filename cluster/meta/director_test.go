@@ -88,7 +88,7 @@ func TestBootstrapWithoutRoom(t *testing.T) {
 		if _, err := d.propose(); !errors.Is(err, ErrNotLeader) {
 			t.Errorf("%s: it decides without its birth: %v", name, err)
 		}
-		d.wrote(3, 1) // what it proposes next
+		d.recordCommit(3, 1) // what it proposes next
 		if err := d.load(t.Context()); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -115,7 +115,7 @@ func (e meeting) Statuses() (map[uint32]cluster.Status, error) {
 }
 
 func (e meeting) Propose(_ uint32, term, seq uint64, _ int64, _ []persistence.Op) error {
-	go e.d.wrote(term, seq)
+	go e.d.recordCommit(term, seq)
 	return nil
 }
 

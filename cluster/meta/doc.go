@@ -1,33 +1,34 @@
-// Package meta says which nodes make up a cluster and which of them hold the replicas of which shard. It alone
-// changes memberships.
+// Package meta records which nodes make up a cluster, and which of them hold each shard's replicas. In a running
+// cluster, it makes all decisions about the membership of Raft groups.
 //
 // # Parts
 //
-// State is what the rows of group 0 say: the cluster, its nodes, and each group's replicas with the move in flight.
-// Commands change it, and nothing else; a command's ops are proposed to group 0.
+// State is the content of the rows of group 0, the meta group: the cluster, its nodes, and each group's replicas and
+// current move. Only a Command changes it, by proposing ops to group 0.
 //
-// Plan is pure: from a State, what the nodes reported, and the time, it makes the next steps: commands, and orders
-// for the groups' leaders. It remembers nothing, so a new leader of group 0 goes on where the last one ended.
+// Plan is a pure function of a State, the nodes' reports and the time. It returns the next steps: commands, and orders
+// for the groups' leaders. It keeps no state, so a new leader of group 0 continues where the previous one stopped.
 //
-// Agent runs on every core. While its node leads group 0 it directs: each second (ten times a second while
-// something moves) it asks every node for a Report, which is also the node's heartbeat, plans, commits the commands, and only then sends
-// the orders. Everywhere it answers, executes orders on its Engine, and holds exactly the replicas that meta lists for its node.
+// An Agent runs on every core node. It answers calls, executes orders on its Engine, and keeps exactly the replicas
+// that the State assigns to its node. The agent whose node leads group 0 also acts as the director. It runs a round
+// every second, or ten per second during moves. In a round, it requests a Report from every node, which doubles as the
+// node's heartbeat. It then plans, commits the commands, and only then sends the orders.
 //
 // # Files
 //
-//	state.go, command.go, rows.go    what is known, what changes it, and its rows
-//	plan.go                          the next steps, from:
-//	advance.go, place.go, spread.go  moves under way, replicas that are wanted, balance
-//	agent.go, round.go, director.go  on each core; on the one that leads group 0
-//	report.go, call.go, handle.go    what cores ask each other
-//	view.go, safety.go, progress.go  what operators see: live voters, whether a node may stop, how far moves are
+//	state.go, command.go, rows.go    the state, its commands and its stored form
+//	plan.go                          the planner, which uses:
+//	advance.go, place.go, spread.go  moves in progress; required moves; rebalancing
+//	agent.go, round.go, director.go  the agent on each core node; the director on the leader of group 0
+//	report.go, call.go, handle.go    the calls between core nodes
+//	view.go, safety.go, progress.go  what operators see: live voters, whether a node may stop, progress of moves
 //
 // # Wiring
 //
 //	agent := meta.NewAgent(meta.Config{
 //		Self:  meta.Node{ID: id, Name: name, Zone: zone, Version: version, Raft: raftAddr, Incarnation: started},
-//		Bootstrap: meta.Cluster{ID: clusterID, Born: bornAt, Expect: expect}, // ID: what the data directory says
-//		Known: joined.Nodes,                                              // of Join, if it was called
+//		Bootstrap: meta.Cluster{ID: clusterID, Born: bornAt, Expect: expect}, // ID is from the data directory
+//		Known: joined.Nodes,                                              // from Join, if it was called
 //		Rows:  store, Net: raftNet, Peers: connectedCores,
 //	})
 //	for _, m := range meta.Methods() {
@@ -35,44 +36,47 @@
 //			return agent.Handle(ctx, m.Name, from.Node, req)
 //		})
 //	}
-//	engine, err := cluster.Start(cluster.EngineConfig{…, Meta: agent}) // group 0's Leading
-//	go agent.Run(ctx, engine)                                          // end it before engine.Stop
+//	engine, err := cluster.Start(cluster.EngineConfig{…, Meta: agent}) // receives group 0's events
+//	go agent.Run(ctx, engine)                                          // cancel it before engine.Stop
 //
-// A node with an empty data directory that is not to bootstrap first asks any core: meta.Join(ctx, raftNet.CallAddr,
-// addrs, self). Its data directory is then made with the cluster id of the answer and without groups; its agent creates
-// the replicas that meta lists.
+// A node that has an empty data directory and does not bootstrap first calls meta.Join(ctx, raftNet.CallAddr, addrs,
+// self), which can reach any core node. It then initializes its data directory with the returned cluster ID and no
+// groups. Its agent creates the replicas that are assigned to it.
 //
-// # A move
+// # Moves
 //
-// A Move names replicas to become voters and replicas to leave. Their ids are committed before anyone hears of them,
-// and a group has one at most. What to order next follows from the configuration that the group's leader reports:
-// add the learners; when they have caught up, one joint change promotes and removes; if the leader is to leave, it
-// first gives its leadership away. An order names the configuration it starts from, so that a late or doubled one
-// is refused. The move is over when a majority of its new voters, and each of them that keeps up, reports the final configuration,
-// which a replica does only once it is synced: else a power loss, or the loss of the leader, could leave them in the joint one, whose old
-// half has gone. Only then may the replicas that left be destroyed.
+// A Move lists the replicas to make voters and the replicas to remove. Their IDs are committed before any node learns
+// of them, and a group has at most one move at a time. The planner derives each order from the configuration that the
+// group's leader reports. It first adds the learners. Once they have caught up, one joint change promotes them and
+// removes the old replicas. A leader that is to be removed first transfers its leadership. Each order names the
+// configuration that it starts from, so a late or duplicate order is rejected.
 //
-// A move may take any time. It is canceled only if its target fails or receives nothing for ten minutes.
+// A move ends when the final configuration is reported by a majority of the new voters, and by every one of them that
+// keeps up. A replica reports a configuration only after syncing it. The removed replicas may be destroyed only then.
+// Otherwise a power loss or the leader's failure could leave the group in the joint configuration, without a quorum of
+// its old voters.
+//
+// A move has no time limit. It is canceled only if its target fails or receives nothing for ten minutes.
 //
 // # Balance
 //
-// Leaderships are spread by their number first, and by the hash of group and node where that leaves a choice: a core that leads more shards
-// than others runs out of CPU first. Zones decide where replicas stand, not who leads.
+// Leaderships are balanced by count, because the core node that leads the most shards runs out of CPU first. A hash of
+// group and node breaks ties. Zones affect the placement of replicas, but not leadership.
 //
 // # Versions of rows
 //
 // A pair of nodes agrees on what it says to each other, but rows are read by whoever leads next. So group 0 holds the version in which all
 // write them, and raises it when each node knows the next. From then on a node that does not is not let in.
 //
-// # After a majority was lost for good
+// # Permanent loss of a majority
 //
-// cluster.Recover gives a survivor's replica an id that group 0 never gave out, in a higher generation. Its report
-// makes group 0 list what that leader has (AdoptRecovered), and from there the group is planned as any other: it grows
-// again. Until then nobody destroys such a replica. Of two survivors that were both made to go on, the one whose term
-// is higher is listed, and the other destroyed.
+// cluster.Recover gives a surviving replica a higher generation and an ID that group 0 never assigned. When that
+// replica reports, group 0 adopts its members (AdoptRecovered), and the planner grows the group again like any other.
+// Until then, no agent destroys such a replica. If two survivors were both recovered, the one with the higher term is
+// adopted, and the other is destroyed.
 //
-// # Who is asked what to destroy
+// # Destroying replicas
 //
-// An agent destroys a replica only on a list that a leader of group 0 confirmed by a read index after the question. Gossip is
-// never asked.
+// An agent destroys a replica only on the basis of an assignment that the leader of group 0 confirmed with a ReadIndex
+// after the agent's request. Gossip plays no part in it.
 package meta

@@ -24,21 +24,21 @@ func init() {
 	}
 }
 
-// withLeader adds who leads group 0 to ErrNotLeader.
+// withLeader adds the probable leader of group 0 to an ErrNotLeader.
 func (a *Agent) withLeader(err error) error {
 	if !errors.Is(err, ErrNotLeader) {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	r := &refusal{of: ErrNotLeader, text: err.Error(), leader: a.table.Leader}
+	r := &refusal{cause: ErrNotLeader, text: err.Error(), leader: a.table.Leader}
 	if a.engine != nil {
 		if node, _ := a.engine.Leader(persistence.MetaShard); node != 0 {
 			r.leader = node
 		}
 	}
 	if r.leader == a.cfg.Self.ID {
-		r.leader = 0 // it is about to
+		r.leader = 0 // this node is elected, but has not opened the group yet
 	}
 	for _, n := range a.table.Nodes {
 		if n.ID == r.leader {
@@ -50,7 +50,7 @@ func (a *Agent) withLeader(err error) error {
 
 func (a *Agent) join(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var n Node
-	if err := request(req, &n); err != nil {
+	if err := decodeRequest(req, &n); err != nil {
 		return nil, err
 	}
 	if err := a.director.load(ctx); err != nil {
@@ -59,13 +59,13 @@ func (a *Agent) join(ctx context.Context, _ uint64, req json.RawMessage) (any, e
 	if err := a.director.commit(ctx, EnterNode{Node: n}); err != nil {
 		return nil, err
 	}
-	kick(a.opens)
-	s, _, err := a.director.confirmed(ctx)
+	kick(a.roundDue)
+	s, _, err := a.director.confirmedState(ctx)
 	if err != nil {
 		return nil, err
 	}
 	nodes := slices.Collect(maps.Values(s.Nodes))
-	byName(nodes)
+	sortByName(nodes)
 	return Joined{Cluster: s.Cluster, Nodes: nodes}, nil
 }
 
@@ -76,15 +76,15 @@ func (a *Agent) view(_ context.Context, _ uint64, _ json.RawMessage) (any, error
 		return nil, ErrNotLeader
 	}
 	p := newPlanner(s, reports, now)
-	p.observe()
+	p.observeGroups()
 	v := p.clusterView(a.cfg.Self.ID)
 	v.Progress = a.director.lastProgress()
 	return v, nil
 }
 
-// findNode finds a node for an operator.
+// findNode looks up the node that an operator named.
 func (a *Agent) findNode(ctx context.Context, name string) (Node, error) {
-	s, _, err := a.director.confirmed(ctx)
+	s, _, err := a.director.confirmedState(ctx)
 	if err != nil {
 		return Node{}, err
 	}
@@ -97,7 +97,7 @@ func (a *Agent) findNode(ctx context.Context, name string) (Node, error) {
 
 func (a *Agent) drain(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var r drainRequest
-	if err := request(req, &r); err != nil {
+	if err := decodeRequest(req, &r); err != nil {
 		return nil, err
 	}
 	n, err := a.findNode(ctx, r.Name)
@@ -107,13 +107,13 @@ func (a *Agent) drain(ctx context.Context, _ uint64, req json.RawMessage) (any, 
 	if n.State == Left && r.Drain {
 		return struct{}{}, nil // a repeated request
 	}
-	defer kick(a.opens)
+	defer kick(a.roundDue)
 	return struct{}{}, a.director.commit(ctx, DrainNode{Node: n.ID, Drain: r.Drain, Reduce: r.Reduce})
 }
 
 func (a *Agent) remove(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var name string
-	if err := request(req, &name); err != nil {
+	if err := decodeRequest(req, &name); err != nil {
 		return nil, err
 	}
 	n, err := a.findNode(ctx, name)
@@ -123,14 +123,15 @@ func (a *Agent) remove(ctx context.Context, _ uint64, req json.RawMessage) (any,
 	if n.State != Down && n.State != Lost {
 		return nil, fmt.Errorf("%w: %s is %v", ErrAlive, name, n.State)
 	}
-	defer kick(a.opens)
+	defer kick(a.roundDue)
 	return struct{}{}, a.director.commit(ctx, MarkNode{Node: n.ID, To: Lost})
 }
 
-// answerReport is this node's heartbeat. It comes from the engine's loop: a node whose disk hangs reports nothing.
+// answerReport returns this node's report, which is also its heartbeat. It needs a response from the engine's loop, so
+// a node whose loop is stuck does not report.
 func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var t clusterTable
-	if err := request(req, &t); err != nil {
+	if err := decodeRequest(req, &t); err != nil {
 		return nil, err
 	}
 	a.mu.Lock()
@@ -157,14 +158,14 @@ func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (
 		holds[group] = s.State.Replica
 		r.Replicas = append(r.Replicas, reportReplica(group, s, a.cfg.Sizes))
 	}
-	if digest(holds) != t.Holds {
-		kick(a.differs)
+	if digestHoldings(holds) != t.Holds {
+		kick(a.holdingsDiffer)
 	}
 	return r, nil
 }
 
-// digest of what a node holds.
-func digest(holds map[uint32]uint64) uint64 {
+// digestHoldings hashes a node's replica IDs by group.
+func digestHoldings(holds map[uint32]uint64) uint64 {
 	var b []byte
 	for _, group := range slices.Sorted(maps.Keys(holds)) {
 		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(b, group), holds[group])
@@ -174,7 +175,7 @@ func digest(holds map[uint32]uint64) uint64 {
 
 func (a *Agent) executeOrder(_ context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var o termOrder
-	if err := request(req, &o); err != nil {
+	if err := decodeRequest(req, &o); err != nil {
 		return nil, err
 	}
 	a.mu.Lock()
@@ -193,18 +194,18 @@ func (a *Agent) executeOrder(_ context.Context, _ uint64, req json.RawMessage) (
 	return struct{}{}, engine.Transfer(o.Order.Group-1, o.Order.Lead)
 }
 
-// holdings is what a node is to hold, confirmed.
+// holdings is the confirmed assignment of replicas to one node.
 type holdings struct {
-	Replicas map[uint32]uint64 `json:"replicas"` // group → replica id
-	Next     map[uint32]uint64 `json:"next"`     // group → the smallest replica id never given
+	Replicas map[uint32]uint64 `json:"replicas"` // group → replica ID
+	Next     map[uint32]uint64 `json:"next"`     // group → the next unassigned replica ID
 }
 
 func (a *Agent) answerHoldings(ctx context.Context, _ uint64, req json.RawMessage) (any, error) {
 	var node uint64
-	if err := request(req, &node); err != nil {
+	if err := decodeRequest(req, &node); err != nil {
 		return nil, err
 	}
-	s, _, err := a.director.confirmed(ctx)
+	s, _, err := a.director.confirmedState(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -218,8 +219,8 @@ func (a *Agent) answerHoldings(ctx context.Context, _ uint64, req json.RawMessag
 	return list, nil
 }
 
-// keepHoldings keeps what is on this node as group 0 lists it: at the start, each minute, and when told that it
-// differs.
+// keepHoldings reconciles this node's replicas with its assignment: at startup, every minute, and whenever the leader's
+// digest differs from the local one.
 func (a *Agent) keepHoldings(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -229,25 +230,25 @@ func (a *Agent) keepHoldings(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-timer.C:
-		case <-a.differs:
+		case <-a.holdingsDiffer:
 		}
 		if !entered {
-			err := a.ask(ctx, methodJoin, a.cfg.Self, new(Joined))
+			err := a.callLeader(ctx, methodJoin, a.cfg.Self, new(Joined))
 			entered = err == nil
-			a.belongs(err)
+			a.recordJoinResult(err)
 		}
-		next, err := holdEvery, a.applyHoldings(ctx)
+		next, err := holdingsInterval, a.applyHoldings(ctx)
 		if errors.Is(err, ErrNoNode) {
-			entered = false // group 0 was recovered, and does not know of this node any more
+			entered = false // group 0 was recovered and has lost this node's record
 		}
 		if err != nil || !entered {
-			next = holdAgain
+			next = holdingsRetry
 		}
 		timer.Reset(next)
 	}
 }
 
-func (a *Agent) belongs(err error) {
+func (a *Agent) recordJoinResult(err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.err = nil
@@ -257,10 +258,10 @@ func (a *Agent) belongs(err error) {
 	}
 }
 
-// applyHoldings destroys what is not listed and creates what is.
+// applyHoldings fetches this node's assignment, destroys the replicas that are not in it and creates the missing ones.
 func (a *Agent) applyHoldings(ctx context.Context) error {
 	var list holdings
-	if err := a.ask(ctx, methodHold, a.cfg.Self.ID, &list); err != nil {
+	if err := a.callLeader(ctx, methodHold, a.cfg.Self.ID, &list); err != nil {
 		return err
 	}
 	a.mu.Lock()
@@ -273,7 +274,7 @@ func (a *Agent) applyHoldings(ctx context.Context) error {
 	for group, s := range all {
 		own := s.State.Replica
 		if next, ok := list.Next[group]; ok && own >= next {
-			continue // of cluster.Recover: group 0 is about to learn of it
+			continue // an ID from cluster.Recover, which group 0 has yet to adopt
 		}
 		if own < list.Replicas[group] || list.Replicas[group] == 0 {
 			a.log.Info("replica deleted because it is no longer assigned to this node",

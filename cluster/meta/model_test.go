@@ -202,7 +202,7 @@ func (m *model) raftStep(g *modelGroup) {
 		case r.applied > 0:
 			r.applied = min(g.last, r.applied+uint64(m.r.IntN(200)))
 		}
-		if r.applied+caughtUp < g.last || r.applied == 0 {
+		if r.applied+maxCaughtUpLag < g.last || r.applied == 0 {
 			r.caughtAt = time.Time{}
 		} else if r.caughtAt.IsZero() {
 			r.caughtAt, r.everCaught = m.at, true
@@ -225,7 +225,7 @@ func (m *model) hears(a, b uint64) bool { return m.apart != [2]uint64{min(a, b),
 
 func (m *model) caught(g *modelGroup, id uint64) bool {
 	r := g.reps[id]
-	return r != nil && !r.caughtAt.IsZero() && m.at.Sub(r.caughtAt) >= 2*time.Second && m.live(g, id) && r.applied+caughtUp >= g.last
+	return r != nil && !r.caughtAt.IsZero() && m.at.Sub(r.caughtAt) >= 2*time.Second && m.live(g, id) && r.applied+maxCaughtUpLag >= g.last
 }
 
 // change is what a group's leader does with an order, and what the checkers say of it.
@@ -238,7 +238,7 @@ func (m *model) change(o Order) {
 	c := g.conf()
 	if o.Lead != 0 {
 		for _, id := range c.voters {
-			if r := g.reps[id]; g.term == o.Term && r != nil && r.node == o.Lead && m.live(g, id) && m.hears(o.Node, o.Lead) && r.applied+caughtUp >= g.last {
+			if r := g.reps[id]; g.term == o.Term && r != nil && r.node == o.Lead && m.live(g, id) && m.hears(o.Node, o.Lead) && r.applied+maxCaughtUpLag >= g.last {
 				r.applied, g.leader = g.last, id
 				g.term++
 				return

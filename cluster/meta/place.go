@@ -8,7 +8,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// score is the rendezvous hash: of equal candidates the highest is taken, so that groups differ.
+// score is the rendezvous hash of a group and a node. The highest score breaks ties, so that different groups prefer
+// different nodes.
 func score(group uint32, node uint64) uint64 {
 	var b [12]byte
 	binary.BigEndian.PutUint32(b[:], group)
@@ -16,55 +17,55 @@ func score(group uint32, node uint64) uint64 {
 	return xxhash.Sum64(b[:])
 }
 
-// Why a group wants a move; the smaller goes first.
+// The reasons for a move, most urgent first.
 const (
 	replaceLost = iota
-	rise
-	empty // a node that is drained
-	lower
-	second // a learner on the second of two nodes
-	wants
+	addVoters
+	drainNode
+	removeReplicas
+	addStandby // a learner on the second node of a two-node cluster
+	noMove
 )
 
-// place begins moves: first those that groups need, then those that spread them better.
-func (p *planner) place() {
-	var begins [wants][]BeginMove
+// placeReplicas begins the moves that groups need. If none needs one, it begins moves that improve the balance.
+func (p *planner) placeReplicas() {
+	var begins [noMove][]BeginMove
 	needed := false
 	for i := range p.groups {
 		if v := &p.groups[i]; !v.busy {
-			if b, why := p.want(v); why < wants {
+			if b, why := p.neededMove(v); why < noMove {
 				begins[why] = append(begins[why], b)
-				needed = needed || why < second
+				needed = needed || why < addStandby
 			}
 		}
 	}
 	for _, of := range begins {
 		for _, b := range of {
-			p.refresh(&b)
-			p.begin(b)
+			p.repickNodes(&b)
+			p.beginMove(b)
 		}
 	}
 	if !needed {
-		p.spread()
+		p.balanceReplicas()
 	}
 }
 
-// refresh picks a BeginMove's nodes anew: those before it took some.
-func (p *planner) refresh(b *BeginMove) {
+// repickNodes chooses a move's target nodes again, because earlier moves in this plan have changed their load.
+func (p *planner) repickNodes(b *BeginMove) {
 	if len(b.Nodes) > 0 && !b.Learner {
-		b.Nodes = p.pick(&p.groups[b.Group], len(b.Nodes), b.Remove)
+		b.Nodes = p.pickNodes(&p.groups[b.Group], len(b.Nodes), b.Remove)
 	}
 }
 
-// begin starts a move unless too many learners are on their way.
-func (p *planner) begin(b BeginMove) bool {
+// beginMove starts a move, unless too many learners are still catching up.
+func (p *planner) beginMove(b BeginMove) bool {
 	if !p.hasCapacity(b.Nodes...) {
 		return false
 	}
 	v := &p.groups[b.Group]
 	for _, n := range b.Nodes {
 		p.inbound[n]++
-		p.coming++
+		p.totalInbound++
 		if v.id != 0 {
 			p.load[n]++
 		}
@@ -85,14 +86,14 @@ func (p *planner) hasCapacity(nodes ...uint64) bool {
 		return true
 	}
 	full := func(node uint64) bool { return p.inbound[node] >= perNode }
-	return p.coming+len(nodes) <= perCluster && !slices.ContainsFunc(nodes, full)
+	return p.totalInbound+len(nodes) <= perCluster && !slices.ContainsFunc(nodes, full)
 }
 
-// want says which move a group needs; wants: none.
-func (p *planner) want(v *groupView) (BeginMove, int) {
+// neededMove returns the move that a group needs and its reason, which is noMove if it needs none.
+func (p *planner) neededMove(v *groupView) (BeginMove, int) {
 	var going, staying []Replica
 	var learners, useless []uint64
-	full := p.full(v.id)
+	full := p.targetVoters(v.id)
 	for _, r := range v.g.Replicas {
 		switch {
 		case r.Voter && p.leaving(r.Node):
@@ -107,81 +108,83 @@ func (p *planner) want(v *groupView) (BeginMove, int) {
 	}
 	voters := len(going) + len(staying)
 	if len(going) > 0 {
-		slices.SortStableFunc(going, func(a, b Replica) int { return cmp.Compare(p.alive(v, a), p.alive(v, b)) })
-		return p.replace(v, going, learners, full)
+		slices.SortStableFunc(going, func(a, b Replica) int { return cmp.Compare(p.liveness(v, a), p.liveness(v, b)) })
+		return p.replaceVoter(v, going, learners, full)
 	}
-	for _, to := range []int{full, min(full, fullCount)} {
+	for _, to := range []int{full, min(full, shardVoters)} {
 		k := to - voters
 		if k <= 0 {
 			continue
 		}
 		promote := learners[:min(k, len(learners))]
-		nodes := p.pick(v, k-len(promote), nil)
+		nodes := p.pickNodes(v, k-len(promote), nil)
 		if len(promote)+len(nodes) == k && p.healthy(v) {
-			return BeginMove{Group: v.id, Promote: promote, Nodes: nodes}, rise
+			return BeginMove{Group: v.id, Promote: promote, Nodes: nodes}, addVoters
 		}
 	}
 	if voters < full {
-		return BeginMove{}, wants
+		return BeginMove{}, noMove
 	}
 	if voters%2 == 0 {
-		return p.fewer(v, nil, voters-1)
+		return p.reduceVoters(v, nil, voters-1)
 	}
-	if full >= fullCount {
+	if full >= shardVoters {
 		useless = append(useless, learners...)
 	}
 	if len(useless) > 0 {
-		return BeginMove{Group: v.id, Remove: useless}, lower
+		return BeginMove{Group: v.id, Remove: useless}, removeReplicas
 	}
 	if full == 1 && len(learners) == 0 && p.healthy(v) {
-		if nodes := p.pick(v, 1, nil); len(nodes) > 0 {
-			return BeginMove{Group: v.id, Nodes: nodes, Learner: true}, second
+		if nodes := p.pickNodes(v, 1, nil); len(nodes) > 0 {
+			return BeginMove{Group: v.id, Nodes: nodes, Learner: true}, addStandby
 		}
 	}
-	return BeginMove{}, wants
+	return BeginMove{}, noMove
 }
 
-// alive is 0 for a replica that does not keep up.
-func (p *planner) alive(v *groupView, r Replica) int {
-	if p.within(v, &r, keepsUp) {
+// liveness returns 1 if a replica keeps up and 0 otherwise, for use as a sort key.
+func (p *planner) liveness(v *groupView, r Replica) int {
+	if p.lagsAtMost(v, &r, maxHealthyLag) {
 		return 1
 	}
 	return 0
 }
 
-// touchable says that a change may be made: all voters are healthy, or it removes one that is not.
-func (p *planner) touchable(v *groupView, remove []uint64) bool {
+// mayReconfigure reports whether a change is allowed: either it removes an unhealthy voter, or all remaining voters are
+// healthy.
+func (p *planner) mayReconfigure(v *groupView, remove []uint64) bool {
 	for _, id := range remove {
-		if r := v.g.find(id); r != nil && r.Voter && p.alive(v, *r) == 0 {
+		if r := v.g.find(id); r != nil && r.Voter && p.liveness(v, *r) == 0 {
 			return true
 		}
 	}
 	return p.healthy(v, remove...)
 }
 
-// replace puts another voter in the place of the first of those going, or lowers their number.
-func (p *planner) replace(v *groupView, going []Replica, learners []uint64, full int) (BeginMove, int) {
-	out, why := going[0], empty
-	if p.alive(v, out) == 0 {
+// replaceVoter plans a move that replaces the first voter in going. If no node can take it, the move may reduce the
+// number of voters instead.
+func (p *planner) replaceVoter(v *groupView, going []Replica, learners []uint64, full int) (BeginMove, int) {
+	out, why := going[0], drainNode
+	if p.liveness(v, out) == 0 {
 		why = replaceLost
 	}
 	remove := []uint64{out.ID}
 	voters := len(v.g.voters())
-	if !p.touchable(v, remove) {
-		return BeginMove{}, wants
+	if !p.mayReconfigure(v, remove) {
+		return BeginMove{}, noMove
 	}
 	if voters%2 == 0 && voters > full {
-		return p.fewer(v, remove, voters-1)
+		return p.reduceVoters(v, remove, voters-1)
 	}
 	if len(learners) > 0 {
 		return BeginMove{Group: v.id, Promote: learners[:1], Remove: remove}, why
 	}
-	if nodes := p.pick(v, 1, remove); len(nodes) > 0 {
+	if nodes := p.pickNodes(v, 1, remove); len(nodes) > 0 {
 		return BeginMove{Group: v.id, Nodes: nodes, Remove: remove}, why
 	}
 	reduce := slices.ContainsFunc(going, func(r Replica) bool { return p.Nodes[r.Node].Reduce })
-	if voters > full && (full >= fullCount || reduce) {
-		return p.fewer(v, remove, full)
+	if voters > full && (full >= shardVoters || reduce) {
+		return p.reduceVoters(v, remove, full)
 	}
 	for _, r := range going {
 		p.waits[r.Node] = "no other core node can take its shards; add one"
@@ -189,12 +192,12 @@ func (p *planner) replace(v *groupView, going []Replica, learners []uint64, full
 			p.waits[r.Node] += ", or drain it with --reduce"
 		}
 	}
-	return BeginMove{}, wants
+	return BeginMove{}, noMove
 }
 
-// fewer removes voters until so many remain: the given ones, then those on nodes to be emptied, then others. The
-// leader is the last to go.
-func (p *planner) fewer(v *groupView, remove []uint64, remain int) (BeginMove, int) {
+// reduceVoters plans a move that leaves remain voters. It removes the given ones first, then those on departing nodes,
+// then unhealthy ones, and the leader last.
+func (p *planner) reduceVoters(v *groupView, remove []uint64, remain int) (BeginMove, int) {
 	var others []Replica
 	for _, r := range v.g.Replicas {
 		if r.Voter && !slices.Contains(remove, r.ID) {
@@ -205,7 +208,7 @@ func (p *planner) fewer(v *groupView, remove []uint64, remain int) (BeginMove, i
 		switch {
 		case p.leaving(r.Node):
 			return 0
-		case p.alive(v, r) == 0:
+		case p.liveness(v, r) == 0:
 			return 1
 		case r.ID != v.leader.ID:
 			return 2
@@ -222,23 +225,23 @@ func (p *planner) fewer(v *groupView, remove []uint64, remain int) (BeginMove, i
 	for _, r := range others {
 		stay = append(stay, r.ID)
 	}
-	if !p.majority(v, stay) || !p.touchable(v, remove) {
-		return BeginMove{}, wants
+	if !p.hasHealthyMajority(v, stay) || !p.mayReconfigure(v, remove) {
+		return BeginMove{}, noMove
 	}
-	return BeginMove{Group: v.id, Remove: remove}, lower
+	return BeginMove{Group: v.id, Remove: remove}, removeReplicas
 }
 
-// pick finds nodes for k more replicas: in zones that the group is not in, with few replicas, by score.
-// It returns fewer if there are no more.
-func (p *planner) pick(v *groupView, k int, remove []uint64) (nodes []uint64) {
-	zones := p.zones(v, remove)
+// pickNodes chooses up to k nodes for new replicas. It prefers the zones with the fewest of the group's voters, then
+// the nodes with the fewest replicas, then the highest score.
+func (p *planner) pickNodes(v *groupView, k int, remove []uint64) (nodes []uint64) {
+	zones := p.votersByZone(v, remove)
 	for range k {
 		var best uint64
 		for _, n := range p.ids {
-			if !p.usable(n) || p.leaving(n) || v.g.on(n) != nil || slices.Contains(nodes, n) {
+			if !p.usable(n) || p.leaving(n) || v.g.replicaOn(n) != nil || slices.Contains(nodes, n) {
 				continue
 			}
-			if best == 0 || p.better(v.id, zones, n, best) {
+			if best == 0 || p.isBetterTarget(v.id, zones, n, best) {
 				best = n
 			}
 		}
@@ -251,7 +254,7 @@ func (p *planner) pick(v *groupView, k int, remove []uint64) (nodes []uint64) {
 	return nodes
 }
 
-func (p *planner) better(group uint32, zones map[string]int, a, b uint64) bool {
+func (p *planner) isBetterTarget(group uint32, zones map[string]int, a, b uint64) bool {
 	return cmp.Or(
 		cmp.Compare(zones[p.Nodes[a].Zone], zones[p.Nodes[b].Zone]),
 		cmp.Compare(p.load[a], p.load[b]),
@@ -259,8 +262,8 @@ func (p *planner) better(group uint32, zones map[string]int, a, b uint64) bool {
 	) < 0
 }
 
-// zones counts a group's voters that stay in each zone. Nodes without one are all in the zone "".
-func (p *planner) zones(v *groupView, remove []uint64) map[string]int {
+// votersByZone counts a group's voters per zone, except those in remove. Nodes without a zone share the zone "".
+func (p *planner) votersByZone(v *groupView, remove []uint64) map[string]int {
 	zones := map[string]int{}
 	for _, r := range v.g.Replicas {
 		if r.Voter && !slices.Contains(remove, r.ID) {

@@ -7,39 +7,39 @@ import (
 )
 
 const (
-	freshFor  = 3 * time.Second  // how long a report counts
-	downAfter = 10 * time.Second // without a report
-	lostAfter = 5 * time.Minute  // of being down
-	lostQuiet = time.Minute      // without a report to this leader of group 0, before it calls a node lost
-	steadyFor = 10 * time.Second // a node must be active, and its process run, before it is given leaderships for balance
-	stuckFor  = 10 * time.Minute // a learner that makes no progress for this long is given up
+	freshFor  = 3 * time.Second  // how long a report is valid
+	downAfter = 10 * time.Second // a node is down after this long without a report
+	lostAfter = 5 * time.Minute  // a node is lost after being down this long
+	lostQuiet = time.Minute      // the current leader of group 0 must also have had no report for this long
+	steadyFor = 10 * time.Second // how long a node must be up and active before balancing gives it leaderships
+	stuckFor  = 10 * time.Minute // a learner that makes no progress for this long is abandoned
 
-	caughtUp   = 64   // entries a replica may lack that is promoted or becomes leader
-	keepsUp    = 4096 // entries a healthy voter may lack
-	perNode    = 2    // learners of a node that have not caught up
-	perCluster = 4    // of all nodes
-	fullCount  = 3    // voters of a shard
-	metaCount  = 5    // voters of group 0, from so many nodes on
+	maxCaughtUpLag = 64   // the most entries that a replica may lack to be promoted or become leader
+	maxHealthyLag  = 4096 // the most entries that a healthy voter may lack
+	perNode        = 2    // the most learners that may be catching up on one node
+	perCluster     = 4    // the same for the whole cluster
+	shardVoters    = 3    // voters per shard
+	metaVoters     = 5    // voters of group 0, once the cluster has that many nodes
 )
 
-// Step is what Plan wants: a Command to commit, or an Order for a node.
+// Step is an action that Plan returns: a Command to commit, or an Order to send to a node.
 type Step interface{ step() }
 
-// Reports are the newest of each node, by node id. A node that has not reported to this leader of group 0 has an
-// empty one, asked when the leader began to wait for it.
+// Reports holds each node's latest report, by node ID. A node that has not reported to the current leader of group 0
+// has an empty report, whose Asked is when that leader began to wait for it.
 type Reports map[uint64]Report
 
-// Plan makes the next steps. It is pure: equal inputs give equal steps. Commands come first; orders must
-// not leave before the commands of their plan are committed. Orders for leaderships are not throttled.
+// Plan returns the next steps, with commands before orders. It is deterministic and has no side effects. The caller
+// must commit a plan's commands before it sends the orders, and must rate-limit leadership transfers.
 func Plan(s State, reports Reports, now time.Time) []Step {
 	p := newPlanner(s, reports, now)
 	p.markNodes()
-	p.observe()
+	p.observeGroups()
 	for i := range p.groups {
-		p.advance(&p.groups[i])
+		p.advanceMove(&p.groups[i])
 	}
-	p.place()
-	p.lead()
+	p.placeReplicas()
+	p.placeLeaders()
 	p.markComplete()
 	p.raiseRecords()
 	for _, o := range p.orders {
@@ -48,7 +48,7 @@ func Plan(s State, reports Reports, now time.Time) []Step {
 	return p.steps
 }
 
-// newPlanner knows what the reports say of the groups when observe has returned.
+// newPlanner returns a planner. Call observeGroups before using its view of the groups.
 func newPlanner(s State, reports Reports, now time.Time) *planner {
 	p := &planner{State: s, reports: reports, now: now, load: map[uint64]int{}, inbound: map[uint64]int{}, waits: map[uint64]string{}}
 	p.ids = slices.Sorted(maps.Keys(s.Nodes))
@@ -57,16 +57,16 @@ func newPlanner(s State, reports Reports, now time.Time) *planner {
 
 type planner struct {
 	State
-	reports Reports
-	now     time.Time
-	ids     []uint64 // of all nodes, sorted
-	groups  []groupView
-	load    map[uint64]int // replicas of shards on a node that will stay
-	inbound map[uint64]int // learners of a node that have not caught up
-	coming  int            // of all nodes
-	waits   map[uint64]string
-	steps   []Step
-	orders  []Order
+	reports      Reports
+	now          time.Time
+	ids          []uint64 // of all nodes, sorted
+	groups       []groupView
+	load         map[uint64]int // node → shard replicas that are not being removed
+	inbound      map[uint64]int // node → learners that have not caught up
+	totalInbound int            // the sum of inbound
+	waits        map[uint64]string
+	steps        []Step
+	orders       []Order
 
 	unlimited bool // ignore perNode and perCluster, to find all moves that remain
 }
@@ -75,9 +75,9 @@ type planner struct {
 type groupView struct {
 	id     uint32
 	g      *Group
-	node   uint64         // of the leader
-	leader *ReplicaReport // nil: unknown
-	busy   bool           // something is in flight or was begun in this plan
+	node   uint64         // the leader's node
+	leader *ReplicaReport // nil if unknown
+	busy   bool           // a change is in flight, or this plan has begun one
 }
 
 func (p *planner) do(c Command) { p.steps = append(p.steps, c) }
@@ -87,16 +87,17 @@ func (p *planner) fresh(node uint64) bool {
 	return ok && r.Node == node && r.Incarnation != 0 && p.now.Sub(r.Asked) <= freshFor
 }
 
-// usable nodes can be given replicas and leaderships.
+// usable reports whether a node can be given replicas and leaderships.
 func (p *planner) usable(node uint64) bool {
 	return p.Nodes[node].State == Active && p.fresh(node)
 }
 
-// mayLead says that a node can be given leaderships. One that is about to end would keep a shard closed for a second.
+// mayLead reports whether a node can be given leaderships. A yielding node cannot: if it is shutting down, the shard
+// would be closed for a second.
 func (p *planner) mayLead(node uint64) bool { return p.usable(node) && !p.reports[node].Yields }
 
-// slowDisk says that a node has a slow disk where most have a better one. A shard's changes wait for its leader's disk
-// and one more, so with half of them slow there is nothing to gain.
+// slowDisk reports whether a node's disk is slow while most are not. A commit waits for the leader's disk and one more,
+// so moving leaders gains nothing if half of the disks are slow.
 func (p *planner) slowDisk(node uint64) bool {
 	slow, all := 0, 0
 	for _, id := range p.ids {
@@ -110,20 +111,20 @@ func (p *planner) slowDisk(node uint64) bool {
 	return p.reports[node].Slow && 2*slow < all
 }
 
-// steady nodes take part in the balance of leaderships.
+// steady reports whether a node takes part in balancing leaderships.
 func (p *planner) steady(node uint64) bool {
 	up := time.Duration(p.reports[node].UpMs) * time.Millisecond
 	return p.mayLead(node) && !p.reports[node].Slow && p.now.Sub(time.UnixMilli(p.Nodes[node].Since)) >= steadyFor && (up == 0 || up >= steadyFor)
 }
 
-// leaving nodes are to lose their replicas.
+// leaving reports whether a node's replicas must move elsewhere.
 func (p *planner) leaving(node uint64) bool {
 	n := p.Nodes[node]
 	return n.State == 0 || n.State == Lost || n.State == Left || n.Drain
 }
 
-// full is how many voters a group should have; it counts nodes that are down, for they may come back.
-func (p *planner) full(group uint32) int {
+// targetVoters returns how many voters a group should have. Nodes that are down count, because they may return.
+func (p *planner) targetVoters(group uint32) int {
 	n := 0
 	for _, id := range p.ids {
 		if s := p.Nodes[id].State; (s == Active || s == Down) && !p.leaving(id) {
@@ -131,10 +132,10 @@ func (p *planner) full(group uint32) int {
 		}
 	}
 	switch {
-	case group == 0 && n >= metaCount:
-		return metaCount
-	case n >= fullCount:
-		return fullCount
+	case group == 0 && n >= metaVoters:
+		return metaVoters
+	case n >= shardVoters:
+		return shardVoters
 	}
 	return 1
 }
@@ -148,19 +149,19 @@ func (p *planner) markNodes() {
 		switch {
 		case !heard || n.State == Left || n.Superseded:
 		case p.fresh(id) && (n.State == Joining || n.State == Down || n.State == Lost):
-			p.mark(id, Active)
+			p.markNode(id, Active)
 		case silent > downAfter && (n.State == Joining || n.State == Active || n.State == Draining):
-			p.mark(id, Down)
+			p.markNode(id, Down)
 		case n.State == Down && since >= lostAfter && silent >= lostQuiet:
-			p.mark(id, Lost)
+			p.markNode(id, Lost)
 		case n.State == Draining && p.fresh(id) && len(r.Replicas) == 0 && len(p.Holds(id)) == 0:
-			p.mark(id, Left)
+			p.markNode(id, Left)
 		}
 	}
 }
 
-// mark also lets the rest of the plan know.
-func (p *planner) mark(id uint64, to NodeState) {
+// markNode plans a node's state change, and applies it so that the rest of the plan sees it.
+func (p *planner) markNode(id uint64, to NodeState) {
 	cmd := MarkNode{Node: id, To: to}
 	next, _, err := p.Apply(cmd, p.now)
 	if err != nil {
@@ -170,7 +171,7 @@ func (p *planner) mark(id uint64, to NodeState) {
 	p.do(cmd)
 }
 
-func (p *planner) observe() {
+func (p *planner) observeGroups() {
 	p.groups = make([]groupView, len(p.Groups))
 	for i := range p.Groups {
 		g := &p.Groups[i]
@@ -195,8 +196,8 @@ func (p *planner) observe() {
 				continue
 			}
 			v := &p.groups[r.Group]
-			if at := v.g.find(r.ID); (at == nil || at.Node != id) && !foreign(v.g, r) {
-				continue // of a history that is over
+			if at := v.g.find(r.ID); (at == nil || at.Node != id) && !wasRecovered(v.g, r) {
+				continue // a stale leader that is no longer a member
 			}
 			if r.Open >= v.g.Term && (v.leader == nil || r.Open > v.leader.Open) {
 				v.leader, v.node = r, id
@@ -204,25 +205,26 @@ func (p *planner) observe() {
 		}
 	}
 	for i := range p.groups {
-		p.count(&p.groups[i])
+		p.countInbound(&p.groups[i])
 	}
 }
 
-// count notes the learners that have not caught up. One that is forgotten on a silent node holds up nobody; a new leader of group 0
-// counts it until the node had time to report.
-func (p *planner) count(v *groupView) {
+// countInbound counts a group's learners that have not caught up. It ignores a learner outside a move whose node is
+// silent, so that it blocks no other move. A new leader of group 0 counts such a learner until its node has had time to
+// report.
+func (p *planner) countInbound(v *groupView) {
 	for i := range v.g.Replicas {
 		r := &v.g.Replicas[i]
 		moving := v.g.Move != nil && slices.Contains(v.g.Move.Add, r.ID)
 		awaited := p.now.Sub(p.reports[r.Node].Asked) <= freshFor
-		if !r.Voter && (moving || awaited) && !p.caught(v, r) {
+		if !r.Voter && (moving || awaited) && !p.isCaughtUp(v, r) {
 			p.inbound[r.Node]++
-			p.coming++
+			p.totalInbound++
 		}
 	}
 }
 
-// report of a replica, if its node's is fresh and it is there.
+// report returns a replica's report, or nil if its node's report is stale or does not list it.
 func (p *planner) report(group uint32, r Replica) *ReplicaReport {
 	if !p.fresh(r.Node) {
 		return nil
@@ -236,16 +238,18 @@ func (p *planner) report(group uint32, r Replica) *ReplicaReport {
 	return nil
 }
 
-// caught says that a replica lacks little of what the leader has.
-func (p *planner) caught(v *groupView, r *Replica) bool { return p.within(v, r, caughtUp) }
-
-// canSucceed says that a voter can be given the leadership. Its leader refuses to give it to one that it does not hear,
-// though others do.
-func (p *planner) canSucceed(v *groupView, r *Replica) bool {
-	return r.Voter && p.caught(v, r) && !slices.Contains(v.leader.Silent, r.ID)
+// isCaughtUp reports whether a replica has nearly all of the leader's log.
+func (p *planner) isCaughtUp(v *groupView, r *Replica) bool {
+	return p.lagsAtMost(v, r, maxCaughtUpLag)
 }
 
-func (p *planner) within(v *groupView, r *Replica, most uint64) bool {
+// canSucceed reports whether a voter can receive the leadership. The leader rejects a transfer to a voter that it
+// cannot reach, even if other nodes can.
+func (p *planner) canSucceed(v *groupView, r *Replica) bool {
+	return r.Voter && p.isCaughtUp(v, r) && !slices.Contains(v.leader.Silent, r.ID)
+}
+
+func (p *planner) lagsAtMost(v *groupView, r *Replica, most uint64) bool {
 	own := p.report(v.id, *r)
 	if own == nil || own.Applied == 0 || v.leader == nil {
 		return false
@@ -254,26 +258,26 @@ func (p *planner) within(v *groupView, r *Replica, most uint64) bool {
 	return r.ID == v.leader.ID || known && behind <= most
 }
 
-// healthy says that all voters but some keep up.
+// healthy reports whether all voters keep up, ignoring those in but.
 func (p *planner) healthy(v *groupView, but ...uint64) bool {
 	if v.leader == nil {
 		return false
 	}
 	for i := range v.g.Replicas {
 		r := &v.g.Replicas[i]
-		if r.Voter && !slices.Contains(but, r.ID) && !p.within(v, r, keepsUp) {
+		if r.Voter && !slices.Contains(but, r.ID) && !p.lagsAtMost(v, r, maxHealthyLag) {
 			return false
 		}
 	}
 	return true
 }
 
-// markComplete ends NotReady of a bootstrap with Expect.
+// markComplete sets Cluster.Whole once every shard has the voters that Expect implies, which NotReady waits for.
 func (p *planner) markComplete() {
 	if p.Cluster.Whole || p.Cluster.Expect == 0 {
 		return
 	}
-	want := min(p.Cluster.Expect, fullCount)
+	want := min(p.Cluster.Expect, shardVoters)
 	if want == 2 {
 		want = 1
 	}

@@ -35,7 +35,7 @@ func TestMoveEndsWhenItIsKnown(t *testing.T) {
 		{"the leader alone", map[uint64]*raftpb.ConfState{1: final, 2: both, 3: both, 4: both}, 0, false},
 		{"the leader and who left", map[uint64]*raftpb.ConfState{1: final, 3: final}, 0, false},
 		{"a majority, and one is about to be told", map[uint64]*raftpb.ConfState{1: final, 2: both, 3: final, 4: final}, 0, false},
-		{"a majority, and one lags far behind", map[uint64]*raftpb.ConfState{1: final, 2: both, 3: final, 4: final}, keepsUp + 1, true},
+		{"a majority, and one lags far behind", map[uint64]*raftpb.ConfState{1: final, 2: both, 3: final, 4: final}, maxHealthyLag + 1, true},
 		{"a majority, and one is silent", map[uint64]*raftpb.ConfState{1: final, 4: final}, 0, true},
 		{"all", map[uint64]*raftpb.ConfState{1: final, 2: final, 3: both, 4: final}, 0, true},
 		{"nobody", map[uint64]*raftpb.ConfState{1: both, 2: both, 3: both, 4: both}, 0, false},
@@ -210,7 +210,7 @@ func TestDrainSaysWhatItWaitsFor(t *testing.T) {
 		nodes := []Node{{State: Active}, {State: Active}, c.third, {State: Active}}[:c.nodes]
 		s, reports := onThree(now, nodes...)
 		p := newPlanner(s, reports, now)
-		p.observe()
+		p.observeGroups()
 		if v := p.clusterView(1); v.Waits[3] != c.want || len(v.Waits) > 1 {
 			t.Errorf("%s: waits for %v, want %q", name, v.Waits, c.want)
 		}
@@ -257,7 +257,7 @@ func TestReduceBesideLost(t *testing.T) {
 		}
 	}
 	p := newPlanner(s, reports, now)
-	p.observe()
+	p.observeGroups()
 	t.Errorf("nothing begins; it waits for %v", p.clusterView(1).Waits)
 }
 

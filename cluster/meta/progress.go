@@ -34,7 +34,7 @@ func (p *planner) backlog() (left Progress) {
 		v.busy = v.busy || v.leader == nil
 	}
 	p.unlimited = true
-	p.place()
+	p.placeReplicas()
 	for _, step := range p.steps {
 		if move, ok := step.(BeginMove); ok {
 			add(&p.groups[move.Group], len(move.Nodes))
@@ -74,7 +74,7 @@ type estimator struct {
 	peakAt time.Time
 }
 
-// update takes the current backlog and returns it with Done and RemainingMs, or nil if it is empty.
+// update returns the current backlog with Done and RemainingMs filled in, or nil if it is empty.
 func (e *estimator) update(left Progress, now time.Time) *Progress {
 	work := left.work()
 	if work == 0 || work > e.peak {
@@ -84,7 +84,7 @@ func (e *estimator) update(left Progress, now time.Time) *Progress {
 		return nil
 	}
 	done := e.peak - work
-	if left.Done = float64(done) / float64(e.peak); left.Done >= 0.01 { // less says little about the pace
+	if left.Done = float64(done) / float64(e.peak); left.Done >= 0.01 { // less is too little to estimate a rate
 		left.RemainingMs = int64(float64(now.Sub(e.peakAt).Milliseconds()) * float64(work) / float64(done))
 	}
 	return &left
@@ -93,7 +93,7 @@ func (e *estimator) update(left Progress, now time.Time) *Progress {
 // updateProgress recomputes what View reports as Progress.
 func (d *director) updateProgress(s State, reports Reports, now time.Time) {
 	p := newPlanner(s, reports, now)
-	p.observe()
+	p.observeGroups()
 	left := p.backlog()
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -36,12 +36,12 @@ func (x *transfer) advance() (canceled bool) {
 	_, reports := threeNodes(Node{State: Lost}, Node{Name: "n4", State: Active})
 	leader := &reports[1].Replicas[1]
 	leader.Conf = &raftpb.ConfState{Voters: []uint64{1, 2, 3}, Learners: []uint64{4}}
-	leader.Behind, leader.Bytes = map[uint64]uint64{1: 0, 2: 0, 4: keepsUp}, shardBytes
+	leader.Behind, leader.Bytes = map[uint64]uint64{1: 0, 2: 0, 4: maxHealthyLag}, shardBytes
 	reports[4] = Report{Node: 4, Incarnation: 1, Replicas: []ReplicaReport{x.learner, x.other}}
 	for _, id := range []uint64{1, 2, 4} {
 		report := reports[id]
 		report.Asked = x.now
-		x.director.heard(1, report)
+		x.director.recordReport(1, report)
 	}
 	x.director.updateProgress(x.director.state, x.director.reports, x.now)
 	return slices.ContainsFunc(Plan(x.director.state, x.director.reports, x.now), func(step Step) bool {

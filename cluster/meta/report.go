@@ -11,32 +11,32 @@ import (
 	"muster/persistence"
 )
 
-// Report is what a node says of its replicas.
+// Report describes a node and its replicas to the leader of group 0.
 type Report struct {
 	Node        uint64          `json:"node"`
 	Incarnation uint64          `json:"incarnation"`
-	Asked       time.Time       `json:"-"`                // by the clock of who asked, before it asked
-	UpMs        int64           `json:"up,omitempty"`     // since its process began; 0: it does not say
-	Yields      bool            `json:"yields,omitempty"` // it gives away what it leads
-	Reason      string          `json:"reason,omitempty"` // why it yields; an older build does not say
-	Slow        bool            `json:"slow,omitempty"`   // its disk is
+	Asked       time.Time       `json:"-"`                // when the report was requested, by the requester's clock
+	UpMs        int64           `json:"up,omitempty"`     // the process's uptime; 0 if unknown
+	Yields      bool            `json:"yields,omitempty"` // the node is yielding leadership
+	Reason      string          `json:"reason,omitempty"` // why it is yielding
+	Slow        bool            `json:"slow,omitempty"`   // its disk is slow
 	Replicas    []ReplicaReport `json:"replicas"`
 }
 
-// ReplicaReport is one of them. Conf is on the disk, synced.
+// ReplicaReport describes one replica. Its Conf has been synced to disk.
 type ReplicaReport struct {
 	Group      uint32               `json:"g"`
 	ID         uint64               `json:"id"`
 	Term       uint64               `json:"t"`
-	Leader     uint64               `json:"l,omitempty"` // node
-	Open       uint64               `json:"o,omitempty"` // term in which it leads
+	Leader     uint64               `json:"l,omitempty"` // node ID
+	Open       uint64               `json:"o,omitempty"` // the term in which it leads, or 0
 	Applied    uint64               `json:"a,omitempty"`
 	Generation uint64               `json:"n,omitempty"`
 	Conf       *raftpb.ConfState    `json:"c"`
-	Behind     map[uint64]uint64    `json:"b,omitempty"` // replica → entries it lacks, on the leader
-	CaughtUp   []uint64             `json:"u,omitempty"` // learners that the leader would promote
-	Silent     []uint64             `json:"s,omitempty"` // replicas that the leader does not hear; its build may not say
-	Members    []persistence.Member `json:"m,omitempty"` // of the leader alone: where the replicas of Conf are
+	Behind     map[uint64]uint64    `json:"b,omitempty"` // on the leader: replica → entries that it lacks
+	CaughtUp   []uint64             `json:"u,omitempty"` // on the leader: learners that are ready for promotion
+	Silent     []uint64             `json:"s,omitempty"` // on the leader: replicas that do not respond
+	Members    []persistence.Member `json:"m,omitempty"` // on the leader: the nodes of the replicas in Conf
 
 	Stale  []uint64 `json:"stale,omitempty"`  // on the leader: replicas that need a snapshot
 	Bytes  uint64   `json:"bytes,omitempty"`  // on the leader: disk space of the group's rows
@@ -75,13 +75,13 @@ func reportReplica(group uint32, s cluster.Status, sizes Sizes) ReplicaReport {
 	return r
 }
 
-// Order is what a node is to do with a group that it leads in a term.
+// Order instructs a group's leader in a given term to change the configuration or transfer leadership.
 type Order struct {
 	Node   uint64          `json:"node"`
 	Group  uint32          `json:"group"`
 	Term   uint64          `json:"term"`
 	Change *cluster.Change `json:"change,omitempty"`
-	Lead   uint64          `json:"lead,omitempty"` // node to give the leadership to
+	Lead   uint64          `json:"lead,omitempty"` // the node to transfer leadership to
 }
 
 func (Order) step() {}

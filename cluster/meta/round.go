@@ -9,27 +9,27 @@ import (
 )
 
 const (
-	callFor    = 2 * time.Second        // how long a node may take to answer
-	collectFor = 500 * time.Millisecond // how long a round waits for reports
+	callTimeout    = 2 * time.Second        // how long a node may take to answer
+	collectTimeout = 500 * time.Millisecond // how long a round waits for reports
 )
 
-// clusterTable is what rides on the question for a report.
+// clusterTable is the cluster state that the leader of group 0 sends with each request for a report.
 type clusterTable struct {
 	Term    uint64   `json:"term"`   // of group 0
-	Leader  uint64   `json:"leader"` // of group 0: node
+	Leader  uint64   `json:"leader"` // the node that leads group 0
 	Cluster Cluster  `json:"cluster"`
 	Nodes   []Node   `json:"nodes"`
-	Leaders []uint64 `json:"leaders"` // node of each shard's leader; 0: unknown
-	Holds   uint64   `json:"holds"`   // digest of what the node is to hold
+	Leaders []uint64 `json:"leaders"` // each shard's leader node; 0 if unknown
+	Holds   uint64   `json:"holds"`   // digestHoldings of the receiver's assignment
 }
 
-// termOrder is an Order under the term of group 0.
+// termOrder is an Order with the sender's term in group 0.
 type termOrder struct {
 	Meta  uint64 `json:"meta"`
 	Order Order  `json:"order"`
 }
 
-// logCommand logs a command: what happens to nodes for operators, what happens to groups for those who look closer.
+// logCommand logs a command. Changes to groups are logged only at debug level.
 func (a *Agent) logCommand(s *State, cmd Command) {
 	if raise, ok := cmd.(RaiseRecords); ok {
 		a.log.Info("meta: all nodes support the next record version, so the cluster now writes it; older builds "+
@@ -44,15 +44,16 @@ func (a *Agent) logCommand(s *State, cmd Command) {
 	a.log.Debug("meta: "+strings.TrimPrefix(fmt.Sprintf("%T", cmd), "meta."), "command", fmt.Sprintf("%+v", cmd))
 }
 
-// round asks all nodes, plans, commits and orders. busy: the next should come soon.
+// round collects reports, plans, commits the commands and sends the orders. It returns true if the next round should
+// follow soon.
 func (a *Agent) round(ctx context.Context) (busy bool) {
 	d := &a.director
-	ctx, cancel := context.WithTimeout(ctx, 2*callFor)
+	ctx, cancel := context.WithTimeout(ctx, 2*callTimeout)
 	defer cancel()
 	if err := d.load(ctx); err != nil {
 		return false
 	}
-	a.collect(ctx)
+	a.collectReports(ctx)
 	now := a.cfg.Now()
 	s, reports, term := d.snapshot(now)
 	if term == 0 || !s.Exists() {
@@ -75,12 +76,12 @@ func (a *Agent) round(ctx context.Context) (busy bool) {
 	if err != nil {
 		a.log.Warn("a planned placement step was rejected", "error", err)
 	}
-	if done == nil || wait(ctx, done) != nil {
+	if done == nil || awaitResult(ctx, done) != nil {
 		return true
 	}
 	for _, o := range orders {
 		if o.Lead == 0 || d.mayMoveLeader(now) {
-			a.order(term, o)
+			a.sendOrder(term, o)
 		}
 	}
 	busy = len(steps) > 0
@@ -90,8 +91,9 @@ func (a *Agent) round(ctx context.Context) (busy bool) {
 	return busy
 }
 
-// collect asks every node for its report and waits a little. One that has not answered yet is not asked again.
-func (a *Agent) collect(ctx context.Context) {
+// collectReports requests a report from every node, and waits for at most collectTimeout. It skips nodes whose previous
+// request is still pending.
+func (a *Agent) collectReports(ctx context.Context) {
 	d := &a.director
 	now := a.cfg.Now()
 	s, reports, term := d.snapshot(now)
@@ -102,7 +104,7 @@ func (a *Agent) collect(ctx context.Context) {
 		s.Cluster.Records = 0 // what is written follows what is committed
 	}
 	p := newPlanner(s, reports, now)
-	p.observe()
+	p.observeGroups()
 	t := clusterTable{Term: term, Leader: a.cfg.Self.ID, Cluster: s.Cluster, Leaders: make([]uint64, s.Cluster.Shards)}
 	for i := range t.Leaders {
 		t.Leaders[i] = p.groups[i+1].node
@@ -110,22 +112,22 @@ func (a *Agent) collect(ctx context.Context) {
 	for _, id := range p.ids {
 		t.Nodes = append(t.Nodes, s.Nodes[id])
 	}
-	byName(t.Nodes)
+	sortByName(t.Nodes)
 	answered := make(chan struct{}, len(p.ids))
 	asked := 0
 	for _, id := range p.ids {
-		if s.Nodes[id].State == Left || !d.begin(term, id) {
+		if s.Nodes[id].State == Left || !d.beginReportRequest(term, id) {
 			continue
 		}
 		asked++
-		t.Holds = digest(s.Holds(id))
+		t.Holds = digestHoldings(s.Holds(id))
 		req := marshal(t)
 		a.running.Go(func() {
-			a.report(term, id, req)
+			a.requestReport(term, id, req)
 			answered <- struct{}{}
 		})
 	}
-	limit := time.NewTimer(collectFor)
+	limit := time.NewTimer(collectTimeout)
 	defer limit.Stop()
 	for range asked {
 		select {
@@ -138,7 +140,7 @@ func (a *Agent) collect(ctx context.Context) {
 	}
 }
 
-func (d *director) begin(term, node uint64) bool {
+func (d *director) beginReportRequest(term, node uint64) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.term != term || d.asking[node] {
@@ -148,7 +150,7 @@ func (d *director) begin(term, node uint64) bool {
 	return true
 }
 
-func (a *Agent) report(term, node uint64, req []byte) {
+func (a *Agent) requestReport(term, node uint64, req []byte) {
 	d := &a.director
 	defer func() {
 		d.mu.Lock()
@@ -163,11 +165,11 @@ func (a *Agent) report(term, node uint64, req []byte) {
 		return
 	}
 	r.Asked = asked
-	d.heard(term, r)
+	d.recordReport(term, r)
 }
 
-// order sends one to the node it is for, unless the last one for the group is still on its way.
-func (a *Agent) order(term uint64, o Order) {
+// sendOrder sends an order to its node, unless the group's previous order is still in flight.
+func (a *Agent) sendOrder(term uint64, o Order) {
 	d := &a.director
 	d.mu.Lock()
 	busy := d.term != term || d.ordering[o.Group]
@@ -194,7 +196,7 @@ func (a *Agent) order(term uint64, o Order) {
 func marshal(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // no type here can fail
+		panic(err) // these types always marshal
 	}
 	return b
 }

@@ -11,7 +11,7 @@ import (
 	"muster/persistence"
 )
 
-// Rows of group 0. A value is a version byte and JSON, of which fields that are not known are ignored.
+// The rows of group 0. Each value is a version byte followed by JSON, in which unknown fields are ignored.
 //
 //	01           Cluster
 //	02 node(8)   Node
@@ -30,7 +30,7 @@ func groupKey(id uint32) []byte { return binary.BigEndian.AppendUint32([]byte{ta
 func encode(v any) []byte {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // no type here can fail
+		panic(err) // these types always marshal
 	}
 	return append([]byte{rowVersion}, b...)
 }
@@ -51,7 +51,7 @@ func decode(b []byte, v any) error {
 	return nil
 }
 
-// ops writes what the commands changed, in key order.
+// ops returns the writes for the modified rows, in key order.
 func (c *change) ops() (ops []persistence.Op) {
 	if c.bootstrap {
 		ops = append(ops, persistence.Op{Key: []byte{tableCluster}, End: []byte{tableEnd}})
@@ -68,12 +68,12 @@ func (c *change) ops() (ops []persistence.Op) {
 	return ops
 }
 
-// Load reads the State; there is none when there are no rows.
+// Load reads the State from the rows of group 0. If there are none, the State's Exists method returns false.
 func Load(rows Rows) (State, error) {
 	s := State{Nodes: map[uint64]Node{}}
 	var bad error
 	err := rows.Scan(persistence.MetaShard, []byte{tableCluster}, []byte{tableEnd}, func(key, value []byte) bool {
-		bad = s.row(key, value)
+		bad = s.loadRow(key, value)
 		return bad == nil
 	})
 	if err == nil {
@@ -88,7 +88,7 @@ func Load(rows Rows) (State, error) {
 	return s, nil
 }
 
-func (s *State) row(key, value []byte) error {
+func (s *State) loadRow(key, value []byte) error {
 	switch {
 	case len(key) == 0:
 		return errors.New("meta: a row without a key")

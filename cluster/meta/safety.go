@@ -54,7 +54,7 @@ func (v *View) StopBlockers(id uint64) (reasons []string) {
 	return reasons
 }
 
-// describeAbsence says why a voter on the node does not count.
+// describeAbsence returns why a voter on the node does not count.
 func (v *View) describeAbsence(id uint64) string {
 	switch n := v.node(id); {
 	case n.Superseded:
@@ -68,7 +68,7 @@ func (v *View) describeAbsence(id uint64) string {
 	}
 }
 
-// Shortfall says what the node lacks to hold its share of the replicas, or returns "" if it holds it. A node holds
+// Shortfall returns a message if the node does not hold its share of the replicas yet, and otherwise "". A node holds
 // its share when all of its replicas are live and the planner has no reason to give it another. A reason also counts
 // while the planner cannot act on it, for example until a node that is down is declared lost: otherwise an empty node
 // would pass.
@@ -105,8 +105,8 @@ func (v *View) Shortfall(id uint64) string {
 		"`muster cluster` shows the progress", held)
 }
 
-// wantsReplica reports whether the shard should get a replica on a node that has none. It mirrors planner.want and
-// planner.shift, but ignores the health of the other voters.
+// wantsReplica reports whether the shard should get a replica on a node that has none. It mirrors planner.neededMove
+// and planner.pickReplicaToMove, but ignores the health of the other voters.
 func (v *View) wantsReplica(s *ShardView, id uint64, load map[uint64]int) bool {
 	target := v.node(id)
 	if target.Drain || 2*v.lostVoters(s) >= len(s.Voters) { // without a majority, no move is possible
@@ -133,7 +133,7 @@ func (v *View) needsVoter(s *ShardView) bool {
 			active++
 		}
 	}
-	return v.lostVoters(s) > 0 || len(s.Voters) < fullCount && active >= fullCount
+	return v.lostVoters(s) > 0 || len(s.Voters) < shardVoters && active >= shardVoters
 }
 
 func (v *View) lostVoters(s *ShardView) (count int) {

@@ -15,7 +15,7 @@ var testTime = time.Unix(1_700_000_000, 0)
 
 func viewOf(s State, reports Reports, now time.Time) View {
 	p := newPlanner(s, reports, now)
-	p.observe()
+	p.observeGroups()
 	return p.clusterView(1)
 }
 
@@ -136,8 +136,8 @@ func TestLiveIsInferredFromAnOlderLeader(t *testing.T) {
 		want  []uint64
 	}{
 		"healthy":         {Active, ShardView{Leader: 1}, []uint64{1, 2, 3}},
-		"a node is down":  {Down, ShardView{Leader: 1, Lag: keepsUp + 1}, []uint64{1, 2}},
-		"a follower lags": {Active, ShardView{Leader: 1, Lag: keepsUp + 1}, []uint64{1}},
+		"a node is down":  {Down, ShardView{Leader: 1, Lag: maxHealthyLag + 1}, []uint64{1, 2}},
+		"a follower lags": {Active, ShardView{Leader: 1, Lag: maxHealthyLag + 1}, []uint64{1}},
 		"no leader":       {Active, ShardView{}, nil},
 		"a current build": {Active, ShardView{Leader: 1, Live: []uint64{}}, nil},
 	} {

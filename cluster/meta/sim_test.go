@@ -328,7 +328,7 @@ func (m *model) unfinished() error {
 		switch n := len(g.voters()); {
 		case g.Move != nil || n != len(g.Replicas) || mg.leader == 0:
 			return fmt.Errorf("group %d: %+v, leader %d", i, g, mg.leader)
-		case !same(g.voters(), mg.conf().voters) || len(mg.conf().outgoing) > 0:
+		case !sameIDs(g.voters(), mg.conf().voters) || len(mg.conf().outgoing) > 0:
 			return fmt.Errorf("group %d: listed %v, configuration %+v", i, g.voters(), *mg.conf())
 		case i > 0 && n != 3, i == 0 && n != 5 && (n != 3 || len(active) >= 5):
 			return fmt.Errorf("group %d has %d voters", i, n)

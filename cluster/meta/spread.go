@@ -5,16 +5,16 @@ import (
 	"slices"
 )
 
-// maxLeads is how many leaderships one plan moves for balance.
+// maxLeads is how many leaderships one plan transfers for balance.
 const maxLeads = 4
 
-// spread moves replicas to where there are fewer. Each move makes a group stand in more zones, or, in as many,
-// brings two nodes' counts closer: so it ends.
-func (p *planner) spread() {
+// balanceReplicas moves replicas to even out zones and nodes. It terminates because each move either puts a group in
+// more zones, or keeps its zone count and narrows the gap between two nodes.
+func (p *planner) balanceReplicas() {
 	for i := range p.groups {
 		p.spreadZones(&p.groups[i])
 	}
-	for p.level() {
+	for p.balanceOnePair() {
 	}
 }
 
@@ -24,21 +24,22 @@ func (p *planner) spreadZones(v *groupView) {
 	if !p.movable(v) {
 		return
 	}
-	zones := p.zones(v, nil)
+	zones := p.votersByZone(v, nil)
 	for _, r := range v.g.Replicas {
 		if !r.Voter || zones[p.Nodes[r.Node].Zone] < 2 {
 			continue
 		}
-		nodes := p.pick(v, 1, []uint64{r.ID})
+		nodes := p.pickNodes(v, 1, []uint64{r.ID})
 		if len(nodes) > 0 && zones[p.Nodes[nodes[0]].Zone] == 0 {
-			p.begin(BeginMove{Group: v.id, Nodes: nodes, Remove: []uint64{r.ID}})
+			p.beginMove(BeginMove{Group: v.id, Nodes: nodes, Remove: []uint64{r.ID}})
 			return
 		}
 	}
 }
 
-// level begins one move from a node to one that has two fewer at least; false: there is none.
-func (p *planner) level() bool {
+// balanceOnePair begins one move from a node to another that has at least two fewer replicas. It returns false if there
+// is no such move.
+func (p *planner) balanceOnePair() bool {
 	var nodes []uint64
 	for _, n := range p.ids {
 		if p.usable(n) && !p.leaving(n) {
@@ -52,23 +53,23 @@ func (p *planner) level() bool {
 			if p.load[from]-p.load[to] < 2 || !p.hasCapacity(to) {
 				continue
 			}
-			if v, out := p.shift(from, to); v != nil {
-				return p.begin(BeginMove{Group: v.id, Nodes: []uint64{to}, Remove: []uint64{out}})
+			if v, out := p.pickReplicaToMove(from, to); v != nil {
+				return p.beginMove(BeginMove{Group: v.id, Nodes: []uint64{to}, Remove: []uint64{out}})
 			}
 		}
 	}
 	return false
 }
 
-// shift finds the group whose replica should go from one node to another.
-func (p *planner) shift(from, to uint64) (best *groupView, out uint64) {
+// pickReplicaToMove chooses a replica to move between two nodes, and returns its group and ID.
+func (p *planner) pickReplicaToMove(from, to uint64) (best *groupView, out uint64) {
 	for i := 1; i < len(p.groups); i++ {
 		v := &p.groups[i]
-		r := v.g.on(from)
-		if r == nil || !r.Voter || v.g.on(to) != nil || !p.movable(v) {
+		r := v.g.replicaOn(from)
+		if r == nil || !r.Voter || v.g.replicaOn(to) != nil || !p.movable(v) {
 			continue
 		}
-		if zones := p.zones(v, []uint64{r.ID}); zones[p.Nodes[to].Zone] > zones[p.Nodes[from].Zone] {
+		if zones := p.votersByZone(v, []uint64{r.ID}); zones[p.Nodes[to].Zone] > zones[p.Nodes[from].Zone] {
 			continue
 		}
 		if best == nil || score(v.id, to) > score(best.id, to) {
@@ -78,8 +79,8 @@ func (p *planner) shift(from, to uint64) (best *groupView, out uint64) {
 	return best, out
 }
 
-// leads counts the shards that each node leads.
-func (p *planner) leads() map[uint64]int {
+// countLeaderships counts the shards that each node leads.
+func (p *planner) countLeaderships() map[uint64]int {
 	leads := map[uint64]int{}
 	for i := range p.groups {
 		if v := &p.groups[i]; v.leader != nil && v.id != 0 {
@@ -89,9 +90,9 @@ func (p *planner) leads() map[uint64]int {
 	return leads
 }
 
-// lead moves leaderships: away from nodes to be emptied, from those that give them away, which may not know who can take them, and from
-// slow disks; then to where there are fewer.
-func (p *planner) lead() {
+// placeLeaders plans leadership transfers. It first moves leaderships off departing nodes, slow disks and yielding
+// nodes, which may not know a suitable target themselves. It then evens out the number per node.
+func (p *planner) placeLeaders() {
 	for i := range p.groups {
 		v := &p.groups[i]
 		if v.leader == nil || v.busy {
@@ -101,19 +102,19 @@ func (p *planner) lead() {
 		if !must && !lags {
 			continue
 		}
-		if to := p.successor(v, nil); to != 0 && (must || !p.slowDisk(to)) {
-			p.giveLeadership(v, to)
+		if to := p.pickSuccessor(v, nil); to != 0 && (must || !p.slowDisk(to)) {
+			p.orderTransfer(v, to)
 			v.node, v.busy = to, true
 		}
 	}
-	leads, given := p.leads(), 0
+	leads, given := p.countLeaderships(), 0
 	for given < maxLeads {
-		way := p.chain(leads)
+		way := p.findTransferChain(leads)
 		if len(way) == 0 {
 			return
 		}
 		for _, s := range way {
-			p.giveLeadership(s.v, s.to)
+			p.orderTransfer(s.v, s.to)
 			leads[s.v.node]--
 			leads[s.to]++
 			s.v.busy = true
@@ -122,14 +123,15 @@ func (p *planner) lead() {
 	}
 }
 
-// handOff gives one leadership to a node.
+// handOff is the transfer of one group's leadership to a node.
 type handOff struct {
 	v  *groupView
 	to uint64
 }
 
-// chain is a chain of hops from a node to one that leads two fewer at least, the widest gap first.
-func (p *planner) chain(leads map[uint64]int) []handOff {
+// findTransferChain returns a chain of transfers from a node to another that leads at least two fewer shards. It starts
+// with the busiest node and the least busy one.
+func (p *planner) findTransferChain(leads map[uint64]int) []handOff {
 	var nodes []uint64
 	for _, n := range p.ids {
 		if p.steady(n) {
@@ -142,7 +144,7 @@ func (p *planner) chain(leads map[uint64]int) []handOff {
 			if leads[nodes[i]]-leads[to] < 2 {
 				break
 			}
-			if way := p.path(nodes, nodes[i], to); way != nil {
+			if way := p.shortestChain(nodes, nodes[i], to); way != nil {
 				return way
 			}
 		}
@@ -150,8 +152,8 @@ func (p *planner) chain(leads map[uint64]int) []handOff {
 	return nil
 }
 
-// path is the shortest chain, by breadth first.
-func (p *planner) path(nodes []uint64, from, to uint64) []handOff {
+// shortestChain finds the shortest chain of transfers between two nodes by breadth-first search.
+func (p *planner) shortestChain(nodes []uint64, from, to uint64) []handOff {
 	came := map[uint64][]handOff{from: {}}
 	for queue := []uint64{from}; len(queue) > 0; queue = queue[1:] {
 		at := queue[0]
@@ -159,7 +161,7 @@ func (p *planner) path(nodes []uint64, from, to uint64) []handOff {
 			if _, seen := came[next]; seen {
 				continue
 			}
-			v := p.edge(at, next)
+			v := p.pickGroupToTransfer(at, next)
 			if v == nil {
 				continue
 			}
@@ -173,14 +175,15 @@ func (p *planner) path(nodes []uint64, from, to uint64) []handOff {
 	return nil
 }
 
-// edge is the group led by a node that another should lead, the one of the highest score there.
-func (p *planner) edge(from, to uint64) (best *groupView) {
+// pickGroupToTransfer returns a group whose leadership can move between two nodes, or nil. It prefers the highest score
+// on the target.
+func (p *planner) pickGroupToTransfer(from, to uint64) (best *groupView) {
 	for i := 1; i < len(p.groups); i++ {
 		v := &p.groups[i]
 		if v.leader == nil || v.busy || v.node != from {
 			continue
 		}
-		r := v.g.on(to)
+		r := v.g.replicaOn(to)
 		if r == nil || !p.canSucceed(v, r) || best != nil && score(v.id, to) <= score(best.id, to) {
 			continue
 		}

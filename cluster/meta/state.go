@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// NodeState is what the cluster holds of a node.
+// NodeState is a node's stage in its life cycle.
 type NodeState uint8
 
-// A node joins, is active when it has reported, draining when an operator said so, down after 10 s without
-// a report, lost after 5 min more, and left when it was drained or removed. Lost and left nodes hold nothing; a lost one may
-// come back unless another took its name, one that left may not.
+// A node is Joining until its first report, and then Active. An operator can make it Draining, and it has Left once it
+// is empty. It is Down after 10 s without a report, and Lost after 5 more minutes or when an operator removes it. Lost
+// nodes have their replicas replaced. A lost node can return unless another has taken its name, but one that has left
+// cannot.
 const (
 	Joining NodeState = iota + 1
 	Active
@@ -34,7 +35,7 @@ func (s NodeState) running() bool { return s == Active || s == Draining }
 
 var stateNames = [...]string{"joining", "active", "draining", "down", "lost", "left"}
 
-// Node is a core of the cluster.
+// Node is the record of a core node.
 type Node struct {
 	ID          uint64    `json:"id"` // random, never 0, never reused
 	Name        string    `json:"name"`
@@ -43,16 +44,16 @@ type Node struct {
 	Gossip      string    `json:"gossip,omitempty"` // host:port, as are the next two
 	Actor       string    `json:"actor,omitempty"`
 	Raft        string    `json:"raft,omitempty"`
-	Incarnation uint64    `json:"incarnation,omitempty"` // Unix ns of its process's start
+	Incarnation uint64    `json:"incarnation,omitempty"` // when its process started, in Unix ns
 	State       NodeState `json:"state"`
-	Since       int64     `json:"since"`                // of State, Unix ms
-	Drain       bool      `json:"drain,omitempty"`      // an operator wants it empty; outlives Down
-	Reduce      bool      `json:"reduce,omitempty"`     // even if that lowers the number of voters
+	Since       int64     `json:"since"`                // when State last changed, in Unix ms
+	Drain       bool      `json:"drain,omitempty"`      // an operator is draining it; persists while it is Down
+	Reduce      bool      `json:"reduce,omitempty"`     // the drain may lower the number of voters
 	Superseded  bool      `json:"superseded,omitempty"` // lost, and another node has its name
 	Records     Versions  `json:"records,omitzero"`
 }
 
-// Replica is one of a group's, as meta lists it.
+// Replica is the record of one member of a group.
 type Replica struct {
 	ID    uint64 `json:"id"` // never reused in its group
 	Node  uint64 `json:"node"`
@@ -61,20 +62,20 @@ type Replica struct {
 
 // Move changes a group's configuration.
 type Move struct {
-	Add     []uint64 `json:"add,omitempty"`     // replica ids, listed as learners until it is over
-	Remove  []uint64 `json:"remove,omitempty"`  // replica ids
-	Learner bool     `json:"learner,omitempty"` // Add stay learners
+	Add     []uint64 `json:"add,omitempty"`     // replica IDs, listed as learners until the move ends
+	Remove  []uint64 `json:"remove,omitempty"`  // replica IDs
+	Learner bool     `json:"learner,omitempty"` // the replicas in Add are not promoted
 	Since   int64    `json:"since"`             // Unix ms
 }
 
-// Group is where a shard's replicas are, or those of group 0.
+// Group records the replicas of a shard or of group 0.
 type Group struct {
 	Replicas []Replica `json:"replicas"`
-	Next     uint64    `json:"next"` // the smallest replica id never given
-	Term     uint64    `json:"term"` // of the leader whose configuration was adopted last
+	Next     uint64    `json:"next"` // the next unassigned replica ID
+	Term     uint64    `json:"term"` // the term of the last adopted configuration
 	Move     *Move     `json:"move,omitempty"`
 
-	Generation uint64 `json:"generation,omitempty"` // of the replicas: cluster.Recover raises it
+	Generation uint64 `json:"generation,omitempty"` // cluster.Recover raises it
 }
 
 // Versions of records that a build can write: the oldest and the newest. It reads the newest and all before. Those of a build
@@ -113,17 +114,17 @@ type Cluster struct {
 // Writes is the version in which all nodes write records.
 func (c *Cluster) Writes() uint8 { return max(c.Records, 1) }
 
-// State is all that group 0's rows say. Groups[0] is group 0, Groups[s+1] shard s.
+// State is the content of group 0's rows. Groups[0] is group 0, and Groups[s+1] is shard s.
 type State struct {
 	Cluster Cluster
 	Nodes   map[uint64]Node
 	Groups  []Group
 }
 
-// Exists says that a cluster is recorded.
+// Exists reports whether a cluster is recorded.
 func (s *State) Exists() bool { return s.Cluster.ID != "" }
 
-// Clone shares nothing that commands change.
+// Clone returns a copy that commands can modify without affecting s.
 func (s *State) Clone() State {
 	c := State{Cluster: s.Cluster, Nodes: maps.Clone(s.Nodes), Groups: slices.Clone(s.Groups)}
 	for i, g := range c.Groups {
@@ -132,7 +133,7 @@ func (s *State) Clone() State {
 	return c
 }
 
-// Holds lists what a node is to hold: group → replica id.
+// Holds returns the replicas that are assigned to a node, as a map from group to replica ID.
 func (s *State) Holds(node uint64) map[uint32]uint64 {
 	held := map[uint32]uint64{}
 	for i, g := range s.Groups {
@@ -145,7 +146,7 @@ func (s *State) Holds(node uint64) map[uint32]uint64 {
 	return held
 }
 
-// Find is the newest node of a name that is not superseded.
+// Find returns the newest node with this name that is not superseded.
 func (s *State) Find(name string) (Node, bool) {
 	var found Node
 	for _, n := range s.Nodes {
@@ -165,7 +166,7 @@ func (g *Group) find(id uint64) *Replica {
 	return nil
 }
 
-func (g *Group) on(node uint64) *Replica {
+func (g *Group) replicaOn(node uint64) *Replica {
 	for i := range g.Replicas {
 		if g.Replicas[i].Node == node {
 			return &g.Replicas[i]

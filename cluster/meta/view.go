@@ -8,22 +8,22 @@ import (
 // View is the cluster as the leader of group 0 sees it.
 type View struct {
 	Cluster Cluster     `json:"cluster"`
-	Leader  uint64      `json:"leader"` // of group 0: node
-	Nodes   []Node      `json:"nodes"`  // by name
+	Leader  uint64      `json:"leader"` // the node that leads group 0
+	Nodes   []Node      `json:"nodes"`  // sorted by name
 	Shards  []ShardView `json:"shards"` // group 0 first
 
-	Waits    map[uint64]string `json:"waits,omitempty"`    // node that cannot be emptied → what must be done
-	Yielding map[uint64]string `json:"yielding,omitempty"` // node that gives away leadership → why
-	Progress *Progress         `json:"progress,omitempty"` // nil: nothing needs to move
+	Waits    map[uint64]string `json:"waits,omitempty"`    // node that cannot be emptied → what the operator must do
+	Yielding map[uint64]string `json:"yielding,omitempty"` // node that is yielding leadership → why
+	Progress *Progress         `json:"progress,omitempty"` // nil if nothing needs to move
 }
 
 // ShardView is a shard in a View.
 type ShardView struct {
-	Shard    int      `json:"shard"`  // -1: group 0
-	Leader   uint64   `json:"leader"` // node; 0: unknown
+	Shard    int      `json:"shard"`  // -1 for group 0
+	Leader   uint64   `json:"leader"` // node ID; 0 if unknown
 	Term     uint64   `json:"term"`
-	Voters   []uint64 `json:"voters"`   // nodes
-	Learners []uint64 `json:"learners"` // nodes
+	Voters   []uint64 `json:"voters"`   // node IDs
+	Learners []uint64 `json:"learners"` // node IDs
 	Live     []uint64 `json:"live"`     // nodes whose replica responds and keeps up; nil from an older build
 	Lag      uint64   `json:"lag"`      // entries that the slowest voter lacks
 	Move     *Move    `json:"move,omitempty"`
@@ -38,11 +38,11 @@ func (p *planner) clusterView(leader uint64) View {
 			w.Yielding[id] = cmp.Or(r.Reason, "is stopping or has a disk or clock problem")
 		}
 	}
-	byName(w.Nodes)
+	sortByName(w.Nodes)
 	for i := range p.groups {
 		v := &p.groups[i]
 		if v.leader != nil && !v.busy {
-			p.want(v) // says what it waits for
+			p.neededMove(v) // fills in p.waits
 		}
 		w.Shards = append(w.Shards, p.shardView(v))
 	}
@@ -76,11 +76,12 @@ func (p *planner) shardView(v *groupView) ShardView {
 
 // live reports whether a replica could acknowledge a write or win an election within moments.
 func (p *planner) live(v *groupView, r Replica) bool {
-	if !p.within(v, &r, keepsUp) {
+	if !p.lagsAtMost(v, &r, maxHealthyLag) {
 		return false
 	}
 	own, current := p.report(v.id, r).Conf, v.leader.Conf
-	if !same(own.GetVoters(), current.GetVoters()) || !same(own.GetVotersOutgoing(), current.GetVotersOutgoing()) {
+	if !sameIDs(own.GetVoters(), current.GetVoters()) ||
+		!sameIDs(own.GetVotersOutgoing(), current.GetVotersOutgoing()) {
 		return false // it has missed a move, and may ask for votes from replicas that are gone
 	}
 	return r.ID == v.leader.ID || !slices.Contains(v.leader.Silent, r.ID) && !slices.Contains(v.leader.Stale, r.ID)
@@ -95,7 +96,7 @@ func (v *View) inferLive() {
 			continue
 		}
 		absent := func(id uint64) bool { return !v.node(id).State.running() }
-		if s.Lag > keepsUp && !slices.ContainsFunc(s.Voters, absent) {
+		if s.Lag > maxHealthyLag && !slices.ContainsFunc(s.Voters, absent) {
 			s.Live = []uint64{s.Leader} // either follower may be the one that lags
 			continue
 		}
@@ -134,7 +135,7 @@ func (s *ShardView) LiveVoters() []uint64 {
 }
 
 // UnderReplicated reports whether the shard has fewer than three live voters.
-func (s *ShardView) UnderReplicated() bool { return len(s.LiveVoters()) < fullCount }
+func (s *ShardView) UnderReplicated() bool { return len(s.LiveVoters()) < shardVoters }
 
 func (s *ShardView) hasReplica(node uint64) bool {
 	return slices.Contains(s.Voters, node) || slices.Contains(s.Learners, node)
