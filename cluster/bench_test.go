@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"muster/lab/testkit/wait"
 	"muster/persistence/memdisk"
 )
 
@@ -35,7 +36,7 @@ func BenchmarkIdle(b *testing.B) {
 		b.Run(fmt.Sprint("nodes=", nodes), func(b *testing.B) {
 			c := newCluster(b, nodes, nodes, 64, nil).onDisk(b).start()
 			for _, n := range c.nodes {
-				eventually(b, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
+				wait.Until(b, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
 			}
 			<-time.After(500 * time.Millisecond)
 			before := cpu(b)

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // clockWorld is a node's clock among those of its peers, in virtual time.
@@ -195,7 +197,7 @@ func TestWrongClockLeadsNothing(t *testing.T) {
 		}
 	}
 	tell(3 * time.Second)
-	eventually(t, "leaderships are given away", func() bool {
+	wait.Until(t, "leaderships are given away", func() bool {
 		tell(3 * time.Second)
 		for shard := range uint32(4) {
 			if n.isOpen(shard) {
@@ -215,8 +217,8 @@ func TestWrongClockLeadsNothing(t *testing.T) {
 	if !says() {
 		t.Errorf("not ready because of %q", n.engine.NotReady())
 	}
-	eventually(t, "right again", func() bool { tell(0); return !says() })
-	eventually(t, "leads again", func() bool {
+	wait.Until(t, "right again", func() bool { tell(0); return !says() })
+	wait.Until(t, "leads again", func() bool {
 		_ = c.leader(0).engine.Transfer(0, n.id)
 		return n.isOpen(0)
 	})

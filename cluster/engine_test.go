@@ -17,6 +17,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/goleak"
 
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
 )
@@ -310,7 +311,7 @@ func (c *testCluster) close() {
 // leader waits for a node that has the shard open.
 func (c *testCluster) leader(shard uint32, not ...*testNode) (leader *testNode) {
 	c.t.Helper()
-	eventually(c.t, fmt.Sprintf("shard %d has a leader", shard), func() bool {
+	wait.Until(c.t, fmt.Sprintf("shard %d has a leader", shard), func() bool {
 		for _, n := range c.nodes {
 			if !slices.Contains(not, n) && n.running() != nil && n.isOpen(shard) {
 				leader = n
@@ -325,7 +326,7 @@ func (c *testCluster) leader(shard uint32, not ...*testNode) (leader *testNode) 
 // put writes through whoever leads, as a client would: again and again until acknowledged.
 func (c *testCluster) put(shard uint32, key, value string) {
 	c.t.Helper()
-	eventually(c.t, "put "+key, func() bool {
+	wait.Until(c.t, "put "+key, func() bool {
 		for _, n := range c.nodes {
 			if n.running() != nil && n.isOpen(shard) && n.put(shard, key, value) == nil {
 				return true
@@ -335,27 +336,12 @@ func (c *testCluster) put(shard uint32, key, value string) {
 	})
 }
 
-// eventually polls; a test's virtual clock would not move Pebble's goroutines.
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for pause := time.NewTicker(2 * time.Millisecond); ; <-pause.C {
-		if ok() {
-			pause.Stop()
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
-
 func TestSingleNode(t *testing.T) {
 	c := newCluster(t, 1, 1, 64, nil)
 	began := time.Now()
 	c.start()
 	n := c.nodes[0]
-	eventually(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
+	wait.Until(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
 	if took := time.Since(began); took > time.Second {
 		t.Errorf("ready after %v", took)
 	}
@@ -395,9 +381,9 @@ func TestStallIsNoticed(t *testing.T) {
 		}
 	}).start()
 	n := c.nodes[0]
-	eventually(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
+	wait.Until(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
 	slow <- 600 * time.Millisecond
-	eventually(t, "the stall shows", func() bool { return len(n.engine.NotReady()) == 1 })
+	wait.Until(t, "the stall shows", func() bool { return len(n.engine.NotReady()) == 1 })
 	if n.put(0, "k", "v") != nil {
 		t.Error("no writes after a stall")
 	}
@@ -408,7 +394,7 @@ func TestDiskErrorEndsTheEngine(t *testing.T) {
 	n := &testNode{t: t, id: 1, fs: memdisk.New(), dir: "data", log: newAudit(t)}
 	n.config = func(cfg *EngineConfig) { cfg.Fatal = func(err error) { fatal <- err } }
 	n.start(1, []persistence.Member{{Replica: 1, Node: 1}})
-	eventually(t, "open", func() bool { return n.isOpen(0) })
+	wait.Until(t, "open", func() bool { return n.isOpen(0) })
 	n.broken.Store(true)
 	if _, err := n.propose(0, "k", "v"); err != nil {
 		t.Fatal(err)
@@ -436,7 +422,7 @@ func TestCreatedBeforeRemoved(t *testing.T) {
 	done := make(chan error, 2)
 	next := func(f func(group uint32, replica uint64) error) { // the loop, which is here, goes on with it
 		go func() { done <- f(2, 2) }()
-		eventually(t, "posted", func() bool {
+		wait.Until(t, "posted", func() bool {
 			n.engine.mu.Lock()
 			defer n.engine.mu.Unlock()
 			return len(n.engine.inbox) > 0
@@ -453,7 +439,7 @@ func TestCreatedBeforeRemoved(t *testing.T) {
 			return false
 		}
 	}).start().leader(0)
-	eventually(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
+	wait.Until(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
 	armed.Store(true)
 	if err := n.put(0, "k", "v"); err != nil {
 		t.Fatal(err)
@@ -547,7 +533,7 @@ func TestMetaIsTold(t *testing.T) {
 	var r recorder
 	c := newCluster(t, 1, 1, 1, func(cfg *EngineConfig) { cfg.Meta = &r }).start()
 	n := c.nodes[0]
-	eventually(t, "opened", func() bool { return r.len() == 1 })
+	wait.Until(t, "opened", func() bool { return r.len() == 1 })
 	all, err := n.engine.Statuses()
 	if err != nil || len(all) != 2 || all[0].Open == 0 {
 		t.Fatal(all, err)
@@ -556,7 +542,7 @@ func TestMetaIsTold(t *testing.T) {
 	if err := n.engine.Propose(MetaShard, term, 1, 0, []persistence.Op{{Key: []byte("k"), Value: []byte("v")}}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "committed", func() bool { return r.len() == 2 })
+	wait.Until(t, "committed", func() bool { return r.len() == 2 })
 	n.stop()
 	want := []string{fmt.Sprintf("opened ffffffff %d", term), fmt.Sprintf("committed ffffffff %d 1", term), fmt.Sprintf("closed ffffffff %d", term)}
 	if !slices.Equal(r.told, want) {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/lab/testkit/wait"
 )
 
 // writer has node 1 of three lead, and returns what has it commit n entries, 10 ms apart.
@@ -95,7 +97,7 @@ func TestAFollowersRowsCanBeWaitedFor(t *testing.T) {
 		c.put(0, "k", fmt.Sprint(i))
 		leader := c.leader(0)
 		follower := c.nodes[leader.id%3]
-		eventually(t, "the entry is there", func() bool {
+		wait.Until(t, "the entry is there", func() bool {
 			ahead, _ := leader.engine.Status(1)
 			here, _ := follower.engine.Status(1)
 			return here.Last >= ahead.Last

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/lab/testkit/wait"
 )
 
 // leaver is a shell that has something to send before a leadership goes.
@@ -82,7 +84,7 @@ func TestRollingHandOver(t *testing.T) {
 		}
 		n.stop()
 		n.start(shards, nil)
-		eventually(t, "back", func() bool { return len(n.engine.NotReady()) == 0 })
+		wait.Until(t, "back", func() bool { return len(n.engine.NotReady()) == 0 })
 	}
 	w.check(t, c.nodes...)
 	mu.Lock()
@@ -134,7 +136,7 @@ func TestLeaverIsTold(t *testing.T) {
 			c.start()
 			var n *testNode
 			var told []Leaving
-			eventually(t, "told", func() bool {
+			wait.Until(t, "told", func() bool {
 				n = c.leader(0)
 				_ = n.engine.Transfer(0, n.id%3+1)
 				l := shells[n.id]

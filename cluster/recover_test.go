@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
 )
@@ -43,7 +44,7 @@ func TestRecover(t *testing.T) {
 	}
 	last := c.nodes[2]
 	for i := range 100 {
-		eventually(t, "replicated", func() bool { return last.get(uint32(i%shards), fmt.Sprint("k", i)) == "v" })
+		wait.Until(t, "replicated", func() bool { return last.get(uint32(i%shards), fmt.Sprint("k", i)) == "v" })
 	}
 	term := map[uint32]uint64{}
 	for group := range uint32(shards + 1) {
@@ -103,7 +104,7 @@ func TestRecover(t *testing.T) {
 	for shard := range uint32(shards) {
 		c.leader(shard, last)
 		for i := range 20 {
-			eventually(t, "put", func() bool { return last.put(shard, fmt.Sprint("new", i), "v") == nil })
+			wait.Until(t, "put", func() bool { return last.put(shard, fmt.Sprint("new", i), "v") == nil })
 		}
 	}
 	for shard := range uint32(shards) {
@@ -128,8 +129,8 @@ func grow(t *testing.T, c *testCluster, last *testNode) {
 	if err := last.engine.Change(1, Change{From: st.State.Conf, Add: []persistence.Member{fresh}}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "created", func() bool { return n.engine.Create(1, fresh.Replica) == nil })
-	eventually(t, "the new replica has all", func() bool { return n.get(0, "new19") == "v" && n.get(0, "k99") == "v" })
+	wait.Until(t, "created", func() bool { return n.engine.Create(1, fresh.Replica) == nil })
+	wait.Until(t, "the new replica has all", func() bool { return n.get(0, "new19") == "v" && n.get(0, "k99") == "v" })
 	all, err := Recoveries(n.store, 1)
 	if err != nil || len(all) != 1 {
 		t.Errorf("the record does not replicate: %v, %v", all, err)

@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 const (
@@ -35,27 +37,27 @@ func TestLowDiskTakesProposalsUntilItIsFull(t *testing.T) {
 	c, free := clusterWithDisks(t, 1)
 	n := c.leader(0)
 	free[1].Store(lowFree)
-	eventually(t, "low", func() bool { return n.engine.LowOnSpace(0) })
+	wait.Until(t, "low", func() bool { return n.engine.LowOnSpace(0) })
 	if err := n.put(0, "k", "v"); err != nil {
 		t.Errorf("on a low disk: %v", err)
 	}
 	free[1].Store(fullFree)
-	eventually(t, "full", func() bool { return errors.Is(n.put(0, "k", "w"), ErrNoRoom) })
+	wait.Until(t, "full", func() bool { return errors.Is(n.put(0, "k", "w"), ErrNoRoom) })
 	free[1].Store(plentyFree)
-	eventually(t, "recovered", func() bool { return !n.engine.LowOnSpace(0) && n.put(0, "k", "x") == nil })
+	wait.Until(t, "recovered", func() bool { return !n.engine.LowOnSpace(0) && n.put(0, "k", "x") == nil })
 }
 
 func TestFullFollowerStoresNothingUntilItHasSpace(t *testing.T) {
 	c, free := clusterWithDisks(t, 3)
 	full, writes := c.nodes[0], 0
 	free[full.id].Store(fullFree)
-	eventually(t, "replication pauses", func() bool {
+	wait.Until(t, "replication pauses", func() bool {
 		var spares bool
 		_ = full.engine.call(func() error { spares = full.engine.host.sparesDisk; return nil })
 		return spares
 	})
 	c.leader(0, full)
-	eventually(t, "a write that the full node does not store", func() bool {
+	wait.Until(t, "a write that the full node does not store", func() bool {
 		key := fmt.Sprint("k", writes) // it does store the first entries of a new leader
 		writes++
 		c.put(0, key, "v")
@@ -66,7 +68,7 @@ func TestFullFollowerStoresNothingUntilItHasSpace(t *testing.T) {
 	})
 	c.put(0, "k", "v")
 	free[full.id].Store(plentyFree)
-	eventually(t, "it catches up", func() bool { return full.get(0, "k") == "v" })
+	wait.Until(t, "it catches up", func() bool { return full.get(0, "k") == "v" })
 }
 
 func TestLeaderKnowsOfLowFollowers(t *testing.T) {

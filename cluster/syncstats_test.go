@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // A disk is slow when none of its syncs is quick for seconds, and stays so for a while.
@@ -52,8 +54,8 @@ func TestTransferWhileTheDiskFalters(t *testing.T) {
 		t.Errorf("while it falters: %v", err)
 	}
 	n.engine.syncStats.slow.Store(time.Now().Add(time.Hour).UnixNano())
-	eventually(t, "it is known to be slow, and the other one is heard", func() bool {
+	wait.Until(t, "it is known to be slow, and the other one is heard", func() bool {
 		return n.engine.Transfer(0, to) == nil
 	})
-	eventually(t, "given away", func() bool { return c.leader(0).id == to })
+	wait.Until(t, "given away", func() bool { return c.leader(0).id == to })
 }

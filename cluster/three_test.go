@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 )
 
@@ -19,9 +20,9 @@ func TestThreeNodesReplicate(t *testing.T) {
 	}
 	for _, n := range c.nodes {
 		for i := range 50 {
-			eventually(t, fmt.Sprintf("node %d has k%d", n.id, i), func() bool { return n.get(uint32(i%8), fmt.Sprint("k", i)) == "v" })
+			wait.Until(t, fmt.Sprintf("node %d has k%d", n.id, i), func() bool { return n.get(uint32(i%8), fmt.Sprint("k", i)) == "v" })
 		}
-		eventually(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
+		wait.Until(t, "ready", func() bool { return len(n.engine.NotReady()) == 0 })
 	}
 	n := c.leader(2)
 	done := make(chan error, 1)
@@ -37,7 +38,7 @@ func TestThreeNodesReplicate(t *testing.T) {
 	if err := n.engine.Transfer(2, other.id); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "transferred", func() bool { return other.isOpen(2) && !n.isOpen(2) })
+	wait.Until(t, "transferred", func() bool { return other.isOpen(2) && !n.isOpen(2) })
 	c.put(2, "after", "v")
 }
 
@@ -63,7 +64,7 @@ func TestReplicasAreEqual(t *testing.T) {
 		return fmt.Sprintf("after %d: %x", snap.State.Applied, hash)
 	}
 	for group := uint32(1); group <= 4; group++ {
-		eventually(t, "one hash", func() bool {
+		wait.Until(t, "one hash", func() bool {
 			first := digest(c.nodes[0], group)
 			return first == digest(c.nodes[1], group) && first == digest(c.nodes[2], group)
 		})
@@ -126,7 +127,7 @@ func (w *writers) check(t *testing.T, nodes ...*testNode) {
 	w.acked.Range(func(k, _ any) bool {
 		shard, key := k.([2]any)[0].(uint32), k.([2]any)[1].(string)
 		for _, n := range nodes {
-			eventually(t, fmt.Sprintf("node %d has %s of shard %d", n.id, key, shard), func() bool { return n.get(shard, key) == key })
+			wait.Until(t, fmt.Sprintf("node %d has %s of shard %d", n.id, key, shard), func() bool { return n.get(shard, key) == key })
 		}
 		return true
 	})
@@ -182,7 +183,7 @@ func TestPartitionFence(t *testing.T) {
 		c.mesh.Isolate(victim.id)
 		read := make(chan error, 1)
 		victim.engine.ReadIndex(uint32(round), func(err error) { read <- err })
-		eventually(t, "the majority leads", func() bool {
+		wait.Until(t, "the majority leads", func() bool {
 			for _, n := range c.nodes {
 				if n != victim && n.isOpen(uint32(round)) {
 					return true
@@ -190,7 +191,7 @@ func TestPartitionFence(t *testing.T) {
 			}
 			return false
 		})
-		eventually(t, "the minority closes", func() bool { return !victim.isOpen(uint32(round)) })
+		wait.Until(t, "the minority closes", func() bool { return !victim.isOpen(uint32(round)) })
 		if err := <-read; !errors.Is(err, ErrNotLeader) {
 			t.Errorf("a linearizable read in the minority: %v", err)
 		}
@@ -204,7 +205,7 @@ func TestLostMessages(t *testing.T) {
 	c.mesh.Drop(0.05)
 	c.mesh.Delay(time.Millisecond)
 	w := c.write(8)
-	eventually(t, "500 acknowledged", func() bool { return w.count.Load() > 500 })
+	wait.Until(t, "500 acknowledged", func() bool { return w.count.Load() > 500 })
 	c.mesh.Heal()
 	w.check(t, c.nodes...)
 }
@@ -227,10 +228,10 @@ func TestSlowFollowerGetsSnapshot(t *testing.T) {
 		c.put(0, fmt.Sprint("k", i), strings.Repeat("x", 100))
 	}
 	slow.start(2, nil)
-	eventually(t, "caught up", func() bool { return slow.get(0, "k299") != "-" && slow.get(0, "before") == "v" })
-	eventually(t, "a snapshot was ingested", func() bool { return ingests.Load() > 0 })
+	wait.Until(t, "caught up", func() bool { return slow.get(0, "k299") != "-" && slow.get(0, "before") == "v" })
+	wait.Until(t, "a snapshot was ingested", func() bool { return ingests.Load() > 0 })
 	c.put(0, "after", "v")
-	eventually(t, "follows", func() bool { return slow.get(0, "after") == "v" })
+	wait.Until(t, "follows", func() bool { return slow.get(0, "after") == "v" })
 	equalHashes(t, c, 1)
 }
 
@@ -252,7 +253,7 @@ func TestSnapshotStreamBreaks(t *testing.T) {
 		}
 		return false
 	})
-	eventually(t, "caught up", func() bool { return slow.get(0, "k299") != "-" })
+	wait.Until(t, "caught up", func() bool { return slow.get(0, "k299") != "-" })
 	if broken.Load() != 3 {
 		t.Errorf("%d streams broke", broken.Load())
 	}
@@ -262,7 +263,7 @@ func TestSnapshotStreamBreaks(t *testing.T) {
 // equalHashes waits until all nodes have applied the same and compares the hashes.
 func equalHashes(t *testing.T, c *testCluster, group uint32) {
 	t.Helper()
-	eventually(t, "equal", func() bool {
+	wait.Until(t, "equal", func() bool {
 		var first persistence.State
 		for i, n := range c.nodes {
 			s, err := n.engine.Status(group)
@@ -307,7 +308,7 @@ func TestCrashMidSnapshotIngest(t *testing.T) {
 	<-died
 	slow.crash()
 	slow.start(2, nil)
-	eventually(t, "caught up", func() bool { return slow.get(0, "k299") == "v" })
+	wait.Until(t, "caught up", func() bool { return slow.get(0, "k299") == "v" })
 	equalHashes(t, c, 1)
 }
 
@@ -334,7 +335,7 @@ func TestGrowAndRemove(t *testing.T) {
 	if err := one.engine.Change(1, add); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "added", func() bool { return len(conf().From.GetLearners()) == 2 && !isJoint(conf().From) })
+	wait.Until(t, "added", func() bool { return len(conf().From.GetLearners()) == 2 && !isJoint(conf().From) })
 	promote := conf()
 	promote.Promote = []uint64{2, 3}
 	if err := one.engine.Change(1, promote); !errors.Is(err, ErrNotCaught) {
@@ -348,22 +349,22 @@ func TestGrowAndRemove(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, "promoted", func() bool { return one.engine.Change(1, promote) == nil })
-	eventually(t, "three voters", func() bool { return len(conf().From.GetVoters()) == 3 && !isJoint(conf().From) })
+	wait.Until(t, "promoted", func() bool { return one.engine.Change(1, promote) == nil })
+	wait.Until(t, "three voters", func() bool { return len(conf().From.GetVoters()) == 3 && !isJoint(conf().From) })
 	for _, n := range c.nodes {
-		eventually(t, "replicated", func() bool { return n.get(0, "k199") == "v" })
+		wait.Until(t, "replicated", func() bool { return n.get(0, "k199") == "v" })
 	}
 	remove := conf()
 	remove.Remove = []uint64{3}
 	if err := one.engine.Change(1, remove); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "removed", func() bool { return len(conf().From.GetVoters()) == 2 && !isJoint(conf().From) })
+	wait.Until(t, "removed", func() bool { return len(conf().From.GetVoters()) == 2 && !isJoint(conf().From) })
 	three := c.nodes[2]
 	if err := three.engine.Destroy(1, 4); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "gone", func() bool { _, err := three.engine.Status(1); return errors.Is(err, ErrNoGroup) })
+	wait.Until(t, "gone", func() bool { _, err := three.engine.Status(1); return errors.Is(err, ErrNoGroup) })
 	if err := three.engine.Create(1, 3); !errors.Is(err, ErrRetired) {
 		t.Error("a used replica id:", err)
 	}
@@ -382,7 +383,7 @@ func TestGrowAndRemove(t *testing.T) {
 	if err := three.engine.Create(1, 4); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "back", func() bool { return three.get(0, "k199") == "v" })
+	wait.Until(t, "back", func() bool { return three.get(0, "k199") == "v" })
 }
 
 func TestDiskLow(t *testing.T) {
@@ -397,7 +398,7 @@ func TestDiskLow(t *testing.T) {
 	c.start()
 	n := c.leader(0)
 	low[n.id].Store(true)
-	eventually(t, "leaderships are given away", func() bool {
+	wait.Until(t, "leaderships are given away", func() bool {
 		for shard := range uint32(4) {
 			if n.isOpen(shard) {
 				return false
@@ -413,7 +414,7 @@ func TestDiskLow(t *testing.T) {
 		c.put(shard, "k", "v")
 	}
 	low[n.id].Store(false)
-	eventually(t, "ready again", func() bool { return len(n.engine.NotReady()) == 0 })
+	wait.Until(t, "ready again", func() bool { return len(n.engine.NotReady()) == 0 })
 }
 
 func TestDiskLowSingleNode(t *testing.T) {
@@ -425,7 +426,7 @@ func TestDiskLowSingleNode(t *testing.T) {
 	n := c.leader(0)
 	c.put(0, "k", "v")
 	low.Store(true)
-	eventually(t, "refused", func() bool { return errors.Is(n.put(0, "k", "w"), ErrNoRoom) })
+	wait.Until(t, "refused", func() bool { return errors.Is(n.put(0, "k", "w"), ErrNoRoom) })
 	if !n.isOpen(0) {
 		t.Error("a sole voter must go on answering reads")
 	}
@@ -437,13 +438,13 @@ func TestOnDisk(t *testing.T) {
 	n := &testNode{t: t, id: 1, dir: t.TempDir(), log: newAudit(t)}
 	members := []persistence.Member{{Replica: 1, Node: 1}}
 	n.start(4, members)
-	eventually(t, "open", func() bool { return n.isOpen(1) })
+	wait.Until(t, "open", func() bool { return n.isOpen(1) })
 	if err := n.put(1, "k", "v"); err != nil {
 		t.Fatal(err)
 	}
 	n.stop()
 	n.start(4, members)
-	eventually(t, "open", func() bool { return n.isOpen(1) })
+	wait.Until(t, "open", func() bool { return n.isOpen(1) })
 	if n.get(1, "k") != "v" {
 		t.Error("lost")
 	}

@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/lab/testkit/wait"
 )
 
 // refusals counts what a log says of snapshots that were refused.
@@ -53,7 +55,7 @@ func TestTwoSnapshotsAtATime(t *testing.T) {
 		t.Errorf("a third one: %v", err)
 	}
 	c.mesh.Heal()
-	eventually(t, "it is sent, and sent again", func() bool { return said.n.Load() >= 3 })
+	wait.Until(t, "it is sent, and sent again", func() bool { return said.n.Load() >= 3 })
 	if slow.get(0, "k299") != "-" {
 		t.Error("it was taken")
 	}
@@ -63,6 +65,6 @@ func TestTwoSnapshotsAtATime(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	eventually(t, "there is room for it", func() bool { return slow.get(0, "k299") == "v" })
+	wait.Until(t, "there is room for it", func() bool { return slow.get(0, "k299") == "v" })
 	equalHashes(t, c, 1)
 }

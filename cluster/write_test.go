@@ -7,6 +7,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 )
 
@@ -65,7 +66,7 @@ func TestWriteTakesLong(t *testing.T) {
 			}
 			return len(pongs) > 0 && <-pongs
 		}
-		eventually(t, "a read is answered", func() bool {
+		wait.Until(t, "a read is answered", func() bool {
 			read := make(chan error, 1)
 			n.engine.ReadIndex(0, func(err error) { read <- err })
 			select {
@@ -83,6 +84,6 @@ func TestWriteTakesLong(t *testing.T) {
 		if _, ok := <-ack; !ok {
 			t.Error("the write was lost")
 		}
-		eventually(t, "a ping is answered", ping)
+		wait.Until(t, "a ping is answered", ping)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // TestSockets is the real thing: UDP and TCP on loopback, encrypted.
@@ -30,26 +32,14 @@ func TestSockets(t *testing.T) {
 			t.Fatal(n, err)
 		}
 		for _, g := range all {
-			until(t, "both", func() bool { return len(g.Members()) == 2 })
+			wait.Until(t, "both", func() bool { return len(g.Members()) == 2 })
 		}
 		// Who joined has exchanged the list of members over TCP; the other one sends packets.
-		until(t, "counted", func() bool { return all[0].Traffic() > 0 && all[1].Traffic() > 0 })
+		wait.Until(t, "counted", func() bool { return all[0].Traffic() > 0 && all[1].Traffic() > 0 })
 		all[1].Leave(10 * time.Second)
-		until(t, "left", func() bool { return len(all[0].Members()) == 1 })
+		wait.Until(t, "left", func() bool { return len(all[0].Members()) == 1 })
 		if !strings.HasPrefix(all[0].Self().Gossip, net.JoinHostPort(ip, "")) {
 			t.Error(all[0].Self().Gossip)
-		}
-	}
-}
-
-// until waits in real time, with a deadline that only a hang reaches.
-func until(t *testing.T, what string, cond func() bool) {
-	t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(time.Minute); !cond(); <-tick.C {
-		if time.Now().After(end) {
-			t.Fatalf("not %s within a minute", what)
 		}
 	}
 }

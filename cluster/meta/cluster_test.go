@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"muster/cluster"
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
 )
@@ -113,7 +114,7 @@ func (w *world) callAddr(ctx context.Context, addr, method string, req []byte) (
 // join returns the final answer to a node that asks to join. Like a real node, it asks again during an election.
 func (w *world) join(addr string, node Node) (err error) {
 	w.t.Helper()
-	eventually(w.t, "a final answer", func() error {
+	wait.UntilNoError(w.t, wait.LongTimeout, "a final answer", func() error {
 		_, err = Join(context.Background(), w.callAddr, []string{addr}, node)
 		if errors.Is(err, ErrNameInUse) || errors.Is(err, ErrGone) || errors.Is(err, ErrVersion) {
 			return nil
@@ -135,7 +136,7 @@ func (w *world) start(id uint64, fs *memdisk.Disk) *peer {
 	var known []Node
 	if others := w.all(); fresh && len(others) > 0 {
 		var joined Joined
-		eventually(w.t, "joined", func() (err error) {
+		wait.UntilNoError(w.t, wait.LongTimeout, "joined", func() (err error) {
 			joined, err = Join(context.Background(), w.callAddr, []string{others[len(others)-1].self.Raft}, p.self)
 			return err
 		})
@@ -303,7 +304,7 @@ func (ws *writers) check() {
 		for _, node := range view.Shards[shard+1].Voters {
 			p := ws.w.peer(node)
 			for _, key := range keys {
-				eventually(t, fmt.Sprintf("node %d has %s of shard %d", node, key, shard), func() error {
+				wait.UntilNoError(t, wait.LongTimeout, fmt.Sprintf("node %d has %s of shard %d", node, key, shard), func() error {
 					if _, ok, err := p.store.Get(uint32(shard), []byte(key)); err != nil || !ok {
 						return fmt.Errorf("lost: %v", err)
 					}
@@ -321,7 +322,7 @@ func (ws *writers) check() {
 // view asks any node.
 func (w *world) view() (v View) {
 	w.t.Helper()
-	eventually(w.t, "a view", func() (err error) {
+	wait.UntilNoError(w.t, wait.LongTimeout, "a view", func() (err error) {
 		for _, p := range w.all() {
 			if v, err = p.agent.View(context.Background()); err == nil {
 				return nil
@@ -330,21 +331,6 @@ func (w *world) view() (v View) {
 		return err
 	})
 	return v
-}
-
-func eventually(t *testing.T, what string, f func() error) {
-	t.Helper()
-	deadline := time.Now().Add(4 * time.Minute)
-	for {
-		err := f()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("not in time: %s: %v", what, err)
-		}
-		<-time.After(5 * time.Millisecond)
-	}
 }
 
 // settled says what a View lacks: voters of the groups, moves over, leaders and replicas spread over nodes.
@@ -386,7 +372,7 @@ func (w *world) settle(nodes int) {
 	w.t.Helper()
 	began := time.Now()
 	w.skew.Add(int64(steadyFor))
-	eventually(w.t, fmt.Sprint("settled on ", nodes), func() error { return settled(w.view(), nodes) })
+	wait.UntilNoError(w.t, wait.LongTimeout, fmt.Sprint("settled on ", nodes), func() error { return settled(w.view(), nodes) })
 	w.t.Log(nodes, "nodes after", time.Since(began))
 }
 
@@ -405,7 +391,7 @@ func TestGrowth(t *testing.T) {
 // state waits until a node is in a state.
 func (w *world) state(id uint64, want NodeState) {
 	w.t.Helper()
-	eventually(w.t, fmt.Sprintf("node %d is %v", id, want), func() error {
+	wait.UntilNoError(w.t, wait.LongTimeout, fmt.Sprintf("node %d is %v", id, want), func() error {
 		for _, n := range w.view().Nodes {
 			if n.ID == id && n.State == want {
 				return nil
@@ -495,7 +481,7 @@ func TestRecovered(t *testing.T) {
 	}
 	w.settle(3)
 	ws, began := w.write(), uint64(time.Now().Unix())
-	eventually(t, "writes", func() error {
+	wait.UntilNoError(t, wait.LongTimeout, "writes", func() error {
 		for shard := range uint32(w.shards) {
 			rows := 0
 			err := w.peer(3).store.Scan(shard, nil, nil, func(_, _ []byte) bool { rows++; return true })
@@ -570,7 +556,7 @@ func TestForgottenNodeEntersAgain(t *testing.T) {
 	one := w.start(1, nil)
 	two := w.start(2, nil)
 	w.state(2, Active)
-	eventually(t, "node 2 is forgotten", func() error { return one.agent.director.commit(t.Context(), forget{2}) })
+	wait.UntilNoError(t, wait.LongTimeout, "node 2 is forgotten", func() error { return one.agent.director.commit(t.Context(), forget{2}) })
 	kick(two.agent.holdingsDiffer) // else it asks within a minute
 	w.state(2, Active)
 }
@@ -579,7 +565,7 @@ func TestForgottenNodeEntersAgain(t *testing.T) {
 func (p *peer) ready(told bool) bool {
 	p.w.t.Helper()
 	if told {
-		eventually(p.w.t, fmt.Sprintf("node %d is told", p.self.ID), func() error {
+		wait.UntilNoError(p.w.t, wait.LongTimeout, fmt.Sprintf("node %d is told", p.self.ID), func() error {
 			p.agent.mu.Lock()
 			defer p.agent.mu.Unlock()
 			if p.agent.table.Term == 0 {
@@ -594,14 +580,14 @@ func (p *peer) ready(told bool) bool {
 // keeps waits until a node's rows of group 0 say something that outlives a power loss: the sync of a later entry covers it.
 func (p *peer) keeps(so func(State) bool) {
 	p.w.t.Helper()
-	eventually(p.w.t, "the rows say so", func() error {
+	wait.UntilNoError(p.w.t, wait.LongTimeout, "the rows say so", func() error {
 		s, err := Load(p.store)
 		if err == nil && !so(s) {
 			err = fmt.Errorf("%+v", s)
 		}
 		return err
 	})
-	eventually(p.w.t, "a later entry", func() error {
+	wait.UntilNoError(p.w.t, wait.LongTimeout, "a later entry", func() error {
 		for _, o := range p.w.all() {
 			if o.put(0, "later") {
 				return nil
@@ -609,7 +595,7 @@ func (p *peer) keeps(so func(State) bool) {
 		}
 		return errors.New("nobody takes it")
 	})
-	eventually(p.w.t, "it is here", func() error {
+	wait.UntilNoError(p.w.t, wait.LongTimeout, "it is here", func() error {
 		if _, ok, err := p.store.Get(0, []byte("later")); err != nil || !ok {
 			return fmt.Errorf("no: %v", err)
 		}
@@ -642,7 +628,7 @@ func TestExpect(t *testing.T) {
 	w.expect = 3
 	w.start(3, nil)
 	w.settle(3)
-	eventually(t, "all are ready", func() error {
+	wait.UntilNoError(t, wait.LongTimeout, "all are ready", func() error {
 		for _, p := range w.all() {
 			if !p.ready(true) {
 				return fmt.Errorf("node %d is not: %v", p.self.ID, p.agent.NotReady())

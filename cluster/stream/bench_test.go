@@ -9,6 +9,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 func processor() time.Duration {
@@ -45,7 +47,7 @@ func BenchmarkSend(b *testing.B) {
 						b.Fatal(err)
 					}
 				}
-				eventually(b, "all arrived", func() bool { return count.Load() >= int64(b.N) })
+				wait.Until(b, "all arrived", func() bool { return count.Load() >= int64(b.N) })
 				b.ReportMetric(float64(processor()-before)/float64(b.N), "cpu-ns/op")
 			})
 		}

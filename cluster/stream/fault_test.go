@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // through makes a and b peers, where a, who dials, reaches b through a proxy.
@@ -34,7 +36,7 @@ func through(t testing.TB, a, b *node) *proxy {
 
 func connected(t testing.TB, a, b *node) {
 	t.Helper()
-	eventually(t, "connected", func() bool { return a.up(b.self.Node) && b.up(a.self.Node) })
+	wait.Until(t, "connected", func() bool { return a.up(b.self.Node) && b.up(a.self.Node) })
 }
 
 func TestReconnects(t *testing.T) {
@@ -42,12 +44,12 @@ func TestReconnects(t *testing.T) {
 	p := through(t, a, b)
 	for round := range 5 {
 		p.cut()
-		eventually(t, "a new epoch", func() bool { return a.was("up 2") >= round+2 && b.was("up 1") >= round+2 })
+		wait.Until(t, "a new epoch", func() bool { return a.was("up 2") >= round+2 && b.was("up 1") >= round+2 })
 		connected(t, a, b)
 		if err := a.Send(2, 0, byte(round), nil); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "received", func() bool { return len(b.received()) == round+1 })
+		wait.Until(t, "received", func() bool { return len(b.received()) == round+1 })
 	}
 	for i, told := range a.history() {
 		if want := []string{"up 2", "down 2"}[i%2]; told != want {
@@ -61,8 +63,8 @@ func TestPeersAreLetGo(t *testing.T) {
 	a, b := startNode(t, 1), startNode(t, 2)
 	join(t, a, b)
 	a.SetPeers(nil)
-	eventually(t, "down", func() bool { return a.was("down 2") == 1 && b.was("down 1") == 1 })
-	eventually(t, "forgotten", func() bool {
+	wait.Until(t, "down", func() bool { return a.was("down 2") == 1 && b.was("down 1") == 1 })
+	wait.Until(t, "forgotten", func() bool {
 		a.Net.mu.Lock()
 		defer a.Net.mu.Unlock()
 		return len(a.peers) == 0
@@ -80,7 +82,7 @@ func TestUninvited(t *testing.T) {
 	edge.SetPeers([]Peer{far})
 	connected(t, core, edge)
 	edge.Stop()
-	eventually(t, "the edge is gone", func() bool { return core.was("refused 2") == 1 })
+	wait.Until(t, "the edge is gone", func() bool { return core.was("refused 2") == 1 })
 }
 
 func TestRefusals(t *testing.T) {
@@ -130,7 +132,7 @@ func TestRefusals(t *testing.T) {
 				connected(t, a, b)
 				return
 			}
-			eventually(t, "said why", func() bool { return a.logged(c.logA) && (c.logB == "" || b.logged(c.logB)) })
+			wait.Until(t, "said why", func() bool { return a.logged(c.logA) && (c.logB == "" || b.logged(c.logB)) })
 			if a.Connected(2) || b.Connected(1) || len(a.history())+len(b.history()) > 0 {
 				t.Error("connected", a.history(), b.history())
 			}
@@ -142,7 +144,7 @@ func TestStartingNodeIsNotCalledForeign(t *testing.T) {
 	a, b := startNode(t, 1), startNode(t, 2, func(cfg *Config) { cfg.Cluster = "" })
 	b.SetPeers([]Peer{a.self})
 	a.SetPeers([]Peer{b.self})
-	eventually(t, "logged why", func() bool { return b.logged("node n2 has not joined its cluster yet") })
+	wait.Until(t, "logged why", func() bool { return b.logged("node n2 has not joined its cluster yet") })
 }
 
 func TestListenRefuses(t *testing.T) {
@@ -205,8 +207,8 @@ func TestSetKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	eventually(t, "back under the new secret", func() bool { return a.was("down 2") > 0 && a.up(2) && b.up(1) })
-	eventually(t, "the third is left out", func() bool { return !a.up(3) && !b.up(3) && a.logged("unknown authority") })
+	wait.Until(t, "back under the new secret", func() bool { return a.was("down 2") > 0 && a.up(2) && b.up(1) })
+	wait.Until(t, "the third is left out", func() bool { return !a.up(3) && !b.up(3) && a.logged("unknown authority") })
 	if a.was("refused 2")+b.was("refused 1") != 0 {
 		t.Error("a node that lives was held dead")
 	}
@@ -332,7 +334,7 @@ func TestNewerBuild(t *testing.T) {
 					t.Error(err)
 				}
 			}
-			eventually(t, "the rest arrives", func() bool { return len(o.received()) == 2 && o.Skipped() == 6 })
+			wait.Until(t, "the rest arrives", func() bool { return len(o.received()) == 2 && o.Skipped() == 6 })
 			if n.Skipped() != 1 {
 				t.Error("skipped at the sender:", n.Skipped())
 			}
@@ -393,9 +395,9 @@ func TestSlowReceiver(t *testing.T) {
 	for err := error(nil); err == nil; {
 		err = a.SendWait(ctx, 2, 0, 0, make([]byte, 1024))
 	}
-	eventually(t, "the other class passes", func() bool { return others.Load() == 20 })
+	wait.Until(t, "the other class passes", func() bool { return others.Load() == 20 })
 	close(release)
-	eventually(t, "room again", func() bool { return a.Send(2, 0, 0, nil) == nil })
+	wait.Until(t, "room again", func() bool { return a.Send(2, 0, 0, nil) == nil })
 }
 
 // TestHungPeer stops reading from the socket: what is sent meanwhile is bounded, and Stop does not wait for it.

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc/metadata"
+
+	"muster/lab/testkit/wait"
 )
 
 const was, is = "the secret of long ago", "the secret of tomorrow"
@@ -69,7 +71,7 @@ func TestKeysReplacedMeanwhile(t *testing.T) {
 	})
 	through(t, a, b).cut()
 	<-told
-	eventually(t, "the peer is back", func() bool {
+	wait.Until(t, "the peer is back", func() bool {
 		b.Net.mu.Lock()
 		p := b.peers[1]
 		b.Net.mu.Unlock()
@@ -81,7 +83,7 @@ func TestKeysReplacedMeanwhile(t *testing.T) {
 		t.Fatal(err)
 	}
 	release()
-	eventually(t, "the peer is refused", func() bool { return a.logged("unknown authority") || b.was("up 1") > 1 })
+	wait.Until(t, "the peer is refused", func() bool { return a.logged("unknown authority") || b.was("up 1") > 1 })
 	if b.was("up 1") > 1 {
 		t.Error("it is taken with the old secret")
 	}

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"muster/cluster"
+	"muster/lab/testkit/wait"
 )
 
 // TestPace sends two bodies of 32 MB in two virtual seconds, since they share one limit.
@@ -83,8 +84,8 @@ func TestSnapshotsArePaced(t *testing.T) {
 		m := cluster.Message{Group: 1, From: 1, To: 2, Raft: &raftpb.Message{Type: raftpb.MsgSnap.Enum()}}
 		from.SendSnapshot(m, bytes.NewReader(make([]byte, size)), func(err error) { done <- err })
 	}
-	eventually(t, "both wait", func() bool { return from.limit.Tokens() < -1.9*chunkBytes })
-	eventually(t, "the first chunk arrives", func() bool { return to.got.Load() >= chunkBytes })
+	wait.Until(t, "both wait", func() bool { return from.limit.Tokens() < -1.9*chunkBytes })
+	wait.Until(t, "the first chunk arrives", func() bool { return to.got.Load() >= chunkBytes })
 	if got := to.got.Load(); got != chunkBytes || len(done) > 0 {
 		t.Errorf("%d bytes arrived, %d snapshots are done", got, len(done))
 	}

@@ -4,6 +4,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 func TestSilence(t *testing.T) {
@@ -11,12 +13,12 @@ func TestSilence(t *testing.T) {
 	a, b := startNode(t, 1, short), startNode(t, 2, short)
 	p := through(t, a, b)
 	p.hang()
-	eventually(t, "both notice", func() bool { return a.was("silent 2") > 0 && b.was("silent 1") > 0 })
+	wait.Until(t, "both notice", func() bool { return a.was("silent 2") > 0 && b.was("silent 1") > 0 })
 	if !a.Connected(2) || a.was("down 2") > 0 {
 		t.Error("silence alone ended the epoch")
 	}
 	p.resume()
-	eventually(t, "both hear again", func() bool { return a.was("heard 2") > 0 && b.was("heard 1") > 0 })
+	wait.Until(t, "both hear again", func() bool { return a.was("heard 2") > 0 && b.was("heard 1") > 0 })
 }
 
 func TestLongSilenceEndsTheEpoch(t *testing.T) {
@@ -24,9 +26,9 @@ func TestLongSilenceEndsTheEpoch(t *testing.T) {
 	b := startNode(t, 2)
 	p := through(t, a, b)
 	p.hang()
-	eventually(t, "down", func() bool { return a.was("down 2") > 0 })
+	wait.Until(t, "down", func() bool { return a.was("down 2") > 0 })
 	p.resume()
-	eventually(t, "up again", func() bool { return a.was("up 2") > 1 && a.was("heard 2") > 0 })
+	wait.Until(t, "up again", func() bool { return a.was("up 2") > 1 && a.was("heard 2") > 0 })
 }
 
 // TestHungLoop: the process lives, but what answers pings does not.
@@ -43,9 +45,9 @@ func TestHungLoop(t *testing.T) {
 	})
 	join(t, a, b)
 	hung.Store(true)
-	eventually(t, "silent", func() bool { return a.was("silent 2") > 0 })
+	wait.Until(t, "silent", func() bool { return a.was("silent 2") > 0 })
 	hung.Store(false)
-	eventually(t, "heard", func() bool { return a.was("heard 2") > 0 })
+	wait.Until(t, "heard", func() bool { return a.was("heard 2") > 0 })
 }
 
 func TestNotesAndClocks(t *testing.T) {

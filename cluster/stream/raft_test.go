@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"muster/cluster"
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
 )
@@ -183,7 +184,7 @@ func startCores(t testing.TB, count, shards int, change ...func(*Config)) (cs co
 
 func (cs cores) put(t testing.TB, shard uint32, key, value string) {
 	t.Helper()
-	eventually(t, "put "+key, func() bool {
+	wait.Until(t, "put "+key, func() bool {
 		for _, c := range cs {
 			if c.put(shard, key, value) {
 				return true
@@ -195,7 +196,7 @@ func (cs cores) put(t testing.TB, shard uint32, key, value string) {
 
 func (cs cores) leader(t testing.TB, shard uint32) (leader *core) {
 	t.Helper()
-	eventually(t, fmt.Sprint("shard ", shard, " is open"), func() bool {
+	wait.Until(t, fmt.Sprint("shard ", shard, " is open"), func() bool {
 		for _, c := range cs {
 			if c.isOpen(shard) {
 				leader = c
@@ -234,10 +235,10 @@ func TestThreeCores(t *testing.T) {
 	}
 	victim.start(shards, members)
 	join(t, cs[0].net, cs[1].net, cs[2].net)
-	eventually(t, "caught up", func() bool { return victim.has(0, "k299") && victim.has(0, "before") })
+	wait.Until(t, "caught up", func() bool { return victim.has(0, "k299") && victim.has(0, "before") })
 	cs.put(t, 0, "after", "v")
 	for _, c := range cs {
-		eventually(t, "replicated", func() bool { return c.has(0, "after") })
+		wait.Until(t, "replicated", func() bool { return c.has(0, "after") })
 	}
 	if victim.taken.Load() == 0 {
 		t.Error("it caught up without a snapshot")
@@ -274,11 +275,11 @@ func TestBlackHole(t *testing.T) {
 	rest.leader(t, 0)
 	t.Log("a new leader after", time.Since(began))
 	rest.put(t, 0, "meanwhile", "v")
-	eventually(t, "the minority closes", func() bool { return !victim.isOpen(0) })
+	wait.Until(t, "the minority closes", func() bool { return !victim.isOpen(0) })
 	for _, p := range proxies {
 		p.resume()
 	}
-	eventually(t, "healed", func() bool { return victim.has(0, "meanwhile") })
+	wait.Until(t, "healed", func() bool { return victim.has(0, "meanwhile") })
 	cs.put(t, 0, "after", "v")
 }
 
@@ -351,7 +352,7 @@ func TestManyGroupsCatchUp(t *testing.T) {
 	from.Start(&events{})
 	join(t, a, b)
 	entries := []*raftpb.Entry{{Data: make([]byte, 256<<10)}}
-	eventually(t, "all groups have got theirs", func() bool {
+	wait.Until(t, "all groups have got theirs", func() bool {
 		var missing []cluster.Message
 		got.mu.Lock()
 		for group := range uint32(64) {
@@ -390,7 +391,7 @@ func TestStopBreaksSnapshotsOff(t *testing.T) {
 		to.Stop()
 		close(stopped)
 	}()
-	eventually(t, "stopped", func() bool {
+	wait.Until(t, "stopped", func() bool {
 		select {
 		case <-stopped:
 			return true
@@ -411,16 +412,16 @@ func TestSuspicionComesAfterMessages(t *testing.T) {
 	from.Start(&events{})
 	join(t, a, b)
 	from.Send(1, []cluster.Message{{Group: 1, From: 2, To: 1, Raft: &raftpb.Message{}}})
-	eventually(t, "received", func() bool { return seen.count("receive 2") == 1 })
+	wait.Until(t, "received", func() bool { return seen.count("receive 2") == 1 })
 	b.Stop()
-	eventually(t, "the connection is gone", func() bool { return !a.Connected(2) })
+	wait.Until(t, "the connection is gone", func() bool { return !a.Connected(2) })
 	for range 100 { // time enough to be wrong in
 		if a.probe(b.self.Addr) && seen.count("reset 2") > 0 {
 			t.Fatal("suspected while a message is being received")
 		}
 	}
 	close(seen.gate)
-	eventually(t, "suspected", func() bool { return seen.count("reset 2") == 1 })
+	wait.Until(t, "suspected", func() bool { return seen.count("reset 2") == 1 })
 	want := []string{"connected 2", "receive 2", "received 2", "reset 2"}
 	if got := seen.list(); !slices.Equal(got, want) {
 		t.Errorf("%q, not %q", got, want)
@@ -441,12 +442,12 @@ func TestHeartbeatsPassEntries(t *testing.T) {
 		from.Send(1, []cluster.Message{{Group: 1, From: 2, To: 1, Raft: m}})
 	}
 	send(raftpb.MsgApp, 1)
-	eventually(t, "the first entries are being received", func() bool { return seen.count("receive 2") == 1 })
+	wait.Until(t, "the first entries are being received", func() bool { return seen.count("receive 2") == 1 })
 	for range 20 {
 		send(raftpb.MsgApp, 1<<20)
 	}
 	send(raftpb.MsgHeartbeat, 0)
-	eventually(t, "the heartbeat is received", func() bool { return seen.count("receive 2") == 2 })
+	wait.Until(t, "the heartbeat is received", func() bool { return seen.count("receive 2") == 2 })
 }
 
 // TestHungPeerIsSuspectedUntilItAnswers: a new connection to a node whose loop hangs is no sign of life.
@@ -463,13 +464,13 @@ func TestHungPeerIsSuspectedUntilItAnswers(t *testing.T) {
 	seen := &events{}
 	Raft(a.Net).Start(seen)
 	join(t, a, b)
-	eventually(t, "connected", func() bool { return seen.count("connected 2") > 0 })
+	wait.Until(t, "connected", func() bool { return seen.count("connected 2") > 0 })
 	ups := a.was("up 2")
 	last := func() string { got := seen.list(); return got[len(got)-1] }
 	hung.Store(true)
-	eventually(t, "suspected, on a new connection", func() bool { return a.was("up 2") > ups && a.Connected(2) && last() == "silent 2" })
+	wait.Until(t, "suspected, on a new connection", func() bool { return a.was("up 2") > ups && a.Connected(2) && last() == "silent 2" })
 	hung.Store(false)
-	eventually(t, "trusted again", func() bool { return last() == "connected 2" })
+	wait.Until(t, "trusted again", func() bool { return last() == "connected 2" })
 }
 
 func TestRestartIsSuspicious(t *testing.T) {

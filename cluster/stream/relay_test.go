@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // three are connected; between 1 and 2 there is a proxy, and 3 can relay. more is for 2.
@@ -40,7 +42,7 @@ func TestRelay(t *testing.T) {
 	a, b, r, p := three(t)
 	p.block(true)
 	relayed := func() bool { return a.up(2) && b.up(1) && a.via(2) == 3 && b.via(1) == 3 }
-	eventually(t, "relayed", relayed)
+	wait.Until(t, "relayed", relayed)
 	const count = 1000
 	for i := range count {
 		for _, way := range [][2]*node{{a, b}, {b, a}} {
@@ -50,7 +52,7 @@ func TestRelay(t *testing.T) {
 		}
 	}
 	for _, n := range []*node{a, b} {
-		eventually(t, "all arrives", func() bool { return len(n.received()) == count })
+		wait.Until(t, "all arrives", func() bool { return len(n.received()) == count })
 		var last [2]int
 		for _, g := range n.received() {
 			var i int
@@ -73,11 +75,11 @@ func TestRelay(t *testing.T) {
 		t.Error("a bulk stream over a relay:", err)
 	}
 	p.block(false)
-	eventually(t, "direct again", func() bool { return a.up(2) && b.up(1) && a.via(2) == 0 && b.via(1) == 0 })
+	wait.Until(t, "direct again", func() bool { return a.up(2) && b.up(1) && a.via(2) == 0 && b.via(1) == 0 })
 	if err := a.Send(2, 0, 0, []byte("direct")); err != nil {
 		t.Error(err)
 	}
-	eventually(t, "received", func() bool { return len(b.received()) == count+1 })
+	wait.Until(t, "received", func() bool { return len(b.received()) == count+1 })
 	ups, downs := b.was("up 1"), b.was("down 1")
 	if ups < 3 || ups != downs+1 {
 		t.Error("told", b.history())
@@ -88,18 +90,18 @@ func TestRelay(t *testing.T) {
 func TestRelayIsLost(t *testing.T) {
 	a, b, r, p := three(t)
 	p.block(true)
-	eventually(t, "relayed", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
+	wait.Until(t, "relayed", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
 	r.SetPeers([]Peer{a.self})
 	b.SetPeers([]Peer{a.self})
-	eventually(t, "down at both ends", func() bool { return !a.Connected(2) && !b.Connected(1) })
+	wait.Until(t, "down at both ends", func() bool { return !a.Connected(2) && !b.Connected(1) })
 	if !a.Connected(3) {
 		t.Error("the relay itself went")
 	}
 	b.SetPeers([]Peer{a.self, r.self})
 	r.SetPeers([]Peer{a.self, b.self})
-	eventually(t, "relayed again", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
+	wait.Until(t, "relayed again", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
 	r.Stop()
-	eventually(t, "down again", func() bool { return !a.Connected(2) && !b.Connected(1) })
+	wait.Until(t, "down again", func() bool { return !a.Connected(2) && !b.Connected(1) })
 	p.block(false)
 	connected(t, a, b)
 }
@@ -108,10 +110,10 @@ func TestRelayIsLost(t *testing.T) {
 func TestRelayRefuses(t *testing.T) {
 	a, b, _, p := three(t)
 	p.block(true)
-	eventually(t, "relayed", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
+	wait.Until(t, "relayed", func() bool { return a.via(2) == 3 && b.via(1) == 3 })
 	ups := a.was("up 2")
 	b.epoch(1).fail(errDropped) // b forgets; a does not know
-	eventually(t, "a new epoch", func() bool {
+	wait.Until(t, "a new epoch", func() bool {
 		_ = a.Send(2, 0, 0, []byte("x"))
 		return a.was("up 2") > ups && b.via(1) == 3
 	})
@@ -127,7 +129,7 @@ func TestRelayWaits(t *testing.T) {
 		}
 	})
 	p.block(true)
-	eventually(t, "relayed", func() bool { return a.up(2) && b.up(1) && a.via(2) == 3 && b.via(1) == 3 })
+	wait.Until(t, "relayed", func() bool { return a.up(2) && b.up(1) && a.via(2) == 3 && b.via(1) == 3 })
 	ups := a.was("up 2")
 	const count = 96 // 24 MiB
 	for i := range count {
@@ -135,7 +137,7 @@ func TestRelayWaits(t *testing.T) {
 			t.Fatalf("frame %d: %v", i, err)
 		}
 	}
-	eventually(t, "all has arrived, or the connection began anew", func() bool { return len(b.received()) == count || a.was("up 2") != ups })
+	wait.Until(t, "all has arrived, or the connection began anew", func() bool { return len(b.received()) == count || a.was("up 2") != ups })
 	if n := a.was("up 2") - ups; n != 0 {
 		t.Errorf("%d of %d frames arrived, in %d epochs", len(b.received()), count, n+1)
 	}

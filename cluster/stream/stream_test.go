@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"muster/lab/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -166,20 +168,6 @@ func (n *node) received() []got {
 	return slices.Clone(n.msgs)
 }
 
-func eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(60 * time.Second)
-	for pause := time.NewTicker(2 * time.Millisecond); ; <-pause.C {
-		if ok() {
-			pause.Stop()
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
-
 // join makes all nodes peers of each other and waits until they are connected.
 func join(t testing.TB, nodes ...*node) {
 	t.Helper()
@@ -193,7 +181,7 @@ func join(t testing.TB, nodes ...*node) {
 	for _, n := range nodes {
 		for _, p := range peers {
 			if p.Node != n.self.Node {
-				eventually(t, fmt.Sprint(n.self.Node, " is connected with ", p.Node), func() bool { return n.up(p.Node) })
+				wait.Until(t, fmt.Sprint(n.self.Node, " is connected with ", p.Node), func() bool { return n.up(p.Node) })
 			}
 		}
 	}
@@ -222,7 +210,7 @@ func TestMessagesArriveInOrder(t *testing.T) {
 			}
 			sending.Wait()
 			for _, n := range []*node{a, b} {
-				eventually(t, "all is there", func() bool { return len(n.received()) >= 2*count })
+				wait.Until(t, "all is there", func() bool { return len(n.received()) >= 2*count })
 				var next [2]int
 				for _, g := range n.received() {
 					i := next[g.class]
@@ -251,7 +239,7 @@ func TestDownWhenAPeerStops(t *testing.T) {
 				a, b = b, a
 			}
 			b.Stop()
-			eventually(t, "refused", func() bool { return a.was(fmt.Sprint("refused ", dead)) == 1 })
+			wait.Until(t, "refused", func() bool { return a.was(fmt.Sprint("refused ", dead)) == 1 })
 			if err := a.Send(dead, 0, 0, nil); !errors.Is(err, ErrDown) {
 				t.Error(err)
 			}
@@ -389,7 +377,7 @@ func TestBulk(t *testing.T) {
 		if err := from.Stream(t.Context(), to, 7, nil, failing{}); err == nil || err.Error() != "the disk broke" {
 			t.Error(err)
 		}
-		eventually(t, "the receiver hears of it", func() bool { return failed.Load() != nil })
+		wait.Until(t, "the receiver hears of it", func() bool { return failed.Load() != nil })
 		early.Store(true)
 		var remote *RemoteError
 		if err := from.Stream(t.Context(), to, 7, []byte("head"), body(big)); !errors.As(err, &remote) || remote.Text != "not now" {
