@@ -18,7 +18,11 @@ SLOW   ?= 10s
 HISTORY_MB ?= 5000
 MODEL  ?= 1h
 CONFORMANCE ?= 30m
-RELEASE ?= 066f4549
+RELEASE ?= 0.3
+# The commit of each release.
+COMMIT_0.1 := 0349bb2
+COMMIT_0.2 := adc6776
+COMMIT_0.3 := 066f4549
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
@@ -74,7 +78,7 @@ parallel = printf '%s\n' $(1) | xargs -n 1 -P 0 $(MAKE) --no-print-directory
 .NOTPARALLEL:
 
 # Packages whose tests need no server and finish quickly.
-FAST := . ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
+FAST := . ./internal/... ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
 # State machines and codecs. They start no goroutines, so the race detector has nothing to find in them, and their tests
 # never wait in real time, so they can run in the background.
 PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match/... notify occupancy presence)
@@ -142,7 +146,7 @@ binaries:
 	@$(LESS_GC) $(MAKE) --no-print-directory build $(RUNNER)
 
 # Fills Go's build cache for later steps, without linking anything.
-compile-ahead:
+compile-ahead: $(addprefix bin/releases/,0.3 0.2 0.1)
 	cd lab/release && $(LESS_GC) $(GO) list -export -deps -test ./... >/dev/null
 	$(RACE) $(GO) list -export -deps -test $(RACE_FLAGS) ./actors ./edge ./node ./cluster/... ./persistence >/dev/null
 
@@ -235,6 +239,7 @@ kill:
 ## chaos: break a cluster of processes, every scenario; as root also its network and disks
 chaos: build
 	$(BIN) chaos
+	@$(MAKE) bin/releases/$(RELEASE) && $(BIN) chaos rolling --from bin/releases/$(RELEASE)
 
 ## history: replace a node, back up, restore and reclaim space with HISTORY_MB megabytes of chat history on three nodes
 history: build
@@ -262,10 +267,14 @@ size: build
 peer:
 	GOBIN=$(CURDIR)/bin $(GO) install $(PEER)
 
-## release-binary: builds the commit RELEASE, which `muster bench release` compares with this one
-release-binary:
-	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $(RELEASE) | tar -x -C "$$dir" && \
-	  $(GO) build -C "$$dir" -buildvcs=false -o $(CURDIR)/bin/muster-release ./cmd/muster
+## release-binary: builds RELEASE, a release's number or any commit, which `muster bench release` compares with this one
+release-binary: bin/releases/$(RELEASE)
+	cp $< bin/muster-release
+
+# The binary is moved into place, because a test may be building the same one.
+bin/releases/%:
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $(or $(COMMIT_$*),$*) | tar -x -C "$$dir" && \
+	  mkdir -p $(@D) && $(LESS_GC) $(GO) build -C "$$dir" -buildvcs=false -o $(CURDIR)/$@.$$$$ ./cmd/muster && mv $@.$$$$ $@
 
 ## colyseus: installs Colyseus, which `muster bench lobby` measures beside Muster; needs Node 22
 colyseus:
@@ -292,8 +301,9 @@ proto:
 	sh actors/generate.sh
 	$(GO) run ./clients/wire/internal/copygen
 
-## docs: renders docs/reference/errors.md, docs/reference/configuration.md, the OpenAPI document and the server packages from the code
+## docs: renders docs/reference/errors.md, docs/reference/configuration.md, the OpenAPI document, the server packages and the SDKs' versions from the code
 docs:
+	$(GO) test ./internal/release -run Packages -update
 	$(GO) test ./clients/wire -run Docs -update
 	$(GO) test ./cmd/muster -run 'ConfigurationDocs|OpenAPIGolden' -update
 	$(GO) run ./clients/wire/internal/apigen

@@ -13,7 +13,6 @@ import (
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
-	"muster/actors/shard"
 )
 
 // namesAnn are records of users who name ann, and do not know that she should be told: the first release told nobody.
@@ -114,23 +113,6 @@ func TestWhoNamesInParts(t *testing.T) {
 		asOld(d)
 		if all, answers := e.whoNames("ann"); len(slices.Compact(all)) != users || answers <= link.Shards {
 			t.Errorf("%d answers, %d users", answers, len(all))
-		}
-	})
-}
-
-// While cores are upgraded, one of the first release may lead a shard that was empty before, and tells nobody who is
-// named there.
-func TestWhoNamesAfterAnOlderCore(t *testing.T) {
-	onDisk(t, 1, Config{Config: shard.Config{Records: func() uint8 { return 1 }}}, func(c *cluster, d *disk) {
-		pass(5 * time.Second)
-		for user, r := range namesAnn() {
-			shard := shardOf(user)
-			d.has(shard, user, r)
-			d.lose(shard, true)
-		}
-		pass(5 * time.Second)
-		if all, _ := c.edges[0].whoNames("ann"); len(all) != len(namesAnn()) {
-			t.Errorf("ann is named by %v", all)
 		}
 	})
 }

@@ -26,6 +26,7 @@ import (
 	"muster/actors/internal/presencehost"
 	"muster/actors/internal/profileshost"
 	"muster/actors/internal/reportshost"
+	"muster/actors/inventory"
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/match"
@@ -83,18 +84,14 @@ type Config struct {
 	Push bool
 	// SendTestPush sends a test notification to devices. It must call done once, from any goroutine.
 	SendTestPush func(app, user string, devices []wire.PushDevice, badge uint64, done func([]link.PushDelivery))
-	// Upgraded reports whether every node supports push notifications and channels. Default: they do.
-	Upgraded func() bool
 }
 
 // Node is the core of one process, with all features.
 type Node struct {
 	*shard.Node
-	stats    Stats
-	upgraded func() bool
-	push     bool
-	users    [link.Shards]*presencehost.Host
-	rooms    [link.Shards]*occupancyhost.Host
+	stats Stats
+	users [link.Shards]*presencehost.Host
+	rooms [link.Shards]*occupancyhost.Host
 
 	notifiers [link.Shards]*notifyhost.Host
 }
@@ -111,9 +108,9 @@ type Stats struct {
 
 // New returns a node that is not started.
 func New(cfg Config) (_ *Node, err error) {
-	n := &Node{upgraded: cfg.Upgraded, push: cfg.Push}
-	if n.upgraded == nil {
-		n.upgraded = func() bool { return true }
+	n := &Node{}
+	if cfg.RowSince == nil {
+		cfg.RowSince = inventory.Since
 	}
 	rules := cmp.Or(cfg.Presence, new(presence.DefaultConfig()))
 	if cfg.Graph != nil {
@@ -140,8 +137,8 @@ func New(cfg Config) (_ *Node, err error) {
 	matchConfig := &matchhost.Config{Pools: cfg.Pools, HasEvents: chatConfig.HasEvents, Stats: &stats.TicketStats,
 		GroupViolations: &stats.Lobbies[lobby.BrokenGroup]}
 
-	erasureConfig := &erasurehost.Config{Push: cfg.Push, Upgraded: n.upgraded}
-	notifyConfig := &notifyhost.Config{Enabled: cfg.Push, Ready: n.pushReady, SendTest: cfg.SendTestPush}
+	erasureConfig := &erasurehost.Config{Push: cfg.Push}
+	notifyConfig := &notifyhost.Config{Enabled: cfg.Push, SendTest: cfg.SendTestPush}
 
 	filesConfig := &fileshost.Config{
 		Quotas: cfg.FileQuotas, Delete: cfg.DeleteFiles, Node: func() *shard.Node { return n.Node }}
@@ -176,5 +173,5 @@ func (n *Node) Stats() *Stats { return &n.stats }
 
 // ChannelEvents returns the reader of events for the Pusher webhook.
 func (n *Node) ChannelEvents() shard.Consumer {
-	return shard.Consumer{Node: n.Node, Name: "#pusher", Ready: n.upgraded}
+	return shard.Consumer{Node: n.Node, Name: "#pusher"}
 }

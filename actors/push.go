@@ -11,11 +11,9 @@ import (
 	"muster/clients/wire"
 )
 
-func (n *Node) pushReady() bool { return n.push && n.upgraded() }
-
 // PushEvents returns the reader of events for a push service.
 func (n *Node) PushEvents(service string) shard.Consumer {
-	return shard.Consumer{Node: n.Node, Name: service, Ready: n.pushReady}
+	return shard.Consumer{Node: n.Node, Name: service}
 }
 
 // ReviewPush checks whether a stored push event may still go to a device. It returns what may be shown of the event, or

@@ -1,12 +1,10 @@
 package actors
 
 import (
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"muster/actors/link"
-	"muster/actors/row"
 )
 
 // A key that browsers have subscribed with must never be lost, nor another be made beside it.
@@ -38,18 +36,10 @@ func TestTheVAPIDKeyIsToldWhenItIsDurable(t *testing.T) {
 	})
 }
 
-// Each service has a cursor of its own, and none is stored beside nodes that know no such row.
+// Each service has a cursor of its own.
 func TestCursorsOfPushServices(t *testing.T) {
-	var upgraded atomic.Bool
-	onDisk(t, 1, Config{Push: true, Upgraded: upgraded.Load}, func(c *cluster, d *disk) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
 		google := c.node.PushEvents("google")
-		if err := google.SetHookCursor(5, 7, nil); err != nil {
-			t.Fatal(err)
-		}
-		if _, stored, _ := d.Get(5, row.PushCursorKey("google")); stored {
-			t.Error("stored during an upgrade")
-		}
-		upgraded.Store(true)
 		if err := google.SetHookCursor(5, 8, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ import (
 	"muster/edge/hub"
 	"muster/edge/request"
 	"muster/edge/request/runner"
+	"muster/internal/release"
 	"muster/node/config"
 )
 
@@ -31,9 +32,7 @@ type Config struct {
 	Origins  []string // web origins that may connect besides the node's own host; see ParseOrigins
 	Loopback bool     // pages on the browser's own machine may connect too
 
-	// AnyUser is a feature gate. It reports whether all nodes are upgraded, and so accept user IDs beyond wire.ValidID
-	// and JSON nested deeper than the first release allows. [always true]
-	AnyUser func() bool
+	Level func() release.Level // returns the cluster level [release.Current]
 
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
 	Check       runner.Moderation
@@ -92,9 +91,6 @@ func (c *Config) setDefaults() error {
 	}
 	if c.Clock == nil {
 		c.Clock = time.Now
-	}
-	if c.AnyUser == nil {
-		c.AnyUser = func() bool { return true }
 	}
 	c.Log = cmp.Or(c.Log, slog.New(slog.DiscardHandler))
 	c.Check.Log = c.Log

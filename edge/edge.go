@@ -59,12 +59,12 @@ func New(cfg Config) (*Edge, error) {
 
 	f := &e.features
 	f.Watch, f.Rooms = watch.New(e.hubs, cfg.MaxWatches), rooms.New(e.hubs)
-	f.Chat = chat.New(chat.Config{Upgraded: cfg.AnyUser, AllowedRooms: session.AllowedRooms}, e.hubs, f.Rooms, f.Watch)
+	f.Chat = chat.New(chat.Config{AllowedRooms: session.AllowedRooms}, e.hubs, f.Rooms, f.Watch)
 	f.Profiles = profiles.New(e.hubs, session.AllowedRooms)
 	f.Directory = func(up *link.Up) (*link.Down, error) { return e.Call(context.Background(), up) }
 	f.Lists = lobby.NewLists(f.Directory, conns.Done())
 	e.sessions = session.New(session.Config{
-		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, AnyUser: cfg.AnyUser, ClientRooms: cfg.ClientRooms,
+		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, Level: cfg.Level, ClientRooms: cfg.ClientRooms,
 		Check: cfg.Check, Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,
 		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Files: cfg.Files, Log: cfg.Log, Tracer: cfg.Tracer,
 		TokenProfiles: cfg.TokenProfiles,

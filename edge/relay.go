@@ -24,8 +24,7 @@ func (e *Edge) askEdge(ctx context.Context, first uint32, m *link.Relay) *link.D
 		h.Send(func() { h.CallNow(shard, relayMessage(m), nil, func(d *link.Down) { answers <- d }) })
 		select {
 		case d := <-answers:
-			// BAD_REQUEST comes from a core node of the previous minor version, which cannot relay.
-			if d != nil && !hub.Moved(d) && d.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
+			if d != nil && !hub.Moved(d) {
 				return d
 			}
 		case <-ctx.Done():

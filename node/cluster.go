@@ -8,6 +8,7 @@ import (
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/edge/api"
+	"muster/internal/release"
 	"slices"
 	"strings"
 )
@@ -21,6 +22,7 @@ type ClusterDoc struct {
 	Cluster string     `json:"cluster" doc:"The cluster ID."`
 	BornAt  int64      `json:"born_at" doc:"When the cluster was created, in Unix milliseconds."`
 	Meta    string     `json:"meta,omitempty" doc:"The node that leads the meta group."`
+	Level   string     `json:"level,omitempty" doc:"The cluster level: the oldest release among the nodes, such as 0.4."`
 	Records uint8      `json:"records" doc:"The format version that records are written in."`
 	Nodes   []NodeDoc  `json:"nodes" doc:"The nodes, sorted by name." nullable:"false"`
 	Shards  []ShardDoc `json:"shards" doc:"The shards, sorted by number." nullable:"false"`
@@ -95,7 +97,8 @@ func (n *Node) tellCluster(ctx context.Context, in *flags) (doc ClusterDoc, err 
 // aloneDoc is the cluster of one node.
 func (n *Node) aloneDoc() ClusterDoc {
 	id, name := n.durable.Store.Identity(), n.cfg.NodeName
-	doc := ClusterDoc{Cluster: id.Cluster, BornAt: id.BornAt, Meta: name, Records: uint8(n.writes.Load())}
+	doc := ClusterDoc{Cluster: id.Cluster, BornAt: id.BornAt, Meta: name, Records: n.level().Records()}
+	doc.Level = n.level().String()
 	node := NodeDoc{
 		ID: nodeID(id.Node), Name: name, Role: n.cfg.Role, State: "active", Version: n.cfg.Version, Holds: link.Shards,
 	}
@@ -117,6 +120,7 @@ func nodeID(id uint64) string { return fmt.Sprintf("%016x", id) }
 // viewDoc joins what the meta group knows of cores with what gossip sees.
 func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	doc := ClusterDoc{Cluster: v.Cluster.ID, BornAt: v.Cluster.Born.UnixMilli(), Records: v.Cluster.Writes()}
+	doc.Level = release.OfRecords(doc.Records).String()
 	at, names := map[uint64]int{}, map[uint64]string{}
 	for _, n := range v.Nodes {
 		at[n.ID], names[n.ID] = len(doc.Nodes), n.Name

@@ -6,7 +6,7 @@
 // who starts it.
 //
 //	config.go, defaults.go, check.go, check_cluster.go  the settings
-//	node.go, http.go, hooks.go, push.go                 start and stop, the two listeners, webhooks, the push sender
+//	node.go, stop.go, http.go, hooks.go, push.go        start and stop, the two listeners, webhooks, the push sender
 //	launch.go                                           lobbies ask for game servers
 //	local.go                                            several nodes in one process
 //	storage.go, membership.go, upgrade.go               the data directory, the way into a cluster, versions
@@ -17,5 +17,4 @@
 //	stopcheck.go                                        whether it is safe to stop a node
 //	metrics.go, counters.go, audit.go                   what it tells of itself
 //	durable, members                                    the store below the actors, and the other nodes
-//	nonblock                                            reads and writes of sockets, for edge and cluster
 package node

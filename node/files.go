@@ -63,7 +63,6 @@ func (c *Config) fileOrigin() string {
 func (n *Node) openFiles() (err error) {
 	c := &n.cfg
 	cfg := filestore.Config{Now: n.clock.Now, Log: n.log}
-	cfg.Ready = func() bool { return n.members == nil || n.members.AllHaveFiles() }
 	if cfg.MaxSize, _, err = c.fileLimits(); err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	n.startGhostAudit(ctx)
 	n.calls, err = api.New(api.Config{
 		Now:    n.clock.Now,
-		Caller: n.edge, Keys: apiKeys, Ready: n.notReady, AnyUser: n.anyUser, Version: n.cfg.Version, Log: n.log,
+		Caller: n.edge, Keys: apiKeys, Ready: n.notReady, Level: n.level, Log: n.log,
 		Gatherer: n.registry, Registerer: n.registry, Hooks: n.replayer(), Operators: n.OperatorCalls,
 		Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret, Actions: n.actions, Tracer: n.tracer,
 		Files: n.fileStore(),

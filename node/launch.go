@@ -79,7 +79,7 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 	if err != nil && !errors.Is(err, hooks.ErrNoServer) {
 		return "error", err
 	}
-	from := request.Caller{App: app, User: wire.ServerUser(id), AnyUser: l.n.anyUser}
+	from := request.Caller{App: app, User: wire.ServerUser(id), Level: l.n.level}
 	m := &wire.LobbyServer{Room: room, Address: a.Address}
 	if data := rawjson.Compact(string(a.Data)); data != "null" {
 		m.Data = data

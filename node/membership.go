@@ -7,6 +7,7 @@ import (
 
 	"muster/actors/shard"
 	"muster/cluster"
+	"muster/internal/release"
 	"muster/node/members"
 	"muster/persistence"
 )
@@ -71,12 +72,13 @@ const parting = 100 * time.Millisecond
 
 func (n *Node) startMembers(store *persistence.Store) (err error) {
 	c := n.cfg
+	needs, setting := c.neededLevel()
 	n.members, err = members.Start(members.Config{
 		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.core(), Edge: c.edge(), Bind: c.Bind,
 		Advertise: c.Advertise, GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join,
 		Expect: c.Expect, Secrets: c.Secrets, CA: c.ca, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
-		Counters: n.tellCounters, Wire: n.cfg.wire(), Records: n.cfg.Records(), Written: n.written,
-		AnyUser: n.cfg.Newer >= 0, Fatal: n.cannotBelong, Backups: n.backupStore, Replay: n.replayHere,
+		Counters: n.tellCounters, Release: c.release(), Level: max(n.storedLevel, release.Previous), Needs: needs,
+		Setting: setting, Fatal: n.cannotBelong, Backups: n.backupStore, Replay: n.replayHere,
 		Quota: n.quotas.Cluster, Files: c.hasBucket(),
 	})
 	return Fault(err)

@@ -31,6 +31,7 @@ import (
 	"muster/edge/listen"
 	"muster/edge/pusher"
 	"muster/edge/request"
+	"muster/internal/release"
 	"muster/node/durable"
 	"muster/node/members"
 	"muster/node/push/queue"
@@ -59,7 +60,7 @@ type Node struct {
 
 	comparing sync.Mutex // held while replicas are read for their hashes
 
-	writes atomic.Uint32 // version in which records are written
+	storedLevel release.Level // of the data directory, when it was opened
 
 	tracer   *tracing.Tracer // nil: no traces, …
 	exporter *exporter       // … and none
@@ -237,13 +238,13 @@ func (n *Node) startCore() error {
 			Name: n.cfg.NodeName, Logger: n.log, Tracer: n.tracer, Clock: n.clock.Now,
 			Store: n.durable, Behind: n.durable.Behind, LowOnSpace: n.durable.LowOnSpace,
 			EventsKept: n.cfg.EventsKeep, OnEvents: n.news, OnCommit: registerCommits(n.registry),
-			Records: func() uint8 { return uint8(n.writes.Load()) },
+			Level: n.level,
 		},
 		Presence: p, Quotas: n.cfg.Quotas, Reports: n.cfg.Reports, ListedRooms: n.cfg.ListedRooms,
 		Room: occupancy.Config{
 			GraceGone: n.cfg.GraceGone, GraceSilence: n.cfg.GraceSilence, GraceDrain: n.cfg.GraceDrain,
 		},
-		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Upgraded: n.anyUser, Channels: n.cfg.Pusher,
+		RoomEvents: n.cfg.RoomEvents, Push: n.cfg.Push, Channels: n.cfg.Pusher,
 		ChannelUserInfo: n.cfg.PusherMaxUserInfo, SendTestPush: n.sendTestPush,
 	}
 	if n.cfg.PusherWebhook != "" {
@@ -305,7 +306,7 @@ func (n *Node) startVerifier(ctx context.Context) error {
 // edgeConfig has no zeros where they mean "not set" to the edge.
 func (n *Node) edgeConfig() edge.Config {
 	return edge.Config{
-		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, AnyUser: n.anyUser,
+		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, Level: n.level,
 		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
@@ -322,7 +323,7 @@ func (n *Node) startEdge() (err error) {
 		return Fault(err)
 	}
 	n.actions = actions.New(actions.Config{
-		Call: n.edge.Call, Upgraded: n.anyUser, Node: n.cfg.NodeName, Now: n.clock.Now, Log: n.log,
+		Call: n.edge.Call, Node: n.cfg.NodeName, Now: n.clock.Now, Log: n.log,
 	})
 	n.startPusher()
 	if n.core != nil {
@@ -358,132 +359,6 @@ func (n *Node) unreadable() (closed int, one uint32) {
 	}
 	return closed, one
 }
-
-// Drain turns readiness off and sends the clients away; ctx cuts it short. With --dev
-// there is no other node for them to go to, so nothing waits for them.
-func (n *Node) Drain(ctx context.Context) {
-	n.draining.Store(true)
-	if n.cfg.Dev {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, n.cfg.DrainWindow)
-		defer cancel()
-	}
-	n.handOver(ctx)
-	if err := n.edge.Drain(ctx); err != nil && ctx.Err() == nil {
-		n.log.Warn("the drain did not finish cleanly", "error", err)
-	}
-}
-
-// Stop stops everything at once, in the order of the way of a message. Drain comes before it where clients are to go
-// elsewhere.
-//
-// After the disk has failed nothing is written any more, and nothing that waits for a write is answered: Stop then
-// leaves all as it is, and the process should end.
-func (n *Node) Stop() {
-	n.closing.Do(func() {
-		select {
-		case <-n.failed:
-			if n.broken {
-				n.removeTemporary()
-				return
-			}
-		default:
-		}
-		n.shut()
-	})
-}
-
-// Kill ends the node as if its process had been killed: other nodes and clients hear nothing but that their connections
-// are gone, and what was not stored yet is lost. A temporary data directory is lost, too.
-func (n *Node) Kill() {
-	n.closing.Do(func() {
-		if n.exporter != nil {
-			n.exporter.cut()
-		}
-		if n.members != nil {
-			n.members.Cut()
-		}
-		_ = n.edge.Close()
-		if n.durable != nil {
-			n.durable.Stop()
-		}
-		n.shut()
-	})
-}
-
-func (n *Node) shut() {
-	if n.calls != nil {
-		n.calls.Close()
-	}
-	n.stop()
-	n.serving.Wait()
-	n.closePorts()
-	if n.pipe != nil {
-		n.pipe.Close(true)
-	}
-	if n.edge != nil {
-		_ = n.edge.Close()
-	}
-	if n.webhook != nil {
-		n.webhook.Close()
-	}
-	if n.push != nil {
-		n.push.Close()
-	}
-	if n.pusherWebhook != nil {
-		n.pusherWebhook.Close()
-	}
-	if n.files != nil {
-		n.files.Close()
-	}
-	n.flush()
-	if n.members != nil {
-		n.members.Rest()
-	}
-	if n.durable != nil {
-		n.durable.Settle()
-		n.durable.Stop()
-	}
-	if n.core != nil {
-		n.core.Stop()
-	}
-	if n.members != nil {
-		n.members.Stop()
-	}
-	if n.launcher != nil {
-		n.launcher.close()
-	}
-	if n.checker != nil {
-		n.checker.Close()
-	}
-	if n.audience != nil {
-		n.audience.Close()
-	}
-	if n.durable != nil {
-		if err := n.durable.Close(); err != nil {
-			n.log.Error("cannot close the data directory", "error", err)
-		}
-	}
-	if n.exporter != nil {
-		n.exporter.close()
-	}
-	n.removeTemporary()
-}
-
-// flush stores what would be stored within seconds.
-func (n *Node) flush() {
-	if n.core == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), flushing)
-	defer cancel()
-	if err := n.core.Flush(ctx); err != nil {
-		n.log.Warn("some pending changes were not stored before shutdown", "error", err)
-	}
-}
-
-// flushing is how long a stop waits for the disk.
-const flushing = 2 * time.Second
 
 func (n *Node) register() {
 	registerProcess(n.registry, n.quotas)

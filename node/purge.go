@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
@@ -83,8 +82,6 @@ func settleShards(ctx context.Context, n *Node, m *link.Settle) error {
 			ask := &link.Ask{App: auth.DefaultApp, What: &link.Ask_Settle{Settle: m}}
 			down, err := n.edge.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
 			switch answer := down.GetAnswer(); {
-			case answer.GetCode() == link.Code_BAD_REQUEST:
-				return errors.New("not all nodes are upgraded")
 			case err == nil && answer != nil && answer.Code == link.Code_OK:
 				heard[shard], done[shard] = time.Now(), !answer.More
 				if done[shard] {

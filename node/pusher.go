@@ -64,7 +64,7 @@ func (n *Node) startPusher() {
 	n.pusher = pusher.New(pusher.Config{
 		Credentials: n.cfg.pusherApp(), Edge: n.edge, ClientEvents: n.cfg.PusherClientEvents,
 		MaxEvent: n.cfg.PusherMaxEvent, MaxUserInfo: n.cfg.PusherMaxUserInfo,
-		Upgraded: n.anyUser, Now: n.clock.Now, Actions: n.actions,
+		Now: n.clock.Now, Actions: n.actions,
 	})
 	n.registry.MustRegister(n.pusher.Collectors()...)
 }

@@ -52,7 +52,7 @@ func (n *Node) openStorage(create *persistence.Identity) error {
 	}
 	id := n.durable.Store.Identity()
 	n.log.Info("data directory open", "dir", cfg.Dir, "cluster", id.Cluster, "node_id", id.Node, "format", id.Format)
-	if err := n.checkRecords(); err != nil {
+	if err := n.loadLevel(); err != nil {
 		return err
 	}
 	return n.checkClock(n.clock.Now())

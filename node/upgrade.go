@@ -1,58 +1,57 @@
 package node
 
 import (
-	"muster/actors/row"
 	"muster/cluster/meta"
-	"muster/cluster/stream"
+	"muster/edge/request"
+	"muster/internal/release"
+	"muster/node/config"
 )
 
-// Two builds that are one minor version apart work in one cluster: each speaks its own version of envelopes and the
-// one before, and writes records in the version that all nodes know, which the meta group raises when the last one has
-// been upgraded.
+// release returns the release that this process presents itself as: its own, except in tests of upgrades.
+func (c *Config) release() release.Level { return release.Level(int(release.Current) + c.Newer) }
 
-// wire are the versions of envelopes that this process speaks.
-func (c *Config) wire() [2]uint8 { return c.claim(stream.OldestWire, stream.NewestWire) }
+// Records returns the oldest and the newest record version of a cluster that this process can join.
+func (c *Config) Records() meta.Versions { return meta.Versions{1, c.release().Records()} }
 
-// Records are the versions in which this process can write records.
-func (c *Config) Records() meta.Versions { return c.claim(row.Oldest, row.Version) }
-
-// claim is what a build that is so many minor versions newer would say.
-func (c *Config) claim(oldest, newest uint8) [2]uint8 {
-	if c.Newer > 0 {
-		newest += uint8(c.Newer)
-		oldest = newest - 1
-	}
-	return [2]uint8{oldest, newest}
-}
-
-// written learns that all nodes know a version of records. It never falls.
-func (n *Node) written(version uint8) {
-	for {
-		was := n.writes.Load()
-		if uint32(version) <= was || n.writes.CompareAndSwap(was, uint32(version)) {
-			return
+// neededLevel returns the cluster level that the settings need, and the name of one that needs it.
+func (c *Config) neededLevel() (need release.Level, setting string) {
+	need, setting = config.Since(c)
+	kinds, _ := request.RoomDefaults(c.roomDefaults()) // Check has validated them
+	for _, defaults := range kinds {
+		if since, field := request.Since(defaults); since > need {
+			need, setting = since, "room-defaults with "+field
 		}
 	}
+	return need, setting
 }
 
-// checkRecords refuses a directory whose cluster has gone on to records that this build cannot write, or has not come
-// so far. Only replicas of the meta group know; of other directories the cluster says it when the node has found it.
-func (n *Node) checkRecords() error {
-	versions := n.cfg.Records()
-	n.written(versions[0])
-	state, err := meta.Load(n.durable.Store)
-	if err != nil || !state.Exists() {
+// level returns the cluster level.
+func (n *Node) level() release.Level {
+	if n.members != nil {
+		return n.members.Level()
+	}
+	return n.storedLevel
+}
+
+// loadLevel reads the level that the data directory has reached, and rejects a directory that is too new. Only replicas
+// of the meta group know the cluster's current level; other nodes learn it when they join. A standalone node has no
+// other node to wait for, so it raises the level at once.
+func (n *Node) loadLevel() error {
+	store := n.durable.Store
+	state, err := meta.Load(store)
+	if err != nil {
 		return Fault(err)
 	}
-	if err := versions.Check(state.Cluster.Writes()); err != nil {
+	records := max(state.Cluster.Writes(), uint8(store.Identity().Format))
+	if err := n.cfg.Records().Check(records); err != nil {
 		return faultf("data directory %s: %w", n.cfg.Data, err)
 	}
-	n.written(state.Cluster.Writes())
-	return nil
+	n.storedLevel = release.OfRecords(records)
+	if !n.cfg.clustered() && len(state.Nodes) <= 1 {
+		n.storedLevel = n.cfg.release()
+	}
+	return Fault(store.RaiseFormat(n.storedLevel))
 }
 
-// anyUser says whether all nodes take any printable text as the id of a user.
-func (n *Node) anyUser() bool { return n.members == nil || n.members.AnyUser() }
-
-// cannotBelong is told that the cluster will never let this node in: see members.Config.
+// cannotBelong implements members.Config.Fatal.
 func (n *Node) cannotBelong(err error) { n.fail(err, false) }

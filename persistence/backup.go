@@ -13,6 +13,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/internal/release"
 )
 
 // BackupOrigin is the first chunk of a backup. It records the source store and the time of the backup.
@@ -50,7 +52,7 @@ func (s *Store) Backup(w io.Writer, groups ...uint32) (Summary, error) {
 }
 
 func (s *Store) backup(w io.Writer, it *pebble.Iterator, groups []uint32) (Summary, error) {
-	sum := Summary{BackupOrigin: BackupOrigin{Identity: s.identity, TakenAt: time.Now().UnixMilli()}}
+	sum := Summary{BackupOrigin: BackupOrigin{Identity: s.Identity(), TakenAt: time.Now().UnixMilli()}}
 	origin, err := json.Marshal(sum.BackupOrigin)
 	if err != nil {
 		return sum, err
@@ -206,9 +208,12 @@ func (s *Store) restore(chain backupChain, id Identity) (Summary, error) {
 	}
 	sum, err := chain.read(func(h groupHead, rows rowSource) error { return s.restoreGroup(h, rows, id.Node) })
 	if err == nil {
+		err = s.RaiseFormat(release.Level(chain.newest().origin.Format))
+	}
+	if err == nil {
 		err = s.writeIdentity(id)
 	}
-	sum.Identity = s.identity
+	sum.Identity = s.Identity()
 	return sum, err
 }
 
@@ -281,8 +286,8 @@ func (s *streamReader) origin() (b BackupOrigin, err error) {
 		return b, damaged("the header cannot be read")
 	}
 	if b.Format > formatVersion {
-		return b, fail(ErrNewer, nil, "the backup has format %d, but this version supports up to %d; restore it "+
-			"with a newer version of muster", b.Format, formatVersion)
+		return b, fail(ErrNewer, nil, "the backup has format %d, which needs release %v, but this build is %v",
+			b.Format, release.Level(b.Format), release.Current)
 	}
 	return b, nil
 }

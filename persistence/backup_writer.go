@@ -40,7 +40,7 @@ func (s *Store) WriteBackup(ctx context.Context, w io.Writer, plan BackupPlan) (
 			err = closeErr
 		}
 	}()
-	origin := BackupOrigin{Identity: s.identity, TakenAt: time.Now().UnixMilli(), ID: uuid.NewString()}
+	origin := BackupOrigin{Identity: s.Identity(), TakenAt: time.Now().UnixMilli(), ID: uuid.NewString()}
 	sources := map[uint32]groupSource{}
 	for _, group := range plan.Groups {
 		sources[group] = local

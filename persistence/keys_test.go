@@ -100,7 +100,7 @@ func TestNewerValues(t *testing.T) {
 			}
 		}
 	}
-	if err := func() error { _, err := decodeIdentity([]byte(`{"format":2}`)); return err }(); !hasCode(err, ErrNewer) {
+	if err := func() error { _, err := decodeIdentity([]byte(`{"format":99}`)); return err }(); !hasCode(err, ErrNewer) {
 		t.Error(err)
 	}
 }

@@ -14,9 +14,6 @@ import (
 	"github.com/google/uuid"
 )
 
-// formatVersion is the version of the directory: its files, key layout and codecs.
-const formatVersion = 1
-
 // pebbleFormat is set when the directory is created. Excise needs FormatVirtualSSTables or later.
 const pebbleFormat = pebble.FormatTableFormatV6
 
@@ -30,11 +27,6 @@ const (
 
 func (s *Store) path(name ...string) string {
 	return s.fs.PathJoin(append([]string{s.dir}, name...)...)
-}
-
-func newer(format int) error {
-	return fail(ErrNewer, nil, "the directory has format %d, but this version supports up to %d",
-		format, formatVersion)
 }
 
 // Open opens the data directory, and creates it if Options.Create is set. Only one process can have it open. Open
@@ -172,29 +164,6 @@ func (s *Store) explainOpenError(err error) error {
 	return fail(code, err, "%s cannot be opened%s", s.dir, s.advice(code))
 }
 
-// checkFormat reads the format file, the one thing every version understands.
-func (s *Store) checkFormat() (born bool, err error) {
-	f, err := s.fs.Open(s.path(formatFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	b, err := io.ReadAll(io.LimitReader(f, 256))
-	if err = errors.Join(err, f.Close()); err != nil {
-		return false, err
-	}
-	var format int
-	if n, _ := fmt.Sscanf(string(b), "muster data directory, format %d\n", &format); n != 1 || format < 1 {
-		return false, fail(ErrCorrupt, nil, "%s cannot be read", s.path(formatFile))
-	}
-	if format > formatVersion {
-		return false, newer(format)
-	}
-	return true, nil
-}
-
 func (s *Store) takeLock() (err error) {
 	if !s.readOnly {
 		if err := makeDir(s.fs, s.path(pebbleDir)); err != nil {
@@ -250,7 +219,7 @@ func (s *Store) prepareDir(born bool) error {
 	if err := s.writeFile(creatingFile, ""); err != nil {
 		return err
 	}
-	return s.writeFile(formatFile, fmt.Sprintf("muster data directory, format %d\n", formatVersion))
+	return s.writeFormat(firstFormat)
 }
 
 // writeFile writes a file atomically and durably.
@@ -401,7 +370,7 @@ func (s *Store) writeIdentity(id Identity) error {
 	if id.Node == 0 {
 		return fail(ErrInvalid, nil, "the identity has no node ID")
 	}
-	id.Format = formatVersion
+	id.Format = firstFormat
 	if id.Cluster == "" {
 		id.Cluster = uuid.NewString()
 	}

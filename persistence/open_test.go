@@ -61,7 +61,7 @@ func TestIdentity(t *testing.T) {
 	}
 	o.Cluster = "other"
 	refusedOpen(t, "data", o, ErrForeign)
-	write(t, fs, "data/FORMAT", "muster data directory, format 2\n")
+	write(t, fs, "data/FORMAT", "muster data directory, format 99\n")
 	refusedOpen(t, "data", o, ErrNewer)
 	write(t, fs, "data/FORMAT", "something else")
 	refusedOpen(t, "data", o, ErrCorrupt)

@@ -50,6 +50,7 @@ type Store struct {
 	lock     *pebble.Lock
 	db       *pebble.DB
 	identity Identity
+	format   atomic.Int64 // as in the format file; see Identity
 	readOnly bool
 
 	failure atomic.Pointer[Error]
@@ -103,7 +104,11 @@ func (s *Store) setReplica(group uint32, r *replicaLog) {
 }
 
 // Identity returns the directory's identity.
-func (s *Store) Identity() Identity { return s.identity }
+func (s *Store) Identity() Identity {
+	id := s.identity
+	id.Format = int(s.format.Load())
+	return id
+}
 
 // Err returns the error with which the store has failed, or nil.
 func (s *Store) Err() error {

@@ -21,6 +21,7 @@ import (
 	"muster/actors/reports"
 	"muster/actors/row"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // Kind declares a kind of row.
@@ -29,6 +30,9 @@ type Kind struct {
 	Place   Place
 	Value   proto.Message // an empty value; nil if the row has none, or an encoding of its own
 	Erasure Erasure
+	// Since is the release that added the kind, if that is 0.4 or later. The shard does not store such a row until the
+	// cluster has reached that level.
+	Since release.Level
 
 	// Names lists where the row can hold a user's ID, separated by spaces: $owner for the ID of the actor that it
 	// belongs to, $key for the ID in its key, and otherwise the name of a string field at any depth of its value.

@@ -6,6 +6,7 @@ import (
 	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/row"
+	"muster/internal/release"
 )
 
 // The sections whose rows are further divided by a prefix.
@@ -78,4 +79,12 @@ func (e Erasure) String() string {
 		}
 	}
 	return strings.Join(ways, ",")
+}
+
+// Since implements shard.Config.RowSince.
+func Since(key []byte) (kind string, need release.Level) {
+	if k := Identify(key, nil).Kind; k != nil {
+		return k.Name, k.Since
+	}
+	return "", 0
 }

@@ -2,21 +2,12 @@ package row
 
 import "muster/actors/row/internal/codec"
 
-// Version is the newest record version that this build writes. It reads all earlier ones too.
-const Version = codec.Latest
-
-// Oldest is the oldest record version that this build can write: that of the previous minor version.
-const Oldest = 1
-
 // Reads makes this process accept record versions up to a future one, for tests of rolling upgrades. Call it before
 // anything else runs.
 func Reads(version uint8) { codec.Newest = version }
 
 // Stamp sets the version byte of each value to the record version that is being written.
 func Stamp(writes []Write, written uint8) {
-	if written == codec.Base {
-		return
-	}
 	for _, w := range writes {
 		if len(w.Value) > 0 {
 			w.Value[0] = written

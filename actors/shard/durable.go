@@ -253,7 +253,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	if p != nil {
 		var err error
 		if r.Seq, err = p.Propose(now); err != nil {
-			s.Reject(step.Cause, link.Code_UNAVAILABLE, DiskFull)
+			s.Reject(step.Cause, link.Code_UNAVAILABLE, Explain(err))
 			d.Abort(err, true)
 		}
 	}

@@ -155,9 +155,8 @@ func (n *Node) propose(shard uint32, writes func(*Shard) []row.Write) error {
 
 // Consumer reads the event log with a cursor of its own. It sees events as they are stored, and no dead letters.
 type Consumer struct {
-	Node  *Node
-	Name  string      // part of the cursor's key
-	Ready func() bool // false while some nodes do not know the cursor's row; there are no events for it then
+	Node *Node
+	Name string // part of the cursor's key
 
 	// SkipBacklog makes a consumer that has no cursor yet start with the events of the current term.
 	SkipBacklog bool
@@ -185,7 +184,7 @@ func (c Consumer) HookCursor(shard uint32) (uint64, error) {
 
 // createCursor stores a first cursor, so that the next leader does not skip the events of this term too.
 func (c Consumer) createCursor(shard uint32, key []byte) error {
-	if !c.Node.Serves(shard) || !c.Ready() {
+	if !c.Node.Serves(shard) {
 		return ErrNotLeader
 	}
 	if _, exists, err := c.Node.cfg.Store.Get(shard, key); exists || err != nil {
@@ -198,9 +197,6 @@ func (c Consumer) createCursor(shard uint32, key []byte) error {
 
 // SetHookCursor is like Node.SetHookCursor.
 func (c Consumer) SetHookCursor(shard uint32, seq uint64, _ []*link.Event) error {
-	if !c.Ready() {
-		return nil
-	}
 	return c.Node.write(shard, []row.Write{row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq))})
 }
 
@@ -219,9 +215,6 @@ func (c Consumer) Waiting(shard uint32) ([]byte, error) {
 // SetWaiting stores the consumer's list of events that its cursor has passed but that it has not finished. It returns
 // when that is durable.
 func (c Consumer) SetWaiting(shard uint32, list []byte) error {
-	if !c.Ready() {
-		return nil
-	}
 	return c.Node.write(shard, []row.Write{row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list))})
 }
 

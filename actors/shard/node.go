@@ -17,7 +17,6 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
-	"muster/actors/row"
 	"muster/actors/tracing"
 	"muster/internal/release"
 )
@@ -37,8 +36,9 @@ type Config struct {
 	LowOnSpace func(shard uint32) bool
 	// Level returns the cluster level. It only rises, and can do so at any time. Default: release.Current.
 	Level func() release.Level
-	// Records returns the version in which rows are written. Default: row.Version. An upgrade uses the one before.
-	Records func() uint8
+	// RowSince returns the name of a key's kind of row, and the level that it needs. It is called only while the level
+	// is below release.Current. Default: no row needs a level.
+	RowSince func(key []byte) (kind string, need release.Level)
 	// OnCommit receives the commit latency of each command, in whole milliseconds.
 	OnCommit func(took time.Duration)
 
@@ -83,9 +83,6 @@ func (c *Config) setDefaults() {
 	}
 	if c.Level == nil {
 		c.Level = func() release.Level { return release.Current }
-	}
-	if c.Records == nil {
-		c.Records = func() uint8 { return row.Version }
 	}
 	if c.OnCommit == nil {
 		c.OnCommit = func(time.Duration) {}

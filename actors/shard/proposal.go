@@ -87,9 +87,14 @@ func (p *Proposal) AddDeferred(now time.Time) {
 	p.Writes, p.deferred, st.deferred = append(p.Writes, st.deferred...), st.deferred, nil
 }
 
-// Propose submits the proposal after all earlier ones and returns its sequence number. The only error is ErrNoRoom.
+// Propose submits the proposal after all earlier ones and returns its sequence number. The error is ErrNoRoom or a
+// *release.NotReachedError; see Explain.
 func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 	st := p.storage
+	if err := p.checkLevel(); err != nil {
+		st.withdraw(p, len(st.inFlight))
+		return 0, err
+	}
 	if p.counted { // first, so that no number is reused if only the beginning of a split proposal is stored
 		p.Writes = slices.Insert(p.Writes, 0, row.Put(row.CountersKey(), row.EncodeCounters(st.counters)))
 	}
@@ -165,7 +170,7 @@ func (st *Storage) submit() {
 	s := st.shard
 	for st.submitted < len(st.inFlight) {
 		p := st.inFlight[st.submitted]
-		row.Stamp(p.Writes, s.Config.Records())
+		row.Stamp(p.Writes, s.Config.Level().Records())
 		err := s.Config.Store.Propose(s.ID, s.term, p.seq, p.at, p.Writes)
 		full := errors.Is(err, ErrNoRoom)
 		if full && !st.full {

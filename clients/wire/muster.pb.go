@@ -18906,6 +18906,14 @@ var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 		Tag:           "bytes,50006,opt,name=values",
 		Filename:      "clients/wire/muster.proto",
 	},
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: (*uint32)(nil),
+		Field:         50030,
+		Name:          "muster.v1.since",
+		Tag:           "varint,50030,opt,name=since",
+		Filename:      "clients/wire/muster.proto",
+	},
 }
 
 // Extension fields to descriptorpb.FieldOptions.
@@ -18934,6 +18942,11 @@ var (
 	//
 	// optional string values = 50006;
 	E_Values = &file_clients_wire_muster_proto_extTypes[5]
+	// The minor release that every node must run before a request can use this command or field, such as 4 for 0.4.
+	// Until then, the request fails with NOT_READY. Required for everything that requests have gained since 0.3.
+	//
+	// optional uint32 since = 50030;
+	E_Since = &file_clients_wire_muster_proto_extTypes[6]
 )
 
 var File_clients_wire_muster_proto protoreflect.FileDescriptor
@@ -20588,7 +20601,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04spec\x12\x1d.google.protobuf.FieldOptions\x18ӆ\x03 \x01(\v2\x16.muster.v1.CommandSpecR\x04spec:E\n" +
 	"\x04http\x12\x1d.google.protobuf.FieldOptions\x18Ԇ\x03 \x03(\v2\x10.muster.v1.RouteR\x04http:;\n" +
 	"\brequired\x12\x1d.google.protobuf.FieldOptions\x18Ն\x03 \x01(\bR\brequired:7\n" +
-	"\x06values\x12\x1d.google.protobuf.FieldOptions\x18ֆ\x03 \x01(\tR\x06valuesB\x15Z\x13muster/clients/wireb\x06proto3"
+	"\x06values\x12\x1d.google.protobuf.FieldOptions\x18ֆ\x03 \x01(\tR\x06values:5\n" +
+	"\x05since\x12\x1d.google.protobuf.FieldOptions\x18\xee\x86\x03 \x01(\rR\x05sinceB\x15Z\x13muster/clients/wireb\x06proto3"
 
 var (
 	file_clients_wire_muster_proto_rawDescOnce sync.Once
@@ -21127,12 +21141,13 @@ var file_clients_wire_muster_proto_depIdxs = []int32{
 	200, // 316: muster.v1.http:extendee -> google.protobuf.FieldOptions
 	200, // 317: muster.v1.required:extendee -> google.protobuf.FieldOptions
 	200, // 318: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	8,   // 319: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 320: muster.v1.http:type_name -> muster.v1.Route
-	321, // [321:321] is the sub-list for method output_type
-	321, // [321:321] is the sub-list for method input_type
-	319, // [319:321] is the sub-list for extension type_name
-	313, // [313:319] is the sub-list for extension extendee
+	200, // 319: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	8,   // 320: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	9,   // 321: muster.v1.http:type_name -> muster.v1.Route
+	322, // [322:322] is the sub-list for method output_type
+	322, // [322:322] is the sub-list for method input_type
+	320, // [320:322] is the sub-list for extension type_name
+	313, // [313:320] is the sub-list for extension extendee
 	0,   // [0:313] is the sub-list for field type_name
 }
 
@@ -21334,7 +21349,7 @@ func file_clients_wire_muster_proto_init() {
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
 			NumEnums:      8,
 			NumMessages:   192,
-			NumExtensions: 6,
+			NumExtensions: 7,
 			NumServices:   0,
 		},
 		GoTypes:           file_clients_wire_muster_proto_goTypes,

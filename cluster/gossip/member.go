@@ -12,12 +12,14 @@ import (
 
 	"github.com/hashicorp/memberlist"
 	"google.golang.org/protobuf/encoding/protowire"
+
+	"muster/internal/release"
 )
 
-// Role says what a node does; a node may do both.
+// Role is the set of roles that a node has.
 type Role uint8
 
-// The roles.
+// The roles of a node.
 const (
 	Core Role = 1 << iota // holds shards
 	Edge                  // holds sockets
@@ -40,18 +42,23 @@ type Member struct {
 	Node        uint64 // never 0
 	Name        string // 1 to 128 bytes
 	Role        Role
-	Gossip      string // host:port; of Config.Self it is ignored and filled by Start
+	Gossip      string // host:port; in Config.Self, Start fills it in
 	Actor       string // host:port
-	Raft        string // host:port; "" on an edge
-	Incarnation uint64 // Unix nanoseconds of the process's start, never 0
+	Raft        string // host:port; "" on an edge node
+	Incarnation uint64 // the process's start time in Unix nanoseconds; never 0
 	Zone        string
 	Version     string
-	Cluster     string // cluster id, at most 64 bytes; "" until the node belongs to one
+	Cluster     string // the cluster ID, at most 64 bytes; "" until the node belongs to one
 	Expect      int    // --expect; 0 if not given
 	Draining    bool
-	Wire        [2]uint8 // oldest and newest version of envelopes that it speaks; 0, 0: it does not say
-	AnyUser     bool     // it takes any printable text as the id of a user; older builds do not
-	Files       bool     // it has a bucket for attachments
+	Release     release.Level // of its build; 0 before 0.4
+	Level       release.Level // the cluster level, as far as it knows; 0 before 0.4
+
+	// Release 0.3 reads these to decide which features it can use. This build sets them, and reads only AnyUser, which
+	// 0.1 lacks.
+	Wire    [2]uint8 // the oldest and newest version of stream frames
+	AnyUser bool     // always true
+	Files   bool     // it has a bucket for attachments
 }
 
 const (
@@ -103,7 +110,7 @@ func checkAddr(addr string) error {
 	return nil
 }
 
-// memberName is the name memberlist knows the process by.
+// memberName returns the name under which memberlist knows the process.
 func (m *Member) memberName() string {
 	return m.Name + "." + strconv.FormatUint(m.Incarnation, 36)
 }
@@ -120,7 +127,7 @@ func splitMemberName(s string) (name string, incarnation uint64, err error) {
 	return s[:dot], incarnation, nil
 }
 
-// Field numbers of the metadata: never used again for something else.
+// The field numbers of the metadata. Never reuse one.
 const (
 	fieldNode protowire.Number = 1 + iota
 	fieldRole
@@ -135,9 +142,11 @@ const (
 	fieldWire
 	fieldAnyUser
 	fieldFiles
+	fieldRelease
+	fieldLevel
 )
 
-// encodeMeta leaves out what memberlist carries itself: name, incarnation and gossip address.
+// encodeMeta encodes a member, except for the name, incarnation and gossip address, which memberlist carries itself.
 func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	b := []byte{metaFormat}
 	number := func(f protowire.Number, v uint64) {
@@ -163,6 +172,8 @@ func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	number(fieldWire, uint64(m.Wire[0])<<8|uint64(m.Wire[1]))
 	number(fieldAnyUser, protowire.EncodeBool(m.AnyUser))
 	number(fieldFiles, protowire.EncodeBool(m.Files))
+	number(fieldRelease, uint64(m.Release))
+	number(fieldLevel, uint64(m.Level))
 	if len(b) > memberlist.MetaMaxSize {
 		return nil, fmt.Errorf("gossip: the metadata of node %s has %d bytes, but the maximum is %d; shorten one "+
 			"of these: zone (%d bytes), version (%d), actor address (%d), raft address (%d), cluster id (%d)",
@@ -228,13 +239,17 @@ func (m *Member) set(f protowire.Number, number uint64, text string) (leaving bo
 		m.AnyUser = number != 0
 	case fieldFiles:
 		m.Files = number != 0
+	case fieldRelease:
+		m.Release = release.Level(number)
+	case fieldLevel:
+		m.Level = release.Level(number)
 	case fieldLeaving:
 		return number != 0
 	}
 	return false
 }
 
-// memberOf reads what memberlist knows of a process.
+// memberOf decodes a memberlist node.
 func memberOf(n *memberlist.Node) (m Member, leaving bool, err error) {
 	m.Name, m.Incarnation, err = splitMemberName(n.Name)
 	if err != nil {

@@ -52,6 +52,12 @@ type Config struct {
 	Logger    *slog.Logger          // default: discard
 	Now       func() time.Time      // default: time.Now
 	Every     time.Duration         // the interval between rounds, or a tenth of it during moves; default: 1 s
+
+	// MayRaise reports whether the nodes that the meta group does not know, the edge nodes, allow a record version. It
+	// must not block. Default: they do.
+	MayRaise func(records uint8) bool
+	// Admit rejects a joining node by returning an error. Default: it admits all.
+	Admit func(Node) error
 }
 
 const (
@@ -88,6 +94,12 @@ func NewAgent(cfg Config) *Agent {
 	}
 	if cfg.Every == 0 {
 		cfg.Every = time.Second
+	}
+	if cfg.MayRaise == nil {
+		cfg.MayRaise = func(uint8) bool { return true }
+	}
+	if cfg.Admit == nil {
+		cfg.Admit = func(Node) error { return nil }
 	}
 	if cfg.OnNodes == nil {
 		cfg.OnNodes = func(Cluster, []Node) {}
@@ -156,7 +168,6 @@ func (a *Agent) Committed(_ uint32, term, seq, _ uint64) { a.director.recordComm
 // View returns the cluster as the leader of group 0 sees it.
 func (a *Agent) View(ctx context.Context) (v View, err error) {
 	err = a.callLeader(ctx, methodView, struct{}{}, &v)
-	v.inferLive()
 	return v, err
 }
 

@@ -63,8 +63,7 @@ type (
 	}
 	// MarkComplete sets Cluster.Whole.
 	MarkComplete struct{}
-	// RaiseRecords makes the next version of records the one that is written: from now on no build that does not know
-	// it is let in.
+	// RaiseRecords raises the record version, and with it the cluster level. An older build can no longer join.
 	RaiseRecords struct{ Records uint8 }
 )
 
@@ -127,7 +126,7 @@ func (cmd Bootstrap) apply(c *change) error {
 		return fmt.Errorf("%w: cannot create cluster %q with %d shards in cluster %q",
 			ErrBadRequest, cmd.Cluster.ID, cmd.Cluster.Shards, c.Cluster.ID)
 	}
-	cmd.Cluster.Records = max(cmd.Cluster.Records, c.Cluster.Records) // a backup has rows of it
+	cmd.Cluster.Records = max(cmd.Cluster.Records, c.Cluster.Records) // a restored backup has rows of that version
 	c.State = State{Cluster: cmd.Cluster, Nodes: map[uint64]Node{}, Groups: slices.Clone(cmd.Groups)}
 	for _, n := range cmd.Nodes {
 		n.Since = c.now
@@ -301,7 +300,7 @@ func (MarkComplete) apply(c *change) error {
 }
 
 func (cmd RaiseRecords) apply(c *change) error {
-	if cmd.Records != c.Cluster.Writes()+1 {
+	if cmd.Records <= c.Cluster.Writes() {
 		return fmt.Errorf("%w: record version %d cannot follow version %d",
 			ErrBadRequest, cmd.Records, c.Cluster.Writes())
 	}

@@ -63,10 +63,11 @@
 // Leaderships are balanced by count, because the core node that leads the most shards runs out of CPU first. A hash of
 // group and node breaks ties. Zones affect the placement of replicas, but not leadership.
 //
-// # Versions of rows
+// # The record version
 //
-// A pair of nodes agrees on what it says to each other, but rows are read by whoever leads next. So group 0 holds the version in which all
-// write them, and raises it when each node knows the next. From then on a node that does not is not let in.
+// Any node may lead a shard next, so all nodes must write rows that all can read. Group 0 stores the record version
+// that they write, from which the cluster level follows (package release). It raises the version when every node
+// supports a newer one, and from then on rejects a node that does not.
 //
 // # Permanent loss of a majority
 //

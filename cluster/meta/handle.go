@@ -56,6 +56,9 @@ func (a *Agent) join(ctx context.Context, _ uint64, req json.RawMessage) (any, e
 	if err := a.director.load(ctx); err != nil {
 		return nil, err
 	}
+	if err := a.cfg.Admit(n); err != nil {
+		return nil, err
+	}
 	if err := a.director.commit(ctx, EnterNode{Node: n}); err != nil {
 		return nil, err
 	}

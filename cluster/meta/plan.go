@@ -289,21 +289,20 @@ func (p *planner) markComplete() {
 	p.do(MarkComplete{})
 }
 
-// raiseRecords lets records be written in the next version when every node knows it. One that is down may be of an
-// older build.
+// raiseRecords raises the record version to the newest that every core node supports. A node that does not report may
+// have been rolled back, so it holds the version back.
 func (p *planner) raiseRecords() {
-	next, known := p.Cluster.Writes()+1, 0
+	var supported []uint8
 	for _, id := range p.ids {
-		n := p.Nodes[id]
-		switch {
+		switch n := p.Nodes[id]; {
 		case n.State == Left || n.State == Lost:
-		case n.Records.Newest() < next || !p.fresh(id):
+		case !p.fresh(id):
 			return
 		default:
-			known++
+			supported = append(supported, n.Records.Newest())
 		}
 	}
-	if known > 0 {
-		p.do(RaiseRecords{next})
+	if len(supported) > 0 && slices.Min(supported) > p.Cluster.Writes() {
+		p.do(RaiseRecords{slices.Min(supported)})
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"muster/internal/release"
 )
 
 const (
@@ -32,8 +34,8 @@ type termOrder struct {
 // logCommand logs a command. Changes to groups are logged only at debug level.
 func (a *Agent) logCommand(s *State, cmd Command) {
 	if raise, ok := cmd.(RaiseRecords); ok {
-		a.log.Info("meta: all nodes support the next record version, so the cluster now writes it; older builds "+
-			"can no longer join", "version", raise.Records)
+		a.log.Info("all nodes are upgraded, so the cluster level rises; older releases can no longer join",
+			"cluster_level", release.OfRecords(raise.Records), "version", raise.Records)
 		return
 	}
 	if mark, ok := cmd.(MarkNode); ok {
@@ -66,6 +68,9 @@ func (a *Agent) round(ctx context.Context) (busy bool) {
 	for _, step := range steps {
 		switch step := step.(type) {
 		case Command:
+			if raise, ok := step.(RaiseRecords); ok && !a.cfg.MayRaise(raise.Records) {
+				continue
+			}
 			cmds = append(cmds, step)
 			a.logCommand(&s, step)
 		case Order:
@@ -101,7 +106,7 @@ func (a *Agent) collectReports(ctx context.Context) {
 		return
 	}
 	if !d.allCommitted() {
-		s.Cluster.Records = 0 // what is written follows what is committed
+		s.Cluster.Records = 0 // nodes must not act on a raise before it is committed
 	}
 	p := newPlanner(s, reports, now)
 	p.observeGroups()

@@ -129,30 +129,6 @@ func TestEmptyNodeWaitsForNodeThatIsDown(t *testing.T) {
 	}
 }
 
-func TestLiveIsInferredFromAnOlderLeader(t *testing.T) {
-	for name, c := range map[string]struct {
-		third NodeState
-		shard ShardView
-		want  []uint64
-	}{
-		"healthy":         {Active, ShardView{Leader: 1}, []uint64{1, 2, 3}},
-		"a node is down":  {Down, ShardView{Leader: 1, Lag: maxHealthyLag + 1}, []uint64{1, 2}},
-		"a follower lags": {Active, ShardView{Leader: 1, Lag: maxHealthyLag + 1}, []uint64{1}},
-		"no leader":       {Active, ShardView{}, nil},
-		"a current build": {Active, ShardView{Leader: 1, Live: []uint64{}}, nil},
-	} {
-		c.shard.Voters = []uint64{1, 2, 3}
-		view := View{
-			Nodes:  []Node{{ID: 1, State: Active}, {ID: 2, State: Active}, {ID: 3, State: c.third}},
-			Shards: []ShardView{c.shard},
-		}
-		view.inferLive()
-		if got := view.Shards[0].LiveVoters(); !slices.Equal(got, c.want) {
-			t.Errorf("%s: live voters %v, want %v", name, got, c.want)
-		}
-	}
-}
-
 func TestReportNamesReplicasThatNeedASnapshot(t *testing.T) {
 	status := cluster.Status{
 		Open: 1, Last: 100, State: persistence.State{Truncated: 90}, Behind: map[uint64]uint64{1: 0, 2: 10, 3: 11},

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"muster/internal/release"
 )
 
 // NodeState is a node's stage in its life cycle.
@@ -78,40 +80,35 @@ type Group struct {
 	Generation uint64 `json:"generation,omitempty"` // cluster.Recover raises it
 }
 
-// Versions of records that a build can write: the oldest and the newest. It reads the newest and all before. Those of a build
-// that says nothing are 1 and 1.
+// Versions holds the oldest and the newest record version of a cluster that a build can join; see
+// release.Level.Records. Release 0.1 leaves both 0, which means 1.
 type Versions [2]uint8
 
-// Newest is the newest version.
+// Newest returns the newest version.
 func (v Versions) Newest() uint8 { return max(v[1], 1) }
 
-// Check says why a build of these versions cannot work where records are written in a version.
+// Check returns ErrVersion if a build is too old for a cluster that writes a record version. No cluster is too old for
+// a build, which migrates its data.
 func (v Versions) Check(written uint8) error {
-	oldest := max(v[0], 1)
-	switch {
-	case written > v.Newest():
-		return fmt.Errorf("%w: the cluster writes record version %d, but this build supports up to %d; run the "+
-			"newer build again", ErrVersion, written, v.Newest())
-	case written < oldest:
-		return fmt.Errorf("%w: the cluster writes record version %d, but this build supports %d to %d; first "+
-			"upgrade all nodes to the previous minor version",
-			ErrVersion, written, oldest, v.Newest())
+	if written > v.Newest() {
+		return fmt.Errorf("%w: the cluster has been upgraded to release %v, which cannot be undone; install that "+
+			"release", ErrVersion, release.Level(written))
 	}
 	return nil
 }
 
-// Cluster is what was fixed at the bootstrap, but for Whole and Records.
+// Cluster holds the cluster's properties. Only Whole and Records change after the bootstrap.
 type Cluster struct {
 	ID     string    `json:"id"`
 	Born   time.Time `json:"born"`
 	Shards int       `json:"shards"`
-	Expect int       `json:"expect,omitempty"` // of a bootstrap with --expect
-	Whole  bool      `json:"whole,omitempty"`  // every shard has had min(Expect, 3) voters: it stays so
+	Expect int       `json:"expect,omitempty"` // the value of --expect at the bootstrap
+	Whole  bool      `json:"whole,omitempty"`  // set for good once every shard has had min(Expect, 3) voters
 
-	Records uint8 `json:"records,omitempty"` // version in which all nodes write records; only rises. 0: 1
+	Records uint8 `json:"records,omitempty"` // determines the cluster level, and only rises; 0 means 1
 }
 
-// Writes is the version in which all nodes write records.
+// Writes returns the record version that all nodes write.
 func (c *Cluster) Writes() uint8 { return max(c.Records, 1) }
 
 // State is the content of group 0's rows. Groups[0] is group 0, and Groups[s+1] is shard s.

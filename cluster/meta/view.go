@@ -24,7 +24,7 @@ type ShardView struct {
 	Term     uint64   `json:"term"`
 	Voters   []uint64 `json:"voters"`   // node IDs
 	Learners []uint64 `json:"learners"` // node IDs
-	Live     []uint64 `json:"live"`     // nodes whose replica responds and keeps up; nil from an older build
+	Live     []uint64 `json:"live"`     // nodes whose replica responds and keeps up
 	Lag      uint64   `json:"lag"`      // entries that the slowest voter lacks
 	Move     *Move    `json:"move,omitempty"`
 	Copied   float64  `json:"copied,omitempty"` // fraction of the move's data that has arrived
@@ -85,23 +85,6 @@ func (p *planner) live(v *groupView, r Replica) bool {
 		return false // it has missed a move, and may ask for votes from replicas that are gone
 	}
 	return r.ID == v.leader.ID || !slices.Contains(v.leader.Silent, r.ID) && !slices.Contains(v.leader.Stale, r.ID)
-}
-
-// inferLive fills in Live where the leader of group 0 runs a build that does not report it, so that the safety checks
-// also work during a rolling upgrade.
-func (v *View) inferLive() {
-	for i := range v.Shards {
-		s := &v.Shards[i]
-		if s.Live != nil || s.Leader == 0 {
-			continue
-		}
-		absent := func(id uint64) bool { return !v.node(id).State.running() }
-		if s.Lag > maxHealthyLag && !slices.ContainsFunc(s.Voters, absent) {
-			s.Live = []uint64{s.Leader} // either follower may be the one that lags
-			continue
-		}
-		s.Live = slices.DeleteFunc(slices.Concat(s.Voters, s.Learners), absent)
-	}
 }
 
 // MarkUnreachable removes nodes from the live replicas. Reports count for a few seconds, so a caller that already

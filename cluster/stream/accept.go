@@ -109,6 +109,9 @@ func (n *Net) acceptEpoch(s grpc.ServerStream) error {
 	if h.self.Node == n.cfg.Self.Node {
 		return n.reject(h, errors.New("the peer has the same ID as this node"))
 	}
+	if err := n.cfg.Admit(h.self); err != nil {
+		return n.reject(h, err)
+	}
 	e := n.newEpoch(n.ctx, h, min(h.classes, n.cfg.Classes))
 	e.setSocket(socket)
 	e.first = s.Context()

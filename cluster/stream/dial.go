@@ -37,6 +37,7 @@ const (
 	keyPull          = "m-pull"
 	keyMethod        = "m-method-bin"
 	keyMark          = "m-mark-bin"
+	keyRelease       = "m-release"
 )
 
 // serverOptions disables gRPC's keepalive, which this package's pings replace. The windows are fixed, so gRPC does not
@@ -139,6 +140,9 @@ func (e *epoch) handshake(own hello, p Peer, cluster string) error {
 		return e.net.clusterMismatchError(h)
 	}
 	if err := e.net.cfg.Marked(h.self, h.mark); err != nil {
+		return err
+	}
+	if err := e.net.cfg.Admit(h.self); err != nil {
 		return err
 	}
 	e.peer, e.version = h.self, h.wire[1]

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"google.golang.org/grpc/metadata"
+
+	"muster/internal/release"
 )
 
 // The range of protocol versions that this build supports. It must include the previous release's version.
@@ -32,6 +34,7 @@ func (h hello) metadata() metadata.MD {
 		"m-name-bin": {h.self.Name}, "m-addr-bin": {h.self.Addr}, "m-cluster-bin": {h.cluster},
 		"m-min": {strconv.Itoa(int(h.wire[0]))}, "m-max": {strconv.Itoa(int(h.wire[1]))}, "m-classes": {strconv.Itoa(h.classes)},
 	}
+	md.Set(keyRelease, strconv.Itoa(int(h.self.Release)))
 	if h.mark != "" {
 		md.Set(keyMark, h.mark)
 	}
@@ -67,6 +70,9 @@ func parseHello(md metadata.MD) (h hello, err error) {
 	h.cluster, h.epoch = f.text("m-cluster-bin"), f.number("m-epoch", 16, 64)
 	h.wire = [2]uint8{uint8(f.number("m-min", 10, 8)), uint8(f.number("m-max", 10, 8))}
 	h.classes = int(f.number("m-classes", 10, 8))
+	if md.Get(keyRelease) != nil {
+		h.self.Release = release.Level(f.number(keyRelease, 10, 8))
+	}
 	h.mark = strings.Join(md.Get(keyMark), "")
 	if f.err == nil && h.self.Node == 0 {
 		f.err = errors.New("the handshake names node 0")

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+
+	"muster/internal/release"
 )
 
 // Dial selects which of two nodes dials the other. Both nodes must agree.
@@ -29,9 +31,10 @@ type Peer struct {
 	Name        string
 	Addr        string // host:port
 	Incarnation uint64
-	Dial        Dial   // an input to SetPeers
-	Wire        uint8  // in callbacks: the epoch's protocol version
-	Via         uint64 // in callbacks: the relay node, or 0 for a direct connection
+	Release     release.Level // from the handshake; 0 before 0.4
+	Dial        Dial          // an input to SetPeers
+	Wire        uint8         // in callbacks: the epoch's protocol version
+	Via         uint64        // in callbacks: the relay node, or 0 for a direct connection
 }
 
 // Class identifies a message stream between two nodes, from 0 to Config.Classes-1.
@@ -74,6 +77,10 @@ type Config struct {
 	// connection by returning an error.
 	Mark   func(node, connected uint64) string
 	Marked func(from Peer, mark string) error
+
+	// Admit rejects an epoch by returning an error, which the peer logs if it has dialed. It may block briefly. Calls
+	// through CallAddr don't pass it.
+	Admit func(p Peer) error
 
 	PingEvery time.Duration // default: 200 ms
 	Silence   time.Duration // default: 700 ms; extended by the peer's recent response delay
@@ -173,6 +180,9 @@ func (cfg *Config) setDefaults() {
 	}
 	if cfg.Receive == nil {
 		cfg.Receive = func(Peer, Class, byte, []byte) {}
+	}
+	if cfg.Admit == nil {
+		cfg.Admit = func(Peer) error { return nil }
 	}
 	if cfg.Up == nil {
 		cfg.Up = func(Peer) {}

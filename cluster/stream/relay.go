@@ -199,6 +199,10 @@ func (n *Net) relayOver(via *epoch, p Peer) *epoch {
 	defer late.Stop()
 	select {
 	case h := <-e.welcome:
+		if err := n.cfg.Admit(h.self); err != nil {
+			e.fail(err)
+			return nil
+		}
 		e.peer, e.version = h.self, h.wire[1]
 		e.peer.Wire, e.peer.Via = e.version, via.peer.Node
 		return e
@@ -226,6 +230,9 @@ func (n *Net) acceptRelayed(via *epoch, v envelope) {
 	h, err := relayedHello(v.payload, v.farNode)
 	if err == nil && (h.cluster != n.cluster() || h.epoch != v.epoch) {
 		err = n.clusterMismatchError(h)
+	}
+	if err == nil {
+		err = n.cfg.Admit(h.self)
 	}
 	var version uint8
 	if err == nil {

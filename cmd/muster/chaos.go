@@ -61,6 +61,7 @@ The exit code is 1 if a check fails. See docs/internals/chaos.md for the checks 
 	f.BoolVar(&opt.Loopback, "loopback", false, "use loopback instead of network namespaces, even as root")
 	f.BoolVar(&opt.JSON, "json", false, "print the report as JSON")
 	f.StringVar(&opt.Report, "report", "muster-chaos", "directory for the report, server logs and audit files; each scenario overwrites its own files")
+	f.StringVar(&opt.From, "from", "", "older muster binary that the servers start with, until the scenario rolling upgrades them")
 	f.StringVar(&opt.Server, "server", "", "muster binary that the servers run, such as another release (default: this one)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "extra flag for every server, for example --serve=--gogc=50 (repeatable)")
 	return cmd

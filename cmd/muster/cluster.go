@@ -48,8 +48,12 @@ func clusterCommand() *cobra.Command {
 }
 
 func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time) {
-	fmt.Fprintf(out, "cluster %s, created %s, meta group led by %s, record version %d\n\n",
+	fmt.Fprintf(out, "cluster %s, created %s, meta group led by %s, record version %d",
 		doc.Cluster, time.UnixMilli(doc.BornAt).UTC().Format(time.DateTime), orNone(doc.Meta), doc.Records)
+	if doc.Level != "" { // 0.3 has none
+		fmt.Fprint(out, ", level ", doc.Level)
+	}
+	fmt.Fprint(out, "\n\n")
 	t := table.NewWriter()
 	t.SetOutputMirror(out)
 	t.SetStyle(table.StyleLight)
@@ -100,7 +104,7 @@ func printShards(out io.Writer, doc node.ClusterDoc, all bool) {
 			unled++
 			note = "no leader"
 		}
-		if s.Live == nil { // an older server does not tell
+		if s.Live == nil { // 0.1 and 0.2 do not report it
 			s.Live = s.Voters
 		}
 		if len(s.Live) < 3 {

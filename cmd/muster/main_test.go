@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"muster/edge/auth"
+	"muster/internal/release"
 	"muster/lab/leaks"
 )
 
@@ -88,14 +89,18 @@ func TestTokenVerifies(t *testing.T) {
 	}
 }
 
-// Both ways to ask tell the release, or what Go calls a state between two, and the commit.
+// Both ways to ask print the version and the commit.
 func TestVersionLine(t *testing.T) {
-	info := &debug.BuildInfo{Main: debug.Module{Version: "v1.4.0"}, Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "0349bb2"}}}
-	if line := versionLine(info); !strings.HasPrefix(line, "muster v1.4.0 go") || !strings.HasSuffix(line, " commit 0349bb2") {
+	prefix := "muster " + release.Version + " go"
+	info := &debug.BuildInfo{Settings: []debug.BuildSetting{{Key: "vcs.revision", Value: "0349bb2d1c2e"}}}
+	if line := versionLine(info); !strings.HasPrefix(line, prefix) || !strings.HasSuffix(line, " commit 0349bb2d1c2e") {
 		t.Error(line)
 	}
-	if line := versionLine(nil); !strings.HasPrefix(line, "muster devel go") || !strings.HasSuffix(line, " commit unknown") {
+	if line := versionLine(nil); !strings.HasPrefix(line, prefix) || !strings.HasSuffix(line, " commit unknown") {
 		t.Error(line)
+	}
+	if got, want := versionString(info), release.Version+"+0349bb2d"; got != want {
+		t.Errorf("the node reports version %q, want %q", got, want)
 	}
 	long, err1 := command("--version")
 	short, err2 := command("version")

@@ -16,7 +16,7 @@ import (
 
 // The document is what clients are generated from: each change of it must be seen.
 func TestOpenAPIGolden(t *testing.T) {
-	a, err := api.New(api.Config{Caller: &edge.Edge{}, Version: "test", Operators: (&node.Node{}).OperatorCalls})
+	a, err := api.New(api.Config{Caller: &edge.Edge{}, Operators: (&node.Node{}).OperatorCalls})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ func TestReleasedCommandsStay(t *testing.T) {
 }
 
 // tuning matches the flags whose defaults may change, because they only tune speed, memory or a test workload.
-var tuning = regexp.MustCompile(` (bench|chaos) --| --(cache|gogc|admit-new|admit-resume)$`)
+var tuning = regexp.MustCompile(` (bench|chaos) --| --(cache|gogc|admit-new|admit-resume|batch-window)$`)
 
 // addCommandNames adds a command, its flags and its subcommands.
 func addCommandNames(names map[string]bool, c *cobra.Command) {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"syscall"
@@ -84,7 +85,8 @@ func serve(ctx context.Context, cfg Config, stderr *logQueue, signals, hangups <
 	log := newLogger(cfg, stderr)
 	stderr.adopt(log)
 	processors := runtime.GOMAXPROCS(0)
-	cfg.Log, cfg.Version, cfg.Processors = log, versionString(), func() int { return processors }
+	build, _ := debug.ReadBuildInfo()
+	cfg.Log, cfg.Version, cfg.Processors = log, versionString(build), func() int { return processors }
 	cfg.Metrics = []prometheus.Collector{stderr.dropped}
 	n, err := startUnless(ctx, signals, cfg)
 	if n == nil {

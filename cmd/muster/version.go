@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
-	"strings"
 
 	"github.com/spf13/cobra"
+
+	"muster/internal/release"
 )
 
-// version is set by the linker (-X main.version=…) for releases.
-var version = ""
+// version can be overridden by the linker: -X main.version=…
+var version = release.Version
 
 func versionCommand() *cobra.Command {
 	return &cobra.Command{
@@ -25,40 +26,32 @@ func versionCommand() *cobra.Command {
 	}
 }
 
-// versionLine names the release, or what Go calls a state between two, and the commit.
+// versionLine names the version and the commit.
 func versionLine(info *debug.BuildInfo) string {
-	release, commit := version, "unknown"
+	commit := cmp.Or(buildSetting(info, "vcs.revision"), "unknown")
+	return fmt.Sprintf("muster %s %s %s/%s commit %s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, commit)
+}
+
+// versionString returns the version that the node reports to others. It has the commit as build metadata, so that an
+// operator can tell two builds of one release apart.
+func versionString(info *debug.BuildInfo) string {
+	commit := buildSetting(info, "vcs.revision")
+	switch {
+	case commit == "":
+		return version
+	case buildSetting(info, "vcs.modified") == "true":
+		return fmt.Sprintf("%s+%.8s.changed", version, commit)
+	}
+	return fmt.Sprintf("%s+%.8s", version, commit)
+}
+
+func buildSetting(info *debug.BuildInfo, key string) string {
 	if info != nil {
-		release = cmp.Or(release, strings.Trim(info.Main.Version, "()"))
 		for _, s := range info.Settings {
-			if s.Key == "vcs.revision" {
-				commit = s.Value
+			if s.Key == key {
+				return s.Value
 			}
 		}
 	}
-	return fmt.Sprintf("muster %s %s %s/%s commit %s", cmp.Or(release, "devel"), runtime.Version(), runtime.GOOS, runtime.GOARCH, commit)
-}
-
-// versionString is the release, else the commit, else "devel".
-func versionString() string {
-	if version != "" {
-		return version
-	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "devel"
-	}
-	revision, dirty := "", ""
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision" && len(s.Value) >= 12:
-			revision = s.Value[:12]
-		case s.Key == "vcs.modified" && s.Value == "true":
-			dirty = "+changes"
-		}
-	}
-	if revision == "" {
-		return "devel"
-	}
-	return revision + dirty
+	return ""
 }

@@ -82,11 +82,10 @@ type ActionPage struct {
 
 // Config says what a Log stands on.
 type Config struct {
-	Call     func(context.Context, *link.Up) (*link.Down, error)
-	Upgraded func() bool // all nodes know rooms that last
-	Node     string
-	Now      func() time.Time
-	Log      *slog.Logger
+	Call func(context.Context, *link.Up) (*link.Down, error)
+	Node string
+	Now  func() time.Time
+	Log  *slog.Logger
 }
 
 // Log writes and reads the logs of a cluster. Safe for concurrent use.
@@ -156,9 +155,6 @@ func (l *Log) lose(e *entry, why string) {
 }
 
 func (l *Log) store(ctx context.Context, e *entry) *request.Fault {
-	if !l.cfg.Upgraded() {
-		return request.NotUpgraded("the action log")
-	}
 	if e.id == "" {
 		e.id = ulid.MustNewDefault(l.cfg.Now()).String()
 	}
@@ -181,9 +177,6 @@ func (l *Log) store(ctx context.Context, e *entry) *request.Fault {
 // Read returns up to limit actions before an offset; 0: the last ones.
 func (l *Log) Read(ctx context.Context, app string, before uint64, limit uint32) (ActionPage, *request.Fault) {
 	page := ActionPage{Actions: []Action{}}
-	if !l.cfg.Upgraded() {
-		return page, request.NotUpgraded("the action log")
-	}
 	ask := &wire.History{Room: room, Before: before, Limit: limit}
 	reply, bad := l.tell(ctx, app, &wire.Command{Method: &wire.Command_History{History: ask}})
 	if bad != nil && bad.Code != wire.CodeUnknownTarget { // else nothing was done yet

@@ -24,17 +24,16 @@ type rig struct {
 	*Log
 	t *testing.T
 
-	mu                   sync.Mutex
-	rows                 map[string]actorstest.Table // by app
-	down, deaf, upgrades bool                        // nothing arrives; answers are lost; not all nodes know rooms
-	said                 strings.Builder             // the process's log
+	mu         sync.Mutex
+	rows       map[string]actorstest.Table // by app
+	down, deaf bool                        // nothing arrives; answers are lost
+	said       strings.Builder             // the process's log
 }
 
 func newRig(t *testing.T) *rig {
 	r := &rig{t: t, rows: map[string]actorstest.Table{}}
-	upgraded := func() bool { r.mu.Lock(); defer r.mu.Unlock(); return !r.upgrades }
 	r.Log = New(Config{
-		Call: r.call, Upgraded: upgraded, Node: "n1", Now: time.Now, Log: slog.New(slog.NewTextHandler(&r.said, nil)),
+		Call: r.call, Node: "n1", Now: time.Now, Log: slog.New(slog.NewTextHandler(&r.said, nil)),
 	})
 	return r
 }
@@ -45,8 +44,8 @@ func (r *rig) call(_ context.Context, up *link.Up) (*link.Down, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	act, in := up.GetAct(), &kernel.Input{Caller: kernel.Caller{Backend: true}, Command: up.GetAct().GetCommand()}
-	if r.upgrades || up.Shard != link.ShardOf(act.App, link.KindRoom, act.Room) || wire.ValidRoom(act.Room) {
-		r.t.Errorf("sent too early, to the wrong shard, or to a room that others can name: %v", up)
+	if up.Shard != link.ShardOf(act.App, link.KindRoom, act.Room) || wire.ValidRoom(act.Room) {
+		r.t.Errorf("sent to the wrong shard, or to a room that others can name: %v", up)
 	}
 	if r.down {
 		return nil, errors.New("no leader")
@@ -103,12 +102,12 @@ func TestPagesOfEachApp(t *testing.T) {
 }
 
 func TestWhatCannotBeStoredWaitsAndCountsOnce(t *testing.T) {
-	for _, name := range []string{"down", "deaf", "upgrades"} {
+	for _, name := range []string{"down", "deaf"} {
 		synctest.Test(t, func(t *testing.T) {
 			r := newRig(t)
 			go r.Run(t.Context())
 			r.record("shop", "first")
-			fault := map[string]*bool{"down": &r.down, "deaf": &r.deaf, "upgrades": &r.upgrades}[name]
+			fault := map[string]*bool{"down": &r.down, "deaf": &r.deaf}[name]
 			r.set(fault, true)
 			r.record("shop", name)
 			time.Sleep(time.Minute)

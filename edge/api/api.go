@@ -28,6 +28,7 @@ import (
 	"muster/edge/actions"
 	"muster/edge/pass"
 	"muster/edge/request"
+	"muster/internal/release"
 )
 
 // Caller carries a message to the shard that up.Shard names and waits for its
@@ -50,7 +51,7 @@ type Config struct {
 	Keys   []Key           // none: every call of the API is refused
 	Ready  func() []string // why the node is not ready, sorted; empty: it is. nil: always ready
 
-	AnyUser      func() bool              // as that of edge.Config
+	Level        func() release.Level     // as in edge.Config
 	Subscription func(token string) error // likewise
 	GameSecrets  []string                 // likewise
 	Files        request.FileStore        // likewise
@@ -66,7 +67,6 @@ type Config struct {
 
 	Operators func(*API) // adds the calls of Operator; nil: there are none
 
-	Version  string           // of the server, for OpenAPI
 	Now      func() time.Time // default time.Now
 	NewEpoch func() uint64    // default at random; never 0
 	Log      *slog.Logger     // default slog.Default
@@ -111,14 +111,11 @@ func New(cfg Config) (*API, error) {
 		cfg.NewEpoch = newEpoch
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.Default())
-	if cfg.AnyUser == nil {
-		cfg.AnyUser = func() bool { return true }
-	}
 	if cfg.Ready == nil {
 		cfg.Ready = func() []string { return nil }
 	}
 	if cfg.Actions == nil {
-		cfg.Actions = actions.New(actions.Config{Call: cfg.Caller.Call, Upgraded: cfg.AnyUser, Now: cfg.Now, Log: cfg.Log})
+		cfg.Actions = actions.New(actions.Config{Call: cfg.Caller.Call, Now: cfg.Now, Log: cfg.Log})
 	}
 	humaErrors()
 	a := &API{cfg: cfg, mux: http.NewServeMux(), operator: map[string]bool{}, streams: make(chan struct{})}
@@ -127,7 +124,7 @@ func New(cfg Config) (*API, error) {
 	if a.metrics, err = newMetrics(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("api: %w", err)
 	}
-	a.huma = humago.New(a.mux, humaConfig(cfg.Version))
+	a.huma = humago.New(a.mux, humaConfig())
 	for _, add := range operations {
 		add(a)
 	}
@@ -147,7 +144,7 @@ func New(cfg Config) (*API, error) {
 	return a, nil
 }
 
-func humaConfig(version string) huma.Config {
+func humaConfig() huma.Config {
 	strict := func(data []byte, v any) error {
 		data = inUTF8(data, "")
 		if c, ok := v.(anyCommand); ok && c.UnmarshalJSON(data) == nil {
@@ -171,7 +168,7 @@ func humaConfig(version string) huma.Config {
 			OpenAPI: "3.1.0",
 			Info: &huma.Info{
 				Title:       "Muster HTTP API",
-				Version:     cmp.Or(version, "dev"),
+				Version:     release.Version,
 				Description: "Query presence and manage users, rooms and lobbies from your backend.",
 				License:     &huma.License{Name: "Apache-2.0", Identifier: "Apache-2.0"},
 			},
@@ -218,16 +215,12 @@ func handle[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O,
 	})
 }
 
-// badUser says why an id can be no user's, or not yet; nil: it can.
+// badUser returns an error if id is not a valid user ID.
 func (a *API) badUser(id string) *Error {
-	bad := request.User(id, a.cfg.AnyUser)
-	switch {
-	case bad == nil:
-		return nil
-	case bad.Retry == 0:
+	if bad := request.User(id); bad != nil {
 		return badRequest("%.64q is not a valid user ID: %s", id, bad.Message)
 	}
-	return Fail(bad.Code, bad.Retry, "%s", bad.Message)
+	return nil
 }
 
 func register[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O, error)) {

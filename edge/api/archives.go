@@ -38,7 +38,7 @@ func init() { operations = append(operations, addArchiveRoutes) }
 func addArchiveRoutes(a *API) {
 	service := func(ctx context.Context) archive.Service {
 		return archive.Service{
-			App: appOf(ctx), Checker: archive.Checker{Now: a.cfg.Now(), Upgraded: a.cfg.AnyUser},
+			App: appOf(ctx), Checker: archive.Checker{Now: a.cfg.Now()},
 			Call: func(up *link.Up) (*link.Down, error) { return a.call(ctx, up) },
 			Run:  func(user string, c *wire.Command) (*wire.Reply, error) { return a.sendCommand(ctx, user, c) },
 		}

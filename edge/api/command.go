@@ -16,8 +16,8 @@ import (
 
 // check completes who makes a request, and says what is wrong with it.
 func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) error {
-	from.App, from.AnyUser, from.Subscription = appOf(ctx), a.cfg.AnyUser, a.cfg.Subscription
-	from.Files = a.cfg.Files
+	from.App, from.Subscription = appOf(ctx), a.cfg.Subscription
+	from.Level, from.Files = a.cfg.Level, a.cfg.Files
 	from.Backend, from.Invisible = true, true // the user may be
 	line := request.Of(c)
 	if err := asServer(ctx, from, c); err != nil {

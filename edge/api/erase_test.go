@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"slices"
 	"sync"
 	"testing"
@@ -13,7 +12,6 @@ import (
 	"time"
 
 	"muster/actors/link"
-	"muster/clients/wire"
 )
 
 // All shards say who else must forget a user, each in as many answers as it needs, before any of it is erased.
@@ -64,31 +62,6 @@ func TestEraseTellsManyInParts(t *testing.T) {
 	}
 	if w.Code != http.StatusOK || !slices.Equal(parts, []int{namingAtOnce, namingAtOnce, 1}) {
 		t.Error(w.Code, w.Body, parts)
-	}
-}
-
-// While a core of the first release may lead a shard, a user is erased as far as can be, and the call is to be
-// repeated.
-func TestEraseWhileUpgrading(t *testing.T) {
-	core := newFake(t)
-	core.naming = map[uint32][]string{3: {"gil"}, 60: {"bob"}}
-	a := newAPI(t, core)
-	erase := func() *httptest.ResponseRecorder {
-		w := do(a, newRequest("DELETE", "/v1/users/alice", ""))
-		if last := core.sent[len(core.sent)-1].GetAct(); !last.GetErase() || !slices.Contains(last.GetNaming(), "gil") {
-			t.Errorf("the last message is %v", last)
-		}
-		return w
-	}
-	core.older = map[uint32]bool{60: true}
-	wantError(t, erase(), http.StatusServiceUnavailable, wire.CodeNotReady)
-	core.older = nil
-	upgraded := false
-	a.cfg.AnyUser = func() bool { return upgraded }
-	wantError(t, erase(), http.StatusServiceUnavailable, wire.CodeNotReady)
-	upgraded = true
-	if w := erase(); w.Code != http.StatusOK {
-		t.Error(w.Code, w.Body)
 	}
 }
 

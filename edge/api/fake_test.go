@@ -50,7 +50,6 @@ type fakeCore struct {
 	streams [link.Shards]stream
 	forgets bool                 // keeps no events
 	naming  map[uint32][]string  // who names somebody without its knowing, one in each answer
-	older   map[uint32]bool      // shards that a core of the first release leads, which does not know that question
 	refused map[string]link.Code // acts for these users
 	full    map[string]int       // these have room for one more contact or block, and so on; 0 is none
 	filled  bool                 // they find out only when it is too late
@@ -311,9 +310,6 @@ func (f *fakeCore) ask(shard uint32, ask *link.Ask) *link.Answer {
 	case *link.Ask_DeadLetters:
 		a.Events, a.More = after(f.streams[shard].letters, what.DeadLetters.After, what.DeadLetters.Limit)
 	case *link.Ask_Naming:
-		if f.older[shard] {
-			return &link.Answer{Code: link.Code_BAD_REQUEST, Message: "unknown query"}
-		}
 		if pages := f.naming[shard]; len(pages) > 0 {
 			at := len(what.Naming.After)
 			a.Contacts = []*link.ContactRow{{User: pages[at]}}

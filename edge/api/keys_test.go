@@ -2,10 +2,7 @@ package api
 
 import (
 	"net/http"
-	"strings"
 	"testing"
-
-	"muster/clients/wire"
 )
 
 // A key is the same whatever stands around it, where it is configured and where it is used.
@@ -27,36 +24,6 @@ func TestKeyHoweverWritten(t *testing.T) {
 	}
 	if _, err := ParseKey(`"fourteen bytes"`, false); err != nil { // was long enough for the first release
 		t.Error(err)
-	}
-}
-
-// While nodes of the build before are there, what they do not know is refused for now, wherever a call has it.
-func TestNewKindsWaitForAllNodes(t *testing.T) {
-	upgraded, deep := false, strings.Repeat("[", 17)+strings.Repeat("]", 17)
-	key, err := ParseKey(freeKey, false)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a, err := New(Config{Caller: newFake(t), Keys: []Key{key}, Log: quiet(), AnyUser: func() bool { return upgraded }})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []struct{ method, path, body string }{
-		{"GET", "/v1/users/Zo%C3%AB", ""},
-		{"POST", "/v1/users/Zo%C3%AB/status", `{"state":"dnd"}`},
-		{"POST", "/v1/users/ann/notify_when", `{"user":"Zoë"}`},
-		{"POST", "/v1/users/ann/contacts/Zo%C3%AB", `{"action":"subscribe"}`},
-		{"POST", "/v1/users/ann/audience", `{"state":{"rule":"only","users":["Zoë"]}}`},
-		{"POST", "/v1/users/ann/claims", `{"id":"c","activity":` + deep + `}`},
-		{"POST", "/v1/publish", `{"users":["ann"],"client_id":"0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55","body":` + deep +
-			`}`},
-	} {
-		upgraded = false
-		wantError(t, do(a, newRequest(c.method, c.path, c.body)), http.StatusServiceUnavailable, wire.CodeNotReady)
-		upgraded = true
-		if w := do(a, newRequest(c.method, c.path, c.body)); w.Code != http.StatusOK {
-			t.Errorf("%s %s, when all are upgraded: %d %s", c.method, c.path, w.Code, w.Body)
-		}
 	}
 }
 

@@ -41,13 +41,13 @@ func (a *API) explainLobby(ctx context.Context, in *explainLobbyRequest) (Docume
 }
 
 // announceErasure notifies all shards of an erasure, so that they remove the user from their lobbies, events and other
-// rows. A core node that rejects the query is too old to know it.
+// rows.
 func (a *API) announceErasure(ctx context.Context, m *link.Erased) error {
 	errs := make([]error, link.Shards)
 	eachShard(allShards, func(shard uint32) {
 		down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Erased{Erased: m}})
 		errs[shard] = err
-		if err == nil && down.GetAnswer().GetCode() != link.Code_BAD_REQUEST {
+		if err == nil {
 			errs[shard] = refusalOf(down)
 		}
 	})

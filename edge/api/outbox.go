@@ -10,7 +10,6 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/request"
 )
 
 type purgeReply struct {
@@ -71,8 +70,7 @@ type eraseRequest struct {
 const namingAtOnce = 10_000
 
 func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
-	mixed := !a.cfg.AnyUser() // a core of the first release may be given a shard at any time
-	naming, unknown, err := a.naming(ctx, in.ID)
+	naming, err := a.naming(ctx, in.ID)
 	if err != nil {
 		return empty{}, err
 	}
@@ -86,30 +84,23 @@ func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
 	if err == nil {
 		err = a.announceErasure(ctx, &link.Erased{User: in.ID, Messages: in.Messages == "erase"})
 	}
-	if err == nil && (mixed || unknown) {
-		err = Fail(wire.CodeNotReady, request.Upgrading,
-			"the user is erased, but other users' privacy rules and grants may still refer to them: "+
-				"repeat this request when all nodes are upgraded")
-	}
 	return empty{}, err
 }
 
-// naming are those who name a user without its knowing. They are asked before the erasure, so that whoever names the user after it is
-// not told to forget it. Cores of the first release do not know the question. One shard is asked after the other: those that began with that
-// release look through all their users, and many at a time would keep a core's processors from all else.
-func (a *API) naming(ctx context.Context, user string) (all []string, unknown bool, err error) {
+// naming returns the users who refer to a user without that user's actor knowing it. It runs before the erasure, so
+// that a later reference is kept. It queries one shard at a time, because a shard that 0.1 created searches all of its
+// users, and many such searches at once would occupy a core node's processors.
+func (a *API) naming(ctx context.Context, user string) (all []string, err error) {
 	for _, shard := range allShards {
 		ask := &link.Naming{User: user}
 		for more := true; more; {
 			down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Naming{Naming: ask}})
 			if err != nil {
-				return nil, false, err
+				return nil, err
 			}
 			answer := down.GetAnswer()
-			if answer.GetCode() == link.Code_BAD_REQUEST {
-				unknown = true
-			} else if err := coreError(answer.GetCode(), answer.GetMessage()); err != nil {
-				return nil, false, err
+			if err := coreError(answer.GetCode(), answer.GetMessage()); err != nil {
+				return nil, err
 			}
 			for _, r := range answer.GetContacts() {
 				all = append(all, r.User)
@@ -118,5 +109,5 @@ func (a *API) naming(ctx context.Context, user string) (all []string, unknown bo
 			ask = &link.Naming{User: user, After: answer.GetAfter()}
 		}
 	}
-	return all, unknown, nil
+	return all, nil
 }

@@ -4,12 +4,10 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
-	"muster/clients/wire"
 )
 
 type poolList struct {
@@ -30,9 +28,6 @@ func (a *API) listPools(ctx context.Context, _ *struct{}) (poolList, error) {
 	down, err := a.askShard(ctx, 0, &link.Ask{What: &link.Ask_Pools{Pools: true}})
 	if err != nil {
 		return poolList{}, err
-	}
-	if down.GetAnswer().GetCode() == link.Code_BAD_REQUEST {
-		return poolList{}, Fail(wire.CodeNotReady, time.Second, "listing pools requires all core nodes to be upgraded")
 	}
 	if err := refusalOf(down); err != nil {
 		return poolList{}, err

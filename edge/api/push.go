@@ -9,8 +9,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/actors/link"
-	"muster/clients/wire"
-	"muster/edge/request"
 )
 
 const pushTestPoll = 50 * time.Millisecond
@@ -30,10 +28,7 @@ func testPush(ctx context.Context, a *API, user string) (Document, error) {
 	test := &link.Ask_PushTest{PushTest: &link.PushTest{User: user, Id: rand.Uint64()}}
 	for {
 		answer, err := a.ask(ctx, user, &link.Ask{What: test})
-		switch {
-		case answer.GetCode() == link.Code_BAD_REQUEST: // the shard's leader does not know the query
-			return nil, Fail(wire.CodeNotReady, request.Upgrading, "test notifications need all nodes to be upgraded")
-		case err != nil || !answer.More:
+		if err != nil || !answer.More {
 			return Document(answer.GetJson()), err
 		}
 		select {

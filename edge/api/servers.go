@@ -70,11 +70,6 @@ func asServer(ctx context.Context, from *request.Caller, c *wire.Command) error 
 // PublishKeys adds the key of join tokens to a mux: the API's, and that of clients. It needs no API key.
 func (a *API) PublishKeys(mux *http.ServeMux) {
 	mux.HandleFunc("GET /.well-known/jwks.json", func(w http.ResponseWriter, r *http.Request) {
-		if !a.cfg.AnyUser() {
-			bad := request.NotUpgraded("jwks.json")
-			writeError(w, Fail(bad.Code, bad.Retry, "%s", bad.Message))
-			return
-		}
 		keys, err := a.passes.Keys(r.Context())
 		if err != nil {
 			writeError(w, Fail(wire.CodeNotReady, time.Second, "%v", err))

@@ -44,11 +44,8 @@ func (r Rejection) Error() string { return r.Message }
 
 // rejectionOf returns the error for a shard's code, or nil.
 func rejectionOf(code link.Code, message string) error {
-	switch code {
-	case link.Code_OK:
+	if code == link.Code_OK {
 		return nil
-	case link.Code_BAD_REQUEST: // the request was valid, so the shard's leader does not know it
-		return Rejection{wire.CodeNotAvailable, "export and import require all nodes to be upgraded: " + message}
 	}
 	return Rejection{publish.Refusal(code), message}
 }

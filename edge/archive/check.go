@@ -26,8 +26,7 @@ const (
 
 // Checker validates records. muster import uses it to report lines, and an edge node to protect rooms.
 type Checker struct {
-	Now      time.Time
-	Upgraded func() bool // see request.Caller.AnyUser
+	Now time.Time
 }
 
 // in names the field of a fault, which may be nil.
@@ -52,7 +51,7 @@ func hasDuplicates[T cmp.Ordered](values []T) bool {
 
 func (c Checker) checkUsers(field string, users ...string) error {
 	for _, user := range users {
-		if err := in(field, request.User(user, c.Upgraded)); err != nil {
+		if err := in(field, request.User(user)); err != nil {
 			return err
 		}
 	}
@@ -73,7 +72,7 @@ func (c Checker) User(u *archive.User) error {
 	if err := c.checkUsers("id", u.ID); err != nil {
 		return err
 	}
-	from, command := request.Caller{User: u.ID, Backend: true, AnyUser: c.Upgraded}, setProfile(u)
+	from, command := request.Caller{User: u.ID, Backend: true}, setProfile(u)
 	if bad := request.Of(command).Check(from, command); bad != nil {
 		return errors.New(strings.TrimPrefix(bad.Message, "profile.set."))
 	}
@@ -91,7 +90,7 @@ func (c Checker) Room(r *archive.Room) error {
 		require(r.Settings.GetLobby() == nil, "settings.lobby: lobbies cannot be imported"),
 		in("settings", request.Settings(r.ID, r.Settings)),
 		require(!r.ClosedFinal || r.Settings.GetClosed(), "closed_final: requires settings.closed"),
-		in("document", request.CheckDocument(r.Document.Wire(), c.Upgraded)),
+		in("document", request.CheckDocument(r.Document.Wire())),
 		require(!hasDuplicates(r.Pins), "pins: names a message twice"),
 	)
 }
@@ -136,7 +135,7 @@ func (c Checker) Message(m *archive.Message) error {
 		return cmp.Or(err, require(len(m.Body)+len(m.Preview)+len(m.Text)+len(m.Files)+len(m.Reactions) == 0,
 			"deleted: a deleted message cannot have a body, preview, text, files or reactions"))
 	}
-	if bad := request.CheckContent(string(m.Body), m.Preview, c.Upgraded); bad != nil {
+	if bad := request.CheckContent(string(m.Body), m.Preview); bad != nil {
 		return errors.New(bad.Message)
 	}
 	return nil

@@ -168,9 +168,6 @@ func (p *pager) ask(queries [link.Shards]*link.RoomQuery) (answers [link.Shards]
 			ask := &link.Ask{App: p.from.App, What: &link.Ask_Rooms{Rooms: query}}
 			d, _ := p.call(&link.Up{Shard: uint32(i), Body: &link.Up_Ask{Ask: ask}}) // no response counts as MOVING
 			answers[i], errs[i] = d.GetAnswer(), request.SocketRefusal(d)
-			if answers[i].GetCode() == link.Code_BAD_REQUEST { // the shard's leader does not know the query
-				errs[i] = request.NotUpgraded("room.list").Wire()
-			}
 		})
 	}
 	all.Wait()

@@ -51,9 +51,6 @@ func (c *Conversations) Page(m *wire.Conversations) *wire.ConversationsReply {
 
 // ConversationsCommand runs the command conversations.
 func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *request.Fault {
-	if !sv.cfg.Upgraded() {
-		return request.NotUpgraded("conversations")
-	}
 	g := &hub.Gather{Socket: s}
 	g.Add()
 	list := sv.FollowConversations(g)

@@ -12,7 +12,6 @@ import (
 
 // Config is what the package needs from the layers above it.
 type Config struct {
-	Upgraded     func() bool                     // reports whether all nodes support conversations
 	AllowedRooms func(*conn.Socket) request.Only // returns the rooms that a socket's token is restricted to
 }
 

@@ -47,8 +47,7 @@ type grant struct {
 // Config configures a Store. All fields are required.
 type Config struct {
 	Backend Backend
-	MaxSize uint64      // of a client's file
-	Ready   func() bool // every node has a store
+	MaxSize uint64 // of a client's file
 	Now     func() time.Time
 	Log     *slog.Logger
 }
@@ -99,9 +98,6 @@ func (s *Store) Close() {
 
 // MaxSize returns the largest file that a client may upload.
 func (s *Store) MaxSize() uint64 { return s.cfg.MaxSize }
-
-// Ready reports whether every node of the cluster has a store.
-func (s *Store) Ready() bool { return s.cfg.Ready() }
 
 // SignUpload returns a copy of a reply with its URL and headers. The URL permits only the declared size, and cannot
 // replace an object.

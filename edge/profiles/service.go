@@ -177,9 +177,7 @@ func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), th
 		up := requests[i]
 		owner := sv.hub.Group.Hubs.Of(up.Shard)
 		receive := func(d *link.Down) {
-			if d.GetAnswer().GetCode() == link.Code_BAD_REQUEST { // from a core node of the previous release
-				failure = request.NotUpgraded("profiles").Wire()
-			} else if err := request.SocketRefusal(d); err != nil {
+			if err := request.SocketRefusal(d); err != nil {
 				failure = err
 			} else {
 				each(up, d)

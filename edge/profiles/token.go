@@ -30,7 +30,7 @@ func ParseInfo(user string, info []byte) (*wire.Profile, error) {
 		m.Data = rawjson.Compact(data)
 	}
 	c := &wire.Command{Method: &wire.Command_ProfileSet{ProfileSet: m}}
-	if bad := request.Of(c).Check(request.Caller{User: user, AnyUser: func() bool { return true }}, c); bad != nil {
+	if bad := request.Of(c).Check(request.Caller{User: user}, c); bad != nil {
 		return nil, errors.New(strings.TrimPrefix(bad.Message, "profile.set."))
 	}
 	if p := (&wire.Profile{User: user, Name: m.Name, Picture: m.Picture, Data: m.Data}); request.HasProfile(p) {

@@ -94,8 +94,6 @@ func (s *Server) verify(w http.ResponseWriter, r *http.Request) (c call, err err
 		return c, unauthorized(fmt.Sprintf("auth_timestamp is more than %d s from the server's %d", maxSkew, now))
 	case !s.cfg.signed(requestText(r.Method, r.URL.Path, c.query), c.query.Get("auth_signature")):
 		return c, unauthorized("auth_signature does not match the request")
-	case !s.cfg.Upgraded():
-		return c, errors.New(notUpgraded)
 	}
 	c.body, err = io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	switch sum, signed := md5.Sum(c.body), c.query.Get("body_md5"); {

@@ -42,13 +42,9 @@ func (s *Server) newClient(r *http.Request) *client {
 		c.refusal = problem{codeUnknownKey, "unknown app key"}
 	case version != "" && version != "5" && version != "6" && version != "7":
 		c.refusal = problem{codeProtocol, "unsupported protocol version; use 7"}
-	case !s.cfg.Upgraded():
-		c.refusal = problem{codeLater, notUpgraded}
 	}
 	return c
 }
-
-const notUpgraded = "channels are not available until all nodes are upgraded"
 
 // Begin implements conn.Speaker.
 func (c *client) Begin(out *conn.Socket) {

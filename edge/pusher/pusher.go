@@ -32,7 +32,6 @@ type Config struct {
 	ClientEvents bool             // subscribers may send events
 	MaxEvent     int              // bytes of an event's data
 	MaxUserInfo  int              // bytes of a member's user_info
-	Upgraded     func() bool      // all nodes know channels
 	Now          func() time.Time // the clock for checking auth_timestamp
 	Actions      *actions.Log     // records terminate_connections calls
 }
@@ -83,7 +82,7 @@ var socketID = regexp.MustCompile(`^\d{1,20}\.\d{1,20}$`)
 
 // caller returns the identity for a request that a user makes, or that the backend makes on their behalf.
 func (s *Server) caller(user string) request.Caller {
-	return request.Caller{App: app, User: user, AnyUser: s.cfg.Upgraded}
+	return request.Caller{App: app, User: user}
 }
 
 func isPresence(channel string) bool  { return strings.HasPrefix(channel, "presence-") }

@@ -122,7 +122,7 @@ func (s *Server) triggerBatch(ctx context.Context, c call) (_ object, err error)
 // terminate ends all sessions of a user.
 func (s *Server) terminate(ctx context.Context, c call) (object, error) {
 	user := c.PathValue("user")
-	if fault := request.User(user, s.cfg.Upgraded); fault != nil {
+	if fault := request.User(user); fault != nil {
 		return nil, refused(fault.In("user"))
 	}
 	action := actions.Action{

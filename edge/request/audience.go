@@ -61,9 +61,6 @@ func AudienceOf(a *link.Audience) *wire.Audience {
 const maxListed = 1000 // users in one rule
 
 func checkAudience(from Caller, m *wire.Audience) *Fault {
-	if m.Add != nil && !from.AnyUser() {
-		return NotUpgraded("audience.add")
-	}
 	for _, r := range rules(m) {
 		if *r.rule == nil {
 			continue
@@ -79,13 +76,10 @@ func checkAudience(from Caller, m *wire.Audience) *Fault {
 		}
 	}
 	for _, g := range m.Grant {
-		bad := User(g.To, from.AnyUser)
 		switch {
-		case bad != nil && bad.Retry != 0:
-			return bad.In("audience.grant.to")
 		case slices.ContainsFunc(g.Fields, func(name string) bool { return fieldNames[name] == 0 }):
 			return Bad("audience.grant.fields: unknown field")
-		case bad != nil || g.TtlMs == nil || *g.TtlMs > 86_400_000:
+		case User(g.To) != nil || g.TtlMs == nil || *g.TtlMs > 86_400_000:
 			return Bad("audience.grant: requires a user and a ttl_ms of at most 86400000 (0 ends the grant)")
 		case len(g.Fields) == 0 && *g.TtlMs != 0:
 			return Bad("audience.grant.fields: must list at least one field")
@@ -107,7 +101,7 @@ func setAudience(_ Caller, m *wire.Audience) *link.Act {
 		for _, name := range g.Fields {
 			grant.Fields |= uint32(fieldNames[name])
 		}
-		if grant.Fields == 0 { // a core of the minor version before wants some, whichever
+		if grant.Fields == 0 { // a request that ends a grant may list none
 			grant.Fields = uint32(presence.AllFields)
 		}
 		a.Grants = append(a.Grants, grant)

@@ -43,7 +43,7 @@ func Member(from Caller, info string, maxInfo int) *Fault {
 	if len(info) > maxInfo {
 		return Bad("user_info: must be at most %d bytes (pusher-max-user-info-bytes)", maxInfo)
 	}
-	return User(from.User, from.AnyUser).In("user_id")
+	return User(from.User).In("user_id")
 }
 
 // Subscribe takes a place in a channel, as a member or only to listen.

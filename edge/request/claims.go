@@ -99,7 +99,7 @@ func checkClaim(from Caller, m *wire.Claim) *Fault {
 	case !goodTTL(m.TtlMs):
 		return Bad("claim.ttl_ms: " + wantTTL)
 	}
-	return checkDepth(m.Activity, from.AnyUser).In("claim.activity")
+	return nil
 }
 
 func badClaimID(id string) bool { return id == "" || len(id) > wire.MaxClaimID }

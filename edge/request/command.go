@@ -6,6 +6,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // Caller is who makes a request: a client, or the backend, acting as itself or as one of its users.
@@ -27,7 +28,7 @@ type Caller struct {
 	Attributes   string // JSON, from the token
 	Linearizable bool   // a read must see every acknowledged write; it fails if the core node cannot confirm that
 
-	AnyUser      func() bool              // reports whether all nodes are upgraded; see User and Document
+	Level        func() release.Level     // returns the cluster level; nil means release.Current
 	Subscription func(token string) error // validates a browser's push subscription; nil if Web Push is off
 	Files        FileStore                // nil if attachments are off
 }
@@ -73,7 +74,7 @@ func Of(c *wire.Command) *Command { return byName[c.Name()] }
 
 // Check returns what is wrong with a request, or nil. It does not check the token's caps.
 func (l *Command) Check(from Caller, c *wire.Command) *Fault {
-	if bad := cmp.Or(l.checkAddress(from, c), l.checkEnvelope(from, c)); bad != nil {
+	if bad := cmp.Or(from.checkLevel(c), l.checkAddress(from, c), l.checkEnvelope(from, c)); bad != nil {
 		return bad
 	}
 	if l.Spec.Permission == wire.CommandSpec_BACKEND && !from.Backend {

@@ -35,7 +35,7 @@ func TestCore(t *testing.T) {
 
 // Every room command validates its room, whether or not it has a validator of its own.
 func TestRoomIsAlwaysValidated(t *testing.T) {
-	from := Caller{App: "app", User: "ann", AnyUser: func() bool { return true }}
+	from := Caller{App: "app", User: "ann"}
 	for _, entry := range Table {
 		if !entry.namesRoom() {
 			continue

@@ -16,8 +16,6 @@ import (
 type FileStore interface {
 	// MaxSize returns the largest file that a client may upload.
 	MaxSize() uint64
-	// Ready reports whether every node of the cluster has a store.
-	Ready() bool
 	// SignUpload returns a copy of a reply with its URL and headers.
 	SignUpload(app, room string, reply *wire.UploadReply) *wire.UploadReply
 	// SignDownload returns a copy of a reply with its URLs.
@@ -26,15 +24,10 @@ type FileStore interface {
 	Sizes(app, room string, files []*wire.Attachment) ([]uint64, error)
 }
 
-// checkStore rejects a request that needs a file store if there is none. A new file also needs one on all other nodes,
-// because any of them may have to delete it.
-func checkStore(from Caller, what string, createsFile bool) *Fault {
-	switch {
-	case from.Files == nil:
+// checkStore rejects a request that needs a file store if there is none.
+func checkStore(from Caller, what string) *Fault {
+	if from.Files == nil {
 		return &Fault{Code: wire.CodeNotAvailable, Message: what + ": attachments require the setting file-store"}
-	case createsFile && !from.Files.Ready():
-		why := what + ": not available until all nodes are upgraded and have the setting file-store"
-		return &Fault{wire.CodeNotReady, why, Upgrading}
 	}
 	return nil
 }
@@ -43,7 +36,7 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 	if m.ClientId == "" {
 		return Bad("upload.client_id: must be a UUIDv7 or a ULID")
 	}
-	if bad := cmp.Or(checkFile(m.Name, m.Type, m.Size).In("upload"), checkStore(from, "upload", true)); bad != nil {
+	if bad := cmp.Or(checkFile(m.Name, m.Type, m.Size).In("upload"), checkStore(from, "upload")); bad != nil {
 		return bad
 	}
 	if limit := from.Files.MaxSize(); !from.Backend && m.Size > limit {
@@ -52,7 +45,7 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 	return nil
 }
 
-func checkDownload(from Caller, _ *wire.Download) *Fault { return checkStore(from, "download", false) }
+func checkDownload(from Caller, _ *wire.Download) *Fault { return checkStore(from, "download") }
 
 func checkFile(name, mediaType string, size uint64) *Fault {
 	unsafe := func(r rune) bool { return r == '/' || r == '\\' || unicode.IsControl(r) }
@@ -98,7 +91,7 @@ func checkFileIDs(from Caller, ids []string) *Fault {
 			return Bad("send.files: must be distinct IDs from the command upload")
 		}
 	}
-	return checkStore(from, "send.files", true)
+	return checkStore(from, "send.files")
 }
 
 // AskUploads returns the query for the files of a message. It is linearizable, because a missing upload rejects the

@@ -10,19 +10,15 @@ import (
 )
 
 // limitedStore has the methods of a FileStore that validation uses.
-type limitedStore struct {
-	FileStore
-	ready bool
-}
+type limitedStore struct{ FileStore }
 
 func (limitedStore) MaxSize() uint64 { return 100 }
-func (s limitedStore) Ready() bool   { return s.ready }
 
 func TestFileRequestsAreValidated(t *testing.T) {
 	const address = `"room":"team:a","client_id":"01ARZ3NDEKTSV4RRFFQ69G5FAV"`
-	client := Caller{User: "ann", AnyUser: func() bool { return true }, Files: limitedStore{ready: true}}
-	backend, off, upgrading := client, client, client
-	backend.Backend, off.Files, upgrading.Files = true, nil, limitedStore{}
+	client := Caller{User: "ann", Files: limitedStore{}}
+	backend, off := client, client
+	backend.Backend, off.Files = true, nil
 	upload := func(fields string) string { return `"upload":{` + address + `,` + fields + `}` }
 	send := func(ids ...string) string {
 		return `"send":{` + address + `,"body":1,"files":["` + strings.Join(ids, `","`) + `"]}`
@@ -48,14 +44,12 @@ func TestFileRequestsAreValidated(t *testing.T) {
 		{client, upload(`"name":"a","type":"png","size":1`), wire.CodeBadRequest},
 		{client, `"upload":{"room":"team:a","name":"a","size":1}`, wire.CodeBadRequest},
 		{off, upload(`"name":"a","size":1`), wire.CodeNotAvailable},
-		{upgrading, upload(`"name":"a","size":1`), wire.CodeNotReady},
 		{client, send(ids[1:]...), 0},
 		{client, send(ids...), wire.CodeLimitExceeded},
 		{client, send(ids[0], ids[0]), wire.CodeBadRequest},
 		{client, send("aaaaaaaaaa/../aaaaaaaaaa"), wire.CodeBadRequest},
 		{off, send(ids[0]), wire.CodeNotAvailable},
-		{upgrading, send(ids[0]), wire.CodeNotReady},
-		{upgrading, `"download":{"room":"team:a","offset":2}`, 0},
+		{client, `"download":{"room":"team:a","offset":2}`, 0},
 		{off, `"download":{"room":"team:a","offset":2}`, wire.CodeNotAvailable},
 	} {
 		command := &wire.Command{}

@@ -9,8 +9,6 @@ import (
 
 func checkLobbyList(from Caller, m *wire.LobbyList) *Fault {
 	switch {
-	case !from.AnyUser():
-		return NotUpgraded("lobby.list")
 	case len(m.Watch) > wire.MaxListName:
 		return Bad("lobby.list.watch: must be at most %d bytes", wire.MaxListName)
 	case m.End && m.Watch == "":

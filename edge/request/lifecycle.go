@@ -48,7 +48,7 @@ func checkLobbyOwner(from Caller, m *wire.LobbyOwner) *Fault {
 		return Over("lobby.owner.successors: at most %d users are allowed", wire.MaxSuccessors)
 	}
 	if m.User != "" {
-		if bad := User(m.User, from.AnyUser); bad != nil {
+		if bad := User(m.User); bad != nil {
 			return bad.In("lobby.owner.user")
 		}
 	}

@@ -61,22 +61,17 @@ func RoomAck(from Caller, at *wire.RoomAck, viewers *link.Viewers) *link.Up {
 	}}}
 }
 
-// CheckRewrite validates the body and preview that the moderation hook puts in place of a client's.
-func CheckRewrite(text, preview string) *Fault {
-	return CheckContent(text, preview, func() bool { return true })
-}
-
 // CheckContent validates a message's body and preview.
-func CheckContent(text, preview string, upgraded func() bool) *Fault {
-	return cmp.Or(checkBody(Caller{AnyUser: upgraded}, text).In("body"), checkPreview(preview))
+func CheckContent(text, preview string) *Fault {
+	return cmp.Or(checkBody(Caller{}, text).In("body"), checkPreview(preview))
 }
 
 // CheckAttachment validates the name, type and size of an imported file.
 func CheckAttachment(file *wire.Attachment) *Fault { return checkFile(file.Name, file.Type, file.Size) }
 
 // CheckDocument validates the document of an imported room.
-func CheckDocument(d *wire.RoomDocument, upgraded func() bool) *Fault {
-	bad := checkDocumentPatches(Caller{AnyUser: upgraded}, "", d)
+func CheckDocument(d *wire.RoomDocument) *Fault {
+	bad := checkDocumentPatches(Caller{}, "", d)
 	if bad != nil {
 		bad.Message = strings.TrimPrefix(bad.Message, ".document.")
 	}
@@ -91,8 +86,6 @@ const (
 
 func checkSearch(from Caller, m *wire.Search) *Fault {
 	switch _, err := query.Parse(m.Query); {
-	case !from.AnyUser():
-		return NotUpgraded("search")
 	case err != nil:
 		return Bad("search.query: %v", err)
 	case m.Limit > MaxSearchLimit:

@@ -11,7 +11,7 @@ import (
 const reviewQueue = "reports"
 
 func checkDeleteAll(from Caller, m *wire.DeleteAll) *Fault {
-	return User(m.Author, from.AnyUser).In("delete_all.author")
+	return User(m.Author).In("delete_all.author")
 }
 
 func checkReport(from Caller, m *wire.Report) *Fault {

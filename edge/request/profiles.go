@@ -30,8 +30,6 @@ func checkProfileSet(from Caller, m *wire.ProfileSet) *Fault {
 
 func checkProfiles(from Caller, m *wire.Profiles) *Fault {
 	switch {
-	case !from.AnyUser():
-		return NotUpgraded("profiles")
 	case len(m.Users) > wire.MaxProfiles || len(m.Unwatch) > wire.MaxProfiles:
 		return Over("profiles: users and unwatch can each have at most %d IDs", wire.MaxProfiles)
 	case (m.Watch || len(m.Unwatch) > 0) && (from.Backend || from.Sessionless):

@@ -14,7 +14,7 @@ import (
 
 func checkPublish(from Caller, m *wire.Publish) *Fault {
 	if !from.Backend { // which names many users, and each is answered apart
-		if bad := User(m.User, from.AnyUser); bad != nil {
+		if bad := User(m.User); bad != nil {
 			return bad.In("publish.user")
 		}
 	}

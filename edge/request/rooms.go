@@ -158,7 +158,7 @@ func checkCast(from Caller, m *wire.Cast) *Fault {
 	most := wire.MaxCast
 	if m.To != "" {
 		most = wire.MaxCastTo
-		if bad := User(m.To, from.AnyUser); bad != nil {
+		if bad := User(m.To); bad != nil {
 			return bad.In("cast.to")
 		}
 	}
@@ -186,7 +186,7 @@ func checkBody(from Caller, text string) *Fault {
 	case wire.BadValue([]byte(text)) != "":
 		return Bad("%s", wire.BadValue([]byte(text)))
 	}
-	return checkDepth(text, from.AnyUser)
+	return nil
 }
 
 func checkHistory(_ Caller, m *wire.History) *Fault {
@@ -201,8 +201,6 @@ func checkHistory(_ Caller, m *wire.History) *Fault {
 
 func checkHistories(from Caller, m *wire.Histories) *Fault {
 	switch {
-	case !from.AnyUser():
-		return NotUpgraded("histories")
 	case len(m.Rooms) == 0:
 		return Bad("histories.rooms: missing")
 	case len(m.Rooms) > wire.MaxHistories:
@@ -284,7 +282,7 @@ func checkRoomList(from Caller, m *wire.RoomList) *Fault {
 		if user == "" {
 			return nil
 		}
-		return User(user, from.AnyUser).In("room.list." + field)
+		return User(user).In("room.list." + field)
 	}
 	switch {
 	case from.User != "" && m.Member+m.Creator != "":

@@ -187,9 +187,6 @@ func (l *Command) checkAddress(from Caller, c *wire.Command) *Fault {
 	case wire.CommandSpec_EDGE, wire.CommandSpec_CLUSTER:
 		return nil
 	}
-	if l.Spec.Owner != wire.CommandSpec_USER && !from.AnyUser() {
-		return NotUpgraded(l.Name)
-	}
 	room, clientID := l.address(from, c)
 	if l.Spec.Owner == wire.CommandSpec_QUEUE && !wire.ValidPool(room) {
 		return Bad("%s.pool: %s", l.Name, wantPool)

@@ -60,9 +60,12 @@ func checkSeatData(from Caller, command string, d *wire.MemberData) *Fault {
 	if d != nil && from.User == "" {
 		return Bad("%s.data: requires a user", command)
 	}
-	return cmp.Or(checkMergePatch(from, d.GetPublic(), shallowDepth).In(command+".data.public"),
-		checkMergePatch(from, d.GetSelf(), shallowDepth).In(command+".data.self"))
+	return cmp.Or(checkMergePatch(from, d.GetPublic(), maxSeatDataDepth).In(command+".data.public"),
+		checkMergePatch(from, d.GetSelf(), maxSeatDataDepth).In(command+".data.self"))
 }
+
+// maxSeatDataDepth is how deeply a player's data may nest.
+const maxSeatDataDepth = 16
 
 // checkSeatRequest validates what a join requests for its seat.
 func checkSeatRequest(from Caller, m *wire.RoomJoin) *Fault {
@@ -82,7 +85,7 @@ func checkLobbySeat(from Caller, m *wire.LobbySeat) *Fault {
 	moved := map[string]bool{}
 	for _, move := range m.Moves {
 		user := cmp.Or(move.User, from.User)
-		if bad := cmp.Or(User(user, from.AnyUser).In("user"), checkSeatTypeName(move.Type).In("type")); bad != nil {
+		if bad := cmp.Or(User(user).In("user"), checkSeatTypeName(move.Type).In("type")); bad != nil {
 			return bad.In("lobby.seat.moves")
 		}
 		if moved[user] {

@@ -36,9 +36,6 @@ func checkConnect(from Caller, m *wire.Connect) *Fault {
 		if !anyRoom(r.Room) || len(r.Info) > wire.MaxInfo {
 			return Bad("connect.rooms: invalid room ID or info")
 		}
-		if bad := checkDepth(r.Info, from.AnyUser); bad != nil {
-			return bad.In("connect.rooms.info")
-		}
 	}
 	switch e, ok := wire.ParseEpoch(m.GetOutbox().GetEpoch()); {
 	case !ok:
@@ -72,7 +69,7 @@ func checkQuery(from Caller, m *wire.Query) *Fault {
 
 func (from Caller) users(field string, ids []string) *Fault {
 	for i, id := range ids {
-		if bad := User(id, from.AnyUser); bad != nil {
+		if bad := User(id); bad != nil {
 			return bad.In(fmt.Sprintf("%s[%d]", field, i))
 		}
 	}
@@ -91,7 +88,7 @@ func checkTyping(from Caller, m *wire.Typing) *Fault {
 	case (m.User == "") == (m.Room == "") || m.Room != "" && !anyRoom(m.Room):
 		return Bad("typing: requires either a user or a valid room")
 	case m.User != "":
-		return User(m.User, from.AnyUser).In("typing.user")
+		return User(m.User).In("typing.user")
 	}
 	return nil
 }
@@ -112,7 +109,7 @@ func checkRoomEnter(from Caller, m *wire.RoomEnter) *Fault {
 	case m.SubscribeOnly && m.EnterOnly:
 		return Bad("room.enter: subscribe_only cannot be used with enter_only")
 	}
-	return checkDepth(m.Info, from.AnyUser).In("room.enter.info")
+	return nil
 }
 
 func checkRoomLeave(_ Caller, m *wire.RoomLeave) *Fault {

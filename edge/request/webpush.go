@@ -13,9 +13,6 @@ func webpushKeyReply(_ *wire.Command, d *link.Down) *wire.Reply {
 }
 
 func checkWebpushKey(from Caller, _ *wire.WebpushKey) *Fault {
-	if !from.AnyUser() {
-		return NotUpgraded("webpush.key")
-	}
 	if from.Subscription == nil {
 		return &Fault{Code: wire.CodeNotAvailable, Message: "webpush.key: --webpush-subject is not set"}
 	}

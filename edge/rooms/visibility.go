@@ -135,11 +135,9 @@ func askSights(ctx context.Context, g *hub.Group, app string, shard uint32, m *l
 	for {
 		ask := &link.Ask{App: app, What: &link.Ask_Sights{Sights: m}}
 		d, err := g.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
-		switch a := d.GetAnswer(); {
-		case err == nil && a.GetCode() == link.Code_OK && len(a.GetSights()) == len(m.Users)*len(m.Watchers):
+		a := d.GetAnswer()
+		if err == nil && a.GetCode() == link.Code_OK && len(a.GetSights()) == len(m.Users)*len(m.Watchers) {
 			return a.Sights
-		case a.GetCode() == link.Code_BAD_REQUEST: // a leader of the previous minor version, which has no sights
-			return nil
 		}
 		select {
 		case <-time.After(sightRetry):

@@ -36,17 +36,12 @@ func (st *state) removeClaim(id string) {
 }
 
 // syncClaims picks the session's claims out of all claims of its user. Another device or the backend may have ended
-// one, and an earlier socket may have set one. A core node of the previous minor version does not name a claim's
-// session; then the existing copy is kept.
+// one, and an earlier socket may have set one.
 func (st *state) syncClaims(now int64, all []*link.Claim) {
 	var own []ownClaim
 	for _, c := range slices.Backward(all) { // restores the order in which claims of equal priority were set
 		if c.Session == st.socket.Session.ID {
 			own = append(own, newOwnClaim(now, c))
-		} else if c.Session == "" && !c.Durable && st.extra != nil {
-			if i := slices.IndexFunc(st.extra.claims, func(o ownClaim) bool { return o.claim.Id == c.Id }); i >= 0 {
-				own = append(own, st.extra.claims[i])
-			}
 		}
 	}
 	if own != nil || st.extra != nil {

@@ -101,12 +101,12 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 func (d *Dispatcher) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault {
 	m := c.GetConnect()
 	m.DeviceId = cmp.Or(m.DeviceId, claims.Device)
-	from := request.Caller{App: claims.App, User: claims.User, AnyUser: d.cfg.AnyUser}
+	from := request.Caller{App: claims.App, User: claims.User, Level: d.cfg.Level}
 	if bad := cmp.Or(request.Of(c).Check(from, c), request.Only(claims.Only).Check(from, c)); bad != nil {
 		return bad
 	}
 	for _, user := range append([]string{claims.User}, claims.Watch...) {
-		if bad := request.User(user, d.cfg.AnyUser); bad != nil {
+		if bad := request.User(user); bad != nil {
 			return bad.In("token")
 		}
 	}
@@ -119,8 +119,6 @@ func (d *Dispatcher) checkConnect(c *wire.Command, claims *auth.Claims) *request
 	switch {
 	case len(m.Rooms) > wire.MaxRooms:
 		return request.Over("connect.rooms: at most 100 rooms are allowed")
-	case claims.Guest != 0 && !d.cfg.AnyUser():
-		return request.NotUpgraded("token: guest_ms")
 	case m.Conversations && !claims.Allows("conversations", false):
 		return request.Denied("the token does not allow conversations")
 	case claims.Device != "" && !wire.OfDevice(m.DeviceId, claims.Device):
@@ -229,7 +227,7 @@ func (sv *Service) startSession(o *opener) {
 	if m.Contacts {
 		sv.watch.WatchContacts(snap, true)
 	}
-	if m.Conversations && sv.cfg.AnyUser() {
+	if m.Conversations {
 		o.conversations = sv.chat.FollowConversations(&snap.Gather)
 	}
 	sv.watch.WatchUsers(snap, m.Watch)
@@ -274,7 +272,7 @@ func (sv *Service) finishConnect(o *opener) {
 		if n == 0 {
 			r.SessionId, r.Resumed, r.User, r.ExpAt = s.Session.ID, a.Resumed, s.User.Key.ID, o.expires
 			r.Node, r.PingMs, r.ServerAt = sv.cfg.Node, uint64(sv.cfg.PingInterval.Milliseconds()), sv.all.serverTime()
-			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), sv.cfg.AnyUser()
+			r.Rooms, r.Conversations, r.MadeRooms = o.rooms, o.conversations.Page(nil), true
 			r.Revision = wire.Revision
 			if a.Self != nil {
 				r.Self = selfOf(o.attached.Term, a.Self)

@@ -35,7 +35,7 @@ func (d *Dispatcher) initIdle(s *conn.Socket, m *wire.Connect) {
 // meanwhile takes precedence.
 func (sv *Service) resumeIdle(s *conn.Socket, a *link.Attached) {
 	at := sv.hub.Now()
-	if a.ActiveAt != 0 { // a core node of the previous minor version leaves it out
+	if a.ActiveAt != 0 {
 		at = min(at, sv.hub.Conns.FromUnix(a.ActiveAt))
 	}
 	if stateOf(s).lastInput.CompareAndSwap(unknownInput, at) {

@@ -22,6 +22,7 @@ import (
 	"muster/edge/request/runner"
 	"muster/edge/rooms"
 	"muster/edge/watch"
+	"muster/internal/release"
 )
 
 // maxJoinWait is how many ms a join may wait for earlier ones. Clients wait 10 s for the reply, and a shard may take
@@ -33,7 +34,7 @@ type Config struct {
 	Node         string
 	Verify       func(ctx context.Context, token string) (auth.Claims, error)
 	Passes       *pass.Office
-	AnyUser      func() bool
+	Level        func() release.Level
 	ClientRooms  bool
 	Check        runner.Moderation
 	Subscription func(token string) error
@@ -171,7 +172,7 @@ func (d *Dispatcher) home(s *conn.Socket) *Service { return d.Services.Of(s.User
 func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
 	return request.Caller{
 		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
-		AnyUser: d.cfg.AnyUser, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
+		Level: d.cfg.Level, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
 	}
 }
 

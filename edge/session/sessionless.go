@@ -60,7 +60,7 @@ func (d *Dispatcher) checkSessionless(claims *auth.Claims, device string) *reque
 	case claims.Device != "" && !wire.OfDevice(device, claims.Device):
 		return request.Denied("the token is for another device")
 	}
-	return request.User(claims.User, d.cfg.AnyUser).In("token")
+	return request.User(claims.User).In("token")
 }
 
 // prepareSessionless asks the user's shard for what a session learns when it attaches: that its token is not revoked,
@@ -74,11 +74,7 @@ func (d *Dispatcher) prepareSessionless(s *conn.Socket, c *wire.Command) bool {
 	bearer := &link.Bearer{User: u.Key.ID, Jti: st.tokenID, Iat: st.issuedAt, Guest: st.guestMs() != 0}
 	ask := &link.Ask{App: u.Key.App, What: &link.Ask_Bearer{Bearer: bearer}}
 	reply, _ := d.hubs.Call(context.Background(), &link.Up{Shard: u.Shard, Body: &link.Up_Ask{Ask: ask}})
-	err := request.SocketRefusal(reply)
-	if reply.GetAnswer().GetCode() == link.Code_BAD_REQUEST { // from a core node of the previous minor version
-		err = request.NotUpgraded("a command without a session").Wire()
-	}
-	if err != nil {
+	if err := request.SocketRefusal(reply); err != nil {
 		s.Reject(c.Id, err)
 		return false
 	}

@@ -19,7 +19,7 @@ import (
 
 // verifyToken verifies a client's token or a game server's credential. No client may act as a game server's user.
 func (d *Dispatcher) verifyToken(token string) (auth.Claims, error) {
-	if pass.IsCredential(token) && d.cfg.AnyUser() {
+	if pass.IsCredential(token) {
 		return d.cfg.Passes.Verify(context.Background(), token)
 	}
 	claims, err := d.cfg.Verify(context.Background(), token)
@@ -123,8 +123,6 @@ func (d *Dispatcher) refreshCommand(s *conn.Socket, c *wire.Command) (toHub bool
 	case (claims.Only == nil) != (only == nil) || !slices.Equal(claims.Only, only):
 		s.Reject(c.Id, wire.CodeTokenExpired.Error("the token is restricted to different rooms; reconnect with it", 0))
 		s.Fail(wire.CloseTokenExpired) // the session's rooms and watches were allowed by the old token
-	case claims.Guest != 0 && !d.cfg.AnyUser():
-		s.Reject(c.Id, request.NotUpgraded("token: guest_ms").Wire())
 	default:
 		d.setCaps(s, &claims)
 		sv := d.home(s)

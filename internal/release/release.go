@@ -31,3 +31,16 @@ const (
 
 // String returns the release's number, such as "0.4".
 func (l Level) String() string { return fmt.Sprintf("0.%d", uint8(l)) }
+
+// Records returns the record version that a cluster writes at the level. It is the first byte of every stored value,
+// so a build that is too old for a row rejects it. Since 0.4 it equals the level; 0.2 and 0.3 share version 2.
+func (l Level) Records() uint8 {
+	if l < V04 {
+		return min(uint8(l), 2)
+	}
+	return uint8(l)
+}
+
+// OfRecords returns the level at which this build runs in a cluster that writes a record version. It is never below
+// Previous, because older nodes cannot be in that cluster.
+func OfRecords(version uint8) Level { return max(Level(version), Previous) }

@@ -11,6 +11,7 @@ mkdir -p "$dir/bin" "$dir/lib/systemd/system" "$share/bash-completion/completion
 install -m 755 "$muster" "$dir/bin/muster"
 sed "s|/usr/local/bin|$prefix/bin|" "$here/../../docs/deploy/muster.service" >"$dir/lib/systemd/system/muster.service"
 install -m 644 "$here/../../LICENSE" "$share/doc/muster/LICENSE"
+"$runs" version | cut -d " " -f 2 >"$share/doc/muster/VERSION"
 "$runs" completion bash >"$share/bash-completion/completions/muster"
 "$runs" completion zsh >"$share/zsh/site-functions/_muster"
 "$runs" completion fish >"$share/fish/vendor_completions.d/muster.fish"

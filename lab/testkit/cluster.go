@@ -1,9 +1,11 @@
 package testkit
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
@@ -31,6 +33,7 @@ type Member struct {
 	Gossip   string
 	Dir      string // a directory for files other than its data
 	Args     []string
+	Binary   string // what its next start runs; "" means this build
 }
 
 // NewCluster configures the founding core nodes of a cluster. It does not start them.
@@ -67,7 +70,8 @@ func (m *Member) Data() string { return m.Args[slices.Index(m.Args, "--data")+1]
 // Start starts a node, with additional flags for this run only. It does not wait until the node is ready.
 func (c *Cluster) Start(m *Member, args ...string) {
 	c.T.Helper()
-	m.Process = Start(c.T, slices.Concat(m.Args, []string{"--join", c.Join, "--cluster-ca", c.CA}, args)...)
+	args = slices.Concat(m.Args, []string{"--join", c.Join, "--cluster-ca", c.CA}, args)
+	m.Process = StartCommand(c.T, exec.Command(cmp.Or(m.Binary, Binary(c.T)), args...))
 	m.Timeout = LongTimeout
 }
 

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -15,6 +17,21 @@ import (
 const releasesDir = "lab/e2e/compat/testdata"
 
 var newRelease = flag.String("record-release", "", "record this checkout in "+releasesDir+", under the given `commit`")
+
+var releaseBuilds sync.Mutex
+
+// ReleaseBinary returns the path of an earlier release's binary, such as "0.3". It builds that from the git history if
+// necessary.
+func ReleaseBinary(t testing.TB, release string) string {
+	t.Helper()
+	releaseBuilds.Lock()
+	defer releaseBuilds.Unlock()
+	target := "bin/releases/" + release
+	if out, err := exec.Command("make", "-C", root(), target).CombinedOutput(); err != nil {
+		t.Fatalf("make %s: %v\n%s", target, err, out)
+	}
+	return Path(target)
+}
 
 // NewReleaseDir returns the folder in which to record a new release, or "" unless -record-release is set.
 func NewReleaseDir(t testing.TB) string {

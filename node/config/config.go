@@ -8,8 +8,8 @@
 // A field can be a bool, a string, an int, a float64, a duration or a list of strings. A list is written with commas.
 // topic names the group under which --help and the documentation list the setting.
 // secret:"true" masks the value when settings are printed, path:"true" lets ~ and variables stand in it, hidden:"true"
-// keeps it out of --help and the documentation. A field without a name that is a struct holds more settings; any other
-// one is none.
+// keeps it out of --help and the documentation. since:"4" means that a value other than the default needs release 0.4
+// on every node of the cluster. A field without a name that is a struct holds more settings; any other one is none.
 package config
 
 import (
@@ -18,6 +18,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"muster/internal/release"
 )
 
 // Setting is one field.
@@ -25,7 +27,8 @@ type Setting struct {
 	Name, Default, Help  string
 	Topic                string
 	Secret, Path, Hidden bool
-	Kind                 reflect.Kind // Int64: a duration
+	Kind                 reflect.Kind  // Int64: a duration
+	Since                release.Level // 0 if it is not declared
 
 	typ      reflect.Type
 	min, max string
@@ -48,10 +51,12 @@ func within(t reflect.Type, at []int) (list []Setting) {
 		tag := f.Tag.Get
 		switch {
 		case tag("name") != "":
+			since, _ := strconv.Atoi(tag("since"))
 			list = append(list, Setting{
 				Name: tag("name"), Default: tag("default"), Help: tag("help"), Topic: tag("topic"),
 				Secret: tag("secret") == "true", Path: tag("path") == "true", Hidden: tag("hidden") == "true",
 				Kind: f.Type.Kind(), typ: f.Type, min: tag("min"), max: tag("max"), index: index,
+				Since: release.Level(since),
 			})
 		case f.IsExported() && f.Type.Kind() == reflect.Struct:
 			list = append(list, within(f.Type, index)...)
@@ -72,6 +77,17 @@ func Fill(config any) {
 			field.Set(parse(s.Default, s.typ))
 		}
 	}
+}
+
+// Since returns the highest level that a setting with a value other than its default declares, and its name.
+func Since(config any) (need release.Level, name string) {
+	for _, s := range Settings(config) {
+		value, byDefault := s.In(config), parse(s.Default, s.typ)
+		if s.Since > need && !value.IsZero() && !reflect.DeepEqual(value.Interface(), byDefault.Interface()) {
+			need, name = s.Since, s.Name
+		}
+	}
+	return need, name
 }
 
 // Check refuses what is not within the bounds of its setting.

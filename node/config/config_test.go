@@ -47,3 +47,18 @@ func TestBounds(t *testing.T) {
 		}
 	}
 }
+
+func TestSince(t *testing.T) {
+	type settings struct {
+		Old   int      `name:"old" default:"1"`
+		Limit int      `name:"limit" default:"5" since:"4"`
+		List  []string `name:"list" default:"" since:"5"`
+	}
+	for want, c := range map[string]settings{
+		"": {Old: 2, Limit: 5}, "limit": {Limit: 6}, "list": {Limit: 6, List: []string{"a"}},
+	} {
+		if _, got := Since(c); got != want {
+			t.Errorf("%+v needs the level of %q, want that of %q", c, got, want)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"muster/cluster/bootstrap"
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
+	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -56,6 +57,7 @@ func (n *Node) BootstrapOrJoin(ctx context.Context) (persistence.Identity, error
 	if err != nil {
 		return id, err
 	}
+	n.level.raise(release.OfRecords(joined.Cluster.Writes()))
 	n.mu.Lock()
 	n.table = joined.Nodes
 	n.mu.Unlock()
@@ -134,41 +136,26 @@ func (n *Node) metaNode() meta.Node {
 	m := n.gossip.Self()
 	return meta.Node{
 		ID: m.Node, Name: m.Name, Zone: m.Zone, Version: m.Version, Gossip: m.Gossip, Actor: m.Actor, Raft: m.Raft, Incarnation: m.Incarnation,
-		Records: n.cfg.Records,
+		Records: meta.Versions{1, n.cfg.Release.Records()},
 	}
-}
-
-// compatible says why this node and another cannot talk. Their streams would be refused; here it is told before.
-func (n *Node) compatible(m gossip.Member) error {
-	own := n.cfg.Wire
-	if m.Wire == [2]uint8{} || m.Wire[1] >= own[0] && own[1] >= m.Wire[0] {
-		return nil
-	}
-	return fmt.Errorf("%w: node %s supports protocol versions %d to %d, but this build supports %d to %d; upgrade "+
-		"all nodes by one minor version at a time",
-		meta.ErrVersion, m.Name, m.Wire[0], m.Wire[1], own[0], own[1])
 }
 
 var errNobody = errors.New("no core node of an existing cluster is reachable")
 
-// reachableCores are the cores that this node can talk with. One that was upgraded too far keeps nobody from the
-// others.
+// reachableCores returns the core nodes of an existing cluster that gossip sees. It returns meta.ErrVersion if this node
+// must not join them.
 func (n *Node) reachableCores() (cores []gossip.Member, err error) {
-	err = errNobody
-	for _, m := range n.gossip.Members() {
-		if m.Role&gossip.Core == 0 || m.Cluster == "" {
-			continue
+	members := n.gossip.Members()
+	for _, m := range members {
+		if m.Role&gossip.Core != 0 && m.Cluster != "" {
+			cores = append(cores, m)
+			n.level.raise(m.Level)
 		}
-		if cannot := n.compatible(m); cannot != nil {
-			err = cannot
-			continue
-		}
-		cores = append(cores, m)
 	}
-	if len(cores) > 0 {
-		return cores, nil
+	if len(cores) == 0 {
+		return nil, errNobody
 	}
-	return nil, err
+	return cores, n.checkCluster(members)
 }
 
 // FindCluster is the cluster that the cores in sight belong to: an edge waits for it.

@@ -21,6 +21,7 @@ import (
 	"muster/cluster/meta"
 	"muster/cluster/stream"
 	"muster/edge/listen"
+	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -39,12 +40,13 @@ type Config struct {
 	Secrets func() ([]string, error)
 	CA      func() ([]byte, error) // PEM, see stream.KeysFromCA; it gives nil: the secrets make it
 
-	Wire    [2]uint8            // oldest and newest version of envelopes; 0, 0: those of this build
-	Records meta.Versions       // of this build
-	Written func(version uint8) // every node may write records in this version; nil: nobody asks
-	AnyUser bool                // this build takes any printable text as the id of a user
-	Files   bool                // this node has a bucket for attachments
-	Fatal   func(error)         // the node can never belong to the cluster; nil: it says so and goes on
+	Release release.Level // of this build
+	Level   release.Level // the cluster level that the data directory has reached
+	// Needs is the level that this node's settings need, and Setting is the name of one that does.
+	Needs   release.Level
+	Setting string
+	Files   bool        // this node has a bucket for attachments
+	Fatal   func(error) // the node can never belong to the cluster; nil: it says so and goes on
 
 	Dir    string             // for what a bootstrap must remember; cores
 	Store  *persistence.Store // the data directory; nil: it is empty, or there is none
@@ -75,6 +77,8 @@ type Node struct {
 	agent  *meta.Agent
 	engine atomic.Pointer[cluster.Engine]
 	health health
+	level  level
+	probed sync.Map // the release of each process that was probed, by presence.Edge
 
 	core    *actors.Node // set by Serve; nil on an edge
 	edge    Edge         // set by Serve
@@ -117,13 +121,11 @@ func Start(cfg Config) (_ *Node, err error) {
 			n.Stop()
 		}
 	}()
-	if n.cfg.Wire == [2]uint8{} {
-		n.cfg.Wire = [2]uint8{stream.OldestWire, stream.NewestWire}
-	}
 	n.self = gossip.Member{
-		Wire: n.cfg.Wire, AnyUser: cfg.AnyUser, Files: cfg.Files,
+		Release: cfg.Release, Wire: [2]uint8{stream.OldestWire, stream.NewestWire}, AnyUser: true, Files: cfg.Files,
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone, Version: cfg.Version, Expect: cfg.Expect,
 	}
+	n.level.init(cfg.Level, n.began)
 	if cfg.Core {
 		n.self.Role |= gossip.Core
 		if err := n.openBootstrap(); err != nil {
@@ -167,7 +169,7 @@ const (
 func (n *Node) listen() (err error) {
 	if n.actor, err = n.net(stream.Config{
 		Keys: n.proofs.streams, Classes: classes, Relay: true, PingEvery: actorPing, Silence: actorSilence,
-		Receive: n.receive, Up: n.up, Down: n.down, Noted: n.noted,
+		Receive: n.receive, Up: n.up, Down: n.down, Noted: n.noted, Admit: n.admitActorPeer,
 	}, "actor-port", n.cfg.ActorPort, &n.self.Actor); err != nil {
 		return err
 	}
@@ -177,7 +179,7 @@ func (n *Node) listen() (err error) {
 	}
 	n.raft, err = n.net(stream.Config{
 		Keys: n.proofs.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.note, Noted: n.noted, OnStream: n.fetched,
-		Mark: n.mark, Marked: n.marked,
+		Mark: n.mark, Marked: n.marked, Admit: n.admitRaftPeer,
 	}, "raft-port", n.cfg.RaftPort, &n.self.Raft)
 	if err == nil {
 		n.wire = stream.Raft(n.raft)
@@ -196,12 +198,13 @@ func (n *Node) net(cfg stream.Config, name string, port int, at *string) (*strea
 	}
 	*at = address(n.cfg.Advertise, ln.Addr().(*net.TCPAddr).Port)
 	cfg.Self = n.peer(*at)
-	cfg.Listener, cfg.Logger, cfg.Wire, cfg.Clock = n.cfg.Quota.Guard(ln), n.log, n.cfg.Wire, n.cfg.Clock.System
+	cfg.Listener, cfg.Logger, cfg.Clock = n.cfg.Quota.Guard(ln), n.log, n.cfg.Clock.System
 	return stream.Listen(cfg)
 }
 
 func (n *Node) peer(addr string) stream.Peer {
-	return stream.Peer{Node: n.self.Node, Name: n.self.Name, Addr: addr, Incarnation: n.self.Incarnation}
+	return stream.Peer{Node: n.self.Node, Name: n.self.Name, Addr: addr, Incarnation: n.self.Incarnation,
+		Release: n.cfg.Release}
 }
 
 func (n *Node) startGossip() error {
@@ -233,10 +236,10 @@ func (n *Node) Agent(store *persistence.Store) (*meta.Agent, error) {
 	}
 	id := store.Identity()
 	cfg := meta.Config{Self: n.metaNode(), Known: n.table, Rows: store, Net: n.raft, Logger: n.log, Peers: n.cores, OnNodes: n.told, Now: n.cfg.Clock.Now}
-	cfg.Sizes = store
+	cfg.Sizes, cfg.MayRaise, cfg.Admit = store, n.mayRaise, n.admitJoiner
 	if !id.Joined {
 		cfg.Bootstrap = meta.Cluster{ID: id.Cluster, Born: time.UnixMilli(id.BornAt), Shards: link.Shards,
-			Expect: n.cfg.Expect, Records: n.cfg.Records[0]}
+			Expect: n.cfg.Expect, Records: n.foundingLevel().Records()}
 	}
 	n.agent = meta.NewAgent(cfg)
 	n.mu.Lock()
@@ -263,7 +266,7 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 	n.core, n.edge = core, edge
 	n.mu.Unlock()
 	n.engine.Store(engine)
-	if err := n.gossip.Update(func(m *gossip.Member) { m.Cluster, m.Expect = id, 0 }); err != nil {
+	if err := n.gossip.Update(func(m *gossip.Member) { m.Cluster, m.Expect, m.Level = id, 0, n.Level() }); err != nil {
 		return err
 	}
 	n.actor.SetCluster(id)
@@ -277,6 +280,7 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 	n.serving.Store(true)
 	n.changed()
 	n.running.Go(n.watch)
+	n.running.Go(n.publishLevel)
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"muster/cluster/gossip"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
+	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -21,6 +22,7 @@ func (n *Node) changed() {
 	n.looking.Lock() // the newest word is the last one said
 	defer n.looking.Unlock()
 	members := newest(n.gossip.Members())
+	n.observeReleases(members)
 	n.actor.SetPeers(n.keep(n.actorPeers(members)))
 	if n.raft != nil {
 		n.raft.SetPeers(n.raftPeers(members))
@@ -111,17 +113,6 @@ func (n *Node) ours(m gossip.Member) bool {
 	return own != "" && m.Cluster == own && !n.superseded(m.Node)
 }
 
-// AnyUser says whether all nodes take any printable text as the id of a user. Cores of older builds would keep such users, but edges
-// would turn them away for good.
-func (n *Node) AnyUser() bool {
-	return !n.gossip.Any(func(m gossip.Member) bool { return !m.AnyUser && n.ours(m) })
-}
-
-// AllHaveFiles reports whether all nodes have a bucket for attachments. No node of an earlier release has one.
-func (n *Node) AllHaveFiles() bool {
-	return !n.gossip.Any(func(m gossip.Member) bool { return !m.Files && n.ours(m) })
-}
-
 func (n *Node) superseded(node uint64) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -185,9 +176,7 @@ func (n *Node) Missing() (names []string) {
 
 // told takes the meta group's list of cores.
 func (n *Node) told(c meta.Cluster, nodes []meta.Node) {
-	if n.cfg.Written != nil {
-		n.cfg.Written(c.Writes())
-	}
+	n.level.raise(release.OfRecords(c.Writes()))
 	n.mu.Lock()
 	n.table = nodes
 	n.mu.Unlock()
@@ -207,6 +196,9 @@ func (n *Node) tellCore(members []gossip.Member) {
 		if n.superseded(m.Node) {
 			continue // the core would take it for its successor, restarted
 		}
+		if announcedRelease(m) < n.Level() {
+			continue // it is refused, so shards must not wait for its announcements
+		}
 		e := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
 		now[e] = true
 		if !was[e] {
@@ -222,6 +214,9 @@ func (n *Node) tellCore(members []gossip.Member) {
 // gossip says so again.
 func (n *Node) dead(m gossip.Member, left bool) {
 	n.log.Info("node gone", "node", m.Name, "left", left)
+	if !left {
+		n.level.hold(m.Name, announcedRelease(m), lostHold)
+	}
 	n.looking.Lock()
 	defer n.looking.Unlock()
 	e := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
@@ -262,7 +257,7 @@ func (n *Node) noted(from stream.Peer, note []byte, clock time.Time, rtt time.Du
 		n.mu.Lock()
 		n.counts[from.Node] = counts{sessions, lost}
 		n.mu.Unlock()
-		at, _ := binary.Uvarint(note[k+l:]) // 0: an older build does not tell
+		at, _ := binary.Uvarint(note[k+l:])
 		n.store.Load().SetPeer(from.Node, persistence.Mark{Start: from.Incarnation, At: at})
 	}
 	n.cfg.Clock.Heard(from.Node, clock, rtt)

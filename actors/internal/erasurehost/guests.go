@@ -71,7 +71,7 @@ func (h *Host) announceGuestsUntil(until, now time.Time) bool {
 
 func (h *Host) announce(batch map[erasure.Hash]*erasure.Tombstone, now time.Time) bool {
 	st := &h.shard.Storage
-	if !h.cfg.Upgraded() || !st.KeepsUp() {
+	if !st.KeepsUp() {
 		return false
 	}
 	p, m := st.NewProposal(nil), &erasure.Message{}

@@ -26,8 +26,7 @@ import (
 
 // Config is shared by the hosts of all shards of a node.
 type Config struct {
-	Push     bool        // events can hold previews
-	Upgraded func() bool // every node can store messages between durable actors
+	Push bool // events can hold previews
 }
 
 // Hooks let features take part in the erasures that other shards report, and in a purge.

@@ -25,8 +25,6 @@ import (
 // Config is shared by the hosts of all shards of a node.
 type Config struct {
 	Enabled bool
-	// Ready reports whether push is enabled and every node understands the messages of notifiers.
-	Ready func() bool
 	// SendTest is actors.Config.SendTestPush. It may be nil.
 	SendTest func(app, user string, devices []wire.PushDevice, badge uint64, done func([]link.PushDelivery))
 }
@@ -58,7 +56,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host, profiles *profil
 	s.On.Query.Add(h.answerTest)
 	s.On.Stop.Add(func() { h.deliveries = nil }) // another leader could erase their users
 	users.On.Erased.Add(h.eraseDeliveries)
-	users.On.PushEnabled = cfg.Ready
+	users.On.PushEnabled = cfg.Enabled
 	users.On.Record.Add(h.forwardRecord)
 	users.Erasures().Handle(inventory.PushNote, h.sweepNote)
 	users.On.Message.Add(decodeTokenMessage)
@@ -151,7 +149,7 @@ func (h *Host) forwardRecord(p *shard.Proposal, k core.Key, r presence.Record, n
 	switch user := (core.Actor{Key: k}); r := r.(type) {
 	case presence.EntryPut:
 		// A transfer that is queued but not sent yet will find this entry too.
-		if to := h.notifiers.Actor(k); h.users.On.PushEnabled() && h.shard.QueuedTransfers(user, to) < 2 {
+		if to := h.notifiers.Actor(k); h.users.On.PushEnabled && h.shard.QueuedTransfers(user, to) < 2 {
 			p.AddMessage(user, to, checkOutbox, now)
 		}
 	case presence.TokenHeld:

@@ -57,8 +57,8 @@ type Hooks struct {
 	// Explain and Counts add to the answers to these queries.
 	Explain shard.Hook[func(k core.Key, x *Explanation)]
 	Counts  shard.Hook[func(counts map[string]uint64)]
-	// PushEnabled reports whether push tokens are in use. It must be set.
-	PushEnabled func() bool
+	// PushEnabled is set if push tokens are in use.
+	PushEnabled bool
 }
 
 // Host runs the users of one shard.

@@ -121,7 +121,7 @@ func (u *user) completeInput(in presence.Input, now time.Time) (presence.Input, 
 		in.NewEpoch = newEpoch()
 		return in, nil
 	case presence.SetDevice:
-		in.Push = u.host.On.PushEnabled()
+		in.Push = u.host.On.PushEnabled
 		return in, nil
 	case presence.Purge:
 		in.Epoch = cmp.Or(in.Epoch, newEpoch())

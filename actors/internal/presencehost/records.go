@@ -1,7 +1,6 @@
 package presencehost
 
 import (
-	"errors"
 	"slices"
 	"time"
 
@@ -45,8 +44,6 @@ const (
 	flushUsers  = 256 // users whose lazy records share a proposal
 )
 
-var errNotUpgraded = errors.New("this change cannot be stored until all nodes are upgraded")
-
 func (q *pending) Uncommitted() bool { return len(q.proposed)+len(q.lazy) > 0 }
 
 // pending returns the user's commit queue, creating it if necessary.
@@ -66,15 +63,12 @@ func (h *Host) pendingOf(k core.Key) *pending {
 }
 
 // store proposes a step's firm records and queues its lazy ones. It returns the proposal, or nil if there is none.
-// After an error, which is shard.ErrNoRoom or errNotUpgraded, nothing is stored.
+// After an error, nothing is stored.
 // The writes in other are committed with the firm records.
 func (rs *records) store(
 	u *user, records []presence.Record, other []row.Write, now time.Time,
 ) (p *shard.Proposal, err error) {
 	h := rs.host
-	if userrow.NeedsNewer(records, h.shard.Config.Records()) {
-		return nil, errNotUpgraded
-	}
 	var firm, lazy []presence.Record
 	for _, r := range records {
 		if presence.Lazy(r) {

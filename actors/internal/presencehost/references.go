@@ -1,8 +1,6 @@
 package presencehost
 
 import (
-	"bytes"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
@@ -11,7 +9,7 @@ import (
 )
 
 // An erasure must reach every user who refers to the erased one. Users normally notify those whom they refer to, but
-// the first release did not. A shard that cannot vouch for its users (see row.NamesToldKey) is therefore searched.
+// 0.1 did not. A shard that cannot vouch for its users (see row.NamesToldKey) is therefore searched.
 
 // MaxSearched is how many rows one answer searches, which takes about 2 ms.
 const MaxSearched = 5000
@@ -52,19 +50,15 @@ func (h *Host) namesTold() bool {
 	return told
 }
 
-// markNamesTold sets the mark in a shard that is still empty. It removes it from any other shard while rows are written
-// in version 1, because a node of the first release may have led that shard.
+// markNamesTold sets the mark in a shard that is still empty.
 func (h *Host) markNamesTold() {
-	told, empty := h.namesTold(), true
-	h.storage.MustScan(row.Range{From: []byte{0}, To: []byte{0xff}}, func(key, _ []byte) bool {
-		empty = bytes.Equal(key, row.NamesToldKey())
-		return empty
+	empty := true
+	h.storage.MustScan(row.Range{From: []byte{0}, To: []byte{0xff}}, func(_, _ []byte) bool {
+		empty = false
+		return false
 	})
-	switch {
-	case empty && !told:
+	if empty {
 		h.storage.Defer(row.NamesTold())
-	case !empty && told && h.shard.Config.Records() == 1:
-		h.storage.Defer(row.Delete(row.NamesToldKey()))
 	}
 }
 

@@ -9,7 +9,6 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/row"
-	"muster/actors/row/userrow"
 	"muster/actors/shard"
 )
 
@@ -105,16 +104,12 @@ func (u *user) Drained() {
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
 	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
-	out.Records = userrow.ForVersion(presence.Vacate(u.state, out.Records), h.shard.Config.Records())
+	out.Records = presence.Vacate(u.state, out.Records)
 	p, err := h.records.store(u, out.Records, rejection, now)
 	if err != nil && isReport(in) {
 		h.records.addLazy(u.pending(), out.Records)
 	} else if err != nil {
-		why := shard.DiskFull
-		if errors.Is(err, errNotUpgraded) {
-			why = err.Error()
-		}
-		u.Abort(err, h.shard.Reject(cause, link.Code_UNAVAILABLE, why))
+		u.Abort(err, h.shard.Reject(cause, link.Code_UNAVAILABLE, shard.Explain(err)))
 	}
 	_, ticked := in.(presence.Tick)
 	r := &result{user: u, publish: out.Publish, effects: effectsOf(&out, cause), seen: u.state.Seen(),

@@ -16,17 +16,17 @@ var kinds = lines(
 	message("claim", byID, claimValue, claimRecord),
 	message("device", byID, deviceOf, deviceRecord), // registered
 	message("guest", alone, guestOf, guestRecord),
-	line("relation", byID, encodeRelation, decodeRelation),                            // to another user
-	message("invisible", alone, invisibleOf, invisibleRecord),                         // and what is shown meanwhile
-	&kind{presence.OfRevoked, "revocations", byText, encodeRevoked, decodeRevoked, 0}, // the cut; with a jti: one token
-	message("notify_when", byID, notifyOf, notifyRecord),                              // by who waits for the user
+	line("relation", byID, encodeRelation, decodeRelation),                         // to another user
+	message("invisible", alone, invisibleOf, invisibleRecord),                      // and what is shown meanwhile
+	&kind{presence.OfRevoked, "revocations", byText, encodeRevoked, decodeRevoked}, // the cut; with a jti: one token
+	message("notify_when", byID, notifyOf, notifyRecord),                           // by who waits for the user
 	// epoch, head, trimmed; entries may say more
 	line("outbox", alone, encodeOutbox, decodeOutbox),
 	line("device cursor", byID, encodePosition, decodePosition),
 	// and counts, of a sender whose last entry is gone
 	line("sender floor", byID, encodeSender, decodeSender),
 	// with its body and the counts of its sender
-	&kind{presence.OfEntry, "outbox entry", byOffset, encodeEntryRecord, decodeEntry, 0},
+	&kind{presence.OfEntry, "outbox entry", byOffset, encodeEntryRecord, decodeEntry},
 )
 
 // kind is an entry of kinds.
@@ -36,14 +36,6 @@ type kind struct {
 	key    component
 	encode func(presence.Record) []byte
 	decode func(presence.RecordRow, []byte) (presence.Record, error) // given ID or Offset, as they are in the key
-	first  uint8                                                     // the version that has such rows
-}
-
-// since sets the first record version that has such rows. Commands that need one are rejected until all nodes support
-// that version; see NeedsNewer.
-func (l *kind) since(version uint8) *kind {
-	l.first = version
-	return l
 }
 
 // component is what follows the letter in a key.
@@ -62,7 +54,7 @@ func line[R presence.Record](name string, key component, enc func(R) []byte,
 	var none R
 	return &kind{none.Row().Kind, name, key,
 		func(r presence.Record) []byte { return enc(r.(R)) },
-		func(at presence.RecordRow, v []byte) (presence.Record, error) { return dec(at, v) }, 0}
+		func(at presence.RecordRow, v []byte) (presence.Record, error) { return dec(at, v) }}
 }
 
 // message returns a kind whose value is a message of row.proto.

@@ -3,27 +3,8 @@ package userrow
 import (
 	"testing"
 
-	"muster/actors/presence"
 	"muster/actors/row"
 )
-
-// TestLaterKinds: rows that not all nodes can read wait for the version that has them. Their removal does not.
-func TestLaterKinds(t *testing.T) {
-	relation := kinds[presence.OfRelation]
-	defer relation.since(relation.first)
-	relation.since(row.Version)
-	set, gone := presence.RelationSet{Other: "bob", Relation: presence.RelationTo}, presence.RelationSet{Other: "bob"}
-	for _, c := range []struct {
-		record  presence.Record
-		version uint8
-		want    bool
-	}{{set, row.Version - 1, true}, {set, row.Version, false}, {gone, row.Version - 1, false},
-		{presence.Marker{}, row.Version - 1, false}} {
-		if got := NeedsNewer([]presence.Record{presence.Marker{}, c.record}, c.version); got != c.want {
-			t.Errorf("%+v in version %d: later is %v", c.record, c.version, got)
-		}
-	}
-}
 
 // TestName: each kind has a name, and what is none is said to be unknown.
 func TestName(t *testing.T) {

@@ -1,50 +1,11 @@
 package userrow
 
 import (
-	"slices"
-
 	"muster/actors/core"
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/internal/codec"
 )
-
-// NeedsNewer reports whether records need a kind of row that a record version lacks. Nodes that read only that version
-// would reject the row.
-func NeedsNewer(records []presence.Record, version uint8) bool {
-	return version < row.Version && slices.ContainsFunc(records, func(r presence.Record) bool {
-		to := r.Row()
-		l := kinds[to.Kind]
-		return l != nil && l.first > version && !to.Gone
-	})
-}
-
-// ForVersion converts a step's records for a record version. Version 1 keeps all of a user's revocations in one row.
-func ForVersion(records []presence.Record, version uint8) []presence.Record {
-	if version > 1 {
-		return records
-	}
-	var all *presence.Revocations
-	out := make([]presence.Record, 0, len(records))
-	for _, r := range records {
-		switch r := r.(type) {
-		case presence.Revocations:
-			all = &r
-		case presence.TokenRevoked:
-			one := r.All.One()
-			all = &one
-		case presence.TokenForgotten:
-			one := r.All.One()
-			all = &one
-		default:
-			out = append(out, r)
-		}
-	}
-	if all == nil {
-		return records
-	}
-	return append(out, *all)
-}
 
 // inUserRange reports whether a record has a row in the user's range other than the profile.
 func inUserRange(to *presence.RecordRow) bool { return kinds[to.Kind] != nil }

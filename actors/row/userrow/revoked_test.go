@@ -16,7 +16,11 @@ func TestRevokedTokens(t *testing.T) {
 	rows, p, u := table{}, Profile{}, presence.NewUser(&cfg, time.Time{})
 	do := func(in presence.Input, version uint8) (size int, code presence.Code) {
 		out := u.Step(now, in)
-		w := p.Append(nil, ann, ForVersion(out.Records, version))
+		if version == 1 { // keeps all of a user's revocations in one row
+			all := out.Records[len(out.Records)-1].(presence.TokenRevoked).All
+			out.Records = []presence.Record{all.One()}
+		}
+		w := p.Append(nil, ann, out.Records)
 		rows.apply(w)
 		for _, w := range w {
 			size += len(w.Key) + len(w.Value)

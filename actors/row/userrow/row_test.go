@@ -17,6 +17,7 @@ import (
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/internal/codec"
+	"muster/internal/release"
 )
 
 var (
@@ -410,7 +411,7 @@ func TestTransfersAndEvents(t *testing.T) {
 
 // A row of a newer program is said to be one, whatever it is.
 func TestNewer(t *testing.T) {
-	newer := []byte{row.Version + 1, 1, 2, 3}
+	newer := []byte{release.Current.Records() + 1, 1, 2, 3}
 	for _, l := range kinds {
 		if l == nil {
 			continue

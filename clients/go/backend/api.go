@@ -1329,6 +1329,8 @@ type ClusterDoc struct {
 	BornAt int64 `json:"born_at"`
 	// The cluster ID.
 	Cluster string `json:"cluster"`
+	// The cluster level: the oldest release among the nodes, such as 0.4.
+	Level string `json:"level,omitzero"`
 	// The node that leads the meta group.
 	Meta string `json:"meta,omitzero"`
 	// The nodes, sorted by name.

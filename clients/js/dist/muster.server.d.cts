@@ -607,6 +607,8 @@ export interface ClusterDoc {
     born_at: number;
     /** The cluster ID. */
     cluster: string;
+    /** The cluster level: the oldest release among the nodes, such as 0.4. */
+    level?: string;
     /** The node that leads the meta group. */
     meta?: string;
     /** The nodes, sorted by name. */

@@ -76,7 +76,7 @@ func (i Import) Run(ctx context.Context, from io.Reader) (Summary, error) {
 		}
 	}
 	im := &importer{Import: i, sender: startSender(ctx, i), roomLines: map[string]int{}}
-	im.checker = edgearchive.Checker{Now: time.Now(), Upgraded: func() bool { return true }}
+	im.checker = edgearchive.Checker{Now: time.Now()}
 	for im.sender.ctx.Err() == nil {
 		line, err := lines.next()
 		if err == io.EOF {

@@ -195,6 +195,9 @@ components:
         cluster:
           description: The cluster ID.
           type: string
+        level:
+          description: "The cluster level: the oldest release among the nodes, such as 0.4."
+          type: string
         meta:
           description: The node that leads the meta group.
           type: string
@@ -3490,7 +3493,7 @@ info:
     identifier: Apache-2.0
     name: Apache-2.0
   title: Muster HTTP API
-  version: test
+  version: 0.4.0
 openapi: 3.1.0
 paths:
   /v1/actions:

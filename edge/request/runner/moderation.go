@@ -100,7 +100,7 @@ func (m *Moderation) rewrite(act *link.Act, w *wire.Written, v hooks.Verdict) *w
 	} else if v.Preview == "" {
 		return nil
 	}
-	if bad := request.CheckRewrite(text, v.Preview); bad != nil {
+	if bad := request.CheckContent(text, v.Preview); bad != nil {
 		m.Log.Warn("check-hook: the modified message is invalid", "room", w.Room, "error", bad.Message)
 		return wire.CodeBadRequest.Error("invalid change by the moderation hook: "+bad.Message, 0)
 	}

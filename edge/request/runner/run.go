@@ -124,9 +124,9 @@ func (r *Run) Receive(response *link.Down) bool {
 	if r.pending == 0 {
 		return false
 	}
-	if err := cmp.Or(r.Transport.Refusal(response), checkSettingsApplied(r.Command, response)); err != nil {
+	if err := r.Transport.Refusal(response); err != nil {
 		r.pending = 0
-		if r.vetoed != nil && !err.Retryable { // an older core node rejects a veto as unknown
+		if r.vetoed != nil && !err.Retryable { // the owner's answer lacks the details
 			err = r.vetoed
 		}
 		r.conclude(nil, err)
@@ -145,15 +145,4 @@ func (r *Run) conclude(reply *wire.Reply, err *wire.Error) {
 	} else {
 		r.Transport.Finish(reply, err)
 	}
-}
-
-// checkSettingsApplied returns an error if a conversation list has ignored some fields of a command. An adc6776 leader
-// does that and reports success, but without a reply body.
-func checkSettingsApplied(c *wire.Command, response *link.Down) *wire.Error {
-	m := c.GetConversation()
-	if m == nil || c.Cancel || m.Pinned == nil && m.MarkedFrom == 0 && m.Level == "" ||
-		response.GetResult().GetReply().GetConversation() != nil {
-		return nil
-	}
-	return request.NotUpgraded("conversation with pinned, marked_from or level").Wire()
 }

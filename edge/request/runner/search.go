@@ -187,8 +187,6 @@ func (s *search) receive(r *searchedRoom, d *link.Down) *wire.Error {
 	s.work += link.WorkPerRoom + d.Work()
 	step := d.GetResult().GetReply().GetSearch()
 	switch code := d.GetResult().GetCode(); {
-	case code == link.Code_BAD_REQUEST: // the room's leader does not know the command
-		return request.NotUpgraded("search").Wire()
 	case s.room == "" && (code == link.Code_NOT_FOUND || code == link.Code_ENDED): // the list lags behind
 	case step == nil:
 		return cmp.Or(s.Transport.Refusal(d), wire.CodeMoving.Error("", request.RetryDelay))

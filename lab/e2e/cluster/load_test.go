@@ -256,6 +256,23 @@ func (s *storing) number(ctx context.Context, m *testkit.Member, n int) {
 	}
 }
 
+// awaitMore waits until the first user has read n more numbers. At most 20 are stored per second.
+func (s *storing) awaitMore(n int) {
+	s.f.T.Helper()
+	count := func() int {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return len(s.read[s.users[0]])
+	}
+	want := count() + n
+	s.f.Eventually("more numbers", func() string {
+		if got := count(); got < want {
+			return fmt.Sprintf("%d of %d are read", got, want)
+		}
+		return ""
+	})
+}
+
 // finish ends the storing: each user has read every number that was acknowledged, once and in order.
 func (s *storing) finish() {
 	s.f.T.Helper()

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"muster/actors/row"
 	"muster/cluster/stream"
+	"muster/internal/release"
 	"muster/lab/testkit"
 	"muster/node"
 )
@@ -30,7 +30,7 @@ func TestSecretIsReplaced(t *testing.T) {
 	for _, m := range order {
 		m.WaitLine("ready listen=")
 	}
-	f.Eventually("three voters", func() string { return f.whole(order[0], row.Version) })
+	f.Eventually("three voters", func() string { return f.whole(order[0], release.Current) })
 	f.publish(order[0], "under the old secret")
 	for _, step := range []struct{ secrets, said string }{
 		{was + "\n" + is, "uses=" + keysOf(t, was) + " accepts=2"},
@@ -156,5 +156,5 @@ func (f *fleet) linked(cores []*testkit.Member) string {
 			}
 		}
 	}
-	return f.whole(cores[0], row.Version)
+	return f.whole(cores[0], release.Current)
 }

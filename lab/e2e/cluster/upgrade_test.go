@@ -3,86 +3,165 @@ package cluster
 import (
 	"fmt"
 	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
-	"time"
 
-	sdk "muster/clients/go"
-	"muster/clients/wire"
+	"github.com/google/uuid"
+
+	"muster/internal/release"
 	"muster/lab/testkit"
 	"muster/node"
 )
 
-// The nodes of a cluster are replaced one by one, while users are watched and messages are stored, by a build that
-// claims to be a minor version newer; on the way one goes back. Nobody is seen offline and nothing acknowledged is
-// lost. Records are written in the new version when the last node knows it: from then on the older build is refused. So
-// is, before that, one that is two minor versions newer.
+// The previous release and this build share a cluster under traffic. Nobody appears offline and nothing that was
+// acknowledged is lost. A rollback works until the last node, here an edge node, is upgraded, and is refused afterward.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
+	previous := testkit.ReleaseBinary(t, release.Previous.String())
 	f := newFleet(t, "n1", "n2", "n3")
 	n1, n2, n3 := f.Nodes["n1"], f.Nodes["n2"], f.Nodes["n3"]
-	e1, e2 := f.Add("e1", "--role", "edge"), f.Add("e2", "--role", "edge")
-	for _, m := range []*testkit.Member{n1, n2, n3, e1} {
-		f.Start(m)
-	}
-	f.Start(e2, "--claim-newer", "1")
-	for _, m := range []*testkit.Member{n1, n2, n3, e1, e2} {
-		m.WaitLine("ready listen=")
-	}
-	f.Eventually("three voters", func() string { return f.whole(n1, 2) })
-	seen := f.crowd(e1, e2, "ann")
-	var users []string // in so many shards that some move from a newer node to an older one
+	oldEdge, newEdge := f.Add("e1", "--role", "edge"), f.Add("e2", "--role", "edge")
+	f.startOn(previous, n1, n2, n3, oldEdge)
+	f.startOn("", newEdge)
+	f.awaitLevel(n1, release.Previous)
+	seen := f.crowd(oldEdge, newEdge, "ann")
+	var users []string // in so many shards that some move between the releases in each direction
 	for i := range 30 {
 		users = append(users, fmt.Sprint("u", i))
 	}
-	load := f.store(e1, users...)
+	load, chat := f.store(newEdge, users...), f.newChat(oldEdge)
 
-	for name, args := range map[string][]string{"n4": {"--data", t.TempDir()}, "e4": {"--role", "edge"}} {
-		f.refused(f.Add(name, args...), "protocol versions 1 to 1, but this build supports 2 to 3", "2")
+	replace := func(m *testkit.Member, binary string) {
+		t.Helper()
+		f.Stop(m)
+		f.startOn(binary, m)
+		f.awaitLevel(m, release.Previous)
+		seen.live()
+		chat.send(oldEdge)
+		chat.send(newEdge)
 	}
-	f.Stop(n1)
-	f.refused(n1, "record version 2, but this build supports 3 to 4", "2")
-	f.Start(n1, "--claim-newer", "1")
-	f.Eventually("n1 is newer", func() string { return f.whole(n2, 2) })
-	f.replace(n2, 2, "1") // n1 leads from here on
+	replace(n1, "")
+	replace(n2, "")
+	replace(n1, previous)
+	replace(n1, "")
+	replace(n3, "")
+	load.awaitMore(300) // at least 15 s, after which the level would have risen but for the old edge node
+	if err := restore(t, previous, f.backup(n1)); err != nil {
+		t.Errorf("%v cannot restore a backup of its level: %v", release.Previous, err)
+	}
+	replace(n3, previous)
+	replace(n3, "")
+
+	oldEdge.Signal(syscall.SIGTERM)
+	seen.move(newEdge)
+	oldEdge.Wait()
+	f.startOn("", oldEdge)
+	f.awaitLevel(n1, release.Current)
 	seen.live()
-	f.replace(n1, 2, "0") // n3, which is of the older build, reads what n1 has written
-	seen.live()
-	f.replace(n1, 2, "1")
-	f.replace(n3, 3, "1")
-	f.Stop(n3)
-	f.refused(n3, "record version 3, but this build supports up to 2", "0")
-	f.Start(n3, "--claim-newer", "1")
-	f.Eventually("n3 is newer", func() string { return f.whole(n1, 3) })
-	seen.live()
+	chat.send(oldEdge)
 	seen.steady()
 	load.finish()
-}
+	chat.check(newEdge)
 
-// replace stops a node and starts it as a build so many minor versions newer. The cluster then writes records in a
-// version.
-func (f *fleet) replace(m *testkit.Member, records uint8, newer string) {
-	f.T.Helper()
-	f.Stop(m)
-	f.Start(m, "--claim-newer", newer)
-	m.WaitLine("ready listen=")
-	f.Eventually(fmt.Sprint(m.Name, " is ", newer, " newer"), func() string { return f.whole(m, records) })
-}
-
-// refused wants a node to end with one line that says why.
-func (f *fleet) refused(m *testkit.Member, why, newer string) {
-	f.T.Helper()
-	f.Start(m, "--claim-newer", newer)
-	if code := m.Wait(); code != 1 {
-		f.T.Errorf("%s: exit code %d", m.Name, code)
+	f.Eventually("n3 to record the level", func() string {
+		format, err := os.ReadFile(filepath.Join(n3.Data(), "FORMAT"))
+		if !strings.Contains(string(format), "format 4") {
+			return fmt.Sprint(string(format), err)
+		}
+		return ""
+	})
+	if err := restore(t, previous, f.backup(n3)); err == nil || !strings.Contains(err.Error(), "STORE_NEWER") {
+		t.Errorf("%v restores a backup of level %v: %v", release.Previous, release.Current, err)
 	}
-	if last := m.LastLine(); !strings.Contains(last, why) {
-		f.T.Errorf("%s said %q, want %q", m.Name, m.Lines(), why)
+	f.Stop(n3)
+	f.expectExit(n3, previous, "STORE_NEWER")
+	f.expectExit(f.Add("n4", "--data", t.TempDir()), previous, "upgraded to 0.4; install 0.4 on it")
+	late := f.Add("e3", "--role", "edge")
+	late.Binary = previous
+	f.Start(late)
+	late.WaitLine("upgraded to 0.4; install 0.4 on it")
+}
+
+// A release that is too old for a rolling upgrade refuses this build, which leaves the data as it was. Once all its
+// nodes are stopped, the cluster starts on this build.
+func TestUpgradeFromOlderReleases(t *testing.T) {
+	t.Parallel()
+	for _, from := range []string{"0.1", "0.2"} {
+		t.Run(from, func(t *testing.T) {
+			old := testkit.ReleaseBinary(t, from)
+			f := newFleet(t, "n1", "n2", "n3")
+			n1, n2, n3 := f.Nodes["n1"], f.Nodes["n2"], f.Nodes["n3"]
+			f.startOn(old, n1, n2, n3)
+			f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
+			f.publish(n1, "before the upgrade")
+
+			refusal := "runs release " + from + ", but 0.4 shares a cluster only with 0.3; install 0.3 on every node"
+			f.expectExit(f.Add("n4", "--data", t.TempDir()), "", refusal)
+			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
+			f.Stop(n3)
+			f.expectExit(n3, "", refusal)
+			f.startOn(old, n3)
+
+			for _, m := range []*testkit.Member{n1, n2, n3} {
+				m.Kill()
+			}
+			f.startOn("", n1, n2, n3)
+			f.publish(n2, "after the upgrade")
+			f.awaitLevel(n1, release.Current)
+			read := f.reader(n3, "u7")
+			read("before the upgrade")
+			read("after the upgrade")
+		})
 	}
 }
 
-// whole says what three active cores lack to hold every shard threefold, up to date, and to write records in a version.
-func (f *fleet) whole(m *testkit.Member, records uint8) string {
+// A standalone server has no node to wait for, so its first start ends the chance of a rollback.
+func TestStandaloneUpgrade(t *testing.T) {
+	t.Parallel()
+	dir := testkit.CopyDir(t, "../compat/testdata/066f4549/data")
+	server, _, _ := testkit.Serve(t, "--data", dir)
+	server.Kill()
+	old := testkit.StartCommand(t, exec.Command(testkit.ReleaseBinary(t, "0.3"), "serve", "--dev", "--data", dir,
+		"--listen", testkit.FreeAddress(t), "--api-listen", testkit.FreeAddress(t)))
+	old.WaitLine("STORE_NEWER")
+	if code := old.Wait(); code != 1 {
+		t.Errorf("0.3 exited with code %d, want 1", code)
+	}
+}
+
+// startOn starts nodes on a binary, or on this build if that is "", and waits until they are ready.
+func (f *fleet) startOn(binary string, nodes ...*testkit.Member) {
+	f.T.Helper()
+	for _, m := range nodes {
+		m.Binary = binary
+		f.Start(m)
+	}
+	for _, m := range nodes {
+		m.WaitLine("ready listen=")
+	}
+}
+
+// expectExit starts a node on a binary, and requires that it exits with a last line that gives the reason.
+func (f *fleet) expectExit(m *testkit.Member, binary, reason string) {
+	f.T.Helper()
+	m.Binary = binary
+	f.Start(m)
+	if code := m.Wait(); code != 1 || !strings.Contains(m.LastLine(), reason) {
+		f.T.Errorf("%s exited with code %d, want 1 and %q:\n%s", m.Name, code, reason, m.Output())
+	}
+}
+
+func (f *fleet) awaitLevel(m *testkit.Member, level release.Level) {
+	f.T.Helper()
+	f.Eventually(fmt.Sprint("a healthy cluster of level ", level), func() string { return f.whole(m, level) })
+}
+
+// whole checks the level, and that three active core nodes have up-to-date replicas of every shard.
+func (f *fleet) whole(m *testkit.Member, level release.Level) string {
 	doc, err := f.Describe(m)
 	if err != nil {
 		return err.Error()
@@ -98,7 +177,7 @@ func (f *fleet) whole(m *testkit.Member, records uint8) string {
 			active++
 		}
 	}
-	if active != 3 || doc.Records != records {
+	if active != 3 || doc.Records != level.Records() {
 		return fmt.Sprintf("records of version %d, nodes %+v", doc.Records, doc.Nodes)
 	}
 	for _, s := range doc.Shards {
@@ -109,43 +188,76 @@ func (f *fleet) whole(m *testkit.Member, records uint8) string {
 	return ""
 }
 
-// Nodes of older builds turn such users away for good. So they are let in when the last node has been upgraded.
-func TestUserIDsDuringUpgrade(t *testing.T) {
-	t.Parallel()
-	f := newFleet(t, "n1", "n2")
-	n1, n2, e1 := f.Nodes["n1"], f.Nodes["n2"], f.Add("e1", "--role", "edge")
-	f.Start(n1)
-	f.Start(n2)
-	f.Start(e1, "--claim-newer", "-1")
-	for _, m := range []*testkit.Member{n1, n2, e1} {
-		m.WaitLine("ready listen=")
-	}
-	enter := func(user string) error {
-		c, err := sdk.Dial(t.Context(), n1.URL, sdk.Options{Token: testkit.Token(t, user), Timeout: time.Minute})
-		if err == nil {
-			c.Close()
-		}
-		return err
-	}
-	lacks := func() string {
-		status, text := f.Call(n1, node.DevSecret, "/v1/users/auth0%7C5f7c", "")
-		if err := enter("auth0|5f7c"); err != nil || status != http.StatusOK {
-			return fmt.Sprint(err, " ", status, " ", text)
-		}
-		return ""
-	}
-	want := wire.CodeNotReady.String()
-	f.Eventually("n1 sees that e1 is older", func() string {
-		if why := lacks(); strings.Count(why, want) < 2 || !strings.Contains(why, "503") {
-			return "it says " + why
+// backup returns the path of a new backup.
+func (f *fleet) backup(m *testkit.Member) string {
+	f.T.Helper()
+	file := filepath.Join(f.T.TempDir(), "backup")
+	f.Eventually("a backup", func() string { // it fails while a shard moves
+		if _, err := testkit.Run(f.T, "backup", file, "--api", m.API); err != nil {
+			return err.Error()
 		}
 		return ""
 	})
-	if err := enter("ann"); err != nil {
-		t.Error(err)
+	return file
+}
+
+func restore(t *testing.T, binary, backup string) error {
+	out, err := exec.Command(binary, "restore", backup, "--data", filepath.Join(t.TempDir(), "data")).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("%w: %s", err, out)
 	}
-	f.Stop(e1)
-	f.Start(e1)
-	e1.WaitLine("ready listen=")
-	f.Eventually("all nodes know such users", lacks)
+	return nil
+}
+
+// chat sends numbered messages to persistent rooms in many shards.
+type chat struct {
+	f     *fleet
+	rooms []string
+	sent  int
+}
+
+func (f *fleet) newChat(m *testkit.Member) *chat {
+	c := &chat{f: f}
+	for i := range 12 {
+		c.rooms = append(c.rooms, fmt.Sprint("team:r", i))
+		c.post(m, "/v1/rooms", fmt.Sprintf(`"room":%q,"members":["ann","bob"]`, c.rooms[i]))
+	}
+	return c
+}
+
+// post repeats a write until it succeeds.
+func (c *chat) post(m *testkit.Member, path, fields string) {
+	c.f.T.Helper()
+	body := fmt.Sprintf(`{"client_id":%q,%s}`, uuid.Must(uuid.NewV7()), fields)
+	c.f.Eventually("POST "+path, func() string {
+		if status, text := c.f.Call(m, node.DevSecret, path, body); status != http.StatusOK {
+			return fmt.Sprint(status, " ", text)
+		}
+		return ""
+	})
+}
+
+func (c *chat) send(m *testkit.Member) {
+	c.f.T.Helper()
+	c.sent++
+	for _, room := range c.rooms {
+		c.post(m, "/v1/rooms/"+room+"/messages?user=ann", fmt.Sprintf(`"body":"message %d"`, c.sent))
+	}
+}
+
+// check requires that each room has every message exactly once, and that the other member has them as unread.
+func (c *chat) check(m *testkit.Member) {
+	c.f.T.Helper()
+	for _, room := range c.rooms {
+		history := testkit.Call(c.f.T, m.API, "/v1/rooms/"+room+"/messages?limit=100", "")
+		for n := 1; n <= c.sent; n++ {
+			if count := strings.Count(history, fmt.Sprintf(`"body":"message %d"`, n)); count != 1 {
+				c.f.T.Errorf("%s has message %d %d times", room, n, count)
+			}
+		}
+	}
+	list := testkit.Call(c.f.T, m.API, "/v1/users/bob/conversations", "")
+	if count := strings.Count(list, fmt.Sprintf(`"unread":%d,`, c.sent)); count != len(c.rooms) {
+		c.f.T.Errorf("%d of %d conversations have %d unread messages: %s", count, len(c.rooms), c.sent, list)
+	}
 }

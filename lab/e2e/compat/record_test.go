@@ -18,7 +18,12 @@ import (
 	"muster/node"
 )
 
-// Release adc6776 added lobbies, matchmaking and push.
+func TestRelease03Opens(t *testing.T) {
+	t.Parallel()
+	opensWhole(t, "testdata/066f4549", oldAnswers.expectFeaturesContinue)
+}
+
+// Release 0.2 added lobbies, matchmaking and push.
 func TestOldLobbiesOpen(t *testing.T) {
 	t.Parallel()
 	opensWhole(t, "testdata/adc6776", oldAnswers.expectFeaturesContinue)

@@ -14,7 +14,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 )
@@ -44,7 +43,7 @@ var undated = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 // release is what is packed.
 type release struct {
 	tree, arch string
-	version    string // 1.4.0; between two releases what Go calls it: 0.0.0-20260102030405-0349bb2d1c2e
+	version    string
 	at         time.Time
 	files      []file
 }
@@ -93,13 +92,14 @@ func save(out string, products []product) (made []string, err error) {
 
 // read takes the files of a tree, and what its program says of itself.
 func read(tree, arch string) (*release, error) {
-	r := &release{tree: tree, arch: arch, version: "0.0.0-devel", at: undated}
-	info, err := buildinfo.ReadFile(filepath.Join(tree, "usr/bin/muster"))
+	version, err := os.ReadFile(filepath.Join(tree, "usr/share/doc/muster/VERSION"))
 	if err != nil {
 		return nil, err
 	}
-	if v, ok := strings.CutPrefix(info.Main.Version, "v"); ok {
-		r.version = regexp.MustCompile(`\+.*`).ReplaceAllString(v, "-changed")
+	r := &release{tree: tree, arch: arch, version: strings.TrimSpace(string(version)), at: undated}
+	info, err := buildinfo.ReadFile(filepath.Join(tree, "usr/bin/muster"))
+	if err != nil {
+		return nil, err
 	}
 	for _, s := range info.Settings {
 		if s.Key == "vcs.time" {

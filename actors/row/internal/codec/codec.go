@@ -9,17 +9,15 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/internal/release"
 	"muster/persistence/packed"
 )
-
-// Latest is row.Version.
-const Latest = 2
 
 // Base is the version byte that values are encoded with. row.Stamp may raise it.
 const Base = 1 // of the values that are encoded here
 
 // Newest is the highest version that this process reads.
-var Newest byte = Latest
+var Newest = release.Current.Records()
 
 // ErrNewer is returned for a row that a newer release wrote.
 var ErrNewer = errors.New("row: written by a newer version of this program")

@@ -1,0 +1,122 @@
+package members
+
+import (
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"muster/cluster/gossip"
+	"muster/internal/release"
+)
+
+// The meta group raises the cluster level once its core nodes allow it. It does not know the edge nodes, so its leader
+// holds the level back for a while after gossip has last shown an older one.
+const (
+	seenHold = 10 * time.Second // long enough for a node to restart, or to find this one after its start
+	lostHold = 2 * time.Minute  // for a node that vanished without leaving, as in a partition
+)
+
+// level is this node's knowledge of the cluster level.
+type level struct {
+	value  atomic.Uint32 // only rises
+	raised chan struct{} // wakes publishLevel
+
+	mu    sync.Mutex
+	holds map[string]hold // by node name
+}
+
+// hold keeps the level from rising above a release.
+type hold struct {
+	release release.Level
+	until   time.Time
+}
+
+func (l *level) init(stored release.Level, start time.Time) {
+	l.raised = make(chan struct{}, 1)
+	l.holds = map[string]hold{"": {stored, start.Add(seenHold)}} // for the nodes that gossip has not found yet
+	l.raise(stored)
+}
+
+func (l *level) raise(to release.Level) {
+	for was := l.value.Load(); uint32(to) > was; was = l.value.Load() {
+		if l.value.CompareAndSwap(was, uint32(to)) {
+			select {
+			case l.raised <- struct{}{}:
+			default:
+			}
+		}
+	}
+}
+
+// hold replaces what is known about a node, so that its upgrade ends its hold at once.
+func (l *level) hold(node string, r release.Level, d time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.holds[node] = hold{r, time.Now().Add(d)}
+}
+
+// allows reports whether no hold is in the way of a level.
+func (l *level) allows(to release.Level) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	maps.DeleteFunc(l.holds, func(_ string, h hold) bool { return time.Now().After(h.until) })
+	for _, h := range l.holds {
+		if h.release < to {
+			return false
+		}
+	}
+	return true
+}
+
+// Level returns the cluster level.
+func (n *Node) Level() release.Level { return min(release.Level(n.level.value.Load()), n.cfg.Release) }
+
+// observeReleases learns the level from other nodes, which is how edge nodes learn it, and renews the holds of older
+// nodes. On a core node it runs in every round of the meta group.
+func (n *Node) observeReleases(members []gossip.Member) {
+	for _, m := range members {
+		if n.ours(m) {
+			n.level.raise(m.Level)
+		}
+		if n.Level() < n.cfg.Release {
+			n.level.hold(m.Name, announcedRelease(m), seenHold)
+		}
+	}
+}
+
+// mayRaise implements meta.Config.MayRaise.
+func (n *Node) mayRaise(records uint8) bool { return n.level.allows(release.OfRecords(records)) }
+
+// foundingLevel returns the level of a cluster that this node creates: the oldest release among the founders.
+func (n *Node) foundingLevel() release.Level {
+	oldest := n.cfg.Release
+	for _, m := range n.gossip.Members() {
+		oldest = min(oldest, announcedRelease(m))
+	}
+	return max(oldest, n.Level())
+}
+
+// publishLevel records each rise of the level in the data directory, and announces it.
+func (n *Node) publishLevel() {
+	var retry <-chan time.Time
+	for {
+		select {
+		case <-n.level.raised:
+		case <-retry:
+		case <-n.ctx.Done():
+			return
+		}
+		level := n.Level()
+		if store := n.store.Load(); store != nil {
+			// Until this succeeds, the version byte of each new row keeps an older build from misreading it.
+			if err := store.RaiseFormat(level); err != nil {
+				n.log.Warn("cannot record the cluster level in the data directory", "error", err)
+				retry = time.After(time.Minute)
+			}
+		}
+		if err := n.gossip.Update(func(m *gossip.Member) { m.Level = level }); err != nil {
+			n.log.Warn("cannot announce the cluster level", "error", err)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package members
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"muster/cluster/gossip"
+	"muster/cluster/meta"
+	"muster/internal/release"
+)
+
+func TestOlderNodesHoldTheLevelBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var l level
+		expect := func(after time.Duration, allowed bool, when string) {
+			t.Helper()
+			<-time.After(after)
+			if got := l.allows(release.Current); got != allowed {
+				t.Errorf("%s: the level may rise: %v, want %v", when, got, allowed)
+			}
+		}
+		l.init(release.Previous, time.Now())
+		expect(0, false, "before gossip has found the other nodes")
+		expect(seenHold+time.Second, true, "after the start")
+		l.hold("e1", release.Previous, lostHold)
+		l.hold("e2", release.Previous, seenHold)
+		expect(lostHold-time.Second, false, "while an older node is lost")
+		l.hold("e1", release.Current, seenHold)
+		expect(0, true, "after that node has returned upgraded")
+	})
+}
+
+func TestSettingsThatNeedALevelPreventJoining(t *testing.T) {
+	n := &Node{cfg: Config{Release: release.Current, Needs: release.Current, Setting: "new-thing"}}
+	n.level.init(release.Previous, time.Now())
+	upgraded := gossip.Member{Name: "e1", Cluster: "c", Release: release.Current}
+	older := gossip.Member{Name: "e2", Cluster: "c", AnyUser: true}
+	if err := n.checkCluster([]gossip.Member{upgraded}); err != nil {
+		t.Errorf("beside upgraded nodes: %v", err)
+	}
+	err := n.checkCluster([]gossip.Member{upgraded, older})
+	if !errors.Is(err, meta.ErrVersion) || !strings.Contains(err.Error(), "new-thing requires release 0.4") {
+		t.Errorf("beside an older node: %v", err)
+	}
+}
