@@ -77,7 +77,7 @@ func (c *campaign) prepare() error {
 	for _, p := range c.top.specs {
 		c.nodes[p.name] = &node{
 			nodeSpec: p, starter: c.starter, crashed: c.crashed, logFile: filepath.Join(c.dir, "logs", p.name+".log"),
-			program: c.opt.Server, args: c.arguments(p),
+			program: cmp.Or(c.opt.From, c.opt.Server), args: c.arguments(p),
 		}
 	}
 	return nil

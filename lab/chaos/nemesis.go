@@ -117,7 +117,8 @@ func (c *campaign) restart(nodes []*node) error {
 	return nil
 }
 
-// rollingRestart restarts the nodes one at a time, and waits after each until the cluster is healthy.
+// rollingRestart restarts the nodes one at a time, and waits after each until the cluster is healthy. With
+// Options.From, the first one is an upgrade.
 func (c *campaign) rollingRestart(ctx context.Context, nodes []*node) error {
 	for _, n := range nodes {
 		if ctx.Err() != nil {
@@ -126,6 +127,7 @@ func (c *campaign) rollingRestart(ctx context.Context, nodes []*node) error {
 		if err := n.stop(stopTimeout); err != nil {
 			c.failf("%v", err)
 		}
+		n.program = c.opt.Server
 		if err := n.start(); err != nil {
 			return err
 		}

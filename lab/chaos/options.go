@@ -28,6 +28,7 @@ type Options struct {
 	JSON      bool          // write the report to Out as JSON instead of a table
 	Report    string        // directory of the report, the servers' logs and audit files
 	Server    string        // path of the muster binary that the servers run; "" means this one
+	From      string        // path of the binary that the servers start with, until rolling upgrades them to Server
 	Serve     []string      // extra flags for every server
 	Out       io.Writer     // results
 	Progress  io.Writer     // progress and notes
@@ -138,6 +139,11 @@ func (o *Options) Check() error {
 	if o.Server != "" {
 		if _, err := exec.LookPath(o.Server); err != nil {
 			return fmt.Errorf("--server: %w", err)
+		}
+	}
+	if o.From != "" {
+		if _, err := exec.LookPath(o.From); err != nil {
+			return fmt.Errorf("--from: %w", err)
 		}
 	}
 	if o.Length == 0 {

@@ -226,6 +226,9 @@ func (o Options) replayCommand() string {
 	if o.Server != "" {
 		line = append(line, "--server", o.Server)
 	}
+	if o.From != "" {
+		line = append(line, "--from", o.From)
+	}
 	for _, s := range o.Serve {
 		line = append(line, "--serve="+s)
 	}
