@@ -146,7 +146,7 @@ var rules = map[string]rule{
 	},
 	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
 	"cluster/bootstrap": {},
-	"cluster/injected":  {},
+	"cluster/injected":  {module: []string{"lab/testkit/simtest"}},
 	"internal/nonblock": {},
 	"internal/codel":    {},
 	"cluster/stream": {
@@ -295,6 +295,7 @@ var rules = map[string]rule{
 		module:     []string{"lab/loopback", "node", "persistence", "edge/auth", "node/push/web/pushtest"},
 		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},
 	},
+	"lab/testkit/simtest": {},
 	"cmd/muster": {
 		module: []string{
 			"node", "lab", "persistence", "cluster", "clients", "actors/link", "actors/presence", "actors/row", "edge",

@@ -12,7 +12,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // severally plays users on three nodes that are edge and core, and one edge more, while processes die, machines are
@@ -242,7 +242,7 @@ func (s *severally) begin(name string) {
 }
 
 // play runs one seed and says what was wrong.
-func play(t *testing.T, seed uint64, bug severalBug) (wrong []string, trace string) {
+func play(t *testing.T, seed uint64, bug severalBug) (trace, failure string) {
 	cfg := presence.DefaultConfig()
 	c := Config{Presence: &cfg}
 	if bug.config != nil {
@@ -261,9 +261,9 @@ func play(t *testing.T, seed uint64, bug severalBug) (wrong []string, trace stri
 			}
 		}
 		pass(4 * time.Minute)
-		wrong, trace = append(p.truth.falseOfflines(), s.untrue(s.all)...), strings.Join(s.trace, "\n")
+		trace, failure = simtest.JoinLines(s.trace, append(p.truth.falseOfflines(), s.untrue(s.all)...))
 	})
-	return wrong, trace
+	return trace, failure
 }
 
 // severalBug breaks one rule.
@@ -305,31 +305,23 @@ var severalBugs = []severalBug{
 }
 
 func TestSeveralSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for n := from; n <= to; n++ {
-		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			if wrong, trace := play(t, uint64(n), severalBug{}); len(wrong) > 0 {
-				t.Fatalf("%s\n%s", trace, strings.Join(wrong, "\n"))
-			}
-		})
-	}
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+		return play(t, seed, severalBug{})
+	})
 }
 
-func defects() (all []injected.Bug) {
-	checkers := injected.Checkers{{Name: "false offline", Says: "is offline at"}, {Name: "newest conn wins", Says: "is to close the newest conn"}, {Name: "presence convergence", Says: "truth is"}}
+func defects() (all []simtest.Bug) {
+	checkers := simtest.Checkers{{Name: "false offline", Says: "is offline at"}, {Name: "newest conn wins", Says: "is to close the newest conn"}, {Name: "presence convergence", Says: "truth is"}}
 	for _, b := range severalBugs {
-		all = append(all, injected.Bug{Name: b.name, In: b.in(), Within: 100, Sample: 50, Try: func(t *testing.T, seed uint64) (checker, said string) {
-			if wrong, _ := play(t, seed, b); len(wrong) > 0 {
-				return checkers.Of(wrong[0]), wrong[0]
-			}
-			return "", ""
-		}})
+		all = append(all, simtest.Bug{Name: b.name, In: b.in(), Within: 100, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+			return play(t, seed, b)
+		})})
 	}
 	return append(all, talkDefects()...)
 }
 
 // TestSeveralBugs shows that each broken rule is noticed.
-func TestSeveralBugs(t *testing.T) { injected.Found(t, defects()) }
+func TestSeveralBugs(t *testing.T) { simtest.Found(t, defects()) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects()) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects()) }

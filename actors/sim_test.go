@@ -14,7 +14,7 @@ import (
 	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/actors/shard"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // sim plays users on edges whose links are cut and lose messages, and whose activations
@@ -285,27 +285,26 @@ func (s *sim) heldUnlocked(user string, locked *testEdge) bool {
 }
 
 func TestSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for n := from; n <= to; n++ {
-		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			onDisk(t, 3, Config{}, func(c *cluster, d *disk) {
-				s := &sim{cluster: c, rng: rand.New(rand.NewPCG(uint64(n), 3)), disk: d, hidden: map[string]bool{}, said: map[string]int{}}
-				c.edges[0].attach(steady, "st", 1<<40)
-				for _, e := range c.edges {
-					e.watch(e.name, steady, "u0", "u1", "u2", "u3", "u4", "u5")
-				}
-				pass(time.Second)
-				for range 150 {
-					s.step()
-					s.checkSteady()
-				}
-				s.heal()
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+		onDisk(t, 3, Config{}, func(c *cluster, d *disk) {
+			s := &sim{cluster: c, rng: rand.New(rand.NewPCG(seed, 3)), disk: d, hidden: map[string]bool{}, said: map[string]int{}}
+			c.edges[0].attach(steady, "st", 1<<40)
+			for _, e := range c.edges {
+				e.watch(e.name, steady, "u0", "u1", "u2", "u3", "u4", "u5")
+			}
+			pass(time.Second)
+			for range 150 {
+				s.step()
 				s.checkSteady()
-				s.check()
-				s.checkSayings()
-			})
+			}
+			s.heal()
+			s.checkSteady()
+			s.check()
+			s.checkSayings()
+			trace = strings.Join(s.trace, "\n")
 		})
-	}
+		return trace, ""
+	})
 }
 
 // state is what a shard waits for, for a failing seed.

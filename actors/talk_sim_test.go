@@ -5,7 +5,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,7 +14,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // talkSim plays rooms that last on a core whose store holds commits back, refuses them and loses terms, and whose
@@ -174,7 +173,7 @@ func (s *talkSim) checkLists(room string) {
 	}
 }
 
-func playTalk(t *testing.T, seed uint64, bug talkBug) (wrong []string, trace string) {
+func playTalk(t *testing.T, seed uint64, bug talkBug) (trace, failure string) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		s := &talkSim{sim: &sim{cluster: c, rng: rand.New(rand.NewPCG(seed, 5)), disk: d}, bug: bug}
 		s.rooms = []string{"team:a", "team:b"}
@@ -207,35 +206,27 @@ func playTalk(t *testing.T, seed uint64, bug talkBug) (wrong []string, trace str
 			s.checkLog(room)
 			s.checkLists(room)
 		}
-		wrong, trace = s.wrong, strings.Join(s.trace, "\n")
+		trace, failure = simtest.JoinLines(s.trace, s.wrong)
 	})
-	return wrong, trace
+	return trace, failure
 }
 
 func TestTalkSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for n := from; n <= to; n++ {
-		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			if wrong, trace := playTalk(t, uint64(n), talkBug{}); len(wrong) > 0 {
-				t.Fatalf("%s\n%s", trace, strings.Join(wrong, "\n"))
-			}
-		})
-	}
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+		return playTalk(t, seed, talkBug{})
+	})
 }
 
-func talkDefects() (all []injected.Bug) {
-	checkers := injected.Checkers{
+func talkDefects() (all []simtest.Bug) {
+	checkers := simtest.Checkers{
 		{Name: "one offset per id", Says: "twice"}, {Name: "I9 acked set", Says: "was acknowledged"},
 		{Name: "gate", Says: "were told"}, {Name: "both sides agree", Says: "its list says"},
 	}
 	for _, b := range talkBugs {
-		try := func(t *testing.T, seed uint64) (checker, said string) {
-			if wrong, _ := playTalk(t, seed, b); len(wrong) > 0 {
-				return checkers.Of(wrong[0]), wrong[0]
-			}
-			return "", ""
-		}
-		all = append(all, injected.Bug{Name: b.name, In: b.in, Within: 100, Sample: 50, Try: try})
+		try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+			return playTalk(t, seed, b)
+		})
+		all = append(all, simtest.Bug{Name: b.name, In: b.in, Within: 100, Sample: 50, Try: try})
 	}
 	return all
 }

@@ -3,7 +3,6 @@ package edge_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -11,7 +10,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // history plays users of one edge while their shards go from core to core, leaders go on that do not know that they
@@ -243,7 +242,7 @@ func (h *history) converge() {
 }
 
 // play runs one seed and says what was wrong.
-func play(t *testing.T, seed uint64, f faults) (wrong []string, trace string) {
+func play(t *testing.T, seed uint64, f faults) (trace, failure string) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3, false, f)
 		h := &history{cluster: c, rng: rand.New(rand.NewPCG(seed, 5)), socks: map[string]*client{}, shows: map[string]wire.State{}, owed: map[string]bool{}, ver: map[string][2]uint64{}}
@@ -260,20 +259,15 @@ func play(t *testing.T, seed uint64, f faults) (wrong []string, trace string) {
 			}
 		}
 		h.converge()
-		wrong, trace = h.wrong, strings.Join(h.trace, "\n")
+		trace, failure = simtest.JoinLines(h.trace, h.wrong)
 	})
-	return wrong, trace
+	return trace, failure
 }
 
 func TestCoresSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 24)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			if wrong, trace := play(t, seed, faults{}); len(wrong) > 0 {
-				t.Fatalf("%s\n%s", trace, strings.Join(wrong, "\n"))
-			}
-		})
-	}
+	simtest.Run(t, simtest.Options{Seeds: 24}, func(t *testing.T, seed uint64) (trace, failure string) {
+		return play(t, seed, faults{})
+	})
 }
 
 // termless gives every message the highest term that any core has told of its shard, which is what an edge does that
@@ -314,18 +308,15 @@ func (k *forgetful) Up(m *link.Up) {
 	k.Core.Up(m)
 }
 
-func defect(name string, f func() faults) injected.Bug {
-	checkers := injected.Checkers{{Name: "false offline", Says: "is shown offline and"}, {Name: "monotone presence", Says: " after "}, {Name: "presence convergence", Says: "has a socket"}, {Name: "presence convergence", Says: "never shown"},
+func defect(name string, f func() faults) simtest.Bug {
+	checkers := simtest.Checkers{{Name: "false offline", Says: "is shown offline and"}, {Name: "monotone presence", Says: " after "}, {Name: "presence convergence", Says: "has a socket"}, {Name: "presence convergence", Says: "never shown"},
 		{Name: "presence convergence", Says: "not let in"}}
-	return injected.Bug{Name: name, In: "edge", Within: 20, Sample: 50, Try: func(t *testing.T, seed uint64) (checker, said string) {
-		if wrong, _ := play(t, seed, f()); len(wrong) > 0 {
-			return checkers.Of(wrong[0]), wrong[0]
-		}
-		return "", ""
-	}}
+	return simtest.Bug{Name: name, In: "edge", Within: 20, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+		return play(t, seed, f())
+	})}
 }
 
-var defects = append([]injected.Bug{
+var defects = append([]simtest.Bug{
 	defect("edge ignores terms", func() faults {
 		all := &terms{}
 		return faults{edge: func(e link.Edge) link.Edge { return &termless{e, all} }}
@@ -336,7 +327,7 @@ var defects = append([]injected.Bug{
 }, talkDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
-func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }
+func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }

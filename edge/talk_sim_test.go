@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -18,7 +17,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // talk plays people in rooms that last, on real cores, while commits wait, shards move and links are lost. Nobody is
@@ -186,7 +185,7 @@ func (k *talk) judge(room string) {
 	}
 }
 
-func playTalk(t *testing.T, seed uint64, f faults) (wrong []string, trace string) {
+func playTalk(t *testing.T, seed uint64, f faults) (trace, failure string) {
 	synctest.Test(t, func(t *testing.T) {
 		k := &talk{rooms: []string{"x:1", "x:2"}}
 		k.cluster, k.rng = newCluster(t, 3, false, f, openToRooms), rand.New(rand.NewPCG(seed, 6))
@@ -213,18 +212,15 @@ func playTalk(t *testing.T, seed uint64, f faults) (wrong []string, trace string
 		for _, room := range k.rooms {
 			k.judge(room)
 		}
-		wrong, trace = k.wrong, strings.Join(k.trace, "\n")
+		trace, failure = simtest.JoinLines(k.trace, k.wrong)
 	})
-	return wrong, trace
+	return trace, failure
 }
 
 func TestTalkSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 24)
-	for seed := from; seed <= to; seed++ {
-		if wrong, trace := playTalk(t, seed, faults{}); len(wrong) > 0 {
-			t.Fatalf("%s\nseed %d: %s", trace, seed, strings.Join(wrong, "\n"))
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 24}, func(t *testing.T, seed uint64) (trace, failure string) {
+		return playTalk(t, seed, faults{})
+	})
 }
 
 // altering changes what cores say to an edge.
@@ -239,21 +235,18 @@ func (e altering) Down(m *link.Down) {
 	e.Edge.Down(m)
 }
 
-func talkDefect(name string, alter func(*link.Down)) injected.Bug {
-	checkers := injected.Checkers{
+func talkDefect(name string, alter func(*link.Down)) simtest.Bug {
+	checkers := simtest.Checkers{
 		{Name: "rooms", Says: "is not stored"}, {Name: "members", Says: "no member"}, {Name: "holes", Says: "knows"},
 	}
 	f := faults{edge: func(e link.Edge) link.Edge { return altering{e, alter} }}
-	try := func(t *testing.T, seed uint64) (checker, said string) {
-		if wrong, _ := playTalk(t, seed, f); len(wrong) > 0 {
-			return checkers.Of(wrong[0]), wrong[0]
-		}
-		return "", ""
-	}
-	return injected.Bug{Name: name, In: "edge", Within: 100, Sample: 50, Try: try}
+	try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+		return playTalk(t, seed, f)
+	})
+	return simtest.Bug{Name: name, In: "edge", Within: 100, Sample: 50, Try: try}
 }
 
-var talkDefects = []injected.Bug{
+var talkDefects = []simtest.Bug{
 	talkDefect("re-announced subscriptions get no reply", func(m *link.Down) {
 		if f := m.GetFollowing(); f != nil && f.Call == 0 {
 			f.Push = nil

@@ -12,7 +12,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // blockSim runs the same commands in two direct rooms. In one, bob blocks ann from time to time. In the other, nobody
@@ -181,30 +181,28 @@ func (s *blockSim) act(step int) {
 }
 
 func TestBlockIsCompleteAndUndetectable(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 12)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := &blockSim{t: t, rng: rand.New(rand.NewPCG(seed, 3)), texts: map[uint64]int{}}
-			s.blocking, s.setBlock = directRoom(t)
-			s.normal, _ = directRoom(t)
-			if seed%3 == 0 {
-				s.blocking.do("", `"room.set":{"settings":{"slow_ms":1500}}`)
-				s.normal.do("", `"room.set":{"settings":{"slow_ms":1500}}`)
+	simtest.Run(t, simtest.Options{Seeds: 12}, func(t *testing.T, seed uint64) (trace, failure string) {
+		s := &blockSim{t: t, rng: rand.New(rand.NewPCG(seed, 3)), texts: map[uint64]int{}}
+		s.blocking, s.setBlock = directRoom(t)
+		s.normal, _ = directRoom(t)
+		if seed%3 == 0 {
+			s.blocking.do("", `"room.set":{"settings":{"slow_ms":1500}}`)
+			s.normal.do("", `"room.set":{"settings":{"slow_ms":1500}}`)
+		}
+		for step := range 150 {
+			if s.pass([]time.Duration{0, 0, 1, 1, 2, 25}[s.rng.IntN(6)] * time.Second); step%20 == 10 {
+				s.pass(2 * time.Second)
+				s.blocked = s.rng.IntN(4) > 0
+				s.setBlock(s.blocked)
 			}
-			for step := range 150 {
-				if s.pass([]time.Duration{0, 0, 1, 1, 2, 25}[s.rng.IntN(6)] * time.Second); step%20 == 10 {
-					s.pass(2 * time.Second)
-					s.blocked = s.rng.IntN(4) > 0
-					s.setBlock(s.blocked)
-				}
-				if s.act(step); step%5 == 0 {
-					s.requireSame("ann's view", s.blocking.reload("ann"), s.normal.reload("ann"))
-				}
+			if s.act(step); step%5 == 0 {
+				s.requireSame("ann's view", s.blocking.reload("ann"), s.normal.reload("ann"))
 			}
-			after, before := s.eraseAnn()
-			s.requireSame("bob's messages after ann is erased", after, before)
-		})
-	}
+		}
+		after, before := s.eraseAnn()
+		s.requireSame("bob's messages after ann is erased", after, before)
+		return fmt.Sprint(s.rng.Uint64(), s.blocking.rows), ""
+	})
 }
 
 // eraseAnn returns the offsets of bob's messages after and before ann is erased.

@@ -12,7 +12,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // mixed gives one room every sort of command, from people who come, go and are erased. It knows no rule of who may do
@@ -144,13 +144,12 @@ func (m *mixed) play(history string) {
 }
 
 func TestMixedSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			(&mixed{
-				world: newWorld(t), rng: rand.New(rand.NewPCG(seed, 2)), authors: map[uint64]string{},
-				texts: map[uint64]string{}, reacted: map[uint64]map[string]bool{}, ticks: map[string]*wire.Ticks{},
-			}).play([]string{"all", "since_join"}[seed%2])
-		})
-	}
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
+		s := &mixed{
+			world: newWorld(t), rng: rand.New(rand.NewPCG(seed, 2)), authors: map[uint64]string{},
+			texts: map[uint64]string{}, reacted: map[uint64]map[string]bool{}, ticks: map[string]*wire.Ticks{},
+		}
+		s.play([]string{"all", "since_join"}[seed%2])
+		return fmt.Sprint(s.rng.Uint64(), s.rows), ""
+	})
 }

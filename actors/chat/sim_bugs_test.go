@@ -10,10 +10,10 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
-var checkers = injected.Checkers{
+var checkers = simtest.Checkers{
 	{Name: "rows restore", Says: "read back"},
 	{Name: "one offset per id", Says: "is acknowledged as"},
 	{Name: "density", Says: "are told of entry"},
@@ -25,14 +25,11 @@ var checkers = injected.Checkers{
 	{Name: "model of rooms", Says: "the rules"},
 }
 
-func defect(name, by string, b bug) injected.Bug {
-	return injected.Bug{Name: name, In: "room", By: by, Within: 20, Sample: 50,
-		Try: func(_ *testing.T, seed uint64) (checker, said string) {
-			if _, said := simulate(seed, b); said != "" {
-				return checkers.Of(said), said
-			}
-			return "", ""
-		}}
+func defect(name, by string, b bug) simtest.Bug {
+	return simtest.Bug{Name: name, In: "room", By: by, Within: 20, Sample: 50,
+		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return simulate(seed, b)
+		})}
 }
 
 // hiding shows a room its rows without those of a kind.
@@ -69,7 +66,7 @@ func (a aged) Each(from, to core.Row, visit func(core.Row, func(proto.Message)) 
 	})
 }
 
-var defects = []injected.Bug{
+var defects = []simtest.Bug{
 	defect("room keeps state that was not stored", "rows restore", bug{keeps: true}),
 	defect("log head stored only on send", "rows restore", bug{out: func(in *kernel.Input, out *kernel.Output) {
 		if in.Command.GetSend() == nil {
@@ -121,7 +118,7 @@ var defects = []injected.Bug{
 }
 
 // TestBugs shows that each turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, defects) }
+func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }

@@ -14,7 +14,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // model is the rules once more, with the whole log in memory and nothing counted ahead.
@@ -170,10 +170,7 @@ type bug struct {
 	keeps bool                                // a room whose changes were not stored goes on
 }
 
-// violation is what a run ends with that breaks a rule.
-type violation string
-
-func (s *sim) fail(format string, args ...any) { panic(violation(fmt.Sprintf(format, args...))) }
+func (s *sim) fail(format string, args ...any) { simtest.Fail(format, args...) }
 
 func (s *sim) command() *kernel.Input {
 	user := []string{"ann", "bob", "bob", "eve", "eve", "zoe", ""}[s.rng.IntN(7)]
@@ -368,16 +365,8 @@ func simulate(seed uint64, b bug) (trace, wrong string) {
 	s := &sim{
 		bug: b, rng: rand.New(rand.NewPCG(seed, 1)), now: time.UnixMilli(1_800_000_000_000), rows: actorstest.Table{},
 	}
-	defer func() {
-		trace = s.trace.String()
-		if p := recover(); p != nil {
-			v, ok := p.(violation)
-			if !ok {
-				panic(p)
-			}
-			wrong = string(v)
-		}
-	}()
+	defer func() { trace = s.trace.String() }()
+	defer simtest.Recover(&wrong)
 	s.room = Restore("team:a", s.rows, 1)
 	s.begin(4000 + seed%2*4000)
 	for i := range 120 {
@@ -403,14 +392,7 @@ func simulate(seed uint64, b bug) (trace, wrong string) {
 
 // TestSim runs seeds, each twice with the same trace.
 func TestSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 40)
-	for n := from; n <= to; n++ {
-		a, wrong := simulate(n, bug{})
-		if wrong != "" {
-			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/chat", n))
-		}
-		if b, _ := simulate(n, bug{}); a != b {
-			t.Fatalf("seed %d: two runs differ", n)
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 40, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulate(seed, bug{})
+	})
 }

@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"testing"
 	"time"
 
@@ -16,6 +14,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/lab/testkit/simtest"
 )
 
 // leader is that of a shard under one term. When it is deposed it goes on with the rows that it had.
@@ -129,9 +128,9 @@ func (w *world) truth() map[string]uint32 {
 // Whatever is lost, whoever is deposed and however clocks jump: a settled list has every lobby that has always been
 // there, and it is true one second after that has ended, whatever deposed leaders still say.
 func TestSim(t *testing.T) {
-	seeds, _ := strconv.Atoi(os.Getenv("MUSTER_SEEDS"))
-	for seed := range cmp.Or(seeds, 30) {
-		r, w := rand.New(rand.NewPCG(uint64(seed), 0)), newWorld()
+	options := simtest.Options{Seeds: 30, IgnoreShort: true}
+	simtest.Run(t, options, func(t *testing.T, seed uint64) (trace, failure string) {
+		r, w := rand.New(rand.NewPCG(seed-1, 0)), newWorld()
 		var lasting []string
 		for i := range 2 * announce { // so that all of them are several announcements
 			lasting = append(lasting, fmt.Sprint("game:lasting", i))
@@ -158,7 +157,8 @@ func TestSim(t *testing.T) {
 				t.Fatalf("seed %d, round %d: \n got %v\nwant %v", seed, round, w.shown(), w.truth())
 			}
 		}
-	}
+		return fmt.Sprint(r.Uint64(), w.now.UnixMilli(), w.shown()), ""
+	})
 }
 
 func (w *world) disturb(r *rand.Rand) {

@@ -14,7 +14,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 const day = 24 * time.Hour
@@ -192,18 +192,22 @@ func newSim(seed uint64) *sim {
 	return s
 }
 
-func TestSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 400)
-	for seed := from; seed <= to; seed++ {
-		if err := newSim(seed).run(150); err != nil {
-			t.Fatalf("%v\nreplay: %s", err, injected.Replay(t, "actors/files", seed))
+func simulate(bug func(*kernel.Input, *kernel.Output)) simtest.Simulator {
+	return func(_ *testing.T, seed uint64) (trace, failure string) {
+		s := newSim(seed)
+		s.bug = bug
+		if err := s.run(150); err != nil {
+			failure = err.Error()
 		}
+		return fmt.Sprint(s.rand.Uint64(), s.now.UnixMilli(), s.points, s.sent, s.store), failure
 	}
 }
 
+func TestSim(t *testing.T) { simtest.Run(t, simtest.Options{Seeds: 400}, simulate(nil)) }
+
 // Each history is repeated with a crash before and after the commit of each of its steps.
 func TestCrashAtEveryStep(t *testing.T) {
-	_, seeds, _ := injected.Seeds(t, 8)
+	_, seeds, _ := simtest.Seeds(t, 8)
 	crashes, messages := 0, 0
 	for seed := range min(seeds, 8) {
 		for point, reached := 1, true; reached; point++ {
@@ -257,14 +261,7 @@ func TestInjectedBugs(t *testing.T) {
 		"a deletion is lost":          loseMessages(func(m *files.Message) bool { return m.GetDelete() != nil }),
 		"a refund is lost":            loseMessages(func(m *files.Message) bool { return m.GetRefund() != nil }),
 	} {
-		caught := false
-		for seed := uint64(1); seed <= 100 && !caught; seed++ {
-			s := newSim(seed)
-			s.bug = bug
-			caught = s.run(150) != nil
-		}
-		if !caught {
-			t.Errorf("no seed detects that %s", name)
-		}
+		try := simtest.Checkers{{Name: "model"}}.Try(simulate(bug))
+		simtest.Found(t, []simtest.Bug{{Name: name, Within: 100, Try: try}})
 	}
 }

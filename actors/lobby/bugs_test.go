@@ -10,10 +10,10 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
-var lobbyCheckers = injected.Checkers{
+var lobbyCheckers = simtest.Checkers{
 	{Name: "rows restore", Says: "read back"},
 	{Name: "exact seats", Says: "over capacity"},
 	{Name: "exact seats", Says: "is given again"},
@@ -25,14 +25,11 @@ var lobbyCheckers = injected.Checkers{
 	{Name: "nothing left", Says: "what is left"},
 }
 
-func lobbyDefect(name, by string, b lobbyBug) injected.Bug {
-	return injected.Bug{Name: name, In: "lobby", By: by, Within: 50, Sample: 50,
-		Try: func(_ *testing.T, seed uint64) (checker, said string) {
-			if _, said := simulateLobby(seed, b); said != "" {
-				return lobbyCheckers.Of(said), said
-			}
-			return "", ""
-		}}
+func lobbyDefect(name, by string, b lobbyBug) simtest.Bug {
+	return simtest.Bug{Name: name, In: "lobby", By: by, Within: 50, Sample: 50,
+		Try: lobbyCheckers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return simulateLobby(seed, b)
+		})}
 }
 
 // spectators makes a lobby use a different number of spectator seats than its members know.
@@ -40,7 +37,7 @@ func spectators(n uint32) lobbyBug {
 	return lobbyBug{room: func(r *Room) { r.Settings().Lobby.Spectators = proto.Uint32(n) }}
 }
 
-var lobbyDefects = []injected.Bug{
+var lobbyDefects = []simtest.Bug{
 	lobbyDefect("invite not stored", "rows restore", lobbyBug{out: actorstest.LoseWrites(func(p core.Put) bool {
 		return p.Kind == seating.OfInvite
 	})}),
@@ -76,7 +73,7 @@ var lobbyDefects = []injected.Bug{
 }
 
 // TestBugs shows that each injected bug turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, lobbyDefects) }
+func TestBugs(t *testing.T) { simtest.Found(t, lobbyDefects) }
 
 // TestVerification compares the table in docs/internals/verification.md with the injected bugs.
-func TestVerification(t *testing.T) { injected.Table(t, lobbyDefects) }
+func TestVerification(t *testing.T) { simtest.Table(t, lobbyDefects) }

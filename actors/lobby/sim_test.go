@@ -19,7 +19,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // lobbySim compares a lobby that stays in memory, one that is restored before each step, and a client that knows only
@@ -49,7 +49,7 @@ type lobbyBug struct {
 
 var players = []string{"ann", "bob", "cid", "dee", "eve", "flo", "gus", "hal", "ida"}
 
-func (s *lobbySim) fail(format string, args ...any) { panic(violation(fmt.Sprintf(format, args...))) }
+func (s *lobbySim) fail(format string, args ...any) { simtest.Fail(format, args...) }
 
 func (s *lobbySim) one(of ...string) string { return of[s.rng.IntN(len(of))] }
 func (s *lobbySim) user() string            { return s.one(players...) }
@@ -377,16 +377,8 @@ func simulateLobby(seed uint64, b lobbyBug) (trace, wrong string) {
 		bug: b, rng: rand.New(rand.NewPCG(seed, 2)), now: time.UnixMilli(1_800_000_000_000),
 		rows: actorstest.Table{}, index: map[string]bool{},
 	}
-	defer func() {
-		trace = s.trace.String()
-		if p := recover(); p != nil {
-			v, ok := p.(violation)
-			if !ok {
-				panic(p)
-			}
-			wrong = string(v)
-		}
-	}()
+	defer func() { trace = s.trace.String() }()
+	defer simtest.Recover(&wrong)
 	s.room = Restore("game:a", s.rows, 1)
 	for range 120 {
 		if s.pass(time.Duration(s.rng.IntN(1500)) * time.Millisecond); !s.room.Exists() {
@@ -405,14 +397,7 @@ func simulateLobby(seed uint64, b lobbyBug) (trace, wrong string) {
 
 // TestLobbySim runs seeds, each twice with the same trace.
 func TestLobbySim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for n := from; n <= to; n++ {
-		a, wrong := simulateLobby(n, lobbyBug{})
-		if wrong != "" {
-			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/lobby", n))
-		}
-		if b, _ := simulateLobby(n, lobbyBug{}); a != b {
-			t.Fatalf("seed %d: two runs differ", n)
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 20, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulateLobby(seed, lobbyBug{})
+	})
 }

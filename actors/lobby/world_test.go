@@ -84,6 +84,3 @@ func isErasure(in *kernel.Input) bool {
 func render(out *kernel.Output) string {
 	return fmt.Sprint(out.Writes, effects(*out).Entries, out.Reply)
 }
-
-// violation is the panic that ends a simulation in which a rule is broken.
-type violation string

@@ -11,7 +11,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // backfillSim has users queue, join and leave 2 v 2 matches, while messages are delayed and actors are killed. The
@@ -86,9 +86,8 @@ func (s *backfillSim) check() error {
 }
 
 func TestBackfillSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
 	fills := 0
-	for seed := from; seed <= to; seed++ {
+	seeds := simtest.Run(t, simtest.Options{Seeds: 20}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		s := &backfillSim{
 			world: pool("max=4 min=4..2 widen_ms=3000 team=red team=blue backfill=on"),
 			rnd:   rand.New(rand.NewPCG(seed, 0)),
@@ -100,13 +99,14 @@ func TestBackfillSim(t *testing.T) {
 			}
 			s.settle()
 			if err := s.check(); err != nil {
-				t.Fatalf("%v\n%s", err, injected.Replay(t, "actors/match", seed))
+				return "", err.Error()
 			}
 		}
 		fills += s.fills
-	}
+		return fmt.Sprint(s.rnd.Uint64(), s.now.UnixMilli(), s.fills), ""
+	})
 	t.Logf("%d tickets joined through backfill", fills)
-	if to > from && fills == 0 {
+	if seeds > 1 && fills == 0 {
 		t.Error("backfill was never reached")
 	}
 }

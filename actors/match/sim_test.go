@@ -13,13 +13,13 @@ import (
 	"muster/actors/lobby"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // Users join, switch, travel in parties and queue, while what is told is late and overtakes what others tell, and
 // actors die. The checkers know only what members and the application are told.
 
-var checkers = injected.Checkers{
+var checkers = simtest.Checkers{
 	{Name: "one person, one seat", Says: "too many"},
 	{Name: "a switch leaves a seat", Says: "has lost its seat"},
 	{Name: "a party is whole", Says: "a part of"},
@@ -184,7 +184,7 @@ func (s *sim) rest() {
 	}
 }
 
-func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) string {
+func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) (trace, failure string) {
 	s := &sim{
 		world:       pool("max=4 min=4..2 widen_ms=2000 team=red team=blue equal=mode client=mode"),
 		ticketModel: newTicketModel(), rnd: rand.New(rand.NewPCG(seed, 0)),
@@ -217,26 +217,20 @@ func simulate(seed uint64, bug func(*actor, *kernel.Input, *kernel.Output)) stri
 			s.fail("something is left of the tickets of %s", pool)
 		}
 	}
-	return s.said
+	return fmt.Sprint(s.rnd.Uint64(), s.now.UnixMilli(), s.members, s.matches), s.said
 }
 
 func TestSim(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 100)
-	for seed := from; seed <= to; seed++ {
-		if said := simulate(seed, nil); said != "" {
-			t.Fatalf("%s\n%s", said, injected.Replay(t, "actors/match", seed))
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 100}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulate(seed, nil)
+	})
 }
 
-func defect(name, in, by string, bug func(*actor, *kernel.Input, *kernel.Output)) injected.Bug {
-	return injected.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
-		Try: func(_ *testing.T, seed uint64) (checker, said string) {
-			if said := simulate(seed, bug); said != "" {
-				return checkers.Of(said), said
-			}
-			return "", ""
-		}}
+func defect(name, in, by string, bug func(*actor, *kernel.Input, *kernel.Output)) simtest.Bug {
+	return simtest.Bug{Name: name, In: in, By: by, Within: 100, Sample: 50,
+		Try: checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return simulate(seed, bug)
+		})}
 }
 
 func untold(lost func(*seating.Message) bool) func(*actor, *kernel.Input, *kernel.Output) {
@@ -245,7 +239,7 @@ func untold(lost func(*seating.Message) bool) func(*actor, *kernel.Input, *kerne
 	}
 }
 
-var defects = append([]injected.Bug{
+var defects = append([]simtest.Bug{
 	defect("old seat not released", "seats", "one person, one seat", untold(func(t *seating.Message) bool {
 		return t.GetVerdict().GetWhat() == seating.Verdict_REPLACED
 	})),
@@ -286,7 +280,7 @@ var defects = append([]injected.Bug{
 }, ticketDefects...)
 
 // TestBugs shows that each turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, defects) }
+func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }

@@ -7,7 +7,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // ticketModel is what the simulator expects of tickets. It is built from replies, entries and the simulator's own
@@ -157,7 +157,7 @@ func (s *sim) checkWaiting(t *wire.Ticket, attributes string) {
 	}
 }
 
-var ticketDefects = []injected.Bug{
+var ticketDefects = []simtest.Bug{
 	defect("party changes not sent", "lobby", "a ticket equals its party",
 		func(a *actor, in *kernel.Input, out *kernel.Output) {
 			if asSeating(in.Message).GetSubscription() == nil {

@@ -15,7 +15,7 @@ import (
 	"muster/actors/lobby"
 	. "muster/actors/notify"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // Users send, read, join and leave while shards fail over. The checkers know what happened, but nothing about rounds.
@@ -329,20 +329,18 @@ func simulatePush(seed uint64, bug pushBug) *pushSim {
 }
 
 func TestSimOfPush(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 150)
 	events := 0
-	for seed := from; seed <= to; seed++ {
+	seeds := simtest.Run(t, simtest.Options{Seeds: 150}, func(_ *testing.T, seed uint64) (trace, failure string) {
 		s := simulatePush(seed, pushBug{})
-		if events += s.events; s.said != "" {
-			t.Fatalf("%s\n%s", s.said, injected.Replay(t, "actors/notify", seed))
-		}
-	}
-	if events < 10*int(to-from+1) {
+		events += s.events
+		return fmt.Sprint(s.rnd.Uint64(), s.now, s.events, s.heads, s.badges), s.said
+	})
+	if events < 10*seeds {
 		t.Errorf("only %d events", events)
 	}
 }
 
-var pushCheckers = injected.Checkers{
+var pushCheckers = simtest.Checkers{
 	{Name: "no push to who is there", Says: "who is there"},
 	{Name: "no push disturbs", Says: "disturbs"},
 	{Name: "no push twice", Says: "pushed twice"},
@@ -354,15 +352,12 @@ var pushCheckers = injected.Checkers{
 	{Name: "nothing left over", Says: "left over"},
 }
 
-func pushDefect(name, by string, b pushBug) injected.Bug {
-	return injected.Bug{Name: name, In: map[string]string{chat.RoomKind: "room", NotifierKind: "notifier"}[b.kind],
+func pushDefect(name, by string, b pushBug) simtest.Bug {
+	return simtest.Bug{Name: name, In: map[string]string{chat.RoomKind: "room", NotifierKind: "notifier"}[b.kind],
 		By:     by,
-		Within: 20, Sample: 50, Try: func(_ *testing.T, seed uint64) (checker, said string) {
-			if said = simulatePush(seed, b).said; said != "" {
-				checker = pushCheckers.Of(said)
-			}
-			return checker, said
-		}}
+		Within: 20, Sample: 50, Try: pushCheckers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return "", simulatePush(seed, b).said
+		})}
 }
 
 // storing corrupts the notes that a notifier stores.
@@ -378,7 +373,7 @@ func storing(spoil func(*Note)) pushBug {
 
 func noAlarm(_ *kernel.Input, out *kernel.Output) { out.Timer.At = 0 }
 
-var pushDefects = []injected.Bug{
+var pushDefects = []simtest.Bug{
 	pushDefect("push decided while presence is unknown", "no push to who is there",
 		pushBug{kind: NotifierKind, in: func(in *kernel.Input) { in.Env.(*Reach).Unknown = false }}),
 	pushDefect("deferred push ignores dnd", "no push disturbs",
@@ -408,7 +403,7 @@ var pushDefects = []injected.Bug{
 }
 
 // TestBugs shows that each injected bug turns its checker red.
-func TestBugs(t *testing.T) { injected.Found(t, slices.Concat(pushDefects, tokenDefects)) }
+func TestBugs(t *testing.T) { simtest.Found(t, slices.Concat(pushDefects, tokenDefects)) }
 
 // TestVerification compares the table in docs/internals/verification.md with the injected bugs.
-func TestVerification(t *testing.T) { injected.Table(t, slices.Concat(pushDefects, tokenDefects)) }
+func TestVerification(t *testing.T) { simtest.Table(t, slices.Concat(pushDefects, tokenDefects)) }

@@ -10,7 +10,7 @@ import (
 	"muster/actors/kernel"
 	. "muster/actors/notify"
 	"muster/actors/presence"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // Users register and release one push token, while the messages between them and its actor are delayed.
@@ -78,7 +78,7 @@ func (s *tokenSim) carry(u *tokenUser, up bool) {
 	}
 }
 
-func simulateToken(seed uint64, bug func(*kernel.Input, *kernel.Output)) string {
+func simulateToken(seed uint64, bug func(*kernel.Input, *kernel.Output)) (trace, failure string) {
 	rnd, cfg := rand.New(rand.NewPCG(seed, 0)), presence.DefaultConfig()
 	s := &tokenSim{now: time.UnixMilli(1_800_000_000_000), rows: actorstest.Table{}, bug: bug}
 	for i := range 3 {
@@ -109,30 +109,24 @@ func simulateToken(seed uint64, bug func(*kernel.Input, *kernel.Output)) string 
 			s.said = fmt.Sprintf("in the end %s has the token: %v; it is %v", u.name, s.has(u), h)
 		}
 	}
-	return s.said
+	return fmt.Sprint(rnd.Uint64(), s.now.UnixMilli(), s.rows), s.said
 }
 
 func TestSimOfTokens(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 1000)
-	for seed := from; seed <= to; seed++ {
-		if said := simulateToken(seed, func(*kernel.Input, *kernel.Output) {}); said != "" {
-			t.Fatalf("%s\n%s", said, injected.Replay(t, "actors/notify", seed))
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 1000}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulateToken(seed, func(*kernel.Input, *kernel.Output) {})
+	})
 }
 
-func tokenDefect(name string, bug func(*kernel.Input, *kernel.Output)) injected.Bug {
+func tokenDefect(name string, bug func(*kernel.Input, *kernel.Output)) simtest.Bug {
 	const checker = "a push token has one user"
-	return injected.Bug{Name: name, In: "token", By: checker, Within: 20, Sample: 50,
-		Try: func(_ *testing.T, seed uint64) (string, string) {
-			if said := simulateToken(seed, bug); said != "" {
-				return checker, said
-			}
-			return "", ""
-		}}
+	return simtest.Bug{Name: name, In: "token", By: checker, Within: 20, Sample: 50,
+		Try: simtest.Checkers{{Name: checker}}.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+			return simulateToken(seed, bug)
+		})}
 }
 
-var tokenDefects = []injected.Bug{
+var tokenDefects = []simtest.Bug{
 	tokenDefect("previous owner not notified", func(in *kernel.Input, out *kernel.Output) {
 		if out.Redeliver {
 			out.Messages, out.Redeliver = nil, false

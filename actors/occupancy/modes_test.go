@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"muster/actors/core"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // growing has borders that the simulator's six users cross all the time.
@@ -190,7 +190,7 @@ func (s *sim) checkCrowd(want []string) {
 func TestSimOfModes(t *testing.T) { runSeeds(t, bug{grows: true}) }
 
 // ofModes is a defect that meddles with a room that grows after each step. was is its mode before.
-func ofModes(name, by string, after func(r *Room, was Mode, out *Output)) injected.Bug {
+func ofModes(name, by string, after func(r *Room, was Mode, out *Output)) simtest.Bug {
 	b := broken(name, "modes", bug{grows: true, after: after})
 	b.By, b.Within = by, 300 // few seeds stay in Merged for long
 	return b
@@ -202,7 +202,7 @@ func eachChange(out *Output, f func(*Change)) {
 	}
 }
 
-var modeDefects = []injected.Bug{
+var modeDefects = []simtest.Bug{
 	ofModes("mode switches back without hysteresis", "borders", func(r *Room, _ Mode, out *Output) {
 		if len(out.Sends) > 0 && !r.Settling() {
 			r.mode = r.requiredMode(100)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"muster/actors/core"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // model is the rules once more, without indexes, counts or versions.
@@ -179,10 +179,7 @@ func (b bug) config() Config {
 	return Config{Occupants: 4}
 }
 
-// violation is what a run ends with that breaks a rule.
-type violation string
-
-func (s *sim) fail(format string, args ...any) { panic(violation(fmt.Sprintf(format, args...))) }
+func (s *sim) fail(format string, args ...any) { simtest.Fail(format, args...) }
 
 func (s *sim) edge(i int) core.Edge {
 	return core.Edge{Name: fmt.Sprintf("e%d", i), Incarnation: 1}
@@ -427,16 +424,8 @@ func simulate(seed int64, b bug) (trace, wrong string) {
 	if b.grows {
 		s.crowd = &crowd{readers: map[string]*reader{}, told: map[core.Edge]time.Time{}}
 	}
-	defer func() {
-		trace = s.trace.String()
-		if p := recover(); p != nil {
-			v, ok := p.(violation)
-			if !ok {
-				panic(p)
-			}
-			wrong = string(v)
-		}
-	}()
+	defer func() { trace = s.trace.String() }()
+	defer simtest.Recover(&wrong)
 	s.run(400)
 	return trace, wrong
 }
@@ -445,37 +434,27 @@ func simulate(seed int64, b bug) (trace, wrong string) {
 func TestSim(t *testing.T) { runSeeds(t, bug{}) }
 
 func runSeeds(t *testing.T, kind bug) {
-	from, to, _ := injected.Seeds(t, 60)
-	for n := from; n <= to; n++ {
-		a, wrong := simulate(int64(n), kind)
-		if wrong != "" {
-			t.Fatalf("seed %d: %s\nreplay: %s", n, wrong, injected.Replay(t, "actors/occupancy", n))
-		}
-		if b, _ := simulate(int64(n), kind); a != b {
-			t.Fatalf("seed %d: two runs differ", n)
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 60, RepeatEvery: 1}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulate(int64(seed), kind)
+	})
 }
 
-func defect(name string, handed func(Handover) (Handover, bool)) injected.Bug {
+func defect(name string, handed func(Handover) (Handover, bool)) simtest.Bug {
 	return broken(name, "hand-over", bug{handed: handed})
 }
 
-var checkers = injected.Checkers{{Name: "model", Says: "room has"}, {Name: "convergence", Says: "sees"},
+var checkers = simtest.Checkers{{Name: "model", Says: "room has"}, {Name: "convergence", Says: "sees"},
 	{Name: "versions", Says: "fell from"}, {Name: "bounds", Says: "out of bounds"},
 	{Name: "ticks", Says: "too many frames"}, {Name: "borders", Says: "wrong mode"}}
 
-func broken(name, in string, b bug) injected.Bug {
-	try := func(_ *testing.T, seed uint64) (checker, said string) {
-		if _, said := simulate(int64(seed), b); said != "" {
-			return checkers.Of(said), said
-		}
-		return "", ""
-	}
-	return injected.Bug{Name: name, In: in, Within: 20, Sample: 100, Try: try}
+func broken(name, in string, b bug) simtest.Bug {
+	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+		return simulate(int64(seed), b)
+	})
+	return simtest.Bug{Name: name, In: in, Within: 20, Sample: 100, Try: try}
 }
 
-var defects = append([]injected.Bug{
+var defects = append([]simtest.Bug{
 	defect("occupants in grace period lost", func(h Handover) (Handover, bool) { return h, false }),
 	defect("grace period restarts", func(h Handover) (Handover, bool) { h.Until = h.Until.Add(5 * time.Second); return h, true }),
 	defect("timestamp of an occupant's info lost", func(h Handover) (Handover, bool) { h.Enter.InfoAt = 1; return h, true }),
@@ -486,10 +465,10 @@ var defects = append([]injected.Bug{
 }, modeDefects...)
 
 // TestInjectedBugs shows that each turns a checker red.
-func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }
+func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }
 
 // FuzzRoom steps any sequence of inputs: no panic, and the counts hold.
 func FuzzRoom(f *testing.F) {

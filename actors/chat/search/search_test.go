@@ -22,7 +22,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // world is a room with its rows and timers.
@@ -299,34 +299,32 @@ func (s *sim) checkIndex() {
 
 func TestSim(t *testing.T) {
 	search.UseSmallSizes(t)
-	from, to, _ := injected.Seeds(t, 8)
-	for seed := from; seed <= to; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := &sim{world: newWorld(t, "team:a"), rng: rand.New(rand.NewPCG(seed, 1)), users: []string{"ann", "bob"}}
-			if seed%4 == 0 {
-				s.id = wire.DirectRoom("ann", "bob")
-				s.do("ann", `"send":{"user":"bob","body":{"text":"a"}}`)
-				s.block("ann", false)
-				s.block("bob", false)
-			} else {
-				s.do("", `"room.create":{"members":["ann","bob"],"settings":{"join":"everyone",%s}}`,
-					[]string{`"history":"all"`, `"history":"since_join"`, `"keep_ms":100000`}[seed%4-1])
-				s.users = append(s.users, "cat", "dan")
+	simtest.Run(t, simtest.Options{Seeds: 8}, func(t *testing.T, seed uint64) (trace, failure string) {
+		s := &sim{world: newWorld(t, "team:a"), rng: rand.New(rand.NewPCG(seed, 1)), users: []string{"ann", "bob"}}
+		if seed%4 == 0 {
+			s.id = wire.DirectRoom("ann", "bob")
+			s.do("ann", `"send":{"user":"bob","body":{"text":"a"}}`)
+			s.block("ann", false)
+			s.block("bob", false)
+		} else {
+			s.do("", `"room.create":{"members":["ann","bob"],"settings":{"join":"everyone",%s}}`,
+				[]string{`"history":"all"`, `"history":"since_join"`, `"keep_ms":100000`}[seed%4-1])
+			s.users = append(s.users, "cat", "dan")
+		}
+		for i := 1; i <= 600; i++ {
+			s.act()
+			if s.pass(time.Duration(s.rng.IntN(300)) * time.Millisecond); i%25 == 0 {
+				s.compare(append(s.users, "")[i/25%(len(s.users)+1)])
 			}
-			for i := 1; i <= 600; i++ {
-				s.act()
-				if s.pass(time.Duration(s.rng.IntN(300)) * time.Millisecond); i%25 == 0 {
-					s.compare(append(s.users, "")[i/25%(len(s.users)+1)])
-				}
-				if i%200 == 0 {
-					s.checkIndex()
-				}
+			if i%200 == 0 {
+				s.checkIndex()
 			}
-			if s.matches == 0 {
-				t.Error("no search has found anything")
-			}
-		})
-	}
+		}
+		if s.matches == 0 {
+			t.Error("no search has found anything")
+		}
+		return fmt.Sprint(s.rng.Uint64(), s.matches, s.rows), ""
+	})
 }
 
 // filled returns a room with messages that ann has sent, and one by bob with the word secret.

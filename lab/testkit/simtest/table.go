@@ -1,4 +1,4 @@
-package injected
+package simtest
 
 import (
 	"flag"
@@ -23,8 +23,8 @@ const (
 // line above its rows.
 type row [7]string
 
-// Table holds the rows of this package in docs/internals/verification.md to the list of its defects; with -update it measures
-// them and writes the rows. Packages that write must not do so at the same time.
+// Table checks that docs/internals/verification.md lists the bugs of the package under test. With -update, it measures
+// them and writes their rows. Only one package may write at a time.
 func Table(t *testing.T, bugs []Bug) {
 	root, pkg := module(t)
 	if *update {
