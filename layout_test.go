@@ -144,13 +144,17 @@ var rules = map[string]rule{
 		module:     []string{"persistence"},
 		thirdParty: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys"},
 	},
-	"cluster/gossip":    {thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"}},
+	"cluster/gossip": {
+		module:     []string{"internal/repeats"},
+		thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"},
+	},
 	"cluster/bootstrap": {},
 	"cluster/injected":  {module: []string{"lab/testkit/simtest"}},
 	"internal/nonblock": {},
 	"internal/codel":    {},
+	"internal/repeats":  {},
 	"cluster/stream": {
-		module: []string{"cluster", "internal/nonblock"},
+		module: []string{"cluster", "internal/nonblock", "internal/repeats"},
 		thirdParty: []string{
 			"google.golang.org/grpc", "google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb",
 			"golang.org/x/time/rate",
@@ -236,7 +240,7 @@ var rules = map[string]rule{
 	"edge": {
 		module: []string{
 			"node/config", "internal/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
-			"clients/js",
+			"clients/js", "internal/repeats",
 		},
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/golang-jwt/jwt", "github.com/MicahParks/",
@@ -292,10 +296,17 @@ var rules = map[string]rule{
 		thirdParty: []string{""},
 	},
 	"lab/testkit": {
-		module:     []string{"lab/loopback", "node", "persistence", "edge/auth", "node/push/web/pushtest"},
+		module: []string{
+			"lab/loopback", "lab/testkit", "node", "persistence", "edge/auth", "node/push/web/pushtest",
+		},
 		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},
 	},
 	"lab/testkit/simtest": {},
+	"lab/testkit/wait":    {},
+	"lab/testkit/rawsocket": {
+		module:     []string{"lab/testkit/wait", "clients/wire"},
+		thirdParty: []string{"github.com/coder/websocket"},
+	},
 	"cmd/muster": {
 		module: []string{
 			"node", "lab", "persistence", "cluster", "clients", "actors/link", "actors/presence", "actors/row", "edge",

@@ -18,6 +18,7 @@ import (
 	"muster/edge/rooms"
 	"muster/edge/session"
 	"muster/edge/watch"
+	"muster/internal/repeats"
 )
 
 // Edge is an edge node. It is safe for concurrent use.
@@ -29,7 +30,7 @@ type Edge struct {
 	sessions *session.Dispatcher
 	passes   *pass.Office
 
-	foreign foreign
+	foreign *repeats.Filter // log lines about rejected origins
 	answers answerTimes
 	closed  sync.Once
 }
@@ -49,7 +50,7 @@ func New(cfg Config) (*Edge, error) {
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)
 	}
-	e := &Edge{cfg: cfg, conns: conns}
+	e := &Edge{foreign: newOriginFilter(), cfg: cfg, conns: conns}
 	e.passes = pass.New(cfg.GameSecrets, e.Call, cfg.Clock)
 	e.hubs = hub.NewGroup(hub.Config{
 		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,

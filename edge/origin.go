@@ -3,7 +3,6 @@ package edge
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -11,10 +10,11 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"golang.org/x/net/idna"
+
+	"muster/internal/repeats"
 )
 
 // opaque is the origin that browsers send for a page from a file, and for sandboxed frames.
@@ -191,32 +191,17 @@ const (
 	originShown   = 200 // bytes
 )
 
-// foreign are the origins that were refused and logged lately, by clock ms.
-type foreign struct {
-	sync.Mutex
-	at map[string]int64
+// newOriginFilter returns the filter for the log lines about rejected origins.
+func newOriginFilter() *repeats.Filter {
+	return &repeats.Filter{Interval: originsAgain, MaxKeys: originsLogged, Strict: true}
 }
 
 // logForeign says once a minute which pages are refused and what would let them in: a browser tells its user nothing.
 func (e *Edge) logForeign(r *http.Request) {
 	origin := r.Header.Get("Origin")
 	origin = origin[:min(len(origin), originShown)]
-	if now := e.conns.Now(); e.foreign.isNew(origin, now) {
+	if _, ok := e.foreign.Allow(origin); ok {
 		e.cfg.Log.Warn("rejected a page because of its origin; to allow it, add it to --origin",
 			"origin", origin, "host", r.Host[:min(len(r.Host), originShown)], "client", r.RemoteAddr)
 	}
-}
-
-func (f *foreign) isNew(origin string, now int64) bool {
-	f.Lock()
-	defer f.Unlock()
-	maps.DeleteFunc(f.at, func(_ string, at int64) bool { return now-at >= originsAgain.Milliseconds() })
-	if _, known := f.at[origin]; known || len(f.at) == originsLogged {
-		return false
-	}
-	if f.at == nil {
-		f.at = map[string]int64{}
-	}
-	f.at[origin] = now
-	return true
 }

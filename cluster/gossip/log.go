@@ -4,9 +4,10 @@ import (
 	"context"
 	"log/slog"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
+
+	"muster/internal/repeats"
 )
 
 const (
@@ -21,40 +22,23 @@ type repeatLog struct {
 	log *slog.Logger
 	// closed drops memberlist's lines: it closes its sockets before it stops sending, and reports each failed send.
 	closed atomic.Bool
-
-	mu   sync.Mutex
-	said map[string]lastLine
-}
-
-type lastLine struct {
-	at      time.Time
-	omitted int
+	filter repeats.Filter
 }
 
 func newRepeatLog(log *slog.Logger) *repeatLog {
-	return &repeatLog{log: log, said: map[string]lastLine{}}
+	return &repeatLog{log: log, filter: repeats.Filter{Interval: repeatEvery, MaxKeys: maxKeys}}
 }
 
 func (l *repeatLog) print(level slog.Level, key, text string, args ...any) {
 	if !l.log.Enabled(context.Background(), level) {
 		return
 	}
-	now := time.Now()
-	l.mu.Lock()
-	before, ok := l.said[key]
-	if ok && now.Sub(before.at) < repeatEvery {
-		before.omitted++
-		l.said[key] = before
-		l.mu.Unlock()
+	omitted, ok := l.filter.Allow(key)
+	if !ok {
 		return
 	}
-	if len(l.said) >= maxKeys {
-		clear(l.said)
-	}
-	l.said[key] = lastLine{at: now}
-	l.mu.Unlock()
-	if before.omitted > 0 {
-		args = append(args, "omitted", before.omitted)
+	if omitted > 0 {
+		args = append(args, "omitted", omitted)
 	}
 	l.log.Log(context.Background(), level, "gossip: "+text, args...)
 }

@@ -2,8 +2,9 @@ package stream
 
 import (
 	"log/slog"
-	"sync"
 	"time"
+
+	"muster/internal/repeats"
 )
 
 const (
@@ -13,23 +14,16 @@ const (
 
 // repeatLog logs a recurring warning at most once per subject every 10 s.
 type repeatLog struct {
-	log  *slog.Logger
-	mu   sync.Mutex
-	seen map[string]time.Time
+	log    *slog.Logger
+	filter repeats.Filter
+}
+
+func newRepeatLog(log *slog.Logger) repeatLog {
+	return repeatLog{log: log, filter: repeats.Filter{Interval: repeatEvery, MaxKeys: maxSubjects}}
 }
 
 func (q *repeatLog) warn(what, subject string, attrs ...any) {
-	q.mu.Lock()
-	now, key := time.Now(), what+" "+subject
-	again := now.Sub(q.seen[key]) < repeatEvery
-	if !again {
-		if len(q.seen) >= maxSubjects {
-			clear(q.seen)
-		}
-		q.seen[key] = now
-	}
-	q.mu.Unlock()
-	if !again {
+	if _, ok := q.filter.Allow(what + " " + subject); ok {
 		q.log.Warn("stream: "+what, attrs...)
 	}
 }

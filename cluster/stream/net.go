@@ -143,7 +143,7 @@ func Listen(cfg Config) (*Net, error) {
 	}
 	cfg.setDefaults()
 	n := &Net{
-		cfg: cfg, start: time.Now(), repeats: repeatLog{log: cfg.Logger, seen: map[string]time.Time{}},
+		cfg: cfg, start: time.Now(), repeats: newRepeatLog(cfg.Logger),
 		peers: map[uint64]*peer{}, accepted: map[uint64]*epoch{}, relayed: map[uint64]*epoch{}, handlers: map[string]handler{},
 	}
 	n.id.Store(&cfg.Cluster)
