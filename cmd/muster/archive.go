@@ -18,6 +18,7 @@ import (
 	"muster/clients/wire"
 	"muster/cmd/muster/archiver"
 	"muster/cmd/muster/slack"
+	"muster/lab/progress"
 )
 
 func exportCommand() *cobra.Command {
@@ -62,9 +63,9 @@ func runExport(cmd *cobra.Command, export archiver.Export, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	p := &progress{label: "exporting", total: total}
-	defer p.show(cmd.ErrOrStderr(), isTerminal(cmd.ErrOrStderr()))()
-	export.To, export.Progress = io.MultiWriter(w, p), func(messages int) { p.done.Add(int64(messages)) }
+	p := &progress.Transfer{Label: "exporting", Total: total}
+	defer showProgress(cmd.ErrOrStderr(), p)()
+	export.To, export.Progress = io.MultiWriter(w, p), func(messages int) { p.Done.Add(int64(messages)) }
 	return export.Run(cmd.Context())
 }
 
@@ -122,19 +123,19 @@ be inserted later, so run --check first.`,
 // progressReader counts the bytes of an input whose size is the progress's total.
 type progressReader struct {
 	from io.Reader
-	*progress
+	*progress.Transfer
 }
 
 func (r progressReader) Read(b []byte) (int, error) {
 	n, err := r.from.Read(b)
-	r.advance(n)
+	r.Advance(n)
 	return n, err
 }
 
 func runImport(cmd *cobra.Command, options archiver.Import, name string) error {
-	from, p, verb := cmd.InOrStdin(), &progress{label: "importing"}, "imported"
+	from, p, verb := cmd.InOrStdin(), &progress.Transfer{Label: "importing"}, "imported"
 	if options.Client == nil {
-		p.label, verb = "checking", "checked"
+		p.Label, verb = "checking", "checked"
 	}
 	if name != "-" {
 		f, err := os.Open(name)
@@ -143,12 +144,12 @@ func runImport(cmd *cobra.Command, options archiver.Import, name string) error {
 		}
 		defer f.Close()
 		if info, err := f.Stat(); err == nil {
-			p.total = info.Size()
+			p.Total = info.Size()
 		}
 		from = f
 	}
-	stop := p.show(cmd.ErrOrStderr(), isTerminal(cmd.ErrOrStderr()))
-	options.Report = func(line int, cause string) { p.printLine(fmt.Sprintf("%s:%d: %s", name, line, cause)) }
+	stop := showProgress(cmd.ErrOrStderr(), p)
+	options.Report = func(line int, cause string) { p.PrintLine(fmt.Sprintf("%s:%d: %s", name, line, cause)) }
 	summary, err := options.Run(cmd.Context(), progressReader{from, p})
 	stop()
 	if summary.Counts != (archive.Counts{}) || err == nil {
@@ -225,25 +226,25 @@ with its file and line and left out, and the exit code is then 1.`,
 }
 
 func convertSlack(cmd *cobra.Command, converter *slack.Converter, name string) error {
-	p, problems := &progress{label: "converting"}, 0
+	p, problems := &progress.Transfer{Label: "converting"}, 0
 	_ = fs.WalkDir(converter.Export, ".", func(file string, entry fs.DirEntry, err error) error {
 		if err == nil && path.Ext(file) == ".json" {
 			if info, err := entry.Info(); err == nil {
-				p.total += info.Size()
+				p.Total += info.Size()
 			}
 		}
 		return nil // the converter reports what it cannot read
 	})
-	converter.Progress = p.advance
+	converter.Progress = p.Advance
 	converter.Report = func(file string, line int, cause string) {
 		problems++
 		if line > 0 {
 			file = fmt.Sprintf("%s:%d", file, line)
 		}
-		p.printLine(file + ": " + cause)
+		p.PrintLine(file + ": " + cause)
 	}
 	err := saveBackup(cmd, name, func(cmd *cobra.Command, w io.Writer) error {
-		defer p.show(cmd.ErrOrStderr(), isTerminal(cmd.ErrOrStderr()))()
+		defer showProgress(cmd.ErrOrStderr(), p)()
 		buffered := bufio.NewWriter(w)
 		converter.To = buffered
 		if err := converter.Run(); err != nil {

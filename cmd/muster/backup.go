@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/actors/link"
+	"muster/lab/progress"
 	"muster/node"
 	"muster/persistence"
 )
@@ -63,12 +64,12 @@ the data directory of a stopped server.`,
 
 // copyChecked passes the backup that write produces to w. It shows progress, and checks that the backup is complete.
 func copyChecked(cmd *cobra.Command, w io.Writer, write func(io.Writer) error) error {
-	p := &progress{label: "backing up", total: link.Shards + 1}
-	defer p.show(cmd.ErrOrStderr(), isTerminal(cmd.ErrOrStderr()))()
+	p := &progress.Transfer{Label: "backing up", Total: link.Shards + 1}
+	defer showProgress(cmd.ErrOrStderr(), p)()
 	r, pipe := io.Pipe()
 	checked := make(chan error, 1)
 	go func() {
-		err := persistence.CopyBackup(io.MultiWriter(w, p), r, func(groups int) { p.done.Store(int64(groups)) })
+		err := persistence.CopyBackup(io.MultiWriter(w, p), r, func(groups int) { p.Done.Store(int64(groups)) })
 		r.Close()
 		checked <- err
 	}()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"muster/lab/progress"
 	"muster/persistence"
 )
 
@@ -21,7 +22,7 @@ func readBackups(cmd *cobra.Command, label string, names []string,
 	if i := slices.Index(names, "-"); i >= 0 && slices.Contains(names[i+1:], "-") {
 		return sum, usageErrorf(cmd, "only one backup can come from standard input")
 	}
-	p := &progress{label: label}
+	p := &progress.Transfer{Label: label}
 	var files []persistence.BackupFile
 	var sizes []int64
 	for _, name := range names {
@@ -40,15 +41,15 @@ func readBackups(cmd *cobra.Command, label string, names []string,
 				return sum, backupFault(name, err)
 			}
 		}
-		sizes, p.total = append(sizes, size), p.total+size
+		sizes, p.Total = append(sizes, size), p.Total+size
 		files = append(files, persistence.BackupFile{
 			Name: name, Reader: bufio.NewReader(backupInput{cmd.Context(), in, p}),
 		})
 	}
 	if slices.Contains(sizes, 0) {
-		p.total = 0
+		p.Total = 0
 	}
-	defer p.show(cmd.ErrOrStderr(), isTerminal(cmd.ErrOrStderr()))()
+	defer showProgress(cmd.ErrOrStderr(), p)()
 	sum, err = read(files)
 	if file, ok := errors.AsType[*persistence.BackupFileError](err); ok {
 		err = backupFault(file.Name, file.Err)
@@ -101,7 +102,7 @@ func backupFault(name string, err error) error {
 type backupInput struct {
 	ctx      context.Context
 	r        io.Reader
-	progress *progress
+	progress *progress.Transfer
 }
 
 func (in backupInput) Read(b []byte) (int, error) {
@@ -109,6 +110,6 @@ func (in backupInput) Read(b []byte) (int, error) {
 		return 0, err
 	}
 	n, err := in.r.Read(b)
-	in.progress.done.Store(in.progress.bytes.Add(int64(n)))
+	in.progress.Done.Store(in.progress.Bytes.Add(int64(n)))
 	return n, err
 }

@@ -24,7 +24,7 @@
 //	archive.go, archiver/, slack/                                     muster export, import and convert-slack
 //	push.go                                                           muster push test
 //	nodes.go                                                          commands that check, drain and remove nodes
-//	verify.go, backup_files.go, backup_download.go, progress.go       checking, reading and downloading backups
+//	verify.go, backup_files.go, backup_download.go                    checking, reading and downloading backups
 //	backup.go, restore.go, inspect.go, inspect_user.go, unsafe_recover.go  commands that read or make a data directory
 //	bench.go, benchchild.go, chaos.go                                 what lab does
 package main

@@ -8,8 +8,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"muster/lab/testkit"
 	"muster/node"
@@ -142,25 +140,5 @@ func TestLargeManifestIsAccepted(t *testing.T) {
 	client := &apiClient{base: api, key: node.DevSecret}
 	if err := client.downloadBackup(t.Context(), &body, base); !strings.Contains(fmt.Sprint(err), `cluster "other"`) {
 		t.Errorf("the manifest was not read: %v", err)
-	}
-}
-
-func TestProgress(t *testing.T) {
-	for terminal, want := range map[bool]string{
-		false: "restoring: 50.0 MB, 5.0 MB/s, 25%, about 30s left\n",
-		true:  "\rrestoring: [####------------] 50.0 MB, 5.0 MB/s, 25%, about 30s left\x1b[K\r\x1b[K",
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			var out bytes.Buffer
-			p := &progress{label: "restoring", total: 4}
-			p.bytes.Store(50e6)
-			p.done.Store(1)
-			stop := p.show(textOutput{&out}, terminal)
-			time.Sleep(logProgressInterval + time.Millisecond)
-			stop()
-			if got := out.String(); !strings.HasSuffix(got, want) || !terminal && got != want {
-				t.Errorf("terminal %v: %q", terminal, got)
-			}
-		})
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 	"unicode"
+
+	"muster/lab/progress"
 )
 
 // textOutput is where commands print. What could steer a terminal is shown there instead: a user has written it, or a
@@ -25,6 +27,11 @@ func rawOutput(out io.Writer) io.Writer {
 		return t.Writer
 	}
 	return out
+}
+
+// showProgress reports a transfer to out until stop is called. Only the bar may steer the terminal.
+func showProgress(out io.Writer, p *progress.Transfer) (stop func()) {
+	return p.Show(out, progress.Bar{W: rawOutput(out), On: isTerminal(out)})
 }
 
 func isTerminal(out io.Writer) bool {
