@@ -17,6 +17,8 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 func heap() uint64 {
@@ -43,7 +45,7 @@ func BenchmarkBytesPerIdleSocket(b *testing.B) {
 		for _, c := range conns {
 			c.Close()
 		}
-		Eventually(b, "closed", func() bool { return r.edge.Stats().Conns == 0 })
+		wait.Until(b, "closed", func() bool { return r.edge.Stats().Conns == 0 })
 	}
 	b.ReportMetric(most, "B/socket")
 }
@@ -56,12 +58,12 @@ func bareConnect(t testing.TB, addr, user string) net.Conn {
 		t.Fatal(err)
 	}
 	buf := make([]byte, 2048)
-	fmt.Fprintf(c, "GET /v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
+	fmt.Fprint(c, rawsocket.UpgradeRequest("/v1/ws"))
 	if n, err := c.Read(buf); err != nil || !strings.Contains(string(buf[:n]), "101") {
 		t.Fatalf("%s, %v", buf[:n], err)
 	}
 	payload := fmt.Sprintf(`{"id":1,"connect":{"token":%q,"device_id":"d"}}`, user)
-	c.Write(append([]byte{opText, 0x80 | byte(len(payload)), 0, 0, 0, 0}, payload...))
+	c.Write(rawsocket.TextFrame(payload))
 	if n, err := c.Read(buf); err != nil || !strings.Contains(string(buf[:n]), `"done":true`) {
 		t.Fatalf("%s, %v", buf[:n], err)
 	}
@@ -88,7 +90,7 @@ func BenchmarkFanOut(b *testing.B) {
 		n++
 		r.core.show(names[n%users], uint64(n), 127, uint32(1+n%3))
 		if n%64 == 0 {
-			Eventually(b, "sent", func() bool { return r.edge.Stats().Deliveries+r.edge.Stats().Merged >= sent+int64(n*watchers) })
+			wait.Until(b, "sent", func() bool { return r.edge.Stats().Deliveries+r.edge.Stats().Merged >= sent+int64(n*watchers) })
 		}
 	}
 	done := float64(r.edge.Stats().Deliveries - sent)
@@ -109,11 +111,7 @@ func TestTLS(t *testing.T) {
 	srv := httptest.NewTLSServer(r.edge.Handler())
 	defer srv.Close()
 	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: srv.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs}}}
-	ws, _, err := websocket.Dial(t.Context(), "wss"+strings.TrimPrefix(srv.URL, "https"), &websocket.DialOptions{HTTPClient: client})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer ws.CloseNow()
+	ws := rawsocket.OpenWith(t, "wss"+strings.TrimPrefix(srv.URL, "https"), &websocket.DialOptions{HTTPClient: client})
 	ws.Write(t.Context(), websocket.MessageText, []byte(`{"id":1,"connect":{"token":"u","device_id":"d","watch":["x"]}}`))
 	if _, b, err := ws.Read(t.Context()); err != nil || !strings.Contains(string(b), `"done":true`) {
 		t.Fatalf("%s, %v", b, err)
@@ -130,7 +128,7 @@ func TestTLS(t *testing.T) {
 		last = m.GetPush().GetPresence()[0].Ver[1]
 	}
 	ws.Close(websocket.StatusNormalClosure, "")
-	Eventually(t, "closed", func() bool { return r.edge.Stats().Conns == 0 })
+	wait.Until(t, "closed", func() bool { return r.edge.Stats().Conns == 0 })
 }
 
 // P12: a reader that has stalled costs references, whatever the number of changes, and sees the latest of each
@@ -149,10 +147,10 @@ func TestStalledReader(t *testing.T) {
 			version++
 			r.core.show(u, version, 127, uint32(1+(int(version)+i)%3))
 		}
-		Eventually(t, "settled", func() bool { return len(r.core.work) == 0 })
+		wait.Until(t, "settled", func() bool { return len(r.core.work) == 0 })
 	}
 	s := r.socket()
-	Eventually(t, "stalled", func() bool { return s.Backlog() > 0 })
+	wait.Until(t, "stalled", func() bool { return s.Backlog() > 0 })
 	if held := s.Backlog(); held > 8<<10 {
 		t.Fatalf("%d bytes queued", held)
 	}

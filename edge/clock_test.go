@@ -12,6 +12,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/auth"
+	"muster/lab/testkit/rawsocket"
 )
 
 // inBubble runs a story in virtual time.
@@ -59,7 +60,7 @@ func TestSilence(t *testing.T) {
 		if l := b.frames(); len(l) != 0 {
 			t.Fatalf("heartbeats alone made frames: %v", l)
 		}
-		a.deaf.Store(true)
+		a.ws.IgnorePings.Store(true)
 		began := time.Now()
 		p := b.sees("a", offline)
 		if d := time.Since(began); d < 25*time.Second || d > 46*time.Second {
@@ -299,11 +300,7 @@ func TestSlowReader(t *testing.T) {
 	inBubble(t, func(t *testing.T, w *world) {
 		ctx, cancel := context.WithCancel(context.Background())
 		defer cancel()
-		ws, _, err := websocket.Dial(ctx, "ws://pipe/v1/ws", &websocket.DialOptions{HTTPClient: w.client, Subprotocols: []string{wire.Subprotocol}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer ws.CloseNow()
+		ws := rawsocket.Open(t, "ws://pipe/v1/ws", w.client)
 		write := func(s string) { ws.Write(ctx, websocket.MessageText, []byte(s)) }
 		write(`{"id":1,"connect":{"token":"slow","device_id":"d","watch":["a"]}}`)
 		if _, _, err := ws.Read(ctx); err != nil {
@@ -351,7 +348,7 @@ func TestDrain(t *testing.T) {
 		if w.edge.Ready() == nil {
 			t.Fatal("ready while draining")
 		}
-		if _, _, err := websocket.Dial(context.Background(), "ws://pipe/v1/ws", &websocket.DialOptions{HTTPClient: w.client}); err == nil {
+		if _, _, err := rawsocket.Dial(t, "ws://pipe/v1/ws", &websocket.DialOptions{HTTPClient: w.client}); err == nil {
 			t.Fatal("a new socket was accepted")
 		}
 		told := func() (n int) {

@@ -11,13 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/coder/websocket"
-
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/auth"
 	"muster/edge/conn"
+	"muster/lab/testkit/rawsocket"
 )
 
 type anyToken struct{}
@@ -178,7 +177,7 @@ func newRig(t testing.TB, change ...func(*Config)) *rig {
 // peer is a bare client: a conn after the handshake and connect.
 type peer struct {
 	net.Conn
-	ws *websocket.Conn
+	ws *rawsocket.Conn
 }
 
 func (r *rig) peer(user string, watch ...string) *peer {
@@ -195,44 +194,18 @@ func (r *rig) peerAs(con *wire.Connect, user string) *peer {
 		}
 		return c.Control(func(fd uintptr) { syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 2048) })
 	}}
-	ctx := context.Background()
-	ws, _, err := websocket.Dial(ctx, "ws"+strings.TrimPrefix(r.srv.URL, "http"), &websocket.DialOptions{
-		Subprotocols: []string{wire.Subprotocol},
-		HTTPClient: clientOver(func() (net.Conn, error) {
-			c, err := dialer.DialContext(ctx, "tcp", strings.TrimPrefix(r.srv.URL, "http://"))
-			p.Conn = c
-			return c, err
-		}),
-	})
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	p.ws = ws
-	ws.SetReadLimit(1 << 20)
+	p.ws = rawsocket.Open(r.t, "ws"+strings.TrimPrefix(r.srv.URL, "http"), clientOver(func() (net.Conn, error) {
+		c, err := dialer.Dial("tcp", strings.TrimPrefix(r.srv.URL, "http://"))
+		p.Conn = c
+		return c, err
+	}))
 	con.Token, con.DeviceId = user, "d"
 	c := &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: con}}
-	if err := ws.Write(ctx, websocket.MessageText, c.AppendJSON(nil)); err != nil {
-		r.t.Fatal(err)
+	p.ws.Send(string(c.AppendJSON(nil)))
+	if frame := p.ws.Receive(); !strings.Contains(frame, `"done":true`) {
+		r.t.Fatalf("connect: %s", frame)
 	}
-	if _, b, err := ws.Read(ctx); err != nil || !strings.Contains(string(b), `"done":true`) {
-		r.t.Fatalf("connect: %s, %v", b, err)
-	}
-	r.t.Cleanup(func() { ws.CloseNow() })
 	return p
-}
-
-// Eventually waits for a condition.
-func Eventually(t testing.TB, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(10 * time.Second)
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("not %s in 10 s", what)
-		}
-		<-tick.C
-	}
 }
 
 func clientOver(dial func() (net.Conn, error)) *http.Client {

@@ -10,6 +10,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 // A client hangs up while its connect or refresh waits for a core. When the link is back, nobody is attached for it: that would replace
@@ -52,16 +54,12 @@ func TestHangUpWhileAttaching(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			defer cancel()
-			ws, _, err := websocket.Dial(ctx, "ws"+strings.TrimPrefix(r.srv.URL, "http"), &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer ws.CloseNow()
+			ws := rawsocket.Open(t, "ws"+strings.TrimPrefix(r.srv.URL, "http"), nil)
 			for i, ask := range c.ask {
 				if err := ws.Write(ctx, websocket.MessageText, ask.AppendJSON(nil)); err != nil {
 					t.Fatal(err)
 				}
-				Eventually(t, "the core is asked", is(&attached, i+1))
+				wait.Until(t, "the core is asked", is(&attached, i+1))
 				if i+1 < len(c.ask) {
 					if _, _, err := ws.Read(ctx); err != nil {
 						t.Fatal(err)
@@ -71,10 +69,10 @@ func TestHangUpWhileAttaching(t *testing.T) {
 			r.pipe.Cut()
 			if !c.stays {
 				ws.CloseNow()
-				Eventually(t, "the edge knows", func() bool { return r.edge.Stats().Conns == 0 })
+				wait.Until(t, "the edge knows", func() bool { return r.edge.Stats().Conns == 0 })
 			}
 			r.pipe.Dial()
-			Eventually(t, "all is announced", is(&announced, 1))
+			wait.Until(t, "all is announced", is(&announced, 1))
 			want := len(c.ask)
 			if c.stays {
 				want++

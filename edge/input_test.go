@@ -14,6 +14,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge"
+	"muster/lab/testkit/rawsocket"
 )
 
 const hello = `{"id":1,"connect":{"token":"u","device_id":"d","attempt":1}}`
@@ -253,7 +254,7 @@ func TestHalfAFrame(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer nc.Close()
-	fmt.Fprintf(nc, "GET /v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
+	fmt.Fprint(nc, rawsocket.UpgradeRequest("/v1/ws"))
 	go nc.Write([]byte{0x81, 0xfe, 0x10, 0x00, 1, 2, 3, 4, 'x'})
 	nc.SetReadDeadline(time.Now().Add(10 * time.Second))
 	var all []byte

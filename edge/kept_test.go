@@ -18,6 +18,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/lab/testkit/rawsocket"
 )
 
 // capToken takes "user|cap,cap" as a token.
@@ -38,7 +39,7 @@ type kept struct {
 	core *fakeCore
 	edge *Edge
 	pipe *link.Pipe
-	ws   *websocket.Conn
+	ws   *rawsocket.Conn
 	conn uint64 // as the core knows it
 
 	mu  sync.Mutex
@@ -73,12 +74,7 @@ func inKept(t *testing.T, token string, con *wire.Connect, attach *link.OutboxBa
 		ln.conns <- b
 		srv := &http.Server{Handler: k.edge.Handler()}
 		go srv.Serve(ln)
-		if k.ws, _, err = websocket.Dial(t.Context(), "ws://pipe/v1/ws", &websocket.DialOptions{
-			Subprotocols: []string{wire.Subprotocol}, HTTPClient: clientOver(func() (net.Conn, error) { return a, nil }),
-		}); err != nil {
-			t.Fatal(err)
-		}
-		k.ws.SetReadLimit(1 << 20)
+		k.ws = rawsocket.Open(t, "ws://pipe/v1/ws", clientOver(func() (net.Conn, error) { return a, nil }))
 		ended := make(chan struct{})
 		go k.read(ended)
 		t.Cleanup(func() {
@@ -117,36 +113,16 @@ func (l *oneConn) Addr() net.Addr { return &net.UnixAddr{Name: "pipe", Net: "uni
 
 func (k *kept) read(ended chan struct{}) {
 	defer close(ended)
-	for {
-		_, b, err := k.ws.Read(context.Background())
-		if err != nil {
-			return
-		}
-		if wire.IsPing(b) {
-			k.ws.Write(context.Background(), websocket.MessageText, []byte("{}"))
-			continue
-		}
-		lines, err := wire.ReplyLines(b)
-		if err != nil {
-			panic(err)
-		}
-		for line := range lines {
-			r := new(wire.Reply)
-			if err := wire.Decode(line, r); err != nil {
-				panic(fmt.Sprintf("%v in %s", err, line))
-			}
-			k.mu.Lock()
-			k.in, k.big = append(k.in, r), max(k.big, len(b))
-			k.mu.Unlock()
-		}
-	}
+	_ = k.ws.ReadReplies(func(r *wire.Reply, frameSize int) {
+		k.mu.Lock()
+		defer k.mu.Unlock()
+		k.in, k.big = append(k.in, r), max(k.big, frameSize)
+	})
 }
 
 func (k *kept) send(c *wire.Command) {
 	k.t.Helper()
-	if err := k.ws.Write(context.Background(), websocket.MessageText, c.AppendJSON(nil)); err != nil {
-		k.t.Fatal(err)
-	}
+	k.ws.Send(string(c.AppendJSON(nil)))
 }
 
 // got takes what came until now, as JSON lines.

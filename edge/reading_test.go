@@ -15,6 +15,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 const (
@@ -239,7 +241,7 @@ func TestSlowReader(t *testing.T) {
 	const n = 60
 	give(&link.OutboxBatch{Epoch: epoch1, Head: n, Entries: entries(1, n, wire.MaxBody-2)})
 	give(&link.OutboxBatch{Epoch: epoch1, Head: n, Entries: entries(1, n, wire.MaxBody-2)})
-	Eventually(t, "withheld", func() bool { return r.edge.Stats().Redelivered == n })
+	wait.Until(t, "withheld", func() bool { return r.edge.Stats().Redelivered == n })
 	for want := uint64(1); want <= n; {
 		_, b, err := p.ws.Read(t.Context())
 		if err != nil {
@@ -256,7 +258,7 @@ func TestSlowReader(t *testing.T) {
 			want++
 		}
 	}
-	Eventually(t, "written", func() bool { return s.Backlog() == 0 })
+	wait.Until(t, "written", func() bool { return s.Backlog() == 0 })
 	// All was read and nothing acked: now it does come again.
 	give(&link.OutboxBatch{Epoch: epoch1, Head: n, Entries: entries(1, 1, 1)})
 	if _, b, err := p.ws.Read(t.Context()); err != nil || !strings.Contains(string(b), `"offset":1,`) {
@@ -264,7 +266,7 @@ func TestSlowReader(t *testing.T) {
 	}
 	give(&link.OutboxBatch{Epoch: epoch1, Head: 200, Entries: entries(n+1, n+70, wire.MaxBody-2)})
 	began := time.Now()
-	Eventually(t, "closed", func() bool { return r.edge.Stats().Slow == 1 })
+	wait.Until(t, "closed", func() bool { return r.edge.Stats().Slow == 1 })
 	if took := time.Since(began); took < 4*time.Second {
 		t.Fatalf("closed after %v: within the window there are 5 s to read", took)
 	}
@@ -278,8 +280,7 @@ func TestPongsAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	fmt.Fprintf(conn, "GET /v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"+
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: MDEyMzQ1Njc4OWFiY2RlZg==\r\nSec-WebSocket-Protocol: %s\r\n\r\n", wire.Subprotocol)
+	fmt.Fprint(conn, rawsocket.UpgradeRequest("/v1/ws", "Sec-WebSocket-Protocol: "+wire.Subprotocol+"\r\n"))
 	pings := bytes.Repeat(append([]byte{0x89, 0x80 | 125, 0, 0, 0, 0}, make([]byte, 125)...), 100)
 	conn.SetWriteDeadline(time.Now().Add(10 * time.Second))
 	for err == nil {

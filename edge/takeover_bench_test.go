@@ -16,6 +16,8 @@ import (
 	"muster/actors/link"
 	"muster/actors/shard"
 	"muster/edge"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 // BenchmarkTakeover is what it costs edge and core together that all shards get a new leader: the edge announces its sessions and watches
@@ -47,7 +49,7 @@ func BenchmarkTakeover(b *testing.B) {
 		}
 		return core.Stats().Users.Load() == sessions
 	}
-	edge.Eventually(b, "all there", whole)
+	wait.Until(b, "all there", whole)
 	sent := edges.Stats().Deliveries
 	for quiet := false; !quiet; { // until the last arrivals have been told of
 		time.Sleep(time.Second)
@@ -61,8 +63,8 @@ func BenchmarkTakeover(b *testing.B) {
 		began := cpuUsed()
 		term++
 		rows.Open(core, term)
-		edge.Eventually(b, "announced", func() bool { return edges.Stats().Announced >= announced+link.Shards })
-		edge.Eventually(b, "taken over", whole)
+		wait.Until(b, "announced", func() bool { return edges.Stats().Announced >= announced+link.Shards })
+		wait.Until(b, "taken over", whole)
 		used += cpuUsed() - began
 	}
 	if n := edges.Stats().Deliveries - sent; n != 0 {
@@ -110,7 +112,7 @@ func farWorld(b *testing.B) (*actors.Node, *edge.Edge, *actorstest.Memory) {
 		away.Close()
 		core.Stop()
 	})
-	edge.Eventually(b, "linked with every shard", func() bool { return edges.Stats().Announced >= link.Shards })
+	wait.Until(b, "linked with every shard", func() bool { return edges.Stats().Announced >= link.Shards })
 	return core, edges, rows
 }
 
@@ -120,9 +122,9 @@ func rawConnect(b *testing.B, addr, user, watch string) net.Conn {
 	if err != nil {
 		b.Fatal(err)
 	}
-	fmt.Fprintf(c, "GET /v1/ws HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n")
+	fmt.Fprint(c, rawsocket.UpgradeRequest("/v1/ws"))
 	payload := fmt.Sprintf(`{"id":1,"connect":{"token":%q,"device_id":"d","watch":[%s]}}`, user, watch)
-	_, _ = c.Write(append([]byte{0x81, 0x80 | 126, byte(len(payload) >> 8), byte(len(payload)), 0, 0, 0, 0}, payload...))
+	_, _ = c.Write(rawsocket.TextFrame(payload))
 	var said strings.Builder
 	for !strings.Contains(said.String(), `"done":true`) {
 		if _, err := io.CopyN(&said, c, 1); err != nil {

@@ -7,15 +7,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/coder/websocket"
 	sdk "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"muster/actors"
 	"muster/actors/shard"
 	"muster/actors/tracing"
-	"muster/clients/wire"
 	"muster/edge"
+	"muster/lab/testkit/rawsocket"
 )
 
 // The span of a write lasts until the reader takes the frame, or says why it never will. Of many watchers the first
@@ -38,7 +37,7 @@ func TestSpansOfWrites(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		gone.CloseNow()
 		time.Sleep(time.Second)
-		newClient(t, late, func() {})
+		newClient(t, late)
 		synctest.Wait()
 
 		got := map[string]int{}
@@ -54,17 +53,10 @@ func TestSpansOfWrites(t *testing.T) {
 }
 
 // stalled is a watcher of ann who has not read the answer to a ping.
-func stalled(t *testing.T, w *world, name string) *websocket.Conn {
-	how := &websocket.DialOptions{HTTPClient: w.client, Subprotocols: []string{wire.Subprotocol}}
-	ws, _, err := websocket.Dial(t.Context(), "ws://pipe/v1/ws", how)
-	if err != nil {
-		t.Fatal(err)
-	}
-	write := func(line string) { ws.Write(t.Context(), websocket.MessageText, []byte(line)) }
-	write(`{"id":1,"connect":{"token":"` + name + `","device_id":"d","watch":["ann"]}}`)
-	if _, _, err := ws.Read(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	write(`{"id":2,"ping":{}}`)
+func stalled(t *testing.T, w *world, name string) *rawsocket.Conn {
+	ws := rawsocket.Open(t, "ws://pipe/v1/ws", w.client)
+	ws.Send(`{"id":1,"connect":{"token":"` + name + `","device_id":"d","watch":["ann"]}}`)
+	ws.Receive()
+	ws.Send(`{"id":2,"ping":{}}`)
 	return ws
 }

@@ -8,6 +8,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
+	"muster/lab/testkit/wait"
 )
 
 // After an announcement the core tells each watcher in a message of its own. What changed while nothing was heard
@@ -50,7 +51,7 @@ func TestRepairReachesEveryWatcher(t *testing.T) {
 	views(5, presence.Away)
 	told(`"away"`)
 	views(6, presence.Away)
-	Eventually(t, "what was told is withheld", func() bool { return r.edge.Stats().Withheld == int64(len(watchers)) })
+	wait.Until(t, "what was told is withheld", func() bool { return r.edge.Stats().Withheld == int64(len(watchers)) })
 	views(7, presence.DND)
 	told(`"dnd"`)
 }

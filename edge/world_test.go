@@ -2,7 +2,6 @@ package edge_test
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -22,6 +21,8 @@ import (
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/auth"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 func TestMain(m *testing.M) {
@@ -116,7 +117,7 @@ func newWorldOn(t testing.TB, core actors.Config, change ...func(*edge.Config)) 
 		w.srv = httptest.NewServer(w.edge.Handler())
 	}
 	t.Cleanup(w.close)
-	edge.Eventually(t, "linked with every shard", func() bool { return w.edge.Stats().Announced >= link.Shards })
+	wait.Until(t, "linked with every shard", func() bool { return w.edge.Stats().Announced >= link.Shards })
 	return w
 }
 
@@ -168,15 +169,13 @@ func (w *world) close() {
 
 // client is one socket; it answers pings and keeps all else in the order it came.
 type client struct {
-	t    testing.TB
-	ws   *websocket.Conn
-	in   chan *wire.Reply
-	end  chan error
-	id   uint64
-	quit context.CancelFunc
+	t   testing.TB
+	ws  *rawsocket.Conn
+	in  chan *wire.Reply
+	end chan error
+	id  uint64
 
 	virtual bool
-	deaf    atomic.Bool // does not answer pings
 }
 
 var attempts atomic.Uint64
@@ -197,52 +196,22 @@ func (w *world) dialPipe() *client {
 
 func (w *world) dialAt(url string, via *http.Client) *client {
 	w.t.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	ws, _, err := websocket.Dial(ctx, url, &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}, HTTPClient: via})
-	if err != nil {
-		w.t.Fatal(err)
-	}
-	c := newClient(w.t, ws, cancel)
+	c := newClient(w.t, rawsocket.Open(w.t, url, via))
 	c.virtual = w.srv == nil
 	return c
 }
 
-func newClient(t testing.TB, ws *websocket.Conn, cancel context.CancelFunc) *client {
-	ws.SetReadLimit(wire.MaxReply)
-	c := &client{t: t, ws: ws, in: make(chan *wire.Reply, 10000), end: make(chan error, 1), quit: cancel}
+func newClient(t testing.TB, ws *rawsocket.Conn) *client {
+	c := &client{t: t, ws: ws, in: make(chan *wire.Reply, 10000), end: make(chan error, 1)}
 	go c.read()
-	t.Cleanup(func() { c.quit(); ws.CloseNow(); <-c.end })
+	t.Cleanup(func() { ws.CloseNow(); <-c.end })
 	return c
 }
 
 func (c *client) read() {
 	defer close(c.in)
-	for {
-		_, b, err := c.ws.Read(context.Background())
-		if err != nil {
-			c.end <- err
-			close(c.end)
-			return
-		}
-		if wire.IsPing(b) {
-			if c.deaf.Load() {
-				continue
-			}
-			c.ws.Write(context.Background(), websocket.MessageText, []byte("{}"))
-			continue
-		}
-		lines, err := wire.ReplyLines(b)
-		if err != nil {
-			panic(err)
-		}
-		for line := range lines {
-			r := new(wire.Reply)
-			if err := wire.Decode(line, r); err != nil {
-				panic(fmt.Sprintf("%v in %s", err, line))
-			}
-			c.in <- r
-		}
-	}
+	c.end <- c.ws.ReadReplies(func(r *wire.Reply, _ int) { c.in <- r })
+	close(c.end)
 }
 
 // patience ends when a test has waited too long: 10 s, or 20 min in virtual time.
@@ -255,9 +224,7 @@ func (c *client) patience() <-chan time.Time {
 
 func (c *client) raw(s string) {
 	c.t.Helper()
-	if err := c.ws.Write(context.Background(), websocket.MessageText, []byte(s)); err != nil {
-		c.t.Fatal(err)
-	}
+	c.ws.Send(s)
 }
 
 func (c *client) send(cmd *wire.Command) uint64 {

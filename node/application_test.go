@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -19,6 +20,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	muster "muster/clients/go"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -158,10 +160,12 @@ func TestExamples(t *testing.T) {
 	room := must(ann.CreateRoom(ctx, muster.NewRoom{Kind: "team"}))
 	must(ann.EnterRoom(ctx, muster.RoomOptions{Room: room}))
 	must(ann.Send(ctx, room, map[string]string{"text": "@bot is it tea time?"}))
-	for poll := time.Tick(50 * time.Millisecond); !strings.Contains(search("ann why"),
-		"Why do you ask: is it tea time?"); {
-		<-poll // until ctx ends the program
-	}
+	wait.UntilNoError(t, wait.TimeLeft(ctx), "the answer in the search", func() error {
+		if found := search("ann why"); !strings.Contains(found, "Why do you ask: is it tea time?") {
+			return errors.New(found)
+		}
+		return nil
+	})
 	if first, found := <-pieces, search("zoe why"); first.Text != "Why " || found != "[]\n" {
 		t.Errorf("the first piece is %+v; a stranger finds %s", first, found)
 	}

@@ -1,37 +1,29 @@
 package node_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/coder/websocket"
 	"github.com/google/uuid"
 
 	muster "muster/clients/go"
-	"muster/clients/wire"
+	"muster/lab/testkit/rawsocket"
 	"muster/node"
 )
 
 // raw is a session that speaks the protocol itself.
 type raw struct {
 	t  *testing.T
-	ws *websocket.Conn
+	ws *rawsocket.Conn
 }
 
 func dialRaw(t *testing.T, n *node.Node, user, device string) *raw {
 	t.Helper()
-	ws, _, err := websocket.Dial(t.Context(), n.URL(), &websocket.DialOptions{Subprotocols: []string{"muster.v1.json"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { ws.CloseNow() })
+	ws := rawsocket.Open(t, n.URL(), nil)
 	r := &raw{t, ws}
-	ws.SetReadLimit(wire.MaxReply)
 	r.say(`{"id":1,"connect":{"token":"` + must(n.Token(user)) + `","device_id":"` + device +
 		`","conversations":true}}`)
 	return r
@@ -39,32 +31,13 @@ func dialRaw(t *testing.T, n *node.Node, user, device string) *raw {
 
 func (r *raw) say(line string) {
 	r.t.Helper()
-	if err := r.ws.Write(r.t.Context(), websocket.MessageText, []byte(line)); err != nil {
-		r.t.Fatal(err)
-	}
+	r.ws.Send(line)
 }
 
 // until reads lines until one has all the texts.
 func (r *raw) until(texts ...string) string {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), 30*time.Second)
-	defer cancel()
-	var seen []string
-	for {
-		_, b, err := r.ws.Read(ctx)
-		if err != nil {
-			r.t.Fatalf("%v while waiting for %q; seen:\n%s", err, texts, strings.Join(seen, "\n"))
-		}
-		for line := range strings.Lines(string(b)) {
-			seen = append(seen, line)
-			if all(texts, func(text string) bool { return strings.Contains(line, text) }) {
-				return line
-			}
-			if line == "{}" {
-				r.say("{}")
-			}
-		}
-	}
+	return r.ws.Until(texts...)
 }
 
 func all[T any](list []T, is func(T) bool) bool {

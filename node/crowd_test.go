@@ -15,6 +15,7 @@ import (
 
 	"muster/actors/link"
 	muster "muster/clients/go"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -91,12 +92,9 @@ func inFirstShard(kind muster.RoomMode) string {
 // await waits until nothing is wrong.
 func await(ctx context.Context, t *testing.T, wrong func() string) {
 	t.Helper()
-	for what := wrong(); what != ""; what = wrong() {
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
-			t.Fatal(what)
-		}
+	var what string
+	if !wait.Within(wait.TimeLeft(ctx), func() bool { what = wrong(); return what == "" }) {
+		t.Fatal(what)
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 
 	muster "muster/clients/go"
 	"muster/edge"
+	"muster/lab/testkit/rawsocket"
 	"muster/node"
 	"muster/node/push/native/providertest"
 )
@@ -29,7 +30,7 @@ import (
 var unlimited = edge.Limits{ConnRate: 1e6, ConnBurst: 1e6, UserRate: 1e6}
 
 // deaf is a client that watches ann and never reads.
-type deaf struct{ ws *websocket.Conn }
+type deaf struct{ ws *rawsocket.Conn }
 
 func dialDeaf(ctx context.Context, t *testing.T, n *node.Node, user string) deaf {
 	narrow := net.Dialer{Control: func(_, _ string, c syscall.RawConn) error {
@@ -37,14 +38,9 @@ func dialDeaf(ctx context.Context, t *testing.T, n *node.Node, user string) deaf
 			_ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 2048)
 		})
 	}}
-	ws, _, err := websocket.Dial(ctx, n.URL(), &websocket.DialOptions{
-		Subprotocols: []string{"muster.v1.json"},
-		HTTPClient:   &http.Client{Transport: &http.Transport{DialContext: narrow.DialContext}},
-	})
-	good(t, err)
-	t.Cleanup(func() { ws.CloseNow() })
+	ws := rawsocket.Open(t, n.URL(), &http.Client{Transport: &http.Transport{DialContext: narrow.DialContext}})
 	hello := `{"id":1,"connect":{"token":"` + must(n.Token(user)) + `","device_id":"d","watch":["ann"]}}`
-	good(t, ws.Write(ctx, websocket.MessageText, []byte(hello)))
+	ws.Send(hello)
 	_, _, _ = ws.Read(ctx) // if it is refused, ask says so
 	return deaf{ws}
 }

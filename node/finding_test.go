@@ -89,17 +89,20 @@ func TestFindingOutlivesANode(t *testing.T) {
 			post("/v1/lobbies/join?user=cid", others, `"lobbies":[{"room":"`+kinds[0].room)
 		}
 	}
-	for seats := 0; seats != crowd; <-time.After(100 * time.Millisecond) { // the list may lag
+	await(ctx, t, func() string { // the list may lag
 		var page struct{ Lobbies []struct{ Taken int } }
 		list := postSoon(ctx, nodes[2], "/v1/lobbies/list", `{"kind":"crowd","full":true}`)
-		seats = must(0, json.Unmarshal([]byte(list), &page))
+		seats := must(0, json.Unmarshal([]byte(list), &page))
 		for _, l := range page.Lobbies {
 			seats += l.Taken
 		}
 		if seats > crowd {
 			t.Fatalf("%d users have %d seats", crowd, seats)
+		} else if seats < crowd {
+			return list
 		}
-	}
+		return ""
+	})
 	post("/v1/lobbies/list", `{"kind":"game0","sort":["size"]}`, "body.sort[0]")
 	post("/v1/lobbies/join", `{"code":"000000"}`, "requires a user")
 }

@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/coder/websocket"
 	"github.com/golang-jwt/jwt/v5"
 
 	"muster/clients/wire"
 	"muster/edge/pass"
+	"muster/lab/testkit/rawsocket"
 	"muster/node"
 )
 
@@ -67,15 +67,7 @@ func (r *raw) insists(command string) *wire.Reply {
 func player(t *testing.T, n *node.Node, token string) *raw {
 	t.Helper()
 	for range 100 { // the user's shard may have no leader yet
-		ws, _, err := websocket.Dial(
-			t.Context(),
-			n.URL(),
-			&websocket.DialOptions{Subprotocols: []string{"muster.v1.json"}},
-		)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { ws.CloseNow() })
+		ws := rawsocket.Open(t, n.URL(), nil)
 		r := &raw{t, ws}
 		r.say(`{"id":1,"connect":{"token":"` + token + `","device_id":"` + newID() + `"}}`)
 		if !strings.Contains(r.until(`{"id":1,`), `"error"`) {

@@ -16,6 +16,7 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -179,14 +180,7 @@ func TestRoomEnds(t *testing.T) {
 		t.Error("who writes to it:", err)
 	}
 	for _, c := range []*muster.Client{ann, bob} {
-		for deadline := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-			if len(must(c.Conversations(ctx))) == 0 {
-				break
-			}
-			if time.Now().After(deadline) {
-				t.Fatal("the room is still in a list")
-			}
-		}
+		wait.Until(t, "the room to leave a list", func() bool { return len(must(c.Conversations(ctx))) == 0 })
 	}
 }
 

@@ -15,10 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/coder/websocket"
-
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/lab/testkit/rawsocket"
 	"muster/node"
 )
 
@@ -28,14 +27,12 @@ const gamersKey = "a-secret-of-32-bytes-for-the-gamers"
 type gamer struct {
 	t       *testing.T
 	ctx     context.Context
-	ws      *websocket.Conn
+	ws      *rawsocket.Conn
 	tickets []*wire.Ticket // that were pushed, and not looked at yet
 }
 
 func newGamer(ctx context.Context, t *testing.T, n *node.Node, user, attributes string) *gamer {
-	ws, _, err := websocket.Dial(ctx, n.URL(), &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}})
-	must(0, err)
-	t.Cleanup(func() { ws.CloseNow() })
+	ws := rawsocket.Open(t, n.URL(), nil)
 	g := &gamer{t: t, ctx: ctx, ws: ws}
 	g.want(user, `"connect":{"token":%q,"device_id":%q}`, gamerToken(user, attributes), newID())
 	return g
@@ -47,14 +44,12 @@ func gamerToken(user, attributes string) string {
 }
 
 func (g *gamer) read() *wire.Reply {
-	_, frame, err := g.ws.Read(g.ctx)
+	frame, err := g.ws.NextFrame(g.ctx)
 	r := &wire.Reply{}
 	must(0, err)
 	must(0, wire.Decode(frame, r))
 	if t := r.GetPush().GetTicket(); t != nil {
 		g.tickets = append(g.tickets, t)
-	} else if r.Body == nil {
-		must(0, g.ws.Write(g.ctx, websocket.MessageText, []byte("{}")))
 	}
 	return r
 }
@@ -63,7 +58,7 @@ func (g *gamer) read() *wire.Reply {
 func (g *gamer) want(text, command string, args ...any) *wire.Reply {
 	g.t.Helper()
 	for {
-		must(0, g.ws.Write(g.ctx, websocket.MessageText, fmt.Appendf(nil, `{"id":1,`+command+"}", args...)))
+		g.ws.Send(fmt.Sprintf(`{"id":1,`+command+"}", args...))
 		r := g.read()
 		for r.Id == 0 {
 			r = g.read()
@@ -92,7 +87,9 @@ func (g *gamer) ticket(state string) *wire.Ticket {
 // untilAnswered sends a call without a body until its answer matches, and returns the groups of the match.
 func untilAnswered(ctx context.Context, t *testing.T, n *node.Node, method, path, pattern string) []string {
 	t.Helper()
-	for text := ""; ; <-time.After(50 * time.Millisecond) {
+	var text string
+	var groups []string
+	await(ctx, t, func() string {
 		r := must(http.NewRequestWithContext(ctx, method, fmt.Sprint("http://", n.APIAddr(), path), nil))
 		r.Header.Set("Authorization", "Bearer "+backendKey)
 		r.Close = true
@@ -102,10 +99,12 @@ func untilAnswered(ctx context.Context, t *testing.T, n *node.Node, method, path
 		}
 		text = string(must(io.ReadAll(answer.Body)))
 		answer.Body.Close()
-		if m := regexp.MustCompile(pattern).FindStringSubmatch(strings.TrimSpace(text)); m != nil {
-			return m
+		if groups = regexp.MustCompile(pattern).FindStringSubmatch(strings.TrimSpace(text)); groups != nil {
+			return ""
 		}
-	}
+		return fmt.Sprintf("%s %s: %.2000s, want %s", method, path, text, pattern)
+	})
+	return groups
 }
 
 // guidePools is the configuration in docs/reference/matchmaking.md.

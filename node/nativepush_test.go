@@ -18,6 +18,7 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
+	"muster/lab/testkit/wait"
 	"muster/node"
 	"muster/node/push/native/providertest"
 )
@@ -43,14 +44,8 @@ func (p *phones) config() node.Config {
 
 func (p *phones) await(what string, done func() bool) {
 	p.t.Helper()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !done() {
-		select {
-		case <-tick.C:
-		case <-p.ctx.Done():
-			p.t.Fatal("timed out waiting for ", what)
-		}
+	if !wait.Within(wait.TimeLeft(p.ctx), done) {
+		p.t.Fatal("timed out waiting for ", what)
 	}
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // TestProfilesAndConversationsOverHTTP uses several nodes, so that a sender's name has to come from another one.
@@ -26,8 +28,9 @@ func TestProfilesAndConversationsOverHTTP(t *testing.T) {
 	}
 	awaitEvents := func(condition func(events string) bool) {
 		t.Helper()
-		for !condition(p.call("GET", "/events?types=push.request", "")) {
-			<-time.After(50 * time.Millisecond)
+		arrived := func() bool { return condition(p.call("GET", "/events?types=push.request", "")) }
+		if !wait.Within(wait.TimeLeft(p.ctx), arrived) {
+			t.Fatal("timed out waiting for push events")
 		}
 	}
 	call("PUT", "/users/ann/profile", `{"name":"Ann Lee","picture":"https://a.example/ann"}`, "Ann Lee")

@@ -90,15 +90,16 @@ func (p *pushes) call(method, path, body string) (answer string) {
 // explained waits until the last decision for a user is this one.
 func (p *pushes) explained(user, want string) {
 	p.t.Helper()
-	for ; ; time.Sleep(20 * time.Millisecond) {
+	await(p.ctx, p.t, func() string {
 		var x struct {
 			Pushes []struct{ Decision, Why string }
 		}
 		must(0, json.Unmarshal([]byte(p.call("GET", "/explain/"+user, "")), &x))
 		if n := len(x.Pushes); n > 0 && x.Pushes[n-1].Decision+" "+x.Pushes[n-1].Why == want {
-			return
+			return ""
 		}
-	}
+		return fmt.Sprintf("the decisions for %s are %v, want %s last", user, x.Pushes, want)
+	})
 }
 
 func (p *pushes) publish(user, class string) {

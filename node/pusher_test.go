@@ -6,6 +6,7 @@ import (
 	"crypto/md5"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +18,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -69,20 +72,17 @@ func (a pusherApp) trigger(channel, name string) {
 // until asks until the answer is the one that is wanted.
 func (a pusherApp) until(path, query, want string) {
 	a.t.Helper()
-	for end := time.Now().Add(time.Minute); ; <-time.After(10 * time.Millisecond) {
-		_, got := a.request("GET", a.url("GET", path, query, "", time.Now()), "")
-		if got == want {
-			return
+	wait.UntilNoError(a.t, wait.Timeout, want+" from "+path, func() error {
+		if _, got := a.request("GET", a.url("GET", path, query, "", time.Now()), ""); got != want {
+			return errors.New(got)
 		}
-		if time.Now().After(end) {
-			a.t.Fatalf("%s says %s, want %s", path, got, want)
-		}
-	}
+		return nil
+	})
 }
 
 type pusherSocket struct {
 	pusherApp
-	ws  *websocket.Conn
+	ws  *rawsocket.Conn
 	ctx context.Context
 	id  string
 }
@@ -90,12 +90,7 @@ type pusherSocket struct {
 func (a pusherApp) dial(path string, options *websocket.DialOptions) *pusherSocket {
 	ctx, cancel := context.WithTimeout(a.t.Context(), 2*time.Minute)
 	a.t.Cleanup(cancel)
-	ws, _, err := websocket.Dial(ctx, fmt.Sprintf("ws://%s/app/%s", a.node.Addr(), path), options)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	a.t.Cleanup(func() { ws.CloseNow() })
-	ws.SetReadLimit(-1)
+	ws := rawsocket.OpenWith(a.t, fmt.Sprintf("ws://%s/app/%s", a.node.Addr(), path), options)
 	return &pusherSocket{pusherApp: a, ws: ws, ctx: ctx}
 }
 
@@ -110,7 +105,8 @@ func (a pusherApp) connect() *pusherSocket {
 }
 
 func (s *pusherSocket) say(line string) {
-	must(0, s.ws.Write(s.ctx, websocket.MessageText, []byte(line)))
+	s.t.Helper()
+	s.ws.Send(line)
 }
 
 // next is the data of the next frame, which must be of this event.

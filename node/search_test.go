@@ -9,7 +9,7 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
-	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -31,7 +31,7 @@ func TestSearchOfEarlierRooms(t *testing.T) {
 	api.api = n
 	// Only the index has the word in lowercase.
 	isIndexed := func() bool { return strings.Contains(api.call("GET", "/backup", ""), "zeppelin") }
-	testkit.Eventually(t, "the room to be indexed", isIndexed)
+	wait.Until(t, "the room to be indexed", isIndexed)
 
 	ann := connect(t, n, "ann", muster.Options{})
 	if page := must(ann.Commands().Search(ctx, &wire.Search{Query: "上海 zepp"})); len(page.Messages) != 1 {

@@ -9,13 +9,13 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
 	"muster/edge/auth"
+	"muster/lab/testkit/rawsocket"
 )
 
 // With a certificate, the port for clients serves requests and both kinds of WebSockets over TLS.
@@ -41,16 +41,8 @@ func TestTLSPort(t *testing.T) {
 		{wire.Path, connect, `"id":1`},
 		{"/app/key?protocol=7", `{"event":"pusher:ping"}`, "pusher:pong"},
 	} {
-		ws, _, err := websocket.Dial(ctx, url+c.path, &websocket.DialOptions{HTTPClient: site.Client()})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer ws.CloseNow()
-		ws.Write(ctx, websocket.MessageText, []byte(c.send))
-		for got := []byte(nil); !strings.Contains(string(got), c.want); {
-			if _, got, err = ws.Read(ctx); err != nil {
-				t.Fatalf("%s: %v", c.path, err)
-			}
-		}
+		ws := rawsocket.OpenWith(t, url+c.path, &websocket.DialOptions{HTTPClient: site.Client()})
+		ws.Send(c.send)
+		ws.Until(c.want)
 	}
 }

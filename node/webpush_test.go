@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"muster/lab/testkit/wait"
 	"muster/node"
 	"muster/node/push/web/pushtest"
 )
@@ -22,26 +23,21 @@ import (
 // awaitAPI puts a question to the HTTP API until it is answered with 200 and a text.
 func awaitAPI(ctx context.Context, t *testing.T, n *node.Node, method, path, body, want string) []byte {
 	t.Helper()
-	every := time.NewTicker(50 * time.Millisecond)
-	defer every.Stop()
-	for {
+	var answer []byte
+	answered := func() bool {
 		r := must(http.NewRequestWithContext(t.Context(), method, "http://"+n.APIAddr().String()+path,
 			strings.NewReader(body)))
 		r.Header.Set("Authorization", "Bearer "+backendKey)
 		r.Header.Set("Content-Type", "application/json")
 		resp := must(http.DefaultClient.Do(r))
-		answer := must(io.ReadAll(resp.Body))
+		answer = must(io.ReadAll(resp.Body))
 		resp.Body.Close()
-		if resp.StatusCode == http.StatusOK && strings.Contains(string(answer), want) {
-			return answer
-		}
-		select {
-		case <-every.C:
-		case <-ctx.Done():
-			t.Errorf("%s %s: %s, want %s", method, path, answer, want)
-			return answer
-		}
+		return resp.StatusCode == http.StatusOK && strings.Contains(string(answer), want)
 	}
+	if !wait.Within(wait.TimeLeft(ctx), answered) {
+		t.Errorf("%s %s: %s, want %s", method, path, answer, want)
+	}
+	return answer
 }
 
 func TestWebPushInACluster(t *testing.T) {

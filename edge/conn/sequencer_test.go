@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"runtime"
 	"sync"
 	"testing"
 	"time"
 
 	"muster/clients/wire"
 	"muster/internal/nonblock"
+	"muster/lab/testkit/wait"
 )
 
 var slowClose = closeFrame(uint16(wire.CloseSlow), wire.CloseSlow.Reason())
@@ -92,11 +92,7 @@ func TestFramesNeverInterleave(t *testing.T) {
 		}
 	}
 	wg.Wait()
-	for deadline := time.Now().Add(10 * time.Second); s.Backlog() > 0; runtime.Gosched() {
-		if time.Now().After(deadline) {
-			t.Fatal("the queue is not empty")
-		}
-	}
+	wait.Until(t, "an empty queue", func() bool { return s.Backlog() == 0 })
 }
 
 // writeAndClear writes as the library does: the bytes are its own again afterwards.

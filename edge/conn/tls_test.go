@@ -27,6 +27,8 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/listen"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 const tlsPatience = 30 * time.Second
@@ -36,17 +38,6 @@ func check[T any](v T, err error) T {
 		panic(err)
 	}
 	return v
-}
-
-func awaitCondition(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline, tick := time.Now().Add(tlsPatience), time.NewTicker(2*time.Millisecond)
-	defer tick.Stop()
-	for ; !ok(); <-tick.C {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
 }
 
 // echo answers each connect command with its token. It embeds the interfaces for the methods that are never called.
@@ -150,8 +141,7 @@ func (c *tlsClient) seal(parts ...string) []byte {
 
 // upgrade sends a request and then each frame in a record of its own, all in one segment.
 func (c *tlsClient) upgrade(path string, frames ...string) *tlsClient {
-	request := "GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n" +
-		"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n"
+	request := rawsocket.UpgradeRequest(path)
 	check(c.tcp.Write(c.seal(append([]string{request}, frames...)...)))
 	if status := check(http.ReadResponse(c.in, nil)).StatusCode; status != http.StatusSwitchingProtocols {
 		c.t.Fatalf("status %d", status)
@@ -161,10 +151,7 @@ func (c *tlsClient) upgrade(path string, frames ...string) *tlsClient {
 
 // echoFrame returns a client's frame that makes the server send text.
 func echoFrame(text string) string {
-	command := fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, text)
-	header := appendHeader(nil, opText, len(command))
-	header[1] |= 0x80
-	return string(header) + "\x00\x00\x00\x00" + command
+	return string(rawsocket.TextFrame(fmt.Sprintf(`{"id":1,"connect":{"token":%q}}`, text)))
 }
 
 func (c *tlsClient) expect(texts ...string) {
@@ -179,7 +166,7 @@ func (c *tlsClient) expect(texts ...string) {
 }
 
 func (r *tlsRig) onlySocket() (s *Socket) {
-	awaitCondition(r.t, "a socket", func() bool {
+	wait.Until(r.t, "a socket", func() bool {
 		r.Sockets.Each(func(only *Socket) { s = only })
 		return s != nil
 	})
@@ -211,7 +198,7 @@ func TestTLSReads(t *testing.T) {
 		check(c.tcp.Write(c.seal(echoFrame("last"))))
 		c.tcp.Conn.(*net.TCPConn).CloseWrite()
 		c.expect("last")
-		awaitCondition(t, "the socket to close", func() bool { return r.Sockets.Len() == 0 })
+		wait.Until(t, "the socket to close", func() bool { return r.Sockets.Len() == 0 })
 	})
 }
 
@@ -220,13 +207,9 @@ func TestTLSLargeMessages(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), tlsPatience)
 		defer cancel()
 		config := &tls.Config{InsecureSkipVerify: true, MaxVersion: version}
-		ws, _, err := websocket.Dial(ctx, "wss://"+r.addr+path, &websocket.DialOptions{
+		ws := rawsocket.OpenWith(t, "wss://"+r.addr+path, &websocket.DialOptions{
 			HTTPClient: &http.Client{Transport: &http.Transport{TLSClientConfig: config}},
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		ws.SetReadLimit(-1)
 		// Valid JSON may have spaces, so this is a large command with a small token.
 		command := `{"id":1,` + strings.Repeat(" ", wire.MaxFrame-100) + `"connect":{"token":"large"}}`
 		large := []byte(strings.Repeat(rand.Text(), 30_000))
@@ -256,7 +239,7 @@ func TestTLSReaderCatchesUp(t *testing.T) {
 				s.Deliver(appendFrame(nil, opText, []byte(texts[len(texts)-1])), false)
 			}
 			c.expect(texts...)
-			awaitCondition(t, "an empty queue", func() bool { return s.Writable(0) })
+			wait.Until(t, "an empty queue", func() bool { return s.Writable(0) })
 		}
 		s.Write(appendFrame(nil, opText, []byte("direct")))
 		if !s.Writable(0) {
@@ -273,7 +256,7 @@ func TestTLSSlowReaderIsClosed(t *testing.T) {
 	for range 2 * hardQueuedBytes / len(frame) { // without SO_SNDBUF, the kernel would take most of this
 		s.Write(frame)
 	}
-	awaitCondition(t, "the socket to close", func() bool { return r.Sockets.Len() == 0 })
+	wait.Until(t, "the socket to close", func() bool { return r.Sockets.Len() == 0 })
 	if n := r.Count.Slow.Load(); n != 1 {
 		t.Errorf("%d slow sockets", n)
 	}
@@ -292,7 +275,7 @@ func TestIdleTLSSocketsHaveNoGoroutine(t *testing.T) {
 		c.expect("hello")
 		check(c.tcp.Write(c.seal(echoFrame("unfinished"))[:1+i%20]))
 	}
-	awaitCondition(t, "goroutines to end", func() bool { return runtime.NumGoroutine() <= before+pooled })
+	wait.Until(t, "goroutines to end", func() bool { return runtime.NumGoroutine() <= before+pooled })
 }
 
 func TestHTTPBesideTLSSockets(t *testing.T) {

@@ -27,6 +27,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"muster/lab/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -38,17 +40,6 @@ func must[T any](v T, err error) T {
 		panic(err)
 	}
 	return v
-}
-
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline, tick := time.Now().Add(patience), time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for ; !ok(); <-tick.C {
-		if time.Now().After(deadline) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
 }
 
 func newServer(t testing.TB) *Server {
@@ -286,7 +277,7 @@ func blockWriter(t *testing.T, server *Conn) (all []byte, done <-chan error) {
 	all, rest := fillKernel(server, 3000)
 	more, result := randomBytes(1<<20), make(chan error, 1)
 	go func() { result <- server.WriteBuffers([][]byte{rest, more}) }()
-	eventually(t, "a blocked writer", func() bool {
+	wait.Until(t, "a blocked writer", func() bool {
 		stacks := make([]byte, 1<<20)
 		return bytes.Contains(stacks[:runtime.Stack(stacks, true)], []byte("waitWrite"))
 	})

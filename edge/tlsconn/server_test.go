@@ -13,6 +13,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"muster/lab/testkit/wait"
 )
 
 // clientHello returns the first bytes of a client.
@@ -89,7 +91,7 @@ func TestAbandonedHandshakeIsDropped(t *testing.T) {
 	near.Close()
 	done := make(chan error, 1)
 	go func() { _, err := s.Handshake(far, patience); done <- err }()
-	eventually(t, "a queued handshake", func() bool {
+	wait.Until(t, "a queued handshake", func() bool {
 		s.gate.mu.Lock()
 		defer s.gate.mu.Unlock()
 		return len(s.gate.fresh) == 1

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -66,7 +67,7 @@ func Request(t testing.TB, key, url, body string) (status int, response string) 
 func Call(t testing.TB, api, path, body string) (response string) {
 	t.Helper()
 	var status int
-	Eventually(t, path+" to be available", func() bool {
+	wait.Until(t, path+" to be available", func() bool {
 		status, response = Request(t, node.DevSecret, api+path, body)
 		return status != http.StatusServiceUnavailable
 	})

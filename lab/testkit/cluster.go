@@ -10,8 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -88,7 +88,7 @@ func (c *Cluster) Stop(m *Member) {
 func (c *Cluster) Eventually(what string, check func() (missing string)) {
 	c.T.Helper()
 	var missing string
-	if poll(LongTimeout, 50*time.Millisecond, func() bool { missing = check(); return missing == "" }) {
+	if wait.Within(LongTimeout, func() bool { missing = check(); return missing == "" }) {
 		return
 	}
 	for _, m := range c.Nodes {

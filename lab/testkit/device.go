@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"github.com/coder/websocket"
+
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 )
 
 // Frame holds the parts of a server frame that tests look at.
@@ -53,7 +56,7 @@ func (v View) String() string {
 	return text
 }
 
-// Device is a raw WebSocket client. It answers pings and otherwise sends only what the test tells it to.
+// Device records what a raw socket receives. It answers pings and otherwise sends only what the test tells it to.
 //
 // The mutex guards the exported fields. It is held while the conditions of Await and AwaitWithin run.
 type Device struct {
@@ -67,7 +70,7 @@ type Device struct {
 	Closed  error    // why the socket closed
 
 	t        testing.TB
-	ws       *websocket.Conn
+	ws       *rawsocket.Conn
 	commands int
 	changed  chan struct{}
 }
@@ -75,14 +78,11 @@ type Device struct {
 // Dial opens a socket without sending connect.
 func Dial(t testing.TB, url string, header http.Header) (*Device, *http.Response, error) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), Timeout)
-	defer cancel()
-	ws, resp, err := websocket.Dial(ctx, url,
+	ws, resp, err := rawsocket.Dial(t, url,
 		&websocket.DialOptions{Subprotocols: []string{"muster.v1.json"}, HTTPHeader: header})
 	if err != nil {
 		return nil, resp, err
 	}
-	ws.SetReadLimit(1 << 20)
 	d := &Device{t: t, ws: ws, changed: make(chan struct{}, 1)}
 	var reading sync.WaitGroup
 	reading.Go(d.read)
@@ -115,26 +115,18 @@ func Connect(t testing.TB, url, user, deviceID, class string, extra ...string) *
 // Send sends one frame.
 func (d *Device) Send(frame string) {
 	d.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), Timeout)
-	defer cancel()
-	if err := d.ws.Write(ctx, websocket.MessageText, []byte(frame)); err != nil {
-		d.t.Fatal(err)
-	}
+	d.ws.Send(frame)
 }
 
 func (d *Device) read() {
 	for {
-		_, message, err := d.ws.Read(context.Background())
+		message, err := d.ws.NextFrame(context.Background())
 		if err != nil {
 			d.update(func() { d.Closed = err })
 			return
 		}
 		for line := range strings.SplitSeq(string(message), "\n") {
-			if line == "{}" {
-				_ = d.ws.Write(context.Background(), websocket.MessageText, []byte("{}")) // the next Read fails too
-			} else {
-				d.update(func() { d.record(line) })
-			}
+			d.update(func() { d.record(line) })
 		}
 	}
 }
@@ -235,7 +227,7 @@ func (d *Device) Request(command string) (reply string) {
 func (d *Device) Command(command string) {
 	d.t.Helper()
 	var reply string
-	poll(Timeout, 10*time.Millisecond, func() bool {
+	wait.Within(Timeout, func() bool {
 		reply = d.Request(command)
 		return !strings.Contains(reply, `"retryable":true`)
 	})

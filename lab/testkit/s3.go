@@ -14,6 +14,8 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
+
+	"muster/lab/testkit/wait"
 )
 
 // The credentials of an S3 server.
@@ -60,7 +62,7 @@ func StartS3(t testing.TB) *S3 {
 			_, err = s.send(step[0], step[1])
 			return err == nil
 		}
-		if !poll(LongTimeout, 50*time.Millisecond, succeeds) {
+		if !wait.Within(LongTimeout, succeeds) {
 			t.Fatalf("SeaweedFS did not start: %v\n%s", err, p.Output())
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/accessibility"
 	"github.com/chromedp/cdproto/cdp"
@@ -15,6 +14,8 @@ import (
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/cdproto/target"
 	"github.com/chromedp/chromedp"
+
+	"muster/lab/testkit/wait"
 )
 
 // Tab is one page. Any uncaught exception or violation of the content security policy in it fails the test.
@@ -154,7 +155,7 @@ func (tab *Tab) Eventually(what, condition string) {
 	tab.T.Helper()
 	ctx, cancel := context.WithTimeout(tab.Ctx, Timeout)
 	defer cancel()
-	if !poll(Timeout, 20*time.Millisecond, func() bool {
+	if !wait.Within(Timeout, func() bool {
 		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](condition)) // fails while the page navigates
 		return err == nil && ok
 	}) {

@@ -16,6 +16,7 @@ import (
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -41,7 +42,7 @@ func connect(t testing.TB, n *node.Node) server {
 // await repeats a request until its response has a text.
 func (s server) await(path, text string) (response string) {
 	s.Helper()
-	testkit.Eventually(s, text+" in "+path, func() bool {
+	wait.Until(s, text+" in "+path, func() bool {
 		response = s.call("GET", path, "")
 		return strings.Contains(response, text)
 	})

@@ -15,7 +15,7 @@ import (
 	"muster/actors/chat/archive"
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -66,7 +66,7 @@ func TestErasedUsersStayErased(t *testing.T) {
 {"type":"member","room":"direct:1","user":"bob","role":"member"}`
 	s.mustImport(sample(t))
 	for _, user := range []string{"ann", "bob", "dan", "fay"} { // the last two were never members
-		testkit.Eventually(t, "the reference to the room", func() bool {
+		wait.Until(t, "the reference to the room", func() bool {
 			return strings.Contains(s.export("", user), "team:general")
 		})
 	}
@@ -74,7 +74,7 @@ func TestErasedUsersStayErased(t *testing.T) {
 		s.call("DELETE", "users/"+request, "")
 	}
 	var erased string
-	testkit.Eventually(t, "the erasures", func() bool {
+	wait.Until(t, "the erasures", func() bool {
 		erased = s.export("", "")
 		return !regexp.MustCompile(`"(bob|dan|fay)"`).MatchString(erased)
 	})
@@ -215,7 +215,7 @@ func TestRoundTripThroughAFailover(t *testing.T) {
 	t.Cleanup(nodes.Stop)
 	shard := link.ShardOf("default", link.KindRoom, "team:long")
 	leader := -1
-	testkit.Eventually(t, "the room's leader", func() bool {
+	wait.Until(t, "the room's leader", func() bool {
 		var cluster node.ClusterDoc
 		if err := json.Unmarshal([]byte(connect(t, nodes[0]).call("GET", "cluster", "")), &cluster); err != nil {
 			t.Fatal(err)

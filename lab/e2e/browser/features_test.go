@@ -15,6 +15,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -275,7 +276,7 @@ func (f features) setQuietHours() {
 	f.paul.Run(fmt.Sprintf(choose, "mentions", "default-level"))
 	checkView(f.paul, "preferences", testkit.Visible("#quiet-start:enabled"))
 	f.paul.Activate("#preferences .primary")
-	testkit.Eventually(f.paul.T, "the settings are stored", func() bool {
+	wait.Until(f.paul.T, "the settings are stored", func() bool {
 		got := fetched(f.paul, `muster.notificationSettings()`)
 		return strings.Contains(got, `"mentions"`) && strings.Contains(got, `"start":"22:00"`)
 	})

@@ -17,6 +17,7 @@ import (
 
 	"muster/actors/link"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -61,19 +62,18 @@ func skater(user, where string) string {
 // leaderOf is the node that has a room now.
 func leaderOf(t *testing.T, nodes node.Cluster, room string) *node.Node {
 	t.Helper()
-	for over := time.Now().Add(testkit.Timeout); time.Now().Before(over); {
+	i := -1
+	wait.Until(t, "a leader of the shard of "+room, func() bool {
 		var doc node.ClusterDoc
 		answer := testkit.CallMethod(t, http.MethodGet, fmt.Sprint("http://", nodes[0].APIAddr(), node.ClusterPath), "")
 		if err := json.Unmarshal([]byte(answer), &doc); err != nil {
 			t.Fatal(err)
 		}
 		leader := doc.Shards[link.ShardOf("default", link.KindRoom, room)].Leader
-		if i := slices.Index([]string{"n1", "n2", "n3"}, leader); i >= 0 {
-			return nodes[i]
-		}
-	}
-	t.Fatal("nobody leads the shard of ", room)
-	return nil
+		i = slices.Index([]string{"n1", "n2", "n3"}, leader)
+		return i >= 0
+	})
+	return nodes[i]
 }
 
 func testFourPlayers(t *testing.T, b *testkit.Browser) {

@@ -13,6 +13,7 @@ import (
 	"muster/edge/auth"
 	"muster/edge/demo"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -69,9 +70,7 @@ func TestWithoutWebSocketsInABrowser(t *testing.T) {
 	receipts := func() string {
 		return testkit.CallMethod(t, http.MethodGet, api+"/v1/rooms/team:a/messages/2/receipts", "")
 	}
-	for over := time.Now().Add(testkit.Timeout); !strings.Contains(receipts(), `"delivered":["bob"]`); {
-		if <-time.After(50 * time.Millisecond); time.Now().After(over) {
-			t.Fatalf("the worker has not acked: %s", receipts())
-		}
+	if !wait.Within(wait.Timeout, func() bool { return strings.Contains(receipts(), `"delivered":["bob"]`) }) {
+		t.Fatalf("the worker has not acked: %s", receipts())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 )
 
 // oldChat is a data directory with two rooms of ann, bob and max that have the same log:
@@ -72,7 +73,7 @@ func useOldRoom(t *testing.T, api, room string) {
 	}
 	awaitVisible := func(want int) {
 		t.Helper()
-		testkit.Eventually(t, fmt.Sprint(want, " of Bob's 38 unread messages to be visible"), func() bool {
+		wait.Until(t, fmt.Sprint(want, " of Bob's 38 unread messages to be visible"), func() bool {
 			for _, c := range get("/v1/users/bob/conversations").Conversations {
 				if c.Room == room {
 					return c.Unread == 38 && c.UnreadVisible == want && c.Public.Title == "Lunch"

@@ -16,6 +16,7 @@ import (
 	sdk "muster/clients/go"
 	"muster/edge/auth"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -147,11 +148,9 @@ func TestEraseReachesOldNames(t *testing.T) {
 		t.Fatal(resp, err)
 	}
 	for path, name := range names {
-		for over := time.Now().Add(testkit.Timeout); strings.Contains(testkit.Call(t, api, "/v1/"+path, ""), name); {
-			if time.Now().After(over) {
-				t.Errorf("%s still has %s", path, name)
-				break
-			}
+		gone := func() bool { return !strings.Contains(testkit.Call(t, api, "/v1/"+path, ""), name) }
+		if !wait.Within(wait.Timeout, gone) {
+			t.Errorf("%s still has %s", path, name)
 		}
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -153,7 +154,7 @@ func awaitResponse(t *testing.T, api, path, body, want string) {
 			t.Logf("last response: %s", got)
 		}
 	}()
-	testkit.Eventually(t, want+" in "+path, func() bool {
+	wait.Until(t, want+" in "+path, func() bool {
 		got = testkit.Call(t, api, path, body)
 		return strings.Contains(got, want)
 	})

@@ -20,6 +20,8 @@ import (
 
 	"muster/edge/auth"
 	"muster/lab/testkit"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -71,11 +73,7 @@ func TestProxies(t *testing.T) {
 	for name, p := range proxies {
 		t.Run(name, func(t *testing.T) {
 			browser, addr := p.start(t, node)
-			for over := time.Now().Add(testkit.Timeout); visit(t, browser, addr, "https://"+addr) == 0; {
-				if time.Now().After(over) {
-					t.Fatal("the proxy does not listen")
-				}
-			}
+			wait.Until(t, "the proxy to listen", func() bool { return visit(t, browser, addr, "https://"+addr) != 0 })
 			for range 6 {
 				if got := visit(t, browser, addr, "https://"+addr); got != http.StatusSwitchingProtocols {
 					t.Errorf("its own page: status %d", got)
@@ -96,7 +94,7 @@ func TestProxies(t *testing.T) {
 func visit(t *testing.T, browser *http.Client, addr, origin string) int {
 	ctx, cancel := context.WithTimeout(t.Context(), testkit.Timeout)
 	defer cancel()
-	ws, resp, err := websocket.Dial(ctx, "wss://"+addr+"/v1/ws", &websocket.DialOptions{
+	ws, resp, err := rawsocket.Dial(t, "wss://"+addr+"/v1/ws", &websocket.DialOptions{
 		HTTPClient: browser, HTTPHeader: http.Header{"Origin": {origin}}, Subprotocols: []string{"muster.v1.json"},
 	})
 	if err == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/rawsocket"
 )
 
 // clientRoutes maps the URLs on the client port that a proxy must forward to a text in Muster's response.
@@ -53,7 +54,7 @@ func checkRoutes(t *testing.T, browser *http.Client, addr string) {
 			t.Errorf("%s: got %.100q, want %s in it", path, body, want)
 		}
 	}
-	ws, _, err := websocket.Dial(ctx, "wss://"+addr+"/app/key?protocol=7", &websocket.DialOptions{
+	ws, _, err := rawsocket.Dial(t, "wss://"+addr+"/app/key?protocol=7", &websocket.DialOptions{
 		HTTPClient: browser, HTTPHeader: http.Header{"Origin": {"https://" + addr}},
 	})
 	if err != nil {

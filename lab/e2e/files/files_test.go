@@ -14,6 +14,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -82,7 +83,7 @@ func (s server) connect(id string) user { return user{s, testkit.Connect(s.t, s.
 func (u user) call(want, format string, args ...any) *wire.Reply {
 	u.t.Helper()
 	text, reply := command(format, args...), &wire.Reply{}
-	testkit.Eventually(u.t, "a final reply to "+text, func() bool {
+	wait.Until(u.t, "a final reply to "+text, func() bool {
 		reply.Reset()
 		return wire.Decode([]byte(u.Request(text)), reply) == nil && !reply.GetError().GetRetryable()
 	})
@@ -149,7 +150,7 @@ func (s server) has(file string) bool {
 
 func (s server) awaitDeleted(files ...string) {
 	s.t.Helper()
-	testkit.Eventually(s.t, "the files to be deleted", func() bool { return !slices.ContainsFunc(files, s.has) })
+	wait.Until(s.t, "the files to be deleted", func() bool { return !slices.ContainsFunc(files, s.has) })
 }
 
 func sendPicture(s server) {
@@ -262,7 +263,7 @@ func hideBlocked(s server) {
 
 	fay.call("", `"block":{NEW_ID,"add":["gus"]}`)
 	var hidden uint64
-	testkit.Eventually(s.t, "the block to reach the room", func() bool {
+	wait.Until(s.t, "the block to reach the room", func() bool {
 		hidden = gus.send("", toFay, gus.upload(toFay, "hidden"))
 		return strings.Count(fay.Request(fmt.Sprintf(`"history":{%s,"after":%d}`, toGus, hidden-1)), "notes.html") == 0
 	})

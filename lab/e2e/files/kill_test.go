@@ -16,6 +16,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -209,7 +210,7 @@ func TestClusterNeedsABucketOnEveryNode(t *testing.T) {
 	})
 	for n, want := range map[*node.Node]string{first: "require the setting file-store", second: "until all nodes"} {
 		url := testkit.APIURL(n) + "/v1/rooms/team:a/uploads"
-		testkit.Eventually(t, n.Name()+" to reject uploads", func() bool {
+		wait.Until(t, n.Name()+" to reject uploads", func() bool {
 			_, text := testkit.Request(t, node.DevSecret, url, `{"name":"a","size":1}`)
 			return strings.Contains(text, want)
 		})

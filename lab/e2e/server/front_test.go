@@ -12,6 +12,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/rawsocket"
 	"muster/node"
 )
 
@@ -30,8 +31,7 @@ func raw(t *testing.T, s *node.Node) net.Conn {
 }
 
 func upgradeHead(path string, more ...string) string {
-	return "GET " + path + " HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n" +
-		"Sec-WebSocket-Key: bXVzdGVyIGJlbmNoISEhIQ==\r\nSec-WebSocket-Protocol: " + wire.Subprotocol + "\r\n" + strings.Join(more, "") + "\r\n"
+	return rawsocket.UpgradeRequest(path, "Sec-WebSocket-Protocol: "+wire.Subprotocol+"\r\n", strings.Join(more, ""))
 }
 
 func TestFrontAnswersRequests(t *testing.T) {

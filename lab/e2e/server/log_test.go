@@ -16,6 +16,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/rawsocket"
 )
 
 // maxUnread is how many bytes of its log the server buffers for a reader that has stalled.
@@ -151,16 +152,10 @@ func TestWhoIsRefused(t *testing.T) {
 		t.Error(line)
 	}
 
-	conn, _, err := websocket.Dial(t.Context(), l.ws, &websocket.DialOptions{
+	conn := rawsocket.OpenWith(t, l.ws, &websocket.DialOptions{
 		HTTPHeader: http.Header{"X-Forwarded-For": {"203.0.113.10"}},
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.CloseNow()
-	if err := conn.Write(t.Context(), websocket.MessageText, []byte(`{"id":1,"connect":{"token":"x"}}`)); err != nil {
-		t.Fatal(err)
-	}
+	conn.Send(`{"id":1,"connect":{"token":"x"}}`)
 	if line := l.until("token was rejected"); !strings.Contains(line, "client=203.0.113.10:") {
 		t.Error(line)
 	}

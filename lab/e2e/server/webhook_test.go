@@ -11,6 +11,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -68,14 +69,14 @@ func TestWebhook(t *testing.T) {
 	cfg := node.Config{Dev: true, Data: dir, Webhook: app.URL, WebhookSecret: []string{hookSecret}}
 	s := testkit.StartNode(t, cfg)
 	ann := testkit.Connect(t, s.URL(), "ann", "d1", "desktop")
-	testkit.Eventually(t, "user.online", func() bool { return app.told("user.online", `"ann"`) == 1 })
+	wait.Until(t, "user.online", func() bool { return app.told("user.online", `"ann"`) == 1 })
 	ann.Send(`{"id":3,"bye":{}}`)
-	testkit.Eventually(t, "user.offline", func() bool { return app.told("user.offline", `"ann"`) == 1 })
+	wait.Until(t, "user.offline", func() bool { return app.told("user.offline", `"ann"`) == 1 })
 	s.Stop()
 
 	s = testkit.StartNode(t, cfg)
 	testkit.Connect(t, s.URL(), "bob", "d1", "desktop")
-	testkit.Eventually(t, "user.online after a restart", func() bool { return app.told("user.online", `"bob"`) == 1 })
+	wait.Until(t, "user.online after a restart", func() bool { return app.told("user.online", `"bob"`) == 1 })
 	if n := app.told("user.online", `"ann"`); n != 1 {
 		t.Errorf("ann's coming was told %d times", n)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/persistence"
 )
 
@@ -256,14 +257,14 @@ func TestFullDisk(t *testing.T) {
 
 	filler := fill(t, disk, 200<<20)
 	c := &campaign{t: t, api: api}
-	testkit.Eventually(t, "low disk in /readyz", func() bool { return strings.Contains(readyz(t, api), "disk") })
+	wait.Until(t, "low disk in /readyz", func() bool { return strings.Contains(readyz(t, api), "disk") })
 	if _, again, err := c.publishOnce(t.Context(), uuid.Must(uuid.NewV7()).String(), message{user: "ann", body: "1"}); err == nil || !again {
 		t.Errorf("a publish on a low disk: %v, to be tried again: %v", err, again)
 	}
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "ready again", func() bool { return readyz(t, api) == "" })
+	wait.Until(t, "ready again", func() bool { return readyz(t, api) == "" })
 	ids = append(ids, storeFor(t, api, "ann", 5)...)
 
 	// Full at once: what is acknowledged until the server notices, or ends, is kept.

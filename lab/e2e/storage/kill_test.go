@@ -23,6 +23,7 @@ import (
 	sdk "muster/clients/go"
 	"muster/edge/auth"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -328,11 +329,7 @@ func (c *campaign) publishOnce(ctx context.Context, id string, m message) (offse
 
 // settle waits until every acknowledged send has arrived, or 30 s.
 func (c *campaign) settle() {
-	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); <-time.After(50 * time.Millisecond) {
-		if c.missing() == 0 {
-			return
-		}
-	}
+	wait.Within(30*time.Second, func() bool { return c.missing() == 0 })
 }
 
 func (c *campaign) missing() (n int) {

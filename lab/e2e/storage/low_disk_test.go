@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -39,7 +40,7 @@ func TestDeletingFreesALowDisk(t *testing.T) {
 	}
 	succeed := func(method, path, body string) {
 		t.Helper()
-		testkit.Eventually(t, method+" "+path, func() bool {
+		wait.Until(t, method+" "+path, func() bool {
 			status, text := call(method, path, body)
 			if status >= 300 && status < 500 && status != http.StatusTooManyRequests {
 				t.Fatalf("%s %s: %d %s", method, path, status, text)
@@ -60,7 +61,7 @@ func TestDeletingFreesALowDisk(t *testing.T) {
 		succeed("POST", "/v1/rooms/team:big/messages", message())
 	}
 
-	testkit.Eventually(t, "a message that is rejected", func() bool {
+	wait.Until(t, "a message that is rejected", func() bool {
 		fill(t, disk, 1<<30-5<<20, filepath.Join(disk, uuid.NewString())) // again, if a compaction frees some
 		_, text := call("POST", "/v1/rooms/team:small/messages",
 			fmt.Sprintf(`{"client_id":%q,"body":1}`, uuid.Must(uuid.NewV7())))
@@ -69,11 +70,11 @@ func TestDeletingFreesALowDisk(t *testing.T) {
 	succeed("POST", "/v1/users/bob/revoke", `{"jti":"stolen"}`)
 	succeed("DELETE", "/v1/users/ann", "")
 	succeed("POST", "/v1/rooms/team:small", `{"settings":{"keep_bytes":1048576}}`)
-	testkit.Eventually(t, "the revocation in the action log", func() bool {
+	wait.Until(t, "the revocation in the action log", func() bool {
 		_, text := call("GET", "/v1/actions", "")
 		return strings.Contains(text, "stolen")
 	})
 	succeed("DELETE", "/v1/rooms/team:big", "")
-	testkit.Eventually(t, "ready again", func() bool { return readyz(t, api) == "" })
+	wait.Until(t, "ready again", func() bool { return readyz(t, api) == "" })
 	succeed("POST", "/v1/rooms/team:small/messages", message())
 }

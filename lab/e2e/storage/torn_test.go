@@ -16,6 +16,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/shard"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 	"muster/node/durable"
 	"muster/persistence"
 	"muster/persistence/memdisk"
@@ -201,11 +202,7 @@ func (w *torn) read() {
 		}
 		w.take(d.GetAttached().GetOutbox())
 	}
-	for deadline := time.Now().Add(testkit.Timeout); time.Now().Before(deadline); <-time.After(5 * time.Millisecond) {
-		if len(w.lost()) == 0 {
-			return
-		}
-	}
+	wait.Within(wait.Timeout, func() bool { return len(w.lost()) == 0 })
 }
 
 func (w *torn) pushed(d *link.Down) { w.take(d.GetOutbox()) }
