@@ -22,7 +22,7 @@ import (
 func TestTLSPort(t *testing.T) {
 	site := httptest.NewTLSServer(nil) // has a certificate for 127.0.0.1, and a client that trusts it
 	defer site.Close()
-	cfg, dir, ctx := pusherConfig(), t.TempDir(), patient(t)
+	cfg, dir := pusherConfig(), t.TempDir()
 	cfg.JWTKey, cfg.TLSCert, cfg.TLSKey = sseSecret, filepath.Join(dir, "cert"), filepath.Join(dir, "key")
 	key := must(x509.MarshalPKCS8PrivateKey(site.TLS.Certificates[0].PrivateKey))
 	for file, block := range map[string]*pem.Block{

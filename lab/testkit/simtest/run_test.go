@@ -39,6 +39,7 @@ func TestChild(t *testing.T) {
 
 func TestRun(t *testing.T) {
 	const replay = "replay: MUSTER_SEEDS=3-3 go test ./lab/testkit/simtest -run '^TestChild$'"
+	const digest = "digest lab/testkit/simtest TestChild 4 ba7816bf8f01cfea\n" // the start of SHA-256("abc")
 	for _, c := range []struct {
 		mode, env    string
 		short, fails bool
@@ -50,7 +51,7 @@ func TestRun(t *testing.T) {
 		{mode: "pass", env: "MUSTER_SEEDS=3", short: true, want: []string{"\n<1><2><2><3>=3"}},
 		{mode: "pass", env: "MUSTER_SEEDS=7-7", want: []string{"\n<7>", "abc", "=1"}},
 		{mode: "pass", env: "MUSTER_SEEDS=x", fails: true, want: []string{"write 20000 or 7-9"}},
-		{mode: "pass", env: "MUSTER_DIGESTS=1", want: []string{"digest lab/testkit/simtest TestChild 4 ba7816bf8f01cfea\n"}},
+		{mode: "pass", env: "MUSTER_DIGESTS=1", want: []string{digest}},
 		{mode: "violation", fails: true, want: []string{"abc", "seed 3: rule 7", replay}},
 		{mode: "lines", fails: true, want: []string{"step", "second", "seed 3: first", replay}},
 		{mode: "error", fails: true, want: []string{"direct", replay}},
@@ -61,7 +62,8 @@ func TestRun(t *testing.T) {
 		cmd.Env = append(strings.Fields(c.env), "SIMTEST_CHILD="+c.mode, "GORACE=atexit_sleep_ms=0")
 		output, err := cmd.CombinedOutput()
 		out := string(output)
-		if (err != nil) != c.fails || c.fails && strings.Contains(out, "<4>") || !c.fails && strings.Contains(out, "replay") {
+		if (err != nil) != c.fails || c.fails && strings.Contains(out, "<4>") ||
+			!c.fails && strings.Contains(out, "replay") {
 			t.Errorf("%+v ended with %v:\n%s", c, err, out)
 		}
 		for _, want := range c.want {

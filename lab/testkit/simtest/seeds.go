@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Seeds returns the range of seeds for a test that cannot use Run: 1 to n, or a quarter of that with -short. The variable
+// Seeds returns the seeds for a test that cannot use Run: 1 to n, or a quarter of that with -short. The variable
 // MUSTER_SEEDS overrides it: "20000" means 1 to 20000, and "7-9" means 7 to 9. If that selects a single seed, replay is
 // true and the simulator should print its trace.
 func Seeds(t testing.TB, n uint64) (from, to uint64, replay bool) {
