@@ -149,6 +149,7 @@ type Result struct {
 	Outcome *link.Up   // acknowledges the transfer that caused the step, after Publish; may be nil
 
 	respond func(*link.Down) // see DurableStep.Respond
+	held    *HeldReply       // has taken Reply; may be nil
 	term    uint64
 	trace   *link.Trace
 	commit  *tracing.Span // covers the wait in the commit queue
@@ -159,11 +160,14 @@ func (r *Result) result() *Result { return r }
 // Release implements Step.
 func (*Result) Release() {}
 
-// SendReply sends the reply of a step, if it has one.
+// SendReply sends the reply of a step, if it has one. A held reply is sent once its transfers are done too.
 func (s *Shard) SendReply(r *Result) {
-	if r.respond != nil {
+	switch {
+	case r.held != nil:
+		s.transfers.countDown(r.held)
+	case r.respond != nil:
 		r.respond(r.Reply)
-	} else if r.Reply != nil {
+	case r.Reply != nil:
 		s.Send(r.To, r.Reply)
 	}
 }

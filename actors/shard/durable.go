@@ -276,7 +276,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 	}
 	r.respond = step.Respond
 	if out.Awaits() {
-		p.HoldReply(&r.Result, step.Cause, false, now)
+		s.HoldReply(&r.Result, Hold{Command: step.Cause, Proposal: p}, now)
 	}
 	if t := step.Cause.GetTransfer(); t != nil && !out.Redeliver {
 		r.Outcome = Outcome(t, link.Code(out.Reply.Code))

@@ -258,8 +258,7 @@ func (s *Shard) everySecond(now time.Time) {
 	if s.hasPendingWork() {
 		s.stayAwake(now)
 	}
-	s.transfers.releaseLateReplies(now)
-	s.transfers.expireAwaiting(now)
+	s.transfers.sendLateReplies(now)
 	if s.hasWaiters {
 		s.hasWaiters = false
 		for _, k := range s.durables {

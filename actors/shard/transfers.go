@@ -2,7 +2,6 @@ package shard
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
@@ -27,8 +26,6 @@ type transfers struct {
 	held   []*HeldReply
 	due    time.Time // when urgent transfers are checked next; zero if there are none
 
-	awaiting []*awaitingReply
-
 	floors map[uint32]row.Floor // by source, as stored
 	heard  map[uint32]row.Floor // higher floors that are not stored yet
 }
@@ -46,7 +43,7 @@ const lanes = 32
 type Transfer struct {
 	From, To core.Actor
 	Content  *row.Transfer
-	Held     *HeldReply // the reply that waits for the outcome; may be nil
+	Held     *HeldReply // the reply to the command that caused it, if that waits for the outcome
 
 	seq       uint64
 	target    uint32 // shard
@@ -55,6 +52,7 @@ type Transfer struct {
 	committed bool      // it is on its line
 	next      time.Time // when it is sent again
 	wait      time.Duration
+	awaitedBy []*HeldReply // the replies that wait for it as part of a Hop
 }
 
 const (
@@ -110,12 +108,9 @@ func (ts *transfers) load(s *Shard) {
 // abandon answers the held replies when the term ends. The next leader continues the transfers.
 func (ts *transfers) abandon(s *Shard) {
 	for _, h := range ts.held {
-		if h.Command != nil {
+		if !h.answered() {
 			s.out.sendEvenIfCut(Sender(h.Command), unknownOutcome(h.Reply))
 		}
-	}
-	for _, a := range ts.awaiting {
-		s.out.sendEvenIfCut(a.to, unknownOutcome(a.reply))
 	}
 	s.Stats.Transfers.Add(-int64(len(ts.open)))
 	*ts = transfers{}
@@ -234,13 +229,12 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 	if rejected {
 		sender.Rejected(t, now)
 	}
-	if h := t.Held; h != nil {
-		h.left--
-		if h.left == 0 {
-			h.send(s, h.Reply)
-		}
+	if t.Held != nil {
+		ts.countDown(t.Held)
 	}
-	ts.awaiting = slices.DeleteFunc(ts.awaiting, ts.sendIfDelivered)
+	for _, h := range t.awaitedBy {
+		ts.countDown(h)
+	}
 	if queued = queued[1:]; len(queued) == 0 {
 		delete(ts.lines, l)
 		return
@@ -252,55 +246,4 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 func (st *Storage) admitsReserve() bool {
 	code, _ := st.Admit(NeedsReserve)
 	return code == link.Code_OK
-}
-
-// HeldReply is a reply that waits for the outcomes of its command's transfers, because a recipient may be at a limit.
-type HeldReply struct {
-	Command *link.Up   // nil once it is answered; KindSpec.Rejected sets it to nil if it answers the command itself
-	Reply   *link.Down // KindSpec.Rejected may change it
-
-	left      int    // transfers without an outcome
-	seq       uint64 // their proposal; nothing has happened until it is committed
-	since     time.Time
-	uncertain bool
-	respond   func(*link.Down) // see DurableStep.Respond
-}
-
-// MaxHold is how long a reply waits for other shards. It is checked once a second, and edge nodes wait for two.
-const MaxHold = 500 * time.Millisecond
-
-// HoldReply takes the reply from a step and sends it when the transfers of the step's proposal have their outcomes, or
-// after MaxHold. If uncertain is set, the caller then gets UNKNOWN_OUTCOME: use it if the caller would not otherwise
-// learn of a later rejection. HoldReply does nothing if there is no reply or no transfer.
-func (p *Proposal) HoldReply(r *Result, command *link.Up, uncertain bool, now time.Time) {
-	if p == nil || r.Reply == nil || len(p.transfers) == 0 {
-		return
-	}
-	h := &HeldReply{command, r.Reply, len(p.transfers), p.seq, now, uncertain, r.respond}
-	for _, t := range p.transfers {
-		t.Held = h
-	}
-	ts := &p.storage.shard.transfers
-	ts.held, r.Reply, r.respond = append(ts.held, h), nil, nil
-}
-
-func (h *HeldReply) send(s *Shard, reply *link.Down) {
-	if h.Command != nil {
-		s.SendReply(&Result{To: Sender(h.Command), Reply: reply, respond: h.respond})
-		h.Command = nil
-	}
-}
-
-// releaseLateReplies sends the replies that have waited for MaxHold, provided that their proposals are committed.
-func (ts *transfers) releaseLateReplies(now time.Time) {
-	ts.held = slices.DeleteFunc(ts.held, func(h *HeldReply) bool {
-		switch {
-		case now.Sub(h.since) < MaxHold || h.seq > ts.shard.Storage.durable:
-		case h.uncertain:
-			h.send(ts.shard, unknownOutcome(h.Reply))
-		default:
-			h.send(ts.shard, h.Reply)
-		}
-		return h.Command == nil
-	})
 }

@@ -121,17 +121,17 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 			acted.Work = uint32(p.TransferWork())
 		}
 	}
-	if others := blockTargets(in); len(others) > 0 && out.Reply.Code == presence.OK {
-		var hops []shard.Hop
-		for _, f := range h.On.BlockHops {
-			hops = append(hops, f(u.Key, others)...)
-		}
-		h.shard.AwaitDelivery(&r.Result, hops, now)
-	}
+	hold := shard.Hold{Command: cause}
 	if act := cause.GetAct(); out.Reply.AwaitsTransfers {
 		// A push reports it if a contact or a block is undone later. Nothing does for these two.
-		p.HoldReply(&r.Result, cause, act.GetNotifyWhen() != nil || act.GetDevice() != nil, now)
+		hold.Proposal, hold.Uncertain = p, act.GetNotifyWhen() != nil || act.GetDevice() != nil
 	}
+	if others := blockTargets(in); len(others) > 0 && out.Reply.Code == presence.OK {
+		for _, f := range h.On.BlockHops {
+			hold.Hops = append(hold.Hops, f(u.Key, others)...)
+		}
+	}
+	h.shard.HoldReply(&r.Result, hold, now)
 	if t := cause.GetTransfer(); t != nil {
 		r.Outcome = shard.Outcome(t, link.Code(out.Reply.Code))
 	}
