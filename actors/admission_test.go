@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"muster/actors/internal/chathost"
 	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/lobbyhost"
 	"muster/actors/internal/matchhost"
@@ -28,7 +29,7 @@ func commandNeed(c *wire.Command) shard.DiskNeed {
 	case wire.CommandSpec_SEATS, wire.CommandSpec_FILES:
 		return shard.DeclaredNeed(c)
 	}
-	return lobbyhost.DiskNeed("team:a", c)
+	return min(chathost.DiskNeed("team:a", c), lobbyhost.DiskNeed("team:a", c))
 }
 
 // A command that no host mentions, such as edit or history, gets the need that the schema declares.

@@ -5,7 +5,7 @@
 //
 //	presence        presencehost        users, watches, contacts and outboxes
 //	occupancy       occupancyhost       who is in a room now; Pusher channels
-//	chat            chathost            persistent rooms, their subscribers and events
+//	chat            chathost            messages in persistent rooms, their subscribers and events
 //	conversations   conversationshost   conversation lists, consent, and erasure from rooms
 //	profiles        profileshost        users' names and pictures
 //	notify          notifyhost          push notifications
@@ -13,6 +13,8 @@
 //	directory       directoryhost       lobby lists and quick-joins
 //	match           matchhost           matchmaking
 //	erasure         erasurehost         tombstones, and the sweep for the rows of erased users
+//
+// Package roomhost registers the persistent rooms, to which the hosts of chat, lobbies, files and the catalog attach.
 //
 // A host imports the hosts that it builds on, and those reach it only through their hooks. The tests and simulators in
 // this directory drive whole nodes through their links.

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/actors/internal/lobbyhost"
+	"muster/actors/internal/roomhost"
 	"muster/actors/link"
 	"muster/actors/lobby"
 	"muster/actors/row"
@@ -162,7 +162,7 @@ func TestCrowdedLobby(t *testing.T) {
 		pass(time.Second)
 		d.hold(true)
 		var calls []uint64
-		for i := range lobbyhost.MaxJoins + 10 {
+		for i := range roomhost.CrowdedRoom + 10 {
 			calls = append(calls, e.orders(fmt.Sprint("user", i), room, join))
 		}
 		calls = append(calls, e.orders("bob", room, join))
@@ -180,7 +180,7 @@ func TestCrowdedLobby(t *testing.T) {
 		for _, call := range calls {
 			codes[e.code(call)]++
 		}
-		if codes[link.Code_OK] != 3 || codes[link.Code_FULL] != lobbyhost.MaxJoins-1 || codes[link.Code_BUSY] != 10 {
+		if codes[link.Code_OK] != 3 || codes[link.Code_FULL] != roomhost.CrowdedRoom-1 || codes[link.Code_BUSY] != 10 {
 			t.Error(codes)
 		}
 	})

@@ -26,6 +26,7 @@ import (
 	"muster/actors/internal/presencehost"
 	"muster/actors/internal/profileshost"
 	"muster/actors/internal/reportshost"
+	"muster/actors/internal/roomhost"
 	"muster/actors/inventory"
 	"muster/actors/link"
 	"muster/actors/lobby"
@@ -149,18 +150,19 @@ func New(cfg Config) (_ *Node, err error) {
 	// Hooks run in the order of registration.
 	n.Node, err = shard.NewNode(cfg.Config, func(s *shard.Shard) {
 		users := presencehost.New(s, userConfig, erasurehost.New(s, erasureConfig))
-		rooms := occupancyhost.New(s, roomConfig, users)
-		chats := chathost.New(s, chatConfig, rooms)
-		lobbyhost.Register(s, lobbyConfig, lobbyhost.Neighbors{Users: users, Occupancy: rooms, Chat: chats,
-			Catalog:   cataloghost.New(s, cfg.ListedRooms),
+		occupants := occupancyhost.New(s, roomConfig, users)
+		rooms := roomhost.New(s, chatConfig.HasEvents)
+		chats := chathost.New(s, chatConfig, rooms, occupants, users.Erasures())
+		cataloghost.Register(s, rooms, cfg.ListedRooms)
+		lobbyhost.Register(s, lobbyConfig, rooms, lobbyhost.Neighbors{Users: users, Occupancy: occupants,
 			Directory: directoryhost.New(s, cfg.RoomDefaults, cfg.RoomLocks, &stats.ListStats)})
-		conversationshost.Register(s, quotas, users, rooms)
-		n.notifiers[s.ID] = notifyhost.New(s, notifyConfig, users, profileshost.New(s, users, rooms, chats))
+		conversationshost.Register(s, quotas, users, occupants)
+		n.notifiers[s.ID] = notifyhost.New(s, notifyConfig, users, profileshost.New(s, users, occupants, chats))
 		matchhost.Register(s, matchConfig, users)
 		archivehost.Register(s, users.Erasures())
 		reportshost.Register(s, reportLimits, users.Erasures())
-		fileshost.Register(s, filesConfig, chats, users.Erasures())
-		n.users[s.ID], n.rooms[s.ID], stats.Stats = users, rooms, s.Stats
+		fileshost.Register(s, filesConfig, rooms, users.Erasures())
+		n.users[s.ID], n.rooms[s.ID], stats.Stats = users, occupants, s.Stats
 	})
 	if err != nil {
 		return nil, err

@@ -2,8 +2,6 @@ package shard
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -22,7 +20,7 @@ func (s *Shard) routeCommand(m *link.Up, act *link.Act, now time.Time) {
 		key.ID = act.User
 	}
 	step := &DurableStep{Cause: m}
-	valid := decodeCommand(act, &step.In)
+	valid := s.decodeCommand(act, &step.In)
 	k := s.commandOwner(step.In.Command, !act.List)
 	if !valid || k == nil || !s.Holds(key, k.placement) {
 		s.Stats.Malformed.Add(1)
@@ -66,7 +64,7 @@ func (k *DurableKind) admit(key core.Key, in *kernel.Input) (link.Code, string) 
 }
 
 // decodeCommand fills in the input for a command. It returns false if the command lacks a valid client ID.
-func decodeCommand(act *link.Act, in *kernel.Input) bool {
+func (s *Shard) decodeCommand(act *link.Act, in *kernel.Input) bool {
 	in.User, in.Backend, in.Command = act.User, act.Session == "", act.Request()
 	if veto := act.GetVeto(); veto != nil {
 		in.Veto = kernel.Reply{Code: core.Code(cmp.Or(veto.Code, link.Code_DENIED)), Message: veto.Message}
@@ -75,16 +73,15 @@ func decodeCommand(act *link.Act, in *kernel.Input) bool {
 		in.Command = &wire.Command{} // which every actor rejects as unknown
 	}
 	copy(in.ClientID[:], act.Id)
-	idempotent := true
-	switch m := in.Command.Method.(type) {
-	case *wire.Command_Send:
-		in.Digest = Digest(m.Send.Body + strings.Join(m.Send.Files, ""))
-	case *wire.Command_Edit:
-		in.Digest = Digest(fmt.Sprint(m.Edit.Offset, m.Edit.Body))
-	default:
-		if idempotent = len(act.Id) > 0; idempotent {
-			in.Digest = Digest(string((&wire.Command{Method: m}).AppendJSON(make([]byte, 0, 128))))
-		}
+	content, idempotent := "", false
+	if s.On.Content != nil {
+		content, idempotent = s.On.Content(in.Command)
+	}
+	if idempotent {
+		in.Digest = Digest(content)
+	} else if len(act.Id) > 0 {
+		idempotent = true
+		in.Digest = Digest(string((&wire.Command{Method: in.Command.Method}).AppendJSON(make([]byte, 0, 128))))
 	}
 	// The digest is of the original, so a retry is the same message whatever the moderation hook returns for it.
 	if act.Body != "" && wire.WrittenBy(in.Command) != nil {
@@ -102,9 +99,6 @@ func (d *durable) execute(step *DurableStep, now time.Time) (rejection []row.Wri
 	request := Request{
 		To: d.Name(), Caller: act.GetUser(), ID: RequestID(act), Content: act.Request(),
 		Backend: act.GetSession() == "", Resender: act.GetResender(),
-	}
-	if !request.Backend && request.Resender == nil && step.In.Command.GetSend() != nil {
-		request.ID = kernel.ClientID{} // an older edge node does not report whether its client resends on purpose
 	}
 	switch earlier, stale := outcomes.Recall(&request, now); {
 	case earlier != nil:

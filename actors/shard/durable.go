@@ -64,6 +64,8 @@ type DurableStep struct {
 	// Respond, if set by the end of DurableSpec.Finish, is called instead of sending the reply, which is nil without a
 	// Cause. It must not step a durable actor in the same turn.
 	Respond func(reply *link.Down)
+	// Host carries whatever the hooks of DurableSpec pass to each other. It is nil when the step begins or resumes.
+	Host any
 
 	owner *durable
 }
@@ -245,7 +247,7 @@ func (step *DurableStep) Pushes() []*link.RoomEntries {
 // run steps the actor, proposes its writes and emits its output.
 func (d *durable) run(step *DurableStep, now time.Time) {
 	k, s, out := d.of, d.shard, &step.Out
-	step.Key, step.Actor, step.owner = d.Key, d.state, d
+	step.Key, step.Actor, step.Host, step.owner = d.Key, d.state, nil, d
 	workBefore := s.Storage.work
 	rejection := d.execute(step, now)
 	r := &durableResult{Result: Result{To: Sender(step.Cause)}, shard: s}

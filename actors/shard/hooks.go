@@ -7,6 +7,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/clients/wire"
 )
 
 // Hook is a list of callbacks, which run in the order in which they were added.
@@ -43,6 +44,9 @@ type Hooks struct {
 	// ForgottenUntil returns the time, in Unix ms, up to which a user's client IDs may have been deleted early, or 0.
 	// It may be nil.
 	ForgottenUntil func(user core.Key) int64
+	// Content returns the part of a command that a retry must not change, and makes its client ID mandatory. If it is
+	// nil or ok is false, the client ID is optional and a retry must change nothing.
+	Content func(c *wire.Command) (content string, ok bool)
 
 	// Second and Flush run periodically: Flush every two seconds, before deferred writes are proposed. A callback
 	// returns true if it did something, or if it may have to although the shard gets no further message. Once all

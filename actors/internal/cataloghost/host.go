@@ -1,7 +1,7 @@
-// Package cataloghost answers a shard's part of a list of rooms. Package listing, on the edge node, merges the parts.
+// Package cataloghost answers a shard's part of a list of rooms. Package edge/catalog merges the parts.
 //
-// It stores no index, so it finds the rooms of every release, and a leader that runs an earlier release has nothing to
-// maintain. It reads only committed rows. Candidates come from one of three sources, in the order of their IDs:
+// It stores no index, and reads only committed rows. Candidates come from one of three sources, in the order of their
+// IDs:
 //
 //	all rooms      the keys of the rooms themselves, with one seek for each room (keys.go)
 //	open rooms     a list in memory, built when a user first asks in a term (open.go)
@@ -20,6 +20,7 @@ import (
 	"muster/actors/chat/catalog"
 	"muster/actors/conversations"
 	"muster/actors/core"
+	"muster/actors/internal/roomhost"
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/actors/shard"
@@ -29,27 +30,27 @@ import (
 // maxExamined is the number of candidates after which an answer ends, however few of them have matched.
 const maxExamined = 256
 
-// Host lists the rooms of one shard.
-type Host struct {
+// host lists the rooms of one shard.
+type host struct {
 	shard  *shard.Shard
 	listed []string              // the kinds whose open rooms users can list; "*" for all
 	open   map[string]*openRooms // by app
 }
 
-// New adds room lists to a shard. The host of the rooms must call SettingsChanged.
-func New(s *shard.Shard, listedKinds []string) *Host {
-	h := &Host{shard: s, listed: listedKinds}
+// Register attaches room lists to a shard's rooms.
+func Register(s *shard.Shard, rooms *roomhost.Host, listedKinds []string) {
+	h := &host{shard: s, listed: listedKinds}
+	rooms.Attach(roomhost.Feature{Publish: h.applyChange})
 	s.On.Start.Add(func(shard.Start, time.Time) { h.open = map[string]*openRooms{} })
 	s.On.Stop.Add(func() { clear(h.open) })
 	s.On.Query.Add(h.answerQuery)
-	return h
 }
 
-func (h *Host) isListed(kind string) bool {
+func (h *host) isListed(kind string) bool {
 	return kind != wire.DirectKind && (slices.Contains(h.listed, "*") || slices.Contains(h.listed, kind))
 }
 
-func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
+func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 	m := q.Ask.GetRooms()
 	if m == nil {
 		return false
@@ -82,7 +83,7 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 }
 
 // fillAnswer adds the candidates that pass a filter, until it has limit of them or has examined budget.
-func (h *Host) fillAnswer(q *shard.Query, filter catalog.Filter, candidates iter.Seq[string], limit, budget int) {
+func (h *host) fillAnswer(q *shard.Query, filter catalog.Filter, candidates iter.Seq[string], limit, budget int) {
 	a := &q.Answer
 	for id := range candidates {
 		if a.More = len(a.Rooms) == limit || budget == 0; a.More {
@@ -97,7 +98,7 @@ func (h *Host) fillAnswer(q *shard.Query, filter catalog.Filter, candidates iter
 
 // answerReferences returns the IDs of the rooms that name a user. The user's own shard knows most of them, and every
 // shard knows its own lobbies that are not conversations.
-func (h *Host) answerReferences(q *shard.Query, user, prefix, from string, limit int) {
+func (h *host) answerReferences(q *shard.Query, user, prefix, from string, limit int) {
 	var ids []string
 	rows := h.shard.Storage.Rows(core.Actor{Kind: chat.ListKind, Key: q.Key(user)})
 	for _, kind := range []byte{conversations.OfConversation, conversations.OfLeft} {
@@ -119,7 +120,7 @@ func (h *Host) answerReferences(q *shard.Query, user, prefix, from string, limit
 	a.More = len(ids) > limit
 }
 
-func (h *Host) rowsOf(room core.Key) core.Rows {
+func (h *host) rowsOf(room core.Key) core.Rows {
 	return committedRows{shard: h.shard, of: core.Actor{Kind: chat.RoomKind, Key: room}}
 }
 

@@ -12,14 +12,14 @@ import (
 
 // seek returns the ID of an app's first room that has a given length and is not less than from, or else the first ID of
 // the next greater length. It returns "" if there is neither. The room may have ended.
-func (h *Host) seek(app string, length int, from string) string {
+func (h *host) seek(app string, length int, from string) string {
 	owner, _ := h.shard.Storage.FirstOwner(row.DurableFrom(chat.RoomKind, app, length, from))
 	return owner.ID
 }
 
 // storedRooms yields the IDs that have a prefix and are not less than from, in order. Keys are ordered by the length of
 // the ID first, so it merges one run for each length. That costs two seeks per run and one per room.
-func (h *Host) storedRooms(app, prefix, from string) iter.Seq[string] {
+func (h *host) storedRooms(app, prefix, from string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		var heads []string // the next ID of each run, sorted
 		push := func(id string) {

@@ -8,6 +8,7 @@ import (
 	"muster/actors/chat/catalog"
 	"muster/actors/chat/schema"
 	"muster/actors/core"
+	"muster/actors/internal/roomhost"
 	"muster/clients/wire"
 )
 
@@ -26,7 +27,7 @@ type openRooms struct {
 }
 
 // loadOpenRooms returns an app's open rooms. While they are not complete, each call examines more of the stored rooms.
-func (h *Host) loadOpenRooms(app string) *openRooms {
+func (h *host) loadOpenRooms(app string) *openRooms {
 	open := h.open[app]
 	if open == nil {
 		open = &openRooms{}
@@ -38,14 +39,21 @@ func (h *Host) loadOpenRooms(app string) *openRooms {
 		if kind, _, ok := strings.Cut(id, ":"); ok && !h.isListed(kind) {
 			open.from = kind + ":\xff" // skips the other rooms of this kind and length
 		} else if ok {
-			h.SettingsChanged(core.Key{App: app, ID: id})
+			h.reviewRoom(core.Key{App: app, ID: id})
 		}
 	}
 	return open
 }
 
-// SettingsChanged must be called after the commit of a write to a room's settings, including its creation and end.
-func (h *Host) SettingsChanged(room core.Key) {
+// applyChange keeps the open rooms current. A room's creation and end also write its settings.
+func (h *host) applyChange(c *roomhost.Change) {
+	if slices.ContainsFunc(c.Writes, func(p core.Put) bool { return p.Kind == schema.OfSettings }) {
+		h.reviewRoom(c.Room)
+	}
+}
+
+// reviewRoom adds a room to the open rooms or removes it, by its committed settings.
+func (h *host) reviewRoom(room core.Key) {
 	open, id := h.open[room.App], room.ID
 	if open == nil || !h.isListed(wire.KindOf(id)) {
 		return

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat"
 	"muster/actors/chat/history"
 	"muster/actors/core"
+	"muster/actors/internal/roomhost"
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/actors/shard"
@@ -23,14 +25,14 @@ func (c *Config) HasEvents(kind string) bool {
 	return slices.Contains(c.Events, "*") && kind != wire.ActionsKind || slices.Contains(c.Events, kind)
 }
 
-// AddEvents adds the events for a room's new entries to its proposal.
-func (h *Host) AddEvents(p *shard.Proposal, room core.Key, entries []*wire.RoomMessage) {
-	if !h.Config.HasEvents(wire.KindOf(room.ID)) {
+// addEvents adds the events for a room's new entries to its proposal.
+func (h *Host) addEvents(step *roomhost.Step, p *shard.Proposal, _ time.Time) {
+	if !h.cfg.HasEvents(wire.KindOf(step.Key.ID)) {
 		return
 	}
-	for _, m := range entries {
+	for _, m := range step.Change.Effects.Entries {
 		if kind := history.EventType(m); kind != "" {
-			p.AddEvent(room, kind, core.FromMillis(int64(m.At)), strconv.FormatUint(m.Offset, 10))
+			p.AddEvent(step.Key, kind, core.FromMillis(int64(m.At)), strconv.FormatUint(m.Offset, 10))
 		}
 	}
 }

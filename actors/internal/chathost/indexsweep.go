@@ -44,8 +44,8 @@ func (s *indexSweep) advance(now time.Time) (busy bool) {
 			break
 		}
 		s.remaining.From = row.DurableKey(room, core.Row{Kind: math.MaxUint8}) // after all of its rows
-		k, fields := room.Key, s.Config.Search.Of(wire.KindOf(room.ID))
-		if fields != nil && search.NeedsTimer(s.Peek(k).(Room).Head(), s.rooms.Rows(k), fields) {
+		k, fields := room.Key, s.cfg.Search.Of(wire.KindOf(room.ID))
+		if fields != nil && search.NeedsTimer(s.rooms.Peek(k).Head(), s.rooms.Rows(k), fields) {
 			s.rooms.FireTimer(k, now)
 			woken++
 		}

@@ -4,19 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
-	"muster/actors/kernel"
+	"muster/actors/internal/roomhost"
 	"muster/actors/link"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
-
-// subscription lists the edge nodes on which members subscribe to a room.
-type subscription struct {
-	edges  []core.Edge
-	cached kernel.Actor // the room as stored, while it is inactive; nil if it has not been read
-}
 
 func (h *Host) handleMessage(m *link.Up, _ time.Time) bool {
 	f, ok := m.GetBody().(*link.Up_Follow)
@@ -38,12 +31,10 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 		case f.User == "":
 			h.unsubscribe(k, e)
 		default:
-			var room Room
-			if f.Once {
-				room = h.Peek(k).(Room)
-			} else {
-				room = h.peek(k, h.addSubscriber(k, e)).(Room)
+			if !f.Once {
+				h.addSubscriber(k, e)
 			}
+			room := h.rooms.Peek(k)
 			c := room.Conversation(f.User, h.rooms.Rows(k))
 			states = append(states, c)
 			if c.Unread+c.UnreadVisible > 0 && room.LacksIndexes() {
@@ -71,17 +62,12 @@ func (h *Host) buildIndexes(k core.Key) {
 	}
 }
 
-func (h *Host) addSubscriber(k core.Key, e core.Edge) *subscription {
-	sub := h.subscriptions[k]
-	if sub == nil {
-		sub = &subscription{}
-		h.subscriptions[k] = sub
-	}
-	if !slices.Contains(sub.edges, e) {
-		sub.edges = append(sub.edges, e)
+func (h *Host) addSubscriber(k core.Key, e core.Edge) {
+	if edges := h.subscribers[k]; !slices.Contains(edges, e) {
+		h.subscribers[k] = append(edges, e)
+		h.rooms.Retain(k)
 		delete(h.vacant, k)
 	}
-	return sub
 }
 
 // A shard keeps up to maxVacant cached rooms for at least keepVacant after their last subscriber, who is often about to
@@ -92,23 +78,26 @@ const (
 )
 
 func (h *Host) unsubscribe(k core.Key, e core.Edge) {
-	sub := h.subscriptions[k]
-	if sub == nil || len(sub.edges) == 0 {
+	edges := h.subscribers[k]
+	if !slices.Contains(edges, e) {
 		return
 	}
-	switch sub.edges = slices.DeleteFunc(sub.edges, func(other core.Edge) bool { return other == e }); {
-	case len(sub.edges) > 0:
-	case sub.cached != nil && len(h.vacant) < maxVacant:
+	if len(edges) > 1 {
+		h.subscribers[k] = slices.DeleteFunc(edges, func(other core.Edge) bool { return other == e })
+		return
+	}
+	delete(h.subscribers, k)
+	if h.rooms.IsCached(k) && len(h.vacant) < maxVacant {
 		h.vacant[k] = h.shard.Now()
-	default:
-		delete(h.subscriptions, k)
+	} else {
+		h.rooms.Release(k)
 	}
 }
 
 func (h *Host) expireVacant(now time.Time) {
 	for k, since := range h.vacant {
 		if now.Sub(since) >= keepVacant {
-			delete(h.subscriptions, k)
+			h.rooms.Release(k)
 			delete(h.vacant, k)
 		}
 	}
@@ -128,7 +117,7 @@ func (h *Host) dropUnannounced(e core.Edge, all *link.Announce, _ time.Time) {
 			announced[core.Key{App: f.App, ID: id}] = true
 		}
 	}
-	for k := range h.subscriptions {
+	for k := range h.subscribers {
 		if !announced[k] {
 			h.unsubscribe(k, e)
 		}
@@ -141,25 +130,24 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 	}
 }
 
-// Pushes returns the pushes of a room's step, for Publish.
-func Pushes(step *shard.DurableStep) []*link.RoomEntries {
-	pushes := step.Pushes()
-	for _, m := range pushes {
-		// An edge node of the previous release would send a chunk for one user to everyone in the room that it names.
-		if m.User == "" || len(m.Push.GetAppend()) == 0 {
-			m.Room, m.Large = step.Key.ID, !m.FetchRequired && step.Actor.(Room).Large()
+// collectPushes addresses the pushes of a step while the room still has the state at its end.
+func collectPushes(step *roomhost.Step, _ *link.Result) {
+	c := &step.Change
+	c.Pushes = step.Pushes()
+	for _, m := range c.Pushes {
+		if m.User == "" || len(m.Push.GetAppend()) == 0 { // a chunk for certain users is routed by user alone
+			m.Room, m.Large = c.Room.ID, !m.FetchRequired && step.Room.Large()
+		}
+		if c.Effects.Redacted != nil && m.User == "" && len(m.Push.GetMessages()) > 0 {
+			m.Redacted, m.Insiders = &wire.Push{Messages: c.Effects.Redacted}, c.Effects.Insiders
 		}
 	}
-	return pushes
 }
 
-// Publish sends the pushes of a committed step to the edge nodes with subscribers or occupants. It then expels the
+// publish sends the pushes of a committed step to the edge nodes with subscribers or occupants. It then expels the
 // occupants who have lost access.
-func (h *Host) Publish(k core.Key, pushes []*link.RoomEntries, effects *chat.Effects) {
-	var edges []core.Edge
-	if sub := h.subscriptions[k]; sub != nil {
-		edges = sub.edges
-	}
+func (h *Host) publish(c *roomhost.Change) {
+	k, pushes, edges := c.Room, c.Pushes, h.subscribers[c.Room]
 	if occupied := h.occupancy.Room(k); occupied != nil && len(pushes) > 0 {
 		for _, e := range occupied.Edges() {
 			if !slices.Contains(edges, e) {
@@ -167,7 +155,7 @@ func (h *Host) Publish(k core.Key, pushes []*link.RoomEntries, effects *chat.Eff
 			}
 		}
 	}
-	room, active := h.rooms.Active(k).(Room)
+	room, active := h.rooms.Active(k).(*roomhost.Room)
 	for _, m := range pushes {
 		if active && m.User == "" && room.PrecedesListener(m.Push) {
 			m = &link.RoomEntries{App: k.App, Room: k.ID, FetchRequired: true}
@@ -176,5 +164,5 @@ func (h *Host) Publish(k core.Key, pushes []*link.RoomEntries, effects *chat.Eff
 			h.shard.Send(e, &link.Down{Body: &link.Down_Entries{Entries: m}})
 		}
 	}
-	h.occupancy.Expel(k, effects.Revoked, effects.RevokedAll)
+	h.occupancy.Expel(k, c.Effects.Revoked, c.Effects.RevokedAll)
 }

@@ -5,11 +5,10 @@ package fileshost
 import (
 	"time"
 
-	"muster/actors/chat"
 	"muster/actors/core"
 	"muster/actors/files"
-	"muster/actors/internal/chathost"
 	"muster/actors/internal/erasurehost"
+	"muster/actors/internal/roomhost"
 	"muster/actors/inventory"
 	"muster/actors/kernel"
 	"muster/actors/link"
@@ -28,7 +27,7 @@ type Config struct {
 type host struct {
 	cfg      *Config
 	shard    *shard.Shard
-	rooms    *chathost.Host
+	rooms    *roomhost.Host
 	erasures *erasurehost.Host
 	uploads  *shard.DurableKind
 
@@ -36,7 +35,7 @@ type host struct {
 }
 
 // Register adds attachments to a shard.
-func Register(s *shard.Shard, cfg *Config, rooms *chathost.Host, erasures *erasurehost.Host) {
+func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host, erasures *erasurehost.Host) {
 	h := &host{cfg: cfg, shard: s, rooms: rooms, erasures: erasures}
 	h.uploads = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Index: h.storeTimer, Finish: h.finish,
@@ -44,7 +43,7 @@ func Register(s *shard.Shard, cfg *Config, rooms *chathost.Host, erasures *erasu
 	shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: files.Accounts, Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = &cfg.Quotas },
 	})
-	rooms.Uploads = h.uploads
+	rooms.Attach(roomhost.Feature{Prepare: h.showUploads, Index: h.takeUploads})
 	s.On.Start.Add(func(shard.Start, time.Time) { h.hasTimers = true })
 	s.On.Flush.Add(h.fireTimers)
 	s.On.Query.Add(h.answerQuery)
@@ -52,10 +51,19 @@ func Register(s *shard.Shard, cfg *Config, rooms *chathost.Host, erasures *erasu
 	erasures.On.Retracting.Add(func() bool { return h.uploads.AnyActive(files.IsDeleting) })
 }
 
+// showUploads lets a room read its unsent files.
+func (h *host) showUploads(step *roomhost.Step, _ time.Time) {
+	step.Env.Unsent = files.Unsent{Actors: h.uploads, Room: step.Key}
+}
+
+// takeUploads removes files from the uploads actor in the write that stores their message.
+func (h *host) takeUploads(step *roomhost.Step, writes []row.Write) (all []row.Write, force bool) {
+	return row.Puts(writes, h.uploads.Actor(step.Key), step.Change.Effects.Uploads), false
+}
+
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	step.In.Env = &files.Env{Quotas: h.cfg.Quotas, Authorize: func() kernel.Reply {
-		rows := h.shard.Storage.Rows(core.Actor{Kind: chat.RoomKind, Key: step.Key})
-		return h.rooms.Peek(step.Key).(chathost.Room).AuthorizeUpload(now, &step.In, rows)
+		return h.rooms.Peek(step.Key).AuthorizeUpload(now, &step.In, h.rooms.Rows(step.Key))
 	}}
 }
 

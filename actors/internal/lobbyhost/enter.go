@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/internal/roomhost"
 	"muster/actors/link"
-	"muster/actors/lobby"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -24,12 +24,12 @@ type enteringJoin struct {
 }
 
 // enterWithReply takes over the reply of a step whose command has an enter.
-func (h *host) enterWithReply(step *shard.DurableStep) {
+func (h *host) enterWithReply(step *roomhost.Step) {
 	if !step.In.Resumed {
 		h.Occupancy.AddOffer(step.Cause, h.shard.Now())
 	}
 	if !step.Out.Wait {
-		complete := stateIn(step.Out.Reply.Body).GetHead() == step.Actor.(*lobby.Room).Head().Offset
+		complete := stateIn(step.Out.Reply.Body).GetHead() == step.Room.Head().Offset
 		step.Respond = (&enteringJoin{h, step.Key, step.Cause, complete && !step.Out.Awaits()}).respond
 	}
 }

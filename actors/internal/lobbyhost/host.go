@@ -1,6 +1,5 @@
-// Package lobbyhost runs lobbies in a shard. Every persistent room can be a lobby, so this package registers the kind
-// of rooms and adds to package chathost: priority under load, timers that survive a failover, listings, notices and
-// codes.
+// Package lobbyhost attaches lobbies to the persistent rooms of a shard: priority under load, timers that survive a
+// failover, listings, notices and codes.
 //
 // A lobby stays in memory while somebody is connected or a timer is near. An index lists these lobbies, so that the
 // next leader wakes them without being asked, and tells them how long the shard had no leader.
@@ -10,13 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"muster/actors/chat/unread"
 	"muster/actors/core"
-	"muster/actors/internal/cataloghost"
-	"muster/actors/internal/chathost"
 	"muster/actors/internal/directoryhost"
 	"muster/actors/internal/occupancyhost"
 	"muster/actors/internal/presencehost"
+	"muster/actors/internal/roomhost"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/lobby"
@@ -43,43 +40,35 @@ type LobbyStats struct {
 type Neighbors struct {
 	Users     *presencehost.Host
 	Occupancy *occupancyhost.Host
-	Chat      *chathost.Host
 	Directory *directoryhost.Host
-	Catalog   *cataloghost.Host
 }
 
 type host struct {
 	Neighbors
 	cfg      *Config
 	shard    *shard.Shard
-	rooms    *shard.DurableKind
+	rooms    *roomhost.Host
 	codes    *shard.DurableKind
 	attempts map[core.Key][]time.Time // recent wrong codes, by user
 	marked   uint64                   // the last proposal that markTime knows of
 }
 
-// Register adds lobbies, and with them the kind of all persistent rooms, to a shard.
-func Register(s *shard.Shard, cfg *Config, neighbors Neighbors) {
-	h := &host{Neighbors: neighbors, cfg: cfg, shard: s}
-	h.rooms = h.Chat.Register(shard.DurableSpec{
-		Kind: lobby.Rooms, Admit: h.admit, Prepare: h.prepare, Index: h.index, Propose: h.propose, Finish: h.finish})
+// Register attaches lobbies to a shard's rooms.
+func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host, neighbors Neighbors) {
+	h := &host{Neighbors: neighbors, cfg: cfg, shard: s, rooms: rooms}
+	rooms.Attach(roomhost.Feature{
+		DiskNeed: DiskNeed, Admit: h.admit, Concerns: concernsLobby,
+		Prepare: h.prepare, Index: appendIndexes, Propose: h.addNotices, Finish: h.finish, Publish: h.publish,
+	})
 	h.codes = shard.RegisterDurable(s, shard.DurableSpec{Kind: lobby.Codes, Urgent: true})
 	s.On.Start.Add(h.start)
 	s.On.Query.Add(h.answerQuery)
 	s.On.Flush.Add(h.markTime)
 	s.On.Minute.Add(h.forgetAttempts)
-	h.Occupancy.On.TracksConnected = func(k core.Key) bool { return h.peek(k).IsLobby() }
+	h.Occupancy.On.TracksConnected = func(k core.Key) bool { return rooms.Peek(k).IsLobby() }
 	h.Occupancy.On.ConnectedChanged = h.markDirty
 	h.Users.On.Message.Add(decodeJoinable)
-	h.Users.Erasures().On.Retracting.Add(func() bool {
-		return h.rooms.AnyActive(func(a kernel.Actor) bool {
-			head := a.(*lobby.Room).Head()
-			return unread.Retracts(head) || head.Search.GetStale()
-		})
-	})
 }
-
-func (h *host) peek(k core.Key) *lobby.Room { return h.Chat.Peek(k).(*lobby.Room) }
 
 func (h *host) start(start shard.Start, now time.Time) {
 	h.attempts = map[core.Key][]time.Time{}

@@ -42,7 +42,7 @@ func (h *host) answerQuery(q *shard.Query, now time.Time) bool {
 }
 
 func (h *host) explain(q *shard.Query, k core.Key, now time.Time) {
-	x, r := h.peek(k).Explain(now, h.rooms.Rows(k))
+	x, r := h.rooms.Peek(k).Explain(now, h.rooms.Rows(k))
 	q.SetCode(link.Code(r.Code), r.Message)
 	if x == nil {
 		return

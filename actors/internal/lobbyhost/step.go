@@ -2,14 +2,11 @@ package lobbyhost
 
 import (
 	"math/rand/v2"
-	"slices"
 	"time"
 
-	"muster/actors/chat/schema"
 	"muster/actors/core"
-	"muster/actors/internal/chathost"
-	"muster/actors/internal/conversationshost"
 	"muster/actors/internal/directoryhost"
+	"muster/actors/internal/roomhost"
 	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/lobby"
@@ -21,34 +18,24 @@ import (
 	"muster/clients/wire"
 )
 
-const (
-	// MaxJoins is the number of waiting commands from which a lobby rejects joins.
-	MaxJoins = 1024
-	// maxInFlightForChat is the number of a shard's proposals from which its lobbies reject messages, but not joins.
-	maxInFlightForChat = shard.MaxInFlight * 3 / 4
-)
-
-// DiskNeed classifies a command for the room with an ID.
-func DiskNeed(id string, c *wire.Command) shard.DiskNeed {
-	if c.GetLobbyInvite().GetEnd() || c.GetLobbyReserve().GetEnd() {
-		return shard.NeedsReserve
-	}
-	return chathost.DiskNeed(id, c)
+// DiskNeed implements roomhost.Feature.DiskNeed.
+func DiskNeed(_ string, c *wire.Command) shard.DiskNeed {
+	return shard.ReserveIf(c.GetLobbyInvite().GetEnd() || c.GetLobbyReserve().GetEnd())
 }
 
-// admit decides whether a room is given a command now. A user who has a seat can leave and return under any load.
-func (h *host) admit(k core.Key, in *kernel.Input) (link.Code, string) {
-	c, st := in.Command, &h.shard.Storage
-	if c.GetSend() != nil && st.Status().InFlight >= maxInFlightForChat && h.peek(k).IsLobby() {
+// admit gives seat changes priority under load. In a crowded shard a lobby rejects messages, and when it is crowded
+// itself it rejects joins. A user who has a seat can leave and return under any load.
+func (h *host) admit(k core.Key, in *kernel.Input, code link.Code, why string) (link.Code, string) {
+	c := in.Command
+	if c.GetSend() != nil && h.shard.Storage.Status().InFlight >= roomhost.CrowdedShard && h.rooms.Peek(k).IsLobby() {
 		return link.Code_BUSY, "the disk is overloaded; seat changes have priority over lobby messages"
 	}
-	code, why := st.Admit(DiskNeed(k.ID, c))
 	joins := c.GetRoomJoin() != nil
-	crowded := joins && code == link.Code_OK && h.rooms.Waiting(k) >= MaxJoins
+	crowded := joins && code == link.Code_OK && h.rooms.Waiting(k) >= roomhost.CrowdedRoom
 	if overloaded := code == link.Code_BUSY && (joins || c.GetRoomQuit() != nil); !crowded && !overloaded {
 		return code, why
 	}
-	switch room := h.peek(k); {
+	switch room := h.rooms.Peek(k); {
 	case room.Expects(in.User, h.rooms.Rows(k)):
 		return link.Code_OK, ""
 	case crowded && room.IsLobby():
@@ -56,6 +43,11 @@ func (h *host) admit(k core.Key, in *kernel.Input) (link.Code, string) {
 		return link.Code_BUSY, "too many users are waiting to join"
 	}
 	return code, why
+}
+
+// concernsLobby reports whether a room is a lobby or may become one. A chat message cannot make it one.
+func concernsLobby(room *roomhost.Room, in *kernel.Input) bool {
+	return room.IsLobby() || in.Command.GetSend() == nil
 }
 
 // PartyOf returns the party that the edge node has looked up for a command.
@@ -68,15 +60,12 @@ func PartyOf(step *shard.DurableStep) seating.Party {
 	return party
 }
 
-// prepare sets a room's environment, and first runs the steps that must precede the input.
-func (h *host) prepare(step *shard.DurableStep, now time.Time) {
-	room, in, s := step.Actor.(*lobby.Room), &step.In, h.shard
-	env := &lobby.Env{Env: h.Chat.Env(step), Party: PartyOf(step), Random: rand.Uint64()}
+// prepare sets a lobby's environment, and first runs the steps that must precede the input.
+func (h *host) prepare(step *roomhost.Step, now time.Time) {
+	room, in, env, s := step.Room, &step.In, &step.Env, h.shard
+	env.Party, env.Random = PartyOf(step.DurableStep), rand.Uint64()
 	if given, ok := in.Env.(*lobby.Env); ok { // the creation for a quick-join, below, or a resumed command
 		env.Creator, env.Founder = given.Creator, given.Founder
-	}
-	if batch := step.Cause.GetAct().GetImportBatch(); batch != nil {
-		in.Command, in.Message = nil, &schema.Message{What: &schema.Message_ImportBatch{ImportBatch: batch}}
 	}
 	env.SessionFull = step.Cause.GetAct().GetSessionFull()
 	if join := in.Command.GetRoomJoin(); join != nil && !in.Resumed {
@@ -92,13 +81,6 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 		}
 		in.Backend = in.Backend && !join.Seeks() // a join that searched for its lobby has only its user's rights
 	}
-	if in.Command.GetThreads() != nil && !in.Resumed && room.LacksIndexes() && !s.Storage.Status().Full {
-		step.RunFirst(kernel.Input{Timer: true}, now)
-	}
-	in.Env = env
-	if !room.IsLobby() && in.Command.GetSend() != nil {
-		return // a message cannot make it a lobby
-	}
 	if room.IsLobby() && !in.Timer && room.NeedsTimer(now) && !s.Storage.Status().Full {
 		step.RunFirst(kernel.Input{Timer: true}, now)
 	}
@@ -111,14 +93,8 @@ func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	}
 }
 
-func effectsOf(step *shard.DurableStep) *lobby.Effects {
-	return kernel.EffectsOf[lobby.Effects](&step.Out)
-}
-
-func (h *host) index(step *shard.DurableStep, writes []row.Write) (all []row.Write, force bool) {
-	e := effectsOf(step)
-	writes = conversationshost.AppendIndex(writes, step.Key, e.Index)
-	writes = row.Puts(writes, h.Chat.Uploads.Actor(step.Key), e.Uploads)
+func appendIndexes(step *roomhost.Step, writes []row.Write) (all []row.Write, force bool) {
+	e := step.Change.Effects
 	if e.Listing != nil {
 		writes = directoryhost.AppendIndex(writes, step.Key, e.Listing)
 	}
@@ -128,11 +104,10 @@ func (h *host) index(step *shard.DurableStep, writes []row.Write) (all []row.Wri
 	return writes, len(e.Notices) > 0
 }
 
-// propose adds a room's events, and its notices for the outboxes of users.
-func (h *host) propose(step *shard.DurableStep, p *shard.Proposal, now time.Time) {
-	e, k := effectsOf(step), step.Key
-	h.Chat.AddEvents(p, k, e.Entries)
-	for _, n := range e.Notices {
+// addNotices adds a lobby's notices for the outboxes of users.
+func (h *host) addNotices(step *roomhost.Step, p *shard.Proposal, now time.Time) {
+	k := step.Key
+	for _, n := range step.Change.Effects.Notices {
 		entry := userrow.EncodeTransfer(presence.Publish{
 			Type: presence.LobbyEntry, Sender: n.From, Body: n.Body, Class: presence.Normal,
 			TTL: time.Duration(n.TTLMs) * time.Millisecond, Collapse: wire.RoomName("lobby", k.ID),
@@ -141,34 +116,24 @@ func (h *host) propose(step *shard.DurableStep, p *shard.Proposal, now time.Time
 	}
 }
 
-func (h *host) finish(step *shard.DurableStep, reply *link.Result) func() {
-	e, k, pushes := effectsOf(step), step.Key, chathost.Pushes(step)
-	for _, m := range pushes {
-		if e.Redacted != nil && m.User == "" && len(m.Push.GetMessages()) > 0 {
-			m.Redacted, m.Insiders = &wire.Push{Messages: e.Redacted}, e.Insiders
-		}
-	}
+func (h *host) finish(step *roomhost.Step, reply *link.Result) {
+	e := step.Change.Effects
 	for _, c := range e.Counters {
 		h.cfg.Stats.Lobbies[c].Add(1)
 	}
 	if reply != nil && e.FullForAll { // lets the edge node reject the joins of all other users itself
-		room := step.Actor.(*lobby.Room)
-		room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.UserHash(user)) })
+		step.Room.EachExpected(func(user string) { reply.Inside = append(reply.Inside, link.UserHash(user)) })
 	}
 	if act := step.Cause.GetAct(); act.GetEnter() != nil && act.Call != 0 {
 		h.enterWithReply(step)
 	}
-	newSettings := slices.ContainsFunc(step.Out.Writes, func(p core.Put) bool { return p.Kind == schema.OfSettings })
-	return func() {
-		h.Chat.Publish(k, pushes, &e.Effects)
-		if newSettings {
-			h.Catalog.SettingsChanged(k)
-		}
-		if e.Listing != nil {
-			h.Directory.Announce(k, e.Listing)
-		}
-		if e.Launch != nil && h.cfg.Launch != nil {
-			h.cfg.Launch(k.App, e.Launch)
-		}
+}
+
+func (h *host) publish(c *roomhost.Change) {
+	if c.Effects.Listing != nil {
+		h.Directory.Announce(c.Room, c.Effects.Listing)
+	}
+	if c.Effects.Launch != nil && h.cfg.Launch != nil {
+		h.cfg.Launch(c.Room.App, c.Effects.Launch)
 	}
 }

@@ -1,0 +1,34 @@
+package roomhost
+
+import "muster/actors/core"
+
+// Peek returns a room's current state without activating it. The caller must not step it.
+func (h *Host) Peek(k core.Key) *Room {
+	if room, active := h.Active(k).(*Room); active {
+		return room
+	}
+	room, retained := h.retained[k]
+	if room == nil {
+		room = h.Restore(k).(*Room)
+		if retained {
+			h.retained[k] = room
+		}
+	}
+	return room
+}
+
+// Retain makes Peek cache a room until Release, or until the shard restarts. A room is cached only while it is
+// inactive, so the cache is never stale.
+func (h *Host) Retain(k core.Key) { h.retained[k] = h.retained[k] }
+
+// Release undoes Retain.
+func (h *Host) Release(k core.Key) { delete(h.retained, k) }
+
+// IsCached reports whether Peek has cached a retained room.
+func (h *Host) IsCached(k core.Key) bool { return h.retained[k] != nil }
+
+func (h *Host) dropCached(k core.Key) {
+	if h.IsCached(k) {
+		h.retained[k] = nil
+	}
+}
