@@ -19,7 +19,7 @@ var rowOwners = map[string][]string{
 	"actors/chat":                   {"lasting"},
 	"actors/conversations":          {"conversations"},
 	"actors/erasure":                {"erasure"},
-	"actors/files":                  {"uploads", "upload-timers", "lasting"},
+	"actors/files":                  {"uploads", "lasting"},
 	"actors/internal/directoryhost": {"listed", "quick"},
 	"actors/internal/occupancyhost": {"channel"},
 	"actors/kernel":                 {"lasting"},

@@ -34,8 +34,8 @@ func TestReportsExpireAndFreeTheirQuota(t *testing.T) {
 		if code := e.code(e.report("bob", `"user":"ann"`, nil)); code != link.Code_LIMIT {
 			t.Errorf("a report beyond the quota: %v", code)
 		}
-		if n := d.count(row.Section('x')); n != 0 {
-			t.Errorf("%d timers are stored, which a leader of an earlier release cannot fire", n)
+		if n := d.count(row.Section('x')); n != 1 {
+			t.Errorf("%d timers are stored, want one for the first report", n)
 		}
 		d.lose(roomShardOf("reports"), true)
 		pass(59 * time.Minute)

@@ -3,9 +3,6 @@ package files
 import (
 	"fmt"
 	"strconv"
-	"strings"
-
-	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
 	"muster/actors/link"
@@ -16,7 +13,6 @@ import (
 const (
 	UploadsKind = "uploads"
 	AccountKind = "file-account"
-	TimersKind  = "upload-timers" // not an actor: it owns the timers of all uploads actors of a shard
 )
 
 // Key prefixes of an uploads actor's rows.
@@ -33,27 +29,6 @@ const OfSent = 'F'
 func SentRow(offset uint64) core.Row { return core.Row{Kind: OfSent, Offset: offset} }
 
 func uploadRow(id string) core.Row { return core.Row{Kind: OfUpload, ID: id} }
-
-// OfTimer is the key prefix of the rows of TimersKind, by time, app and room.
-const OfTimer = 't'
-
-// TimerRow returns the row for the timer of a room's uploads actor.
-func TimerRow(at int64, room core.Key) core.Row { return timedRow(OfTimer, at, room.App+" "+room.ID) }
-
-// DueTimers returns up to limit rooms whose timers are due, and whether any timer is stored.
-func DueTimers(rows core.Rows, now int64, limit int) (due []core.Key, stored bool) {
-	from, through := allRows(OfTimer)
-	rows.Each(from, through, func(row core.Row, _ func(proto.Message)) bool {
-		at, key := parseTimedRow(row)
-		stored = true
-		if at <= now {
-			app, room, _ := strings.Cut(key, " ")
-			due = append(due, core.Key{App: app, ID: room})
-		}
-		return at <= now && len(due) < limit
-	})
-	return due, stored
-}
 
 // timedRow returns a row that sorts by a time.
 func timedRow(kind byte, at int64, id string) core.Row {

@@ -136,17 +136,16 @@ func (s *step) setTimer() {
 	if _, deletion := s.timedRows(OfDeletion, 0, 0); deletion != 0 {
 		next = core.Earlier(next, max(deletion, s.busyUntil))
 	}
-	if next != 0 && next <= s.now {
-		next, s.out.Unfinished = s.now+1, s.out.Unfinished || s.in.Timer
+	if next != 0 && next <= s.now && s.in.Timer {
+		s.out.Unfinished = true
 	}
 	head := core.Read[Head](s.rows, kernel.HeadRow())
-	if next == head.Timer {
+	if !s.out.SetTimer(s.now, &head.Timer, next) {
 		return
 	}
 	put := core.Put{Row: kernel.HeadRow()}
-	s.out.Timer = (kernel.Timer{At: next, Cancel: head.Timer})
 	if next != 0 {
-		put.Value = &Head{Timer: next}
+		put.Value = head
 	}
 	s.write(put)
 }

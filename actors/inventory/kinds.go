@@ -79,6 +79,9 @@ var (
 		Names: Event.Names, Export: Event.Export, JSON: Event.JSON}
 	Report = &Kind{Name: "report", Place: durable(reports.Queues.Name, reports.OfReport), Value: &wire.OpenReport{},
 		Erasure: Swept, Names: "from user"}
+	// UploadTimer is what 0.3 has instead of a stored timer; see package legacy.
+	UploadTimer = &Kind{Name: "upload timer", Place: durable("upload-timers", 't'), Value: &wire.Empty{},
+		Erasure: Anonymous}
 
 	// actionLog replaces the kind of an entry in the rooms that hold the action log.
 	actionLog = &Kind{Name: "action log", Place: room(schema.OfEntry), Value: &schema.Entry{}, Erasure: Retained,
@@ -127,8 +130,10 @@ var Kinds = []*Kind{
 	PushNote,
 	{Name: "push token", Place: durable(notify.TokenKind, kernel.OfHead), Value: &notify.Holder{},
 		Erasure: ByActor, Names: "user"},
-	{Name: "holding", Place: durable(seating.SeatsKind, 'h'), Value: &seating.Holding{}, Erasure: ByActor,
+	{Name: "holding", Place: durable(seating.SeatsKind, match.OfHold), Value: &seating.Holding{}, Erasure: ByActor,
 		Names: "$owner users", Export: "$owner"},
+	{Name: "ended tickets", Place: durable(seating.SeatsKind, match.OfEnded), Value: &match.Ended{},
+		Erasure: WithOwner | ByActor, Names: "$owner"},
 
 	// A persistent room, which may be a lobby.
 	{Name: "room", Place: room(kernel.OfHead), Value: &schema.Head{}, Erasure: ByActor,
@@ -169,7 +174,7 @@ var Kinds = []*Kind{
 	Upload,
 	{Name: "sent files", Place: room(files.OfSent), Value: &files.Objects{}, Erasure: ByActor},
 	{Name: "uploads", Place: durable(files.UploadsKind, kernel.OfHead), Value: &files.Head{}, Erasure: Anonymous},
-	{Name: "upload timer", Place: durable(files.TimersKind, files.OfTimer), Value: &wire.Empty{}, Erasure: Anonymous},
+	UploadTimer,
 	{Name: "upload expiry", Place: durable(files.UploadsKind, files.OfExpiry), Value: &wire.Empty{},
 		Erasure: Anonymous},
 	{Name: "file deletion", Place: durable(files.UploadsKind, files.OfDeletion), Value: &files.Object{},

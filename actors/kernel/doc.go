@@ -10,7 +10,7 @@
 // # Reading order
 //
 //	actor.go     Actor, Kind and the idle timer
-//	step.go      Input, Output and Reply
+//	step.go      Input, Output, the stored timer and Reply
 //	clientid.go  client IDs, which make commands idempotent; kernel.proto has their stored record
 //	outcomes.go  the bounded list of a caller's rejections
 package kernel

@@ -96,10 +96,28 @@ type Event struct {
 	Data       any // encoded with encoding/json
 }
 
-// Timer changes the actor's stored timer, which fires on whichever node leads the shard. Times are in Unix ms.
+// Timer changes the actor's stored timer. Times are in Unix ms.
+//
+// The timer fires on whichever node leads the shard, whether or not the actor is in memory, and normally within two
+// seconds of its time. Use Actor.Deadline as well for work that must be punctual. Input.Timer can also arrive early or
+// twice, so the actor must find out from its rows what is due.
 type Timer struct {
 	At     int64 // when to send Input.Timer; 0 sets no new timer
 	Cancel int64 // an earlier At that no longer applies; 0 cancels none
+}
+
+// SetTimer moves the stored timer to a time, or cancels it if at is 0. A time that has passed means as soon as
+// possible. stored is the field in which the actor keeps the timer's time. SetTimer updates it, and reports whether the
+// actor must write its row. Call it at most once in a step, and in every step that handles Input.Timer.
+func (o *Output) SetTimer(now int64, stored *int64, at int64) (changed bool) {
+	if at != 0 {
+		at = max(at, now+1)
+	}
+	if at == *stored {
+		return false
+	}
+	o.Timer, *stored = Timer{At: at, Cancel: *stored}, at
+	return true
 }
 
 // Publish is a push to connected clients. It is not stored.

@@ -1,29 +1,22 @@
 package match
 
 import (
-	"encoding/binary"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
-	"muster/actors/kernel"
 	"muster/clients/wire"
 )
 
 // A seats actor remembers why its user's tickets have ended, for clients that were disconnected at the time. Each hour
-// has one row. It is a dedupe row, so that it expires without a timer and an erasure sweeps it.
+// has one row, with a stored timer that deletes it at the end of the next hour.
 
 const hourMs = int64(time.Hour / time.Millisecond)
 
 // endedRow returns the row for the tickets that end in the same hour as a time in Unix ms.
-func endedRow(at int64) core.Row {
-	var id kernel.ClientID
-	binary.BigEndian.PutUint64(id[:], uint64(at-at%hourMs)<<16)
-	id[len(id)-1] = 1 // the zero ID means none
-	return kernel.DedupeRow("", id)
-}
+func endedRow(at int64) core.Row { return core.Row{Kind: OfEnded, Offset: uint64(at / hourMs)} }
 
 // withTicket returns a list in which t replaces the earlier ticket of its pool.
 func withTicket(list []*wire.Ticket, t *wire.Ticket) []*wire.Ticket {
@@ -40,8 +33,17 @@ func (s *seatsStep) recordEnded(t *wire.Ticket, reason string) {
 	if s.ended == nil {
 		s.ended = core.Read[Ended](s.rows, endedRow(s.now))
 		s.out.Writes = append(s.out.Writes, core.Put{Row: endedRow(s.now), Value: s.ended})
+		s.out.Timer.At = (s.now/hourMs + 2) * hourMs
 	}
 	s.ended.At, s.ended.Tickets = s.now, withTicket(s.ended.Tickets, t)
+}
+
+// deleteEnded deletes the rows of the hours up to a time.
+func (s *seatsStep) deleteEnded(through int64) {
+	s.rows.Each(endedRow(0), endedRow(through), func(at core.Row, _ func(proto.Message)) bool {
+		s.out.Writes = append(s.out.Writes, core.Put{Row: at})
+		return true
+	})
 }
 
 // listEnded returns the last ticket of each pool that has ended in this hour or the previous one, except for the pools

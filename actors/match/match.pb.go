@@ -320,10 +320,10 @@ func (x *Request) GetSessionless() bool {
 	return false
 }
 
-// Ended holds a user's last ticket in each pool, of those that ended in one hour. It is stored among the dedupe rows.
+// Ended holds a user's last ticket in each pool, of those that ended in one hour.
 type Ended struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`            // Unix ms; an erasure reads it as DedupeRecord.at
+	At            int64                  `protobuf:"varint,2,opt,name=at,proto3" json:"at,omitempty"`            // Unix ms; in a dedupe row of 0.3, an erasure reads it as DedupeRecord.at
 	Tickets       []*wire.Ticket         `protobuf:"bytes,140,rep,name=tickets,proto3" json:"tickets,omitempty"` // without their users
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -230,14 +230,11 @@ func (s *step) scheduleScan() {
 
 // updateTimer keeps a timer stored while the queue has tickets, and reports whether it has changed.
 func (s *step) updateTimer() bool {
-	was := s.head.Alarm
+	at := s.head.Alarm
 	if s.tickets.len() == 0 {
-		s.head.Alarm = 0
-	} else if was <= s.now {
-		s.head.Alarm = s.now + wakeAfter
+		at = 0
+	} else if at <= s.now {
+		at = s.now + wakeAfter
 	}
-	if s.head.Alarm != was {
-		s.out.Timer = kernel.Timer{At: s.head.Alarm, Cancel: was}
-	}
-	return s.head.Alarm != was
+	return s.out.SetTimer(s.now, &s.head.Alarm, at)
 }

@@ -2,6 +2,7 @@ package match
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -30,8 +31,14 @@ var UserSeats = &kernel.Kind{
 	Restore: func(user string, _ core.Rows, _ uint64) kernel.Actor { return &seatsActor{user: user} },
 }
 
+// Key prefixes of a seats actor's rows.
+const (
+	OfHold  = 'h' // by holder
+	OfEnded = 'E' // by the hour since 1970
+)
+
 // holdRow returns the row for a lobby's ID, which contains a colon, or for a pool's name, which does not.
-func holdRow(holder string) core.Row { return core.Row{Kind: 'h', ID: holder} }
+func holdRow(holder string) core.Row { return core.Row{Kind: OfHold, ID: holder} }
 
 type hold struct {
 	*seating.Holding
@@ -87,6 +94,8 @@ func (u *seatsActor) Step(now time.Time, in *kernel.Input, rows core.Rows) (out 
 		mine := listHolds(rows)
 		mine.Ended = s.listEnded(mine.Tickets)
 		out.Reply.Body = &wire.Reply{Body: &wire.Reply_LobbyMine{LobbyMine: mine}}
+	case in.Timer:
+		s.deleteEnded(s.now - 2*hourMs)
 	case m.GetBlocksChanged():
 		s.updateBlocks()
 	case m.GetAttributes() != "":
@@ -240,6 +249,7 @@ func (s *seatsStep) forwardAttributes(m *seating.Message) {
 
 // eraseUser deletes all holds and ends the user's tickets. Lobbies learn of the erasure like any other room.
 func (s *seatsStep) eraseUser() {
+	s.deleteEnded(math.MaxInt64) // a ticket may have ended since the erasure deleted these rows
 	for _, h := range slices.Clone(s.all) {
 		s.deleteHold(h)
 		if h.Ticket != nil {

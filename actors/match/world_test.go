@@ -322,7 +322,7 @@ func (w *world) wantSeats(t *testing.T, room, want string) {
 // rowsOf returns the rows of a user's seats actor, except for those that expire by themselves.
 func (w *world) rowsOf(user string) actorstest.Table {
 	rows := maps.Clone(w.actor(name{seating.SeatsKind, user}).rows)
-	maps.DeleteFunc(rows, func(at core.Row, _ []byte) bool { return at.Kind == kernel.OfDedupe })
+	maps.DeleteFunc(rows, func(at core.Row, _ []byte) bool { return at.Kind == OfEnded })
 	return rows
 }
 

@@ -5,8 +5,8 @@
 // deleting the message or ending the room. The edge node first reads the message from its room, as the reporter, and
 // the queue stores that copy. A report is deleted when it is resolved or expires.
 //
-// The queue sets no stored timer, because a leader of an earlier release fails on the timer of an unknown kind of
-// actor. Its host polls HasExpired instead.
+// The stored timer is never later than the first expiry. That depends on Limits.KeepReports, so the queue needs
+// Input.Timer whenever the setting may have changed.
 //
 //	queue.go   the commands and expiry
 //	rows.go    the rows, and what an erasure does to them
@@ -73,11 +73,7 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Out
 	q.Touch(now, in)
 	s := &step{now: now.UnixMilli(), in: in, env: kernel.EnvOf[Env](in), rows: rows}
 	if in.Timer {
-		expired := findExpired(rows, s.now, s.env.Limits, expiriesPerStep)
-		for _, r := range expired {
-			s.out.Writes = appendDeletion(s.out.Writes, r)
-		}
-		s.out.Unfinished = len(expired) == expiriesPerStep
+		s.expireReports()
 		return s.out
 	}
 	s.out.Reply = kernel.Deduplicate(s.now, in, rows, &s.out, s.handleCommand, s.answerRetry)
@@ -130,6 +126,9 @@ func (s *step) handleReport(m *wire.Report, record *kernel.DedupeRecord) kernel.
 	head := core.Read[Head](s.rows, kernel.HeadRow())
 	head.LastId = max(head.LastId+1, uint64(s.now))
 	r.Id, record.Offset = head.LastId, head.LastId
+	if expiry := int64(s.env.expiry(r)); head.Timer == 0 || expiry < head.Timer {
+		s.out.SetTimer(s.now, &head.Timer, expiry)
+	}
 	s.out.Writes = append(s.out.Writes,
 		core.Put{Row: kernel.HeadRow(), Value: head}, core.Put{Row: reportRow(r.Id), Value: r})
 	if !s.in.Backend {
@@ -211,22 +210,25 @@ func (s *step) addEvent(kind string, r *wire.OpenReport, note string) {
 // expiry returns when a report expires, in Unix ms. It is not stored, so a changed setting applies to all reports.
 func (l Limits) expiry(r *wire.OpenReport) uint64 { return r.At + uint64(l.KeepReports.Milliseconds()) }
 
-// HasExpired reports whether a queue needs Input.Timer to delete reports. now is in Unix ms.
-func HasExpired(rows core.Rows, now int64, l Limits) bool {
-	return len(findExpired(rows, now, l, 1)) > 0
-}
-
-// findExpired returns up to n expired reports from the front of the queue. A report from a clock that was ahead does
-// not hold up those behind it.
-func findExpired(rows core.Rows, now int64, l Limits, n int) (expired []*wire.OpenReport) {
-	for _, r := range scanReports(rows, 0) {
-		if r.At > uint64(now) {
+// expireReports deletes the expired reports at the front of the queue, and sets the timer for the next. A report from a
+// clock that was ahead does not hold up those behind it.
+func (s *step) expireReports() {
+	var next int64
+	deleted := 0
+	for _, r := range scanReports(s.rows, 0) {
+		expiry := int64(s.env.expiry(r))
+		if expiry <= s.now && deleted < expiriesPerStep {
+			s.out.Writes = appendDeletion(s.out.Writes, r)
+			deleted++
 			continue
 		}
-		if l.expiry(r) > uint64(now) || len(expired) == n {
+		next = core.Earlier(next, expiry)
+		if int64(r.At) <= s.now {
 			break
 		}
-		expired = append(expired, r)
 	}
-	return expired
+	s.out.Unfinished = deleted == expiriesPerStep
+	if head := core.Read[Head](s.rows, kernel.HeadRow()); s.out.SetTimer(s.now, &head.Timer, next) {
+		s.out.Writes = append(s.out.Writes, core.Put{Row: kernel.HeadRow(), Value: head})
+	}
 }

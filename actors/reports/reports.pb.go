@@ -27,6 +27,7 @@ const (
 type Head struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	LastId        uint64                 `protobuf:"varint,1,opt,name=last_id,json=lastId,proto3" json:"last_id,omitempty"`
+	Timer         int64                  `protobuf:"varint,2,opt,name=timer,proto3" json:"timer,omitempty"` // the stored timer, in Unix ms
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -68,13 +69,21 @@ func (x *Head) GetLastId() uint64 {
 	return 0
 }
 
+func (x *Head) GetTimer() int64 {
+	if x != nil {
+		return x.Timer
+	}
+	return 0
+}
+
 var File_actors_reports_reports_proto protoreflect.FileDescriptor
 
 const file_actors_reports_reports_proto_rawDesc = "" +
 	"\n" +
-	"\x1cactors/reports/reports.proto\x12\x0emuster.reports\"\x1f\n" +
+	"\x1cactors/reports/reports.proto\x12\x0emuster.reports\"5\n" +
 	"\x04Head\x12\x17\n" +
-	"\alast_id\x18\x01 \x01(\x04R\x06lastIdB\x17Z\x15muster/actors/reportsb\x06proto3"
+	"\alast_id\x18\x01 \x01(\x04R\x06lastId\x12\x14\n" +
+	"\x05timer\x18\x02 \x01(\x03R\x05timerB\x17Z\x15muster/actors/reportsb\x06proto3"
 
 var (
 	file_actors_reports_reports_proto_rawDescOnce sync.Once

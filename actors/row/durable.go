@@ -75,13 +75,3 @@ func DecodeDurable(v []byte, into proto.Message) error {
 
 // AllDurable returns the range of the rows of all actors of a kind, apart from those with a client ID.
 func AllDurable(kind string) Range { return withPrefix(codec.AppendID([]byte{kindDurable}, kind)) }
-
-// ParseDurableOwner returns the actor that a key in such a range belongs to.
-func ParseDurableOwner(key []byte) (core.Key, error) {
-	p := codec.Parser{Rest: key}
-	p.Expect(kindDurable)
-	p.ID()
-	k := p.Key()
-	p.Rest = nil
-	return k, p.End("a row of a durable actor", key)
-}

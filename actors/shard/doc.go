@@ -26,7 +26,8 @@
 //	heldreply.go                        replies that wait for transfers
 //	term.go, handover.go                opening, closing and moving a shard
 //	supervisor.go                       panics and parking
-//	timers.go, sweep.go, clock.go       deadlines, expiry, idle shards and time
+//	timers.go, sweep.go, clock.go       deadlines in memory, housekeeping, idle shards and time
+//	storedtimers.go                     timers that survive a failover
 //	outcomes.go                         recorded rejections, which delayed copies of a request get too
 //	freshids.go                         recognizing new client IDs without a read
 //	events.go                           the event log

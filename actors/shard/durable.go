@@ -67,7 +67,8 @@ type DurableStep struct {
 	// Host carries whatever the hooks of DurableSpec pass to each other. It is nil when the step begins or resumes.
 	Host any
 
-	owner *durable
+	owner   *durable
+	emitted bool
 }
 
 // durable is an active durable actor.
@@ -104,7 +105,7 @@ func RegisterDurable(s *Shard, spec DurableSpec) *DurableKind {
 	}
 	k.active = Register[*durable](s, KindSpec{
 		Name: spec.Name, Placement: k.placement, Active: &s.Stats.Durable, Urgent: spec.Urgent, FanOut: spec.FanOut,
-		Expire: k.FireTimer, DecodeTransfer: k.decodeTransfer, Rejected: k.deliverRejection,
+		Expire: k.FireOrStoreTimer, DecodeTransfer: k.decodeTransfer, Rejected: k.deliverRejection,
 	})
 	s.kinds[k.active.index].durable, s.durables = true, append(s.durables, k)
 	return k
@@ -174,7 +175,7 @@ func (k *DurableKind) Deliver(key core.Key, step *DurableStep, now time.Time) {
 	}
 }
 
-// FireTimer delivers Input.Timer to an actor.
+// FireTimer delivers Input.Timer to an actor. Like Deliver, it may drop the input.
 func (k *DurableKind) FireTimer(key core.Key, now time.Time) {
 	k.Deliver(key, &DurableStep{In: kernel.Input{Timer: true}}, now)
 }
@@ -284,6 +285,7 @@ func (d *durable) run(step *DurableStep, now time.Time) {
 		r.Outcome = Outcome(t, link.Code(out.Reply.Code))
 	}
 	d.Emit(r)
+	step.emitted = true
 	if step.In.Command == nil && !out.Wait {
 		d.resumeWaiters()
 	}
@@ -303,7 +305,7 @@ func (d *durable) buildProposal(step *DurableStep, rejection []row.Write, now ti
 		writes = append(writes, row.Delete(row.ExpiryKey(out.Timer.Cancel, name)))
 	}
 	if out.Timer.At != 0 {
-		writes = append(writes, row.Expiry(out.Timer.At, name))
+		writes = append(writes, d.of.TimerWrite(d.Key, out.Timer.At, now))
 	}
 	if len(writes) == 0 && !force {
 		return nil

@@ -23,7 +23,7 @@ type KindSpec struct {
 
 	// Lost is called after an activation was discarded, and when parking ends, so that its soft state can be rebuilt.
 	Lost func(k core.Key, now time.Time)
-	// Expire is called when the time of an actor's row in the expiry index has come.
+	// Expire is called when an actor's stored timer is due.
 	Expire func(k core.Key, now time.Time)
 
 	// EncodeTransfer copies the content of a transfer to this kind into the message that carries it. It is not needed

@@ -1,7 +1,6 @@
 package shard
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -12,7 +11,7 @@ import (
 
 // sweep is the shard's housekeeping, every two seconds. Its writes go with the flush that follows.
 func (s *Shard) sweep(now time.Time) {
-	s.expire(now)
+	s.fireStoredTimers(now)
 	s.runPeriodic(s.On.Flush, now)
 	s.transfers.retry(now, true)
 	s.events.answerLongPolls(now, false)
@@ -66,48 +65,6 @@ func (s *Shard) hasPendingWork() bool {
 		len(s.edges.lostAt) > 0 || len(s.faults.failures) > 0 || s.hasWaiters ||
 		len(st.inFlight) > 0 || len(st.deferred) > 0 || st.full ||
 		slices.ContainsFunc(s.On.Lazy, LazyWriter.HasLazyWrites)
-}
-
-// The limits of one sweep. maxExpiredBytes lets some twenty durable actors trim their logs, or all finished ones delete
-// their rows, which must go faster than a shard can create them.
-const (
-	maxExpired        = 1000
-	maxExpiredDurable = MaxInFlight / 4
-	maxExpiredBytes   = 128 << 10 // written by durable actors
-)
-
-// expire wakes the actors whose rows in the expiry index are due. It deletes these rows only after the actors' writes.
-func (s *Shard) expire(now time.Time) {
-	st := &s.Storage
-	if !st.KeepsUp() {
-		return
-	}
-	var expired []core.Actor
-	var keys [][]byte
-	span, durable := row.ExpiredBy(now.UnixMilli()), 0
-	st.MustScan(span, func(key, _ []byte) bool {
-		_, a, err := row.ParseExpiry(key)
-		s.Must(err)
-		expired, keys = append(expired, a), append(keys, bytes.Clone(key))
-		if s.kindNamed(a.Kind).durable {
-			durable++
-		}
-		return len(expired) < maxExpired && durable < maxExpiredDurable
-	})
-	if len(expired) > 0 {
-		s.stayAwake(now)
-	}
-	done, written := 0, int64(0)
-	for ; done < len(expired) && st.KeepsUp() && written <= maxExpiredBytes; done++ {
-		k, before := s.kindNamed(expired[done].Kind), st.bytes
-		k.Expire(expired[done].Key, now)
-		if k.durable {
-			written += st.bytes - before
-		}
-	}
-	if done > 0 && !st.full { // on a full disk, the actors' writes may have been rejected
-		st.Defer(row.Write{Key: span.From, End: append(keys[done-1], 0)})
-	}
 }
 
 const (

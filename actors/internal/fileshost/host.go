@@ -8,6 +8,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/internal/erasurehost"
+	"muster/actors/internal/legacy"
 	"muster/actors/internal/roomhost"
 	"muster/actors/inventory"
 	"muster/actors/kernel"
@@ -30,22 +31,18 @@ type host struct {
 	rooms    *roomhost.Host
 	erasures *erasurehost.Host
 	uploads  *shard.DurableKind
-
-	hasTimers bool // false only if the shard is known to have no timer of uploads
 }
 
 // Register adds attachments to a shard.
 func Register(s *shard.Shard, cfg *Config, rooms *roomhost.Host, erasures *erasurehost.Host) {
 	h := &host{cfg: cfg, shard: s, rooms: rooms, erasures: erasures}
-	h.uploads = shard.RegisterDurable(s, shard.DurableSpec{
-		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Index: h.storeTimer, Finish: h.finish,
+	h.uploads = legacy.RegisterUploads(s, shard.DurableSpec{
+		Kind: files.Uploads, Owner: wire.CommandSpec_FILES, Prepare: h.prepare, Finish: h.finish,
 	})
 	shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: files.Accounts, Prepare: func(step *shard.DurableStep, _ time.Time) { step.In.Env = &cfg.Quotas },
 	})
 	rooms.Attach(roomhost.Feature{Prepare: h.showUploads, Index: h.takeUploads})
-	s.On.Start.Add(func(shard.Start, time.Time) { h.hasTimers = true })
-	s.On.Flush.Add(h.fireTimers)
 	s.On.Query.Add(h.answerQuery)
 	erasures.Handle(inventory.Upload, h.sweepUpload)
 	erasures.On.Retracting.Add(func() bool { return h.uploads.AnyActive(files.IsDeleting) })

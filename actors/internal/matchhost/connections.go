@@ -28,9 +28,12 @@ func (h *host) loadAttendees(start shard.Start, now time.Time) {
 		h.attendees = map[core.Key]*attendee{}
 	}
 	h.shard.Storage.MustScan(row.AllDurable(seating.SeatsKind), func(key, value []byte) bool {
-		k, badKey := row.ParseDurableOwner(key)
-		if held := new(seating.Holding); badKey == nil && row.DecodeDurable(value, held) == nil && held.Attended {
-			h.attendees[k] = nil
+		at, ok := row.Locate(key)
+		if !ok || at.Prefix != match.OfHold {
+			return true
+		}
+		if held := new(seating.Holding); row.DecodeDurable(value, held) == nil && held.Attended {
+			h.attendees[at.Owner.Key] = nil
 		}
 		return true
 	})

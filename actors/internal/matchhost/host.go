@@ -9,6 +9,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/internal/conversationshost"
+	"muster/actors/internal/legacy"
 	"muster/actors/internal/lobbyhost"
 	"muster/actors/internal/presencehost"
 	"muster/actors/kernel"
@@ -58,7 +59,7 @@ type host struct {
 // Register adds matchmaking to a shard.
 func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	h := &host{cfg: cfg, shard: s, users: users, loaded: map[core.Key]bool{}}
-	h.seats = shard.RegisterDurable(s, shard.DurableSpec{
+	h.seats = legacy.RegisterSeats(s, shard.DurableSpec{
 		Kind: match.UserSeats, Owner: wire.CommandSpec_SEATS, Urgent: true, Finish: h.finishSeats,
 		Prepare: func(step *shard.DurableStep, now time.Time) {
 			step.In.Env = &match.SeatsEnv{

@@ -1,4 +1,4 @@
-// Package reportshost runs the review queues of apps in a shard: their admission, their expiry and their part in an
+// Package reportshost runs the review queues of apps in a shard: their admission, their timers and their part in an
 // erasure.
 package reportshost
 
@@ -22,7 +22,11 @@ type host struct {
 	limits   reports.Limits
 	erasures *erasurehost.Host
 	queues   *shard.DurableKind
+
+	unreviewed row.Range // the queues that reviewTimers has yet to wake; From is nil if there are none
 }
+
+const queuesPerFlush = 100
 
 // Register adds review queues to a shard.
 func Register(s *shard.Shard, limits reports.Limits, erasures *erasurehost.Host) {
@@ -32,7 +36,8 @@ func Register(s *shard.Shard, limits reports.Limits, erasures *erasurehost.Host)
 		Admit:  func(_ core.Key, in *kernel.Input) (link.Code, string) { return s.Storage.Admit(DiskNeed(in.Command)) },
 		Events: func(string) bool { return s.Config.Events },
 	})
-	s.On.Minute.Add(h.expire)
+	s.On.Start.Add(func(shard.Start, time.Time) { h.unreviewed = row.DurableOfKind(reports.Queues.Name) })
+	s.On.Flush.Add(h.reviewTimers)
 	erasures.Handle(inventory.Report, h.erase)
 }
 
@@ -56,18 +61,22 @@ func (h *host) tombstonesOf(app string) func(string) *erasure.Tombstone {
 	}
 }
 
-// expire wakes the queues that have expired reports.
-func (h *host) expire(now time.Time) {
-	for span := row.DurableOfKind(reports.Queues.Name); ; {
-		queue, found := h.shard.Storage.FirstOwner(span)
-		if !found {
-			return
+// reviewTimers wakes each queue once in a term, so that it sets its timer. This node may keep reports for a shorter time
+// than the previous leader did, and 0.3 stored no timer.
+func (h *host) reviewTimers(now time.Time) (busy bool) {
+	for range queuesPerFlush {
+		if h.unreviewed.From == nil || !h.shard.Storage.KeepsUp() {
+			break
 		}
-		span.From = row.DurableOfActor(queue).To
-		if reports.HasExpired(h.queues.Rows(queue.Key), now.UnixMilli(), h.limits) {
-			h.queues.FireTimer(queue.Key, now)
+		queue, found := h.shard.Storage.FirstOwner(h.unreviewed)
+		if found {
+			h.unreviewed.From = row.DurableOfActor(queue).To
+			h.queues.FireOrStoreTimer(queue.Key, now)
+		} else {
+			h.unreviewed.From = nil
 		}
 	}
+	return h.unreviewed.From != nil
 }
 
 // erase implements erasurehost.Handler. It reads the report again, because its deletion may be in flight.
