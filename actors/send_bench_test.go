@@ -21,8 +21,8 @@ func BenchmarkSend(b *testing.B) {
 				for i := range batch {
 					calls++
 					id := binary.BigEndian.AppendUint64(nil, uint64(time.Now().UnixMilli())<<16)
-					a := &link.Act{Call: calls, App: app, Room: fmt.Sprint("team:", i), What: &link.Act_Command{Command: c}}
-					a.Id = binary.BigEndian.AppendUint64(id, calls)
+					a := &link.Act{Call: calls, App: app, Room: fmt.Sprint("team:", i)}
+					a.Id, a.What = binary.BigEndian.AppendUint64(id, calls), &link.Act_Command{Command: c}
 					_ = s.up.Up(&link.Up{Shard: roomShardOf(a.Room), Body: &link.Up_Act{Act: a}})
 				}
 				<-s.batches

@@ -95,8 +95,8 @@ func (s *seatsStep) endOlderTickets(seat hold) {
 	}
 }
 
-// attended reports whether a ticket needs its users to be connected. It is not known who created a ticket of an earlier
-// release, so that one counts as the backend's.
+// attended reports whether a ticket needs its users to be connected. 0.2 did not store who created a ticket, so its
+// tickets count as the backend's.
 func (q *queue) attended(t *ticket) bool {
 	return t.Request != nil && !t.Request.Backend && !t.Request.Sessionless && q.pool != nil && !q.pool.KeepOffline
 }
@@ -138,23 +138,16 @@ const holdAfterOpen = 3000
 func (s *step) holdInheritedTickets() {
 	until := kernel.EnvOf[QueueEnv](s.in).Opened + holdAfterOpen
 	for t := range s.tickets.all() {
-		t.inherited = true
+		t.unsubscribed = t.Request == nil && t.Ticket.Party != ""
 		if s.attended(t) {
 			t.heldUntil = until
 		}
 	}
 }
 
-// recheckTicket asks again for what an inherited ticket may have missed, because an earlier release neither subscribes
-// to parties nor accepts pauses.
-func (s *step) recheckTicket(t *ticket) {
-	t.inherited = false
-	if t.Ticket.Party == "" && t.Ticket.Paused == "" {
-		return
-	}
+// subscribeOldTicket subscribes a ticket that 0.2 stored to its party, which 0.2 did not do.
+func (s *step) subscribeOldTicket(t *ticket) {
+	t.unsubscribed = false
 	s.storeTicket(t) // messages are stored only with a write
 	s.sendSubscription(t, false)
-	if t.Ticket.Paused != "" && t.Ticket.State != "" {
-		s.sendHolding(t, &seating.Holding{Stage: seating.Holding_TAKEN, Recheck: true})
-	}
 }

@@ -167,15 +167,3 @@ func TestRestartedQueueWaitsForReports(t *testing.T) {
 	w.pass(2 * time.Second)
 	w.wantTickets(t, matched, "ann", "bob")
 }
-
-// A node of an earlier release ignores a Pause while it leads the queue's shard.
-func TestMissedPauseIsRepeated(t *testing.T) {
-	w := pool("")
-	w.queue(t, "ann")
-	w.connect("ann", Disconnected)
-	w.settle()
-	w.connect("ann", Connected)
-	w.buckets = nil
-	w.actor(name{seating.QueueKind, "q"}).kill()
-	w.wantPaused(t, "", "ann")
-}

@@ -91,13 +91,12 @@ func (q *queue) restoreBlocks(rows core.Rows) {
 
 func (q *queue) separatesBlocked() bool { return q.pool != nil && !q.pool.IgnoreBlocks }
 
-// dropOrphanedBlocks deletes the lists of tickets that an earlier release has ended, and those that the pool no longer
-// uses. It runs in the first step of a restored queue.
-func (s *step) dropOrphanedBlocks() {
+// dropUnusedBlocks deletes the lists if the pool no longer uses them. It runs in the first step of a restored queue.
+func (s *step) dropUnusedBlocks() {
+	if s.separatesBlocked() {
+		return
+	}
 	for _, user := range slices.Sorted(maps.Keys(s.blocks)) {
-		if s.separatesBlocked() && s.tickets.find(s.blocks[user].Ticket) != nil {
-			continue
-		}
 		delete(s.blocks, user)
 		if len(s.out.Writes) < 10*writesPerStep { // the next restore finds the rest
 			s.out.Writes = append(s.out.Writes, core.Put{Row: blocksRow(user)})

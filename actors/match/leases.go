@@ -45,7 +45,7 @@ func (s *step) leaseView() func(*ticket) *wire.Ticket {
 	return func(t *ticket) *wire.Ticket {
 		m := proto.CloneOf(t.Ticket)
 		m.Avoid = avoided(t)
-		if len(m.Members) == 0 { // a single user, or a ticket from an earlier release
+		if len(m.Members) == 0 { // a single user, or a ticket that 0.2 stored
 			for _, user := range m.Users {
 				m.Members = append(m.Members, &wire.TicketMember{User: user, Attributes: m.Attributes})
 			}

@@ -102,7 +102,7 @@ type Entry struct {
 	Lease         uint64                 `protobuf:"varint,3,opt,name=lease,proto3" json:"lease,omitempty"`                                // held by an external matcher
 	LeasedUntil   int64                  `protobuf:"varint,4,opt,name=leased_until,json=leasedUntil,proto3" json:"leased_until,omitempty"` // Unix ms
 	Fills         bool                   `protobuf:"varint,85,opt,name=fills,proto3" json:"fills,omitempty"`                               // the ticket's room is a lobby with a vacancy, not a new match
-	Request       *Request               `protobuf:"bytes,90,opt,name=request,proto3" json:"request,omitempty"`                            // absent if an earlier release created the ticket
+	Request       *Request               `protobuf:"bytes,90,opt,name=request,proto3" json:"request,omitempty"`                            // absent if 0.2 stored the ticket
 	Roster        *seating.Roster        `protobuf:"bytes,91,opt,name=roster,proto3" json:"roster,omitempty"`                              // the latest members of the ticket's party
 	Outdated      bool                   `protobuf:"varint,92,opt,name=outdated,proto3" json:"outdated,omitempty"`                         // the request or the roster has changed while the ticket was in a match
 	Disconnected  []string               `protobuf:"bytes,93,rep,name=disconnected,proto3" json:"disconnected,omitempty"`                  // the users who pause the ticket, by cause

@@ -43,8 +43,8 @@ type ticket struct {
 	planned bool // it has not changed since the last search
 	removed bool
 
-	inherited bool  // it was restored from its row, and recheckTicket has not run yet
-	heldUntil int64 // see holdAfterOpen
+	unsubscribed bool  // see subscribeOldTicket
+	heldUntil    int64 // see holdAfterOpen
 }
 
 func (t *ticket) size() int { return len(t.Ticket.Users) }
@@ -153,7 +153,7 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 	if !q.started {
 		q.started = true
 		s.holdInheritedTickets()
-		s.dropOrphanedBlocks()
+		s.dropUnusedBlocks()
 	}
 	numbers := q.head.Numbers
 	switch m, _ := in.Message.(*seating.Message); {

@@ -57,7 +57,7 @@ func TestMatchIsJoined(t *testing.T) {
 	}
 }
 
-// After a restore of an earlier release's backup, messages that were not yet confirmed arrive a second time.
+// After a restore of a backup of 0.2, messages that were not yet confirmed arrive a second time.
 func TestRepeatedGrantChangesNothing(t *testing.T) {
 	w := pool("")
 	w.queue(t, "ann", "bob")

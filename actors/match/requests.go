@@ -78,7 +78,7 @@ func (s *step) updateRequest(t *ticket, m *wire.QueueJoin) kernel.Reply {
 		return kernel.Reply{}
 	}
 	r := proto.CloneOf(t.Request)
-	if r == nil { // an earlier release has stored only the result of the request
+	if r == nil { // 0.2 stored only the result of the request
 		r = &Request{Attributes: t.Ticket.Attributes, Trusted: true, Regions: t.Ticket.Regions, Until: t.Ticket.Until}
 	}
 	if proto.Equal(s.mergeRequest(r, m), t.Request) {

@@ -211,8 +211,8 @@ func TestChangedTicketCannotBeCommitted(t *testing.T) {
 	}
 }
 
-// downgrade removes from all rows what adc6776 did not store about tickets.
-func (w *world) downgrade() {
+// storeAs02 removes from all rows what 0.2 did not store about tickets.
+func (w *world) storeAs02() {
 	for _, a := range w.all {
 		a.kill()
 		for at, value := range a.rows {
@@ -235,14 +235,14 @@ func (w *world) downgrade() {
 	}
 }
 
-func TestTicketsOfAnEarlierRelease(t *testing.T) {
+func TestTicketsThat02Stored(t *testing.T) {
 	w := pool("max=3 equal=mode client=mode")
 	w.open(t, "party:p", "ann", "bob")
 	w.open(t, "party:grows", "cid")
 	w.want(t, core.OK, "ann", "q", `{"queue.join":{"party":"party:p","attributes":{"mode":"a"}}}`)
 	w.want(t, core.OK, "cid", "q", `{"queue.join":{"party":"party:grows","attributes":{"mode":"b"}}}`)
 	w.want(t, core.OK, "dan", "q", `{"queue.join":{"attributes":{"mode":"c"}}}`)
-	w.downgrade()
+	w.storeAs02()
 	w.connect("bob", Offline)
 	w.pass(3 * time.Second)
 	w.want(t, core.OK, "eve", "party:grows", join)

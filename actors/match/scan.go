@@ -52,8 +52,8 @@ func (s *step) checkTickets() bool {
 		if !t.removed {
 			s.expireTicket(t)
 		}
-		if !t.removed && t.inherited {
-			s.recheckTicket(t)
+		if !t.removed && t.unsubscribed {
+			s.subscribeOldTicket(t)
 		}
 		if !t.removed && t.matchable(s.now) {
 			s.reviewUnmatchable(t)

@@ -80,14 +80,14 @@ func TestBlocksThatDoNotSeparate(t *testing.T) {
 	w.wantTickets(t, matched, "ann", "bob")
 }
 
-func TestBlocksOfAnEndedTicketAreDeleted(t *testing.T) {
+func TestBlocksAreDeletedWhenThePoolIgnoresThem(t *testing.T) {
 	w := pool("")
 	w.block("ann", "bob")
 	w.queue(t, "ann")
 	queue := w.actor(name{seating.QueueKind, "q"})
 	queue.kill()
-	delete(queue.rows, ticketRow(w.ticket("ann").Id)) // as an earlier release would
-	if w.status(t); len(queue.rows) != 1 {
+	w.pools["q"].IgnoreBlocks = true
+	if w.status(t); len(queue.rows) != 2 { // the head and the ticket
 		t.Errorf("the queue has %d rows", len(queue.rows))
 	}
 }

@@ -263,7 +263,7 @@ type Teaser struct {
 	From          string                 `protobuf:"bytes,2,opt,name=from,proto3" json:"from,omitempty"`
 	Preview       string                 `protobuf:"bytes,3,opt,name=preview,proto3" json:"preview,omitempty"`
 	Mention       bool                   `protobuf:"varint,4,opt,name=mention,proto3" json:"mention,omitempty"`
-	At            int64                  `protobuf:"varint,75,opt,name=at,proto3" json:"at,omitempty"`     // when the message was sent; 0 from an earlier release
+	At            int64                  `protobuf:"varint,75,opt,name=at,proto3" json:"at,omitempty"`     // when the message was sent; 0 if 0.2 stored it
 	Class         string                 `protobuf:"bytes,5,opt,name=class,proto3" json:"class,omitempty"` // this field and the following ones are only for outbox entries
 	ClientId      string                 `protobuf:"bytes,6,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
 	Expires       int64                  `protobuf:"varint,7,opt,name=expires,proto3" json:"expires,omitempty"`

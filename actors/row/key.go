@@ -198,7 +198,7 @@ func HourOf(t time.Time) uint64 {
 func Offset(b []byte) uint64 { p := codec.Parser{Rest: b}; return p.Number() }
 
 // NamesToldKey returns the key of the row which states that every user whom this shard's users refer to has been
-// notified of that. The first release notified nobody. A shard that a later release created has the row from the start.
+// notified of that. 0.1 notified nobody. A shard that a later release created has the row from the start.
 func NamesToldKey() []byte { return []byte{kindNamesTold} }
 
 // NamesTold returns that row.

@@ -10,7 +10,7 @@ import (
 func PushCursorKey(service string) []byte { return append([]byte{kindPushCursor}, service...) }
 
 // PushWaitingKey returns the key of the pushes that a service's cursor has passed, but that wait for a retry. It is
-// among the cursors, where earlier releases ignore it. No service has "#" in its name.
+// among the cursors. No service has "#" in its name.
 func PushWaitingKey(service string) []byte { return PushCursorKey(service + "#waiting") }
 
 // EncodePushWaiting returns the value of that row. Package node/push/queue defines its content.

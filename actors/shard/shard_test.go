@@ -113,7 +113,7 @@ func TestDedupeGeneration(t *testing.T) {
 		{"no restore", 1, 0, 1, 1},
 		{"created before a restore", 9, 1, 1, 1},
 		{"created after a restore", 9, 0, 1, 9},
-		{"an earlier release has raised the floor", 9, 1, 9, 9},
+		{"0.2 has raised the floor", 9, 1, 9, 9},
 		{"from a source that was replaced", 5, 1, 9, 5},
 	} {
 		ts := transfers{floors: map[uint32]row.Floor{3: {Generation: test.floor}}}

@@ -19,8 +19,7 @@ const (
 )
 
 // indexSweep visits a shard's rooms once in each term, and wakes those whose search index must be built or deleted. A
-// room in use notices that itself. The sweep reaches the others: those from before their kind became searchable, and
-// those that a release without search has changed.
+// room in use notices that itself. The sweep reaches the others: those from before their kind became searchable.
 type indexSweep struct {
 	*Host
 	remaining row.Range // empty once the sweep is done

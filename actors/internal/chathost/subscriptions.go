@@ -55,7 +55,7 @@ func (h *Host) subscribe(e core.Edge, f *link.Follow) {
 	}
 }
 
-// buildIndexes has a room of an earlier release index its deletions. Under load, that is left to a later request.
+// buildIndexes has a room that 0.2 stored index its deletions. Under load, that is left to a later request.
 func (h *Host) buildIndexes(k core.Key) {
 	if h.shard.Storage.KeepsUp() {
 		h.rooms.FireTimer(k, h.shard.Now())

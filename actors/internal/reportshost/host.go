@@ -61,8 +61,8 @@ func (h *host) tombstonesOf(app string) func(string) *erasure.Tombstone {
 	}
 }
 
-// reviewTimers wakes each queue once in a term, so that it sets its timer. This node may keep reports for a shorter time
-// than the previous leader did, and 0.3 stored no timer.
+// reviewTimers wakes each queue once in a term, so that it sets its timer. This node may keep reports for a shorter
+// time than the previous leader did, and 0.3 stored no timer.
 func (h *host) reviewTimers(now time.Time) (busy bool) {
 	for range queuesPerFlush {
 		if h.unreviewed.From == nil || !h.shard.Storage.KeepsUp() {
