@@ -74,44 +74,23 @@ func TestRejectedQuickJoinLeavesNoLobby(t *testing.T) {
 	})
 }
 
+// lab/e2e/compat has the requests whose fields are ignored.
 func TestInputIsNotIgnored(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
-		w.backend(`"room.create":{"room":"team:1","settings":{"join":"everyone"}}`)
+		w.backend(`"room.create":{"room":"team:1","members":["ann"]}`)
 		w.backend(`"room.create":{"room":"game:1","members":["ann","bob","cat"],"settings":{"lobby":{"listed":true}}}`)
-		w.backend(`"room.create":{"room":"game:2","members":["ann"],"settings":{"lobby":{"owner":"none"}}}`)
-		w.backend(`"room.add":{"room":"team:1","users":["ann"],"role":"owner"}`)
 		w.backend(`"room.add":{"room":"game:1","users":["ann"],"role":"owner"}`)
 		ann := user(w, "ann")
 		for command, want := range map[string]string{
-			`"room.create":{"kind":"team",$id,"type":"red"}`:                            "require a lobby",
-			`"room.create":{"kind":"team",$id,"data":{"public":{}}}`:                    "require a lobby",
-			`"room.create":{"kind":"team",$id,"settings":{"max_members":20000}}`:        "settings.max_members",
-			`"room.create":{"kind":"x",$id,"settings":{"lobby":{"group_seats":2}}}`:     "requires group",
-			`"room.set":{"room":"team:1","settings":{"keep_ms":9007199254740991}}`:      "settings.keep_ms",
-			`"room.set":{"room":"team:1","settings":{"slow_ms":1},"term":7}`:            "not a lobby",
-			`"room.join":{"room":"team:1","wait":true}`:                                 "require a lobby",
-			`"room.join":{"room":"game:1","others":{"kind":"game","watch":"w"}}`:        "room.join.others",
-			`"lobby.invite":{"room":"game:1","users":["eve"],"end":true,"hold":true}`:   "end cannot",
-			`"lobby.reserve":{"room":"game:1","users":["eve"],"end":true,"type":"x"}`:   "end cannot",
-			`"lobby.server":{"room":"game:1","end":true,"data":{"winner":"ann"}}`:       "end cannot",
-			`"notify_when":{"user":"bob","end":true,"ttl_ms":60000}`:                    "end cannot",
-			`"scheduled":{"room":"team:1",$id,"cancel":true,"due":1}`:                   "cancel cannot",
-			`"block":{"add":["bob"],"remove":["bob"]}`:                                  "both add and remove",
-			`"ack":{"rooms":[{"room":"team:1","offset":1}],"epoch":"0000000000000001"}`: "not both",
-			`"delete":{"room":"team:1","offset":1,"client_id":"x"}`:                     "UUIDv7",
-			`"send":{"user":"bob",$id,"body":1,"reply_to":9}`:                           "send.reply_to",
-			`"room.join":{"friend":"bob","others":{"kind":"game"}}`:                     `"lobbies":[{"room":"game:1"`,
-
-			`"room.join":{$id,"quick":{"kind":"x","create":{"settings":{"lobby":{"listed":false}}}}}`: "always listed",
+			`"delete":{"room":"team:1","offset":1,"client_id":"x"}`: "UUIDv7",
+			`"send":{"user":"bob",$id,"body":1,"reply_to":9}`:       "send.reply_to",
+			`"room.join":{"friend":"bob","others":{"kind":"game"}}`: `"lobbies":[{"room":"game:1"`,
 		} {
 			ann.asks(command, `"error"`, want)
 		}
 		ann.asks(`"conversations":{}`, "!direct:")
 		ann.asks(`"lobby.owner":{"room":"game:1","user":"bob","successors":["cat"]}`,
 			`"successor":1`, `"role":"member"`)
-		if w.backend(`"room.add":{"room":"game:2","users":["ann"],"role":"owner"}`) != nil {
-			t.Error("a lobby without an owner has accepted one")
-		}
 		w.dial().asks(`"connect":{"token":"bob","device_id":"d",`+
 			`"rooms":[{"room":"a","subscribe_only":true,"enter_only":true}]}`, "session_id", "BAD_REQUEST")
 	})

@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/chat/schema"
-	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -32,11 +31,8 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 	if s.head.EndedAt != 0 {
 		return s.room.rejectUnknown()
 	}
-	if r := checkClientSettings(s, m.Settings); !r.OK() {
+	if r := s.checkLocks(m.Settings); !r.OK() {
 		return r
-	}
-	if m.Settings.GetLobby() == nil && s.Env.Defaults.GetLobby() == nil && (m.Type != "" || m.Data != nil) {
-		return kernel.Reject(core.BadRequest, "room.create: type and data require a lobby")
 	}
 	s.initialize(m.Settings)
 	var owner []string

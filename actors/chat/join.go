@@ -25,8 +25,6 @@ func handleJoin(s *Step, me *schema.Member, m *wire.RoomJoin) (r kernel.Reply) {
 	switch {
 	case m.Party != "" && !s.extended():
 		return kernel.Reject(core.BadRequest, "room.join.party: the room %s is not a lobby", s.room.id)
-	case (m.Type != "" || m.Data != nil || m.Wait) && !s.extended():
-		return kernel.Reject(core.BadRequest, "room.join: type, data and wait require a lobby")
 	case me.IsMember() && m.Party == "":
 		r = s.admit(nil, m) // a lobby still applies the seat data
 	case client && me.BannedUntil > s.Now && s.extended():

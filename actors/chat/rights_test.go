@@ -191,8 +191,6 @@ func TestSettingsOfAKind(t *testing.T) {
 	create := w.input("ann", `"room.create":{"members":["bob","eve"],"settings":{"send":"everyone","max_members":9}}`)
 	defaults := &wire.RoomSettings{Join: "everyone", Send: "moderators", MaxMembers: new(uint32(2))}
 	create.Env = &Env{Defaults: defaults}
-	w.expect(create, "refused: settings.max_members")
-	create.Command.GetRoomCreate().Settings.MaxMembers = nil
 	if w.expect(create, "refused: the room can have at most 2"); len(w.rows) > 0 {
 		t.Error("a room that was refused has rows")
 	}

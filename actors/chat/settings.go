@@ -18,11 +18,11 @@ func init() {
 	})
 }
 
-// canChangeDocument is the Rule that a room.set with a document comes from a moderator who can write. The request that
+// canChangeDocument is the Rule that a room.set with a patch comes from a moderator who can write. The request that
 // reopens a room can also change its document.
 func canChangeDocument(s *Step, me *schema.Member) kernel.Reply {
 	switch m := s.In.Command.GetRoomSet(); {
-	case m.Document == nil:
+	case proto.Size(m.Document) == 0:
 		return kernel.Reply{}
 	case !s.HasRole(me, schema.Moderator):
 		return kernel.Reject(core.Denied, "only moderators can change the document")
@@ -48,7 +48,7 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 		r = s.ext.CheckSettings(m.Settings.Lobby)
 	}
 	if r.OK() {
-		r = checkClientSettings(s, m.Settings)
+		r = s.checkLocks(m.Settings)
 	}
 	if !r.OK() {
 		return r
@@ -105,6 +105,9 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	current, defaults := s.room.settings, s.Env.Defaults
 	change = proto.CloneOf(change)
+	if change != nil && !isApplication(s) {
+		restrictSettings(change, current, defaults)
+	}
 	if change.GetKeepMs() == wire.NoEnd && change.KeepBytes == nil && current.KeepBytes == nil {
 		// The built-in size limit would delete history that is meant to be kept forever.
 		change.KeepBytes = new(cmp.Or(defaults.GetKeepBytes(), wire.NoEnd))
@@ -115,43 +118,45 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	return change
 }
 
-// checkClientSettings rejects a client's change, which may be nil, if the locks or defaults of the room's kind forbid
-// it. The room's current values are always allowed, so a client can send back the settings that it received.
-func checkClientSettings(s *Step, change *wire.RoomSettings) kernel.Reply {
-	now, kind, name := s.room.settings, s.Env.Defaults, ""
+// checkLocks rejects a client's change, which may be nil, of a setting that is locked for the room's kind. The current
+// values are always allowed, so a client can send back the settings that it received.
+func (s *Step) checkLocks(change *wire.RoomSettings) kernel.Reply {
+	current := s.room.settings
 	if !s.room.Exists() {
-		now = kind
+		current = s.Env.Defaults
 	}
-	switch locked := s.Env.Locked.Changed(change, now); {
-	case isApplication(s):
-	case len(locked) > 0:
-		return kernel.Reject(core.Denied, "settings.%s: locked for this kind of room; only the backend can set it",
-			locked[0])
-	case raises(change.GetKeepMs(), now.GetKeepMs(), kind.GetKeepMs(), uint64(limits.KeepFor.Milliseconds())):
-		name = "keep_ms"
-	case raises(change.GetKeepBytes(), now.GetKeepBytes(), kind.GetKeepBytes(), limits.KeepBytes):
-		name = "keep_bytes"
-	case raises(change.GetMaxMembers(), now.GetMaxMembers(), kind.GetMaxMembers(), limits.Members):
-		name = "max_members"
-	case overrides(change.GetLobby().GetServer(), now.GetLobby().GetServer(), kind.GetLobby().GetServer()):
-		name = "lobby.server"
-	case overrides(change.GetLobby().GetOwner(), now.GetLobby().GetOwner(), kind.GetLobby().GetOwner()):
-		name = "lobby.owner"
+	locked := s.Env.Locked.Changed(change, current)
+	if len(locked) == 0 || isApplication(s) {
+		return kernel.Reply{}
 	}
-	if name != "" {
-		return kernel.Reject(core.Denied, "settings.%s: only the backend can go beyond the default of this kind", name)
-	}
-	return kernel.Reply{}
+	return kernel.Reject(core.Denied, "settings.%s: locked for this kind of room; only the backend can set it",
+		locked[0])
 }
 
-// raises reports whether a requested limit exceeds both the room's and its kind's. Zero means builtIn.
-func raises[N uint32 | uint64](requested, current, ofKind, builtIn N) bool {
-	return requested > max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn))
+// restrictSettings reduces a client's change to what the defaults of the room's kind allow: it caps the limits, and
+// drops a lobby's owner or server policy if the kind has one.
+func restrictSettings(change, current, defaults *wire.RoomSettings) {
+	capLimit(change.KeepMs, current.GetKeepMs(), defaults.GetKeepMs(), uint64(limits.KeepFor.Milliseconds()))
+	capLimit(change.KeepBytes, current.GetKeepBytes(), defaults.GetKeepBytes(), limits.KeepBytes)
+	capLimit(change.MaxMembers, current.GetMaxMembers(), defaults.GetMaxMembers(), limits.Members)
+	lobby := change.Lobby
+	if lobby == nil {
+		return
+	}
+	if defaults.GetLobby().GetOwner() != "" && lobby.Owner != current.GetLobby().GetOwner() {
+		lobby.Owner = ""
+	}
+	if defaults.GetLobby().GetServer() != "" && lobby.Server != current.GetLobby().GetServer() {
+		lobby.Server = ""
+	}
 }
 
-// overrides reports whether a request changes a setting that the room's kind has fixed.
-func overrides(requested, current, ofKind string) bool {
-	return requested != "" && ofKind != "" && requested != current
+// capLimit caps a requested limit at the kind's default, or at the room's current limit if that is higher: a client
+// that sends back the settings it received must not undo what the backend has raised. Zero stands for builtIn.
+func capLimit[N uint32 | uint64](requested *N, current, ofKind, builtIn N) {
+	if requested != nil {
+		*requested = min(*requested, max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn)))
+	}
 }
 
 func (s *Step) patchDocument(patches *wire.RoomDocument, role schema.Role) kernel.Reply {

@@ -63,7 +63,7 @@ func TestClientsCannotRaiseOrUndoLimits(t *testing.T) {
 	} {
 		r := w.set(c.user, &wire.RoomSet{Settings: c.asked}).Reply
 		got := Restore("team:a", w.rows, 1).Settings()
-		if !proto.Equal(got, c.want) || r.OK() != proto.Equal(c.asked, c.want) {
+		if !proto.Equal(got, c.want) || !proto.Equal(r.Body.GetRoomSet().GetSettings(), c.want) {
 			t.Errorf("%q asked for %v and got %v (%s), want %v", c.user, c.asked, got, r.Message, c.want)
 		}
 	}

@@ -68,14 +68,11 @@ func rejectNoSeat() kernel.Reply {
 // checkTerm rejects a command that names an owner's term that is over, even if the same user is the owner again.
 func (s *step) checkTerm() kernel.Reply {
 	m, _ := s.chat.Request().(interface{ GetTerm() uint64 })
-	if m == nil || m.GetTerm() == 0 || !s.room.Exists() || !s.callerHas(schema.Ordinary) {
+	if m == nil || m.GetTerm() == 0 || !s.room.IsLobby() || !s.callerHas(schema.Ordinary) {
 		return kernel.Reply{}
 	}
-	switch seats := s.seats(); {
-	case seats == nil:
-		return kernel.Reject(core.BadRequest, "term: the room %s is not a lobby", s.room.ID())
-	case m.GetTerm() != seats.Term():
-		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), seats.Term())
+	if term := s.seats().Term(); m.GetTerm() != term {
+		return kernel.Reject(core.Conflict, "term %d is outdated: the lobby is in term %d", m.GetTerm(), term)
 	}
 	return kernel.Reply{}
 }
@@ -140,7 +137,7 @@ func (s *step) handleOwner(m *wire.LobbyOwner) kernel.Reply {
 	}
 	r := s.seats().CheckOwner(m.User)
 	if r.OK() && len(m.Successors) > 0 {
-		r = s.seats().NameSuccessors(m.Successors)
+		_ = s.seats().NameSuccessors(m.Successors) // a list with a non-member is ignored, and the owner still changes
 	}
 	if r.OK() && m.User != s.room.Head().Owner {
 		s.chat.LogMembers(s.setOwner(nil, m.User))

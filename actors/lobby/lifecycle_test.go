@@ -172,14 +172,11 @@ func TestOwnerPolicies(t *testing.T) {
 
 func TestKindDecidesWhoHosts(t *testing.T) {
 	defaults := &wire.RoomSettings{Lobby: &wire.LobbySettings{Server: "hook", Owner: "none"}}
-	for settings, want := range map[string]core.Code{
-		`"server":"owner"`: core.Denied, `"owner":"oldest"`: core.Denied, `"server":"hook","owner":"none"`: core.OK,
-	} {
-		create := actorstest.Command("ann", `"room.create":{"settings":{"lobby":{`+settings+`}}}`)
-		create.Env = &Env{Env: chat.Env{Defaults: defaults}}
-		if r := emptyHall(t).step(create).Reply; r.Code != want {
-			t.Errorf("a client asked for %s: %v", settings, r)
-		}
+	create := actorstest.Command("ann", `"room.create":{"settings":{"lobby":{"server":"owner","owner":"oldest"}}}`)
+	create.Env = &Env{Env: chat.Env{Defaults: defaults}}
+	got := emptyHall(t).step(create).Reply.Body.GetRoomCreate().GetSettings().GetLobby()
+	if got.GetServer() != "hook" || got.GetOwner() != "none" {
+		t.Errorf("the lobby has the settings %v, want those of its kind", got)
 	}
 }
 

@@ -26,12 +26,9 @@ func (s *step) HasSeated(user string) bool { return s.seats().IsMember(user) }
 
 // Admit implements chat.Extension.
 func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
-	add, _ := request.(*wire.RoomAdd)
 	switch join, _ := request.(*wire.RoomJoin); {
 	case s.env.SessionFull:
 		return RejectFullSession()
-	case add.GetRole() == "owner" && s.seats().Ownerless():
-		return s.seats().CheckOwner(add.Users[0])
 	case join == nil:
 	case join.Party != "":
 		return s.seatParty(join)
@@ -62,8 +59,6 @@ func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Rep
 		wants[0].Type = m.Type
 	}
 	switch group := checkGroup(m.Settings.GetLobby(), defaults); {
-	case m.Settings.GetLobby().GetGroupSeats() != 0 && s.room.Settings().Lobby.Group == "":
-		return kernel.Reject(core.BadRequest, "room.create.settings.lobby.group_seats: requires group")
 	case in.Backend:
 	case !group.OK():
 		return group

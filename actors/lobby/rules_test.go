@@ -85,7 +85,10 @@ func TestEndedLaunchAdmitsNoServer(t *testing.T) {
 
 func TestGameServerIsNotTheBackend(t *testing.T) {
 	h, server := launchedHall(t, `,"owner":"server"`, "bob")
-	h.gets(core.Denied, server, `"room.set":{"settings":{"max_members":50000}}`)
+	state := h.does(server, `"room.set":{"settings":{"max_members":50000}}`).Reply.Body.GetRoomSet()
+	if got := state.Settings.GetMaxMembers(); got != 10_000 {
+		t.Errorf("the server has raised max_members to %d", got)
+	}
 	h.gets(core.Denied, server, `"room.remove":{"users":["bob"],"ban":true,"final":true}`)
 	h.does("", `"room.remove":{"users":["bob"],"ban":true,"final":true}`)
 	h.gets(core.Denied, server, `"room.remove":{"users":["bob"]}`)

@@ -64,11 +64,11 @@ func allowedForServer(c *wire.Command, ownsLobby bool) bool {
 }
 
 // ifServerDataChanges returns a chat.Rule that applies only to a lobby.server with new data, which is content that all
-// players receive. The rest of that command keeps a game running.
+// players receive. The rest of that command keeps a game running, or ends it and ignores the data.
 func ifServerDataChanges(rule chat.Rule) chat.Rule {
 	return func(s *chat.Step, me *schema.Member) kernel.Reply {
-		data := s.In.Command.GetLobbyServer().GetData()
-		if data == "" || data == s.Extension().(*step).seats().ServerData() {
+		m := s.In.Command.GetLobbyServer()
+		if m.End || m.Data == "" || m.Data == s.Extension().(*step).seats().ServerData() {
 			return kernel.Reply{}
 		}
 		return rule(s, me)

@@ -32,6 +32,9 @@ func stateWord(w string) (state presence.State, ok bool) {
 func hidden(m *wire.Status) bool { return strings.EqualFold(m.State, "invisible") }
 
 func checkStatus(_ Caller, m *wire.Status) *Fault {
+	if hidden(m) && (badText(m.Text) || len(m.Emoji) > wire.MaxEmoji) {
+		m.Text, m.Emoji = "", "" // release 0.1 ignored both, so its clients must still become invisible
+	}
 	_, ok := stateWord(m.State)
 	switch {
 	case hidden(m) && m.TtlMs != 0:

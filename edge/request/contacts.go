@@ -3,7 +3,6 @@ package request
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"muster/actors/link"
 	"muster/clients/wire"
@@ -36,8 +35,6 @@ func checkBlock(from Caller, m *wire.Block) *Fault {
 		return Bad("block: add or remove must list at least one user")
 	case n > wire.MaxBlock && !from.Backend:
 		return Over("block: at most %d users per request", wire.MaxBlock)
-	case !from.Backend && slices.ContainsFunc(m.Add, func(user string) bool { return slices.Contains(m.Remove, user) }):
-		return Bad("block: a user cannot be in both add and remove") // the HTTP API reports this for the item
 	}
 	return cmp.Or(from.others("block.add", m.Add), from.others("block.remove", m.Remove))
 }

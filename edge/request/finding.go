@@ -34,9 +34,6 @@ func checkJoinTarget(from Caller, m *wire.RoomJoin) *Fault {
 	if len(slices.DeleteFunc(ways, func(given bool) bool { return !given })) > 1 {
 		return Bad("room.join: set only one of room, code, friend and quick")
 	}
-	if m.Others.GetWatch() != "" || m.Others.GetEnd() {
-		return Bad("room.join.others: cannot have watch or end")
-	}
 	if m.Others != nil {
 		if bad := checkListQuery("room.join.others", m.Others); bad != nil {
 			return bad
@@ -67,9 +64,6 @@ func checkQuick(from Caller, m *wire.RoomJoin) *Fault {
 	}
 	if m.Quick.Create == nil {
 		return nil
-	}
-	if lobby := m.Quick.Create.Settings.GetLobby(); lobby != nil && lobby.Listed != nil && !*lobby.Listed {
-		return Bad("room.join.quick.create.settings.lobby.listed: a lobby that a quick join creates is always listed")
 	}
 	create := m.Quick.Making("")
 	create.ClientId = m.ClientId

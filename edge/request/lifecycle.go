@@ -63,8 +63,6 @@ func checkLobbyServer(from Caller, m *wire.LobbyServer) *Fault {
 		return Bad("lobby.server.data: must be at most %d bytes", wire.MaxServerData)
 	case m.GetBackfill() > wire.MaxSeats:
 		return Bad("lobby.server.backfill: must be at most %d", wire.MaxSeats)
-	case m.End && (m.Address != "" || m.Data != "" || m.GetBackfill() != 0):
-		return Bad("lobby.server: end cannot be used with address, data or backfill")
 	case m.Data == "":
 	case m.Data[0] != '{':
 		return Bad("lobby.server.data: must be a JSON object")

@@ -41,8 +41,6 @@ func checkScheduled(from Caller, m *wire.Scheduled) *Fault {
 		return Bad("scheduled.change_id: requires cancel, due or body")
 	case m.Limit > wire.MaxScheduled:
 		return Bad("scheduled.limit: must be at most %d", wire.MaxScheduled)
-	case m.Cancel && (m.Due != 0 || m.Body != ""):
-		return Bad("scheduled: cancel cannot be used with due or body")
 	case !changes && m.Room == "":
 		return nil
 	case m.Body == "":

@@ -11,8 +11,6 @@ func checkNotifyWhen(from Caller, m *wire.NotifyWhen) *Fault {
 		return bad.In("notify_when.user")
 	case m.State != "" && m.State != "online":
 		return Bad("notify_when.state: must be online")
-	case m.End && m.TtlMs != 0:
-		return Bad("notify_when: end cannot be used with ttl_ms")
 	case !goodTTL(m.TtlMs):
 		return Bad("notify_when.ttl_ms: " + wantTTL)
 	}

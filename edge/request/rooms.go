@@ -48,10 +48,6 @@ func checkRoomCreate(from Caller, m *wire.RoomCreate) *Fault {
 		return Bad("room.create.kind: " + wantKind)
 	case m.Kind == wire.DirectKind || strings.HasPrefix(m.Room, wire.DirectKind+":"):
 		return Bad("room.create: a direct room is created by its first message; use send.user, or room.open")
-	case m.Room != "" && m.Kind != "" && m.Kind != wire.KindOf(m.Room):
-		return Bad("room.create.kind: must be the kind of room, or be omitted")
-	case m.Type != "" && from.User == "":
-		return Bad("room.create.type: requires a user")
 	case m.Room == "" && !good:
 		return Bad("room.create.client_id: must be a UUIDv7 or a ULID")
 	case len(m.Members) > wire.MaxWatch:

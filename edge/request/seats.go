@@ -101,9 +101,6 @@ func checkLobbyReserve(from Caller, m *wire.LobbyReserve) *Fault {
 }
 
 func checkLobbyInvite(from Caller, m *wire.LobbyInvite) *Fault {
-	if m.End && m.Hold {
-		return Bad("lobby.invite: end cannot be used with hold")
-	}
 	return checkGuests(from, "lobby.invite", m, 10_000, 604_800_000)
 }
 
@@ -113,13 +110,10 @@ func checkGuests(from Caller, name string, m interface {
 	GetUsers() []string
 	GetType() string
 	GetTtlMs() uint64
-	GetEnd() bool
 }, least, most uint64) *Fault {
 	switch ms := m.GetTtlMs(); {
 	case len(m.GetUsers()) > wire.MaxGroup:
 		return Over(name+".users: at most %d users are allowed", wire.MaxGroup)
-	case m.GetEnd() && (ms != 0 || m.GetType() != ""):
-		return Bad("%s: end cannot be used with type or ttl_ms", name)
 	case ms != 0 && (ms < least || ms > most):
 		return Bad("%s.ttl_ms: must be between %d and %d", name, least, most)
 	}

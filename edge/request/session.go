@@ -134,7 +134,7 @@ func checkAck(_ Caller, m *wire.Ack) *Fault {
 		return Bad("ack.epoch: " + wantEpoch)
 	}
 	switch {
-	case len(m.Rooms) > 0 && (m.Outbox != 0 || m.Epoch != ""):
+	case len(m.Rooms) > 0 && m.Outbox != 0:
 		return Bad("ack: set either outbox or rooms, not both")
 	case len(m.Rooms) > wire.MaxRooms:
 		return Over("ack.rooms: at most %d rooms are allowed", wire.MaxRooms)
