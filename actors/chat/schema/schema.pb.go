@@ -11,6 +11,7 @@ package schema
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	descriptorpb "google.golang.org/protobuf/types/descriptorpb"
 	wire "muster/clients/wire"
 	reflect "reflect"
 	sync "sync"
@@ -95,38 +96,46 @@ type Head struct {
 	Reacted     []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
 	ReactedAt   int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
 	Streams     []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
-	Pins        []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`                                    // most recently pinned first
-	Private     []*PrivateLog          `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"`                              // in a direct room: one for each member who has acted while blocked
-	NoPublic    bool                   `protobuf:"varint,155,opt,name=no_public,json=noPublic,proto3" json:"no_public,omitempty"`          // the room was created without a public document; valid while ver is 0
-	LastDeleted uint64                 `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"` // the highest offset in a DeletedBlock
-	IndexedFrom uint64                 `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"` // deletions and threads are indexed from this offset on; 0 if an earlier release
-	// has changed the log and indexing has not begun
-	HasIndexes        bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"`                // the room may have rows of the kinds in IndexRanges
-	Search            *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                                           // absent if the room has no search index
-	Seal              uint64       `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`                                             // a checksum of the log's state, which adc6776 does not update; see CheckSeal
-	ReactorsChecked   uint32       `protobuf:"varint,202,opt,name=reactors_checked,json=reactorsChecked,proto3" json:"reactors_checked,omitempty"` // while indexing: the last Reactor row that was compared with its member
-	Members           uint32       `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Owner             string       `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
-	LastJoin          uint64       `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
-	JoinRequests      uint32       `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
-	Numbers           uint32       `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
-	HasReceipts       bool         `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
-	ClientTimeouts    bool         `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"`            // a client has extended how long the lobby survives without connected members
-	ClosedFinal       bool         `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`                     // only the backend can reopen the room; ignored while it is open
-	HadFinal          bool         `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                              // the room has had a final ban, mute or closure
-	ReservedUntil     int64        `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`               // an ended room keeps its ID at least until this time
-	Timer             int64        `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                                    // the timer that the shard has stored: the earliest of all times in this row
-	MaintenanceAt     int64        `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`               // when to trim the log, or to update the next batch of conversation lists
-	ListCursor        string       `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`                         // the lists of members from this ID on do not know yet that the room closed or opened
-	ReopenedByBackend bool         `protobuf:"varint,41,opt,name=reopened_by_backend,json=reopenedByBackend,proto3" json:"reopened_by_backend,omitempty"` // with list_cursor: quotas do not apply to those lists
-	NextRound         *Round       `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                            // the planned push round
-	Round             *Round       `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                                     // the push round in progress
-	RoundAt           int64        `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                                 // when the last push round began
-	Deletions         []*Deletion  `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`                                            // the unfinished work of delete_all, in the order of its next steps
-	DeletionAt        int64        `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`                       // when that continues
-	Imported          *Imported    `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`                                              // set if an import created the room
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	Pins        []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"` // most recently pinned first
+	// in a direct room: one for each member who has acted while blocked
+	Private     []*PrivateLog `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"`
+	NoPublic    bool          `protobuf:"varint,155,opt,name=no_public,json=noPublic,proto3" json:"no_public,omitempty"`          // the room was created without a public document; valid while ver is 0
+	LastDeleted uint64        `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"` // the highest offset in a DeletedBlock
+	// deletions and threads are indexed from this offset on; 0 if an earlier release has changed the log and indexing has
+	// not begun
+	IndexedFrom uint64       `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"`
+	HasIndexes  bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"` // the room may have rows of the kinds in IndexRanges
+	Search      *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                            // absent if the room has no search index
+	// a checksum of the log's state, which adc6776 does not update; see CheckSeal
+	Seal uint64 `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`
+	// while indexing: the last Reactor row that was compared with its member
+	ReactorsChecked uint32 `protobuf:"varint,202,opt,name=reactors_checked,json=reactorsChecked,proto3" json:"reactors_checked,omitempty"`
+	Members         uint32 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
+	Owner           string `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
+	LastJoin        uint64 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
+	JoinRequests    uint32 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
+	Numbers         uint32 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
+	HasReceipts     bool   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	// a client has extended how long the lobby survives without connected members
+	ClientTimeouts bool  `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"`
+	ClosedFinal    bool  `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`       // only the backend can reopen the room; ignored while it is open
+	HadFinal       bool  `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                // the room has had a final ban, mute or closure
+	ReservedUntil  int64 `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"` // an ended room keeps its ID at least until this time
+	Timer          int64 `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                      // the timer that the shard has stored: the earliest of all times in this row
+	// when to trim the log, or to update the next batch of conversation lists
+	MaintenanceAt int64 `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`
+	// the lists of members from this ID on do not know yet that the room closed or opened
+	ListCursor        string `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`
+	ReopenedByBackend bool   `protobuf:"varint,41,opt,name=reopened_by_backend,json=reopenedByBackend,proto3" json:"reopened_by_backend,omitempty"` // with list_cursor: quotas do not apply to those lists
+	NextRound         *Round `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                            // the planned push round
+	Round             *Round `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                                     // the push round in progress
+	RoundAt           int64  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                                 // when the last push round began
+	// the unfinished work of delete_all, in the order of its next steps
+	Deletions     []*Deletion `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`
+	DeletionAt    int64       `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"` // when that continues
+	Imported      *Imported   `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`                        // set if an import created the room
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Head) Reset() {
@@ -652,44 +661,49 @@ func (x *Imported) GetLastId() uint64 {
 
 // Member is a user whom the room names: a current or former member, an author, or a banned user.
 type Member struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Role           uint32                 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`      // 0 if the user is not a member
-	Since          uint64                 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`    // the entry that made the user a member
-	Number         uint32                 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"` // replaces the user ID in rows that an erasure does not visit; 0 until it is needed
-	BannedUntil    int64                  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
-	MutedUntil     int64                  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	BanFinal       bool                   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`                    // only the backend can change banned_until before that time
-	MuteFinal      bool                   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`                 // only the backend can change muted_until before that time
-	Asking         bool                   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                                        // the user has asked to join
-	Founder        bool                   `protobuf:"varint,175,opt,name=founder,proto3" json:"founder,omitempty"`                                     // the user created the room, or the backend did for them
-	Creator        bool                   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                                      // the room counts towards this user's quota of created rooms
-	Named          uint32                 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                                          // how many users the room has a row for because of this user's commands
-	Attributes     string                 `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                                 // in a lobby: the attributes in the user's token, for a party's ticket
-	LastEntry      uint64                 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`                  // the user's last entry, which starts the chain of Entry.previous
-	LastNamed      uint64                 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`                 // the last entry about the user, which starts the chain of Entry.previous_named
-	EraseFrom      uint64                 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`                 // the next entry that the user's erasure searches for mentions and reactions
-	Entries        uint64                 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                                      // the number of entries that the user has written
-	Skip           uint64                 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                            // the value of Entry.skip for the user's next entry
-	DeletedFrom    uint64                 `protobuf:"varint,176,opt,name=deleted_from,json=deletedFrom,proto3" json:"deleted_from,omitempty"`          // delete_all has covered the user's messages from this offset
-	DeletedThrough uint64                 `protobuf:"varint,177,opt,name=deleted_through,json=deletedThrough,proto3" json:"deleted_through,omitempty"` // through this one
-	Sent           uint64                 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                             // the number of messages that the user has sent
-	SentAt         int64                  `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                           // when the user sent the last one
-	NewestId       []byte                 `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`                     // the user's greatest client ID; a greater one needs no lookup
-	Read           uint64                 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`                                             // the read position
-	ReadCount      uint64                 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`                  // the number of messages up to the read position
-	ReadSent       uint64                 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`                    // how many of those the user sent
-	Mentions       []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`                             // the latest messages after the read position that mention the user
-	ImportedRead   uint64                 `protobuf:"varint,205,opt,name=imported_read,json=importedRead,proto3" json:"imported_read,omitempty"`       // the read position after an import; threads count as read up to here
-	Notified       uint64                 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                                    // the last message that the user's notifier knows to be unread
-	Cleared        uint64                 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`                                     // the user has hidden the entries up to this offset from themselves
-	Mark           *Mark                  `protobuf:"bytes,200,opt,name=mark,proto3" json:"mark,omitempty"`                                            // absent unless the user has marked the room as unread from a message
-	Reactor        bool                   `protobuf:"varint,156,opt,name=reactor,proto3" json:"reactor,omitempty"`                                     // the room has a Reactor row for the user's number
-	Peer           string                 `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                             // in a direct room: the other user
-	Blocks         bool                   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                                        // this user has blocked the peer
-	BlocksKnown    bool                   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"`           // the user's conversation list has reported blocks
-	Unlisted       bool                   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                                    // the peer opened the room while blocked, so it is not in this user's list
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Role  uint32                 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`   // 0 if the user is not a member
+	Since uint64                 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"` // the entry that made the user a member
+	// replaces the user ID in rows that an erasure does not visit; 0 until it is needed
+	Number      uint32 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`
+	BannedUntil int64  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
+	MutedUntil  int64  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
+	BanFinal    bool   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`    // only the backend can change banned_until before that time
+	MuteFinal   bool   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"` // only the backend can change muted_until before that time
+	Asking      bool   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                        // the user has asked to join
+	Founder     bool   `protobuf:"varint,175,opt,name=founder,proto3" json:"founder,omitempty"`                     // the user created the room, or the backend did for them
+	Creator     bool   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                      // the room counts towards this user's quota of created rooms
+	Named       uint32 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                          // how many users the room has a row for because of this user's commands
+	Attributes  string `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                 // in a lobby: the attributes in the user's token, for a party's ticket
+	LastEntry   uint64 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`  // the user's last entry, which starts the chain of Entry.previous
+	// the last entry about the user, which starts the chain of Entry.previous_named
+	LastNamed uint64 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`
+	// the next entry that the user's erasure searches for mentions and reactions
+	EraseFrom      uint64 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`
+	Entries        uint64 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                                      // the number of entries that the user has written
+	Skip           uint64 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                            // the value of Entry.skip for the user's next entry
+	DeletedFrom    uint64 `protobuf:"varint,176,opt,name=deleted_from,json=deletedFrom,proto3" json:"deleted_from,omitempty"`          // delete_all has covered the user's messages from this offset
+	DeletedThrough uint64 `protobuf:"varint,177,opt,name=deleted_through,json=deletedThrough,proto3" json:"deleted_through,omitempty"` // through this one
+	Sent           uint64 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                             // the number of messages that the user has sent
+	SentAt         int64  `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                           // when the user sent the last one
+	NewestId       []byte `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`                     // the user's greatest client ID; a greater one needs no lookup
+	Read           uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`                                             // the read position
+	ReadCount      uint64 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`                  // the number of messages up to the read position
+	ReadSent       uint64 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`                    // how many of those the user sent
+	// the latest messages after the read position that mention the user
+	Mentions []uint64 `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`
+	// the read position after an import; threads count as read up to here
+	ImportedRead  uint64 `protobuf:"varint,205,opt,name=imported_read,json=importedRead,proto3" json:"imported_read,omitempty"`
+	Notified      uint64 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                          // the last message that the user's notifier knows to be unread
+	Cleared       uint64 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`                           // the user has hidden the entries up to this offset from themselves
+	Mark          *Mark  `protobuf:"bytes,200,opt,name=mark,proto3" json:"mark,omitempty"`                                  // absent unless the user has marked the room as unread from a message
+	Reactor       bool   `protobuf:"varint,156,opt,name=reactor,proto3" json:"reactor,omitempty"`                           // the room has a Reactor row for the user's number
+	Peer          string `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                   // in a direct room: the other user
+	Blocks        bool   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                              // this user has blocked the peer
+	BlocksKnown   bool   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"` // the user's conversation list has reported blocks
+	Unlisted      bool   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                          // the peer opened the room while blocked, so it is not in this user's list
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Member) Reset() {
@@ -1030,20 +1044,22 @@ func (x *Mark) GetReadSent() uint64 {
 
 // Entry is an entry of the log.
 type Entry struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Message       *wire.RoomMessage      `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	OnlyFor       string                 `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`                           // only this user sees the entry, because the peer has blocked them
-	Views         []*View                `protobuf:"bytes,70,rep,name=views,proto3" json:"views,omitempty"`                                             // how the entry differs for the members in Head.private
-	Changed       uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`                                         // the last entry that edits or deletes this message
-	Previous      uint64                 `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"`                                       // the author's previous entry
-	Skip          uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                                               // a much earlier entry of the author, which shortens long walks
-	AuthorSent    uint64                 `protobuf:"varint,4,opt,name=author_sent,json=authorSent,proto3" json:"author_sent,omitempty"`                 // the author's Member.sent at this entry
-	PreviousNamed []uint64               `protobuf:"varint,6,rep,packed,name=previous_named,json=previousNamed,proto3" json:"previous_named,omitempty"` // for each of message.members, the previous entry about that user
-	LastReply     uint64                 `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`                    // the last reply to this message
-	PreviousReply uint64                 `protobuf:"varint,9,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`        // the previous reply to the same message
-	Cause         string                 `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`                                             // in a lobby, except for messages: the command or timer that wrote the entry
-	ImportId      uint64                 `protobuf:"varint,205,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`                     // an imported message's ID in its archive; these increase with the offset
-	ExtraBytes    uint32                 `protobuf:"varint,40,opt,name=extra_bytes,json=extraBytes,proto3" json:"extra_bytes,omitempty"`                // what Head.bytes counts for the entry besides its text; see Entry.Size
+	state      protoimpl.MessageState `protogen:"open.v1"`
+	Message    *wire.RoomMessage      `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	OnlyFor    string                 `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`           // only this user sees the entry, because the peer has blocked them
+	Views      []*View                `protobuf:"bytes,70,rep,name=views,proto3" json:"views,omitempty"`                             // how the entry differs for the members in Head.private
+	Changed    uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`                         // the last entry that edits or deletes this message
+	Previous   uint64                 `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"`                       // the author's previous entry
+	Skip       uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                               // a much earlier entry of the author, which shortens long walks
+	AuthorSent uint64                 `protobuf:"varint,4,opt,name=author_sent,json=authorSent,proto3" json:"author_sent,omitempty"` // the author's Member.sent at this entry
+	// for each of message.members, the previous entry about that user
+	PreviousNamed []uint64 `protobuf:"varint,6,rep,packed,name=previous_named,json=previousNamed,proto3" json:"previous_named,omitempty"`
+	LastReply     uint64   `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`             // the last reply to this message
+	PreviousReply uint64   `protobuf:"varint,9,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"` // the previous reply to the same message
+	Cause         string   `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`                                      // in a lobby, except for messages: the command or timer that wrote the entry
+	// an imported message's ID in its archive; these increase with the offset
+	ImportId      uint64 `protobuf:"varint,205,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
+	ExtraBytes    uint32 `protobuf:"varint,40,opt,name=extra_bytes,json=extraBytes,proto3" json:"extra_bytes,omitempty"` // what Head.bytes counts for the entry besides its text; see Entry.Size
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1729,9 +1745,10 @@ func (x *ThreadPosition) GetRead() uint64 {
 
 // Pin is a pinned message.
 type Pin struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Offset        uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
-	OnlyFor       uint32                 `protobuf:"varint,2,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"` // in a direct room with a block: the Member.number of the only user who sees the pin
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Offset uint64                 `protobuf:"varint,1,opt,name=offset,proto3" json:"offset,omitempty"`
+	// in a direct room with a block: the Member.number of the only user who sees the pin
+	OnlyFor       uint32 `protobuf:"varint,2,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2268,68 +2285,88 @@ func (x *Scheduled) GetBackend() bool {
 	return false
 }
 
+var file_actors_chat_schema_schema_proto_extTypes = []protoimpl.ExtensionInfo{
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: (*bool)(nil),
+		Field:         50100,
+		Name:          "muster.chat.exported",
+		Tag:           "varint,50100,opt,name=exported",
+		Filename:      "actors/chat/schema/schema.proto",
+	},
+}
+
+// Extension fields to descriptorpb.FieldOptions.
+var (
+	// False declares a field of Head, Member or Entry, or of a message in them, private: an export leaves it out, and an
+	// import derives it or starts without it. TestFieldsSurviveExport requires all other fields to be restored.
+	//
+	// optional bool exported = 50100;
+	E_Exported = &file_actors_chat_schema_schema_proto_extTypes[0]
+)
+
 var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\"\x92\f\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xfc\r\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
-	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x19\n" +
+	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1f\n" +
 	"\bended_at\x18\n" +
-	" \x01(\x03R\aendedAt\x12\x1e\n" +
+	" \x01(\x03B\x04\xa0\xbb\x18\x00R\aendedAt\x12$\n" +
 	"\n" +
-	"generation\x18\x06 \x01(\x04R\n" +
-	"generation\x12\x14\n" +
-	"\x05began\x18\a \x01(\x04R\x05began\x12\x1c\n" +
-	"\tephemeral\x18\x1a \x01(\bR\tephemeral\x12\x19\n" +
-	"\bids_from\x18\x1b \x01(\x03R\aidsFrom\x12\x16\n" +
-	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x0e\n" +
+	"generation\x18\x06 \x01(\x04B\x04\xa0\xbb\x18\x00R\n" +
+	"generation\x12\x1a\n" +
+	"\x05began\x18\a \x01(\x04B\x04\xa0\xbb\x18\x00R\x05began\x12\"\n" +
+	"\tephemeral\x18\x1a \x01(\bB\x04\xa0\xbb\x18\x00R\tephemeral\x12\x1f\n" +
+	"\bids_from\x18\x1b \x01(\x03B\x04\xa0\xbb\x18\x00R\aidsFrom\x12\x1c\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa0\xbb\x18\x00R\x06offset\x12\x0e\n" +
 	"\x02at\x18\b \x01(\x03R\x02at\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x04R\x05count\x12!\n" +
-	"\flast_message\x18\f \x01(\x04R\vlastMessage\x12\x14\n" +
-	"\x05first\x18\x04 \x01(\x04R\x05first\x12\x18\n" +
-	"\atrimmed\x18\x0e \x01(\x04R\atrimmed\x12\x14\n" +
-	"\x05bytes\x18\t \x01(\x04R\x05bytes\x12\x10\n" +
-	"\x03ver\x18\x10 \x01(\x04R\x03ver\x12\x1a\n" +
-	"\bmentions\x18\v \x03(\x04R\bmentions\x12\x18\n" +
-	"\areacted\x18\x16 \x03(\x04R\areacted\x12\x1d\n" +
+	"\flast_message\x18\f \x01(\x04R\vlastMessage\x12\x1a\n" +
+	"\x05first\x18\x04 \x01(\x04B\x04\xa0\xbb\x18\x00R\x05first\x12\x1e\n" +
+	"\atrimmed\x18\x0e \x01(\x04B\x04\xa0\xbb\x18\x00R\atrimmed\x12\x1a\n" +
+	"\x05bytes\x18\t \x01(\x04B\x04\xa0\xbb\x18\x00R\x05bytes\x12\x16\n" +
+	"\x03ver\x18\x10 \x01(\x04B\x04\xa0\xbb\x18\x00R\x03ver\x12 \n" +
+	"\bmentions\x18\v \x03(\x04B\x04\xa0\xbb\x18\x00R\bmentions\x12\x1e\n" +
+	"\areacted\x18\x16 \x03(\x04B\x04\xa0\xbb\x18\x00R\areacted\x12#\n" +
 	"\n" +
-	"reacted_at\x18\x17 \x01(\x03R\treactedAt\x12-\n" +
-	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamR\astreams\x12$\n" +
-	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x121\n" +
-	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogR\aprivate\x12\x1c\n" +
-	"\tno_public\x18\x9b\x01 \x01(\bR\bnoPublic\x12\"\n" +
-	"\flast_deleted\x18\x9c\x01 \x01(\x04R\vlastDeleted\x12\"\n" +
-	"\findexed_from\x18\x9d\x01 \x01(\x04R\vindexedFrom\x12 \n" +
-	"\vhas_indexes\x18\x9e\x01 \x01(\bR\n" +
-	"hasIndexes\x121\n" +
-	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexR\x06search\x12\x13\n" +
-	"\x04seal\x18\xc9\x01 \x01(\x06R\x04seal\x12*\n" +
-	"\x10reactors_checked\x18\xca\x01 \x01(\rR\x0freactorsChecked\x12\x18\n" +
+	"reacted_at\x18\x17 \x01(\x03B\x04\xa0\xbb\x18\x00R\treactedAt\x123\n" +
+	"\astreams\x18\x18 \x03(\v2\x13.muster.chat.StreamB\x04\xa0\xbb\x18\x00R\astreams\x12$\n" +
+	"\x04pins\x18! \x03(\v2\x10.muster.chat.PinR\x04pins\x127\n" +
+	"\aprivate\x18F \x03(\v2\x17.muster.chat.PrivateLogB\x04\xa0\xbb\x18\x00R\aprivate\x12\"\n" +
+	"\tno_public\x18\x9b\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\bnoPublic\x12(\n" +
+	"\flast_deleted\x18\x9c\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vlastDeleted\x12(\n" +
+	"\findexed_from\x18\x9d\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vindexedFrom\x12&\n" +
+	"\vhas_indexes\x18\x9e\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\n" +
+	"hasIndexes\x127\n" +
+	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexB\x04\xa0\xbb\x18\x00R\x06search\x12\x19\n" +
+	"\x04seal\x18\xc9\x01 \x01(\x06B\x04\xa0\xbb\x18\x00R\x04seal\x120\n" +
+	"\x10reactors_checked\x18\xca\x01 \x01(\rB\x04\xa0\xbb\x18\x00R\x0freactorsChecked\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +
-	"\x05owner\x18\r \x01(\tR\x05owner\x12\x1b\n" +
-	"\tlast_join\x18\x11 \x01(\x04R\blastJoin\x12#\n" +
-	"\rjoin_requests\x18\x12 \x01(\rR\fjoinRequests\x12\x18\n" +
-	"\anumbers\x18\x15 \x01(\rR\anumbers\x12!\n" +
-	"\fhas_receipts\x18\x19 \x01(\bR\vhasReceipts\x12'\n" +
-	"\x0fclient_timeouts\x18( \x01(\bR\x0eclientTimeouts\x12!\n" +
-	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x1b\n" +
-	"\thad_final\x18. \x01(\bR\bhadFinal\x12%\n" +
-	"\x0ereserved_until\x18/ \x01(\x03R\rreservedUntil\x12\x14\n" +
-	"\x05timer\x18\x14 \x01(\x03R\x05timer\x12%\n" +
-	"\x0emaintenance_at\x18\x0f \x01(\x03R\rmaintenanceAt\x12\x1f\n" +
-	"\vlist_cursor\x18\x13 \x01(\tR\n" +
-	"listCursor\x12.\n" +
-	"\x13reopened_by_backend\x18) \x01(\bR\x11reopenedByBackend\x121\n" +
+	"\x05owner\x18\r \x01(\tR\x05owner\x12!\n" +
+	"\tlast_join\x18\x11 \x01(\x04B\x04\xa0\xbb\x18\x00R\blastJoin\x12)\n" +
+	"\rjoin_requests\x18\x12 \x01(\rB\x04\xa0\xbb\x18\x00R\fjoinRequests\x12\x1e\n" +
+	"\anumbers\x18\x15 \x01(\rB\x04\xa0\xbb\x18\x00R\anumbers\x12'\n" +
+	"\fhas_receipts\x18\x19 \x01(\bB\x04\xa0\xbb\x18\x00R\vhasReceipts\x12-\n" +
+	"\x0fclient_timeouts\x18( \x01(\bB\x04\xa0\xbb\x18\x00R\x0eclientTimeouts\x12!\n" +
+	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12!\n" +
+	"\thad_final\x18. \x01(\bB\x04\xa0\xbb\x18\x00R\bhadFinal\x12+\n" +
+	"\x0ereserved_until\x18/ \x01(\x03B\x04\xa0\xbb\x18\x00R\rreservedUntil\x12\x1a\n" +
+	"\x05timer\x18\x14 \x01(\x03B\x04\xa0\xbb\x18\x00R\x05timer\x12+\n" +
+	"\x0emaintenance_at\x18\x0f \x01(\x03B\x04\xa0\xbb\x18\x00R\rmaintenanceAt\x12%\n" +
+	"\vlist_cursor\x18\x13 \x01(\tB\x04\xa0\xbb\x18\x00R\n" +
+	"listCursor\x124\n" +
+	"\x13reopened_by_backend\x18) \x01(\bB\x04\xa0\xbb\x18\x00R\x11reopenedByBackend\x127\n" +
 	"\n" +
-	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundR\tnextRound\x12(\n" +
-	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundR\x05round\x12\x19\n" +
-	"\bround_at\x18  \x01(\x03R\aroundAt\x124\n" +
-	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionR\tdeletions\x12 \n" +
-	"\vdeletion_at\x18\xb0\x01 \x01(\x03R\n" +
-	"deletionAt\x122\n" +
-	"\bimported\x18\xcd\x01 \x01(\v2\x15.muster.chat.ImportedR\bimported\"\xd0\x01\n" +
+	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\tnextRound\x12.\n" +
+	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\x05round\x12\x1f\n" +
+	"\bround_at\x18  \x01(\x03B\x04\xa0\xbb\x18\x00R\aroundAt\x12:\n" +
+	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionB\x04\xa0\xbb\x18\x00R\tdeletions\x12&\n" +
+	"\vdeletion_at\x18\xb0\x01 \x01(\x03B\x04\xa0\xbb\x18\x00R\n" +
+	"deletionAt\x128\n" +
+	"\bimported\x18\xcd\x01 \x01(\v2\x15.muster.chat.ImportedB\x04\xa0\xbb\x18\x00R\bimported\"\xd0\x01\n" +
 	"\vSearchIndex\x12\x16\n" +
 	"\x06format\x18\x01 \x01(\aR\x06format\x12\x14\n" +
 	"\x05build\x18\x02 \x01(\x03R\x05build\x12\x12\n" +
@@ -2344,73 +2381,73 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x04R\x06offset\x12\x17\n" +
-	"\alast_id\x18\x03 \x01(\x04R\x06lastId\"\xe7\a\n" +
+	"\alast_id\x18\x03 \x01(\x04R\x06lastId\"\xf7\b\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
-	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x16\n" +
-	"\x06number\x18\x15 \x01(\rR\x06number\x12!\n" +
+	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x1c\n" +
+	"\x06number\x18\x15 \x01(\rB\x04\xa0\xbb\x18\x00R\x06number\x12!\n" +
 	"\fbanned_until\x18\a \x01(\x03R\vbannedUntil\x12\x1f\n" +
 	"\vmuted_until\x18\x10 \x01(\x03R\n" +
 	"mutedUntil\x12\x1b\n" +
 	"\tban_final\x18- \x01(\bR\bbanFinal\x12\x1d\n" +
 	"\n" +
-	"mute_final\x18. \x01(\bR\tmuteFinal\x12\x16\n" +
-	"\x06asking\x18\x11 \x01(\bR\x06asking\x12\x19\n" +
-	"\afounder\x18\xaf\x01 \x01(\bR\afounder\x12\x18\n" +
-	"\acreator\x18( \x01(\bR\acreator\x12\x14\n" +
-	"\x05named\x18) \x01(\rR\x05named\x12\x1e\n" +
+	"mute_final\x18. \x01(\bR\tmuteFinal\x12\x1c\n" +
+	"\x06asking\x18\x11 \x01(\bB\x04\xa0\xbb\x18\x00R\x06asking\x12\x19\n" +
+	"\afounder\x18\xaf\x01 \x01(\bR\afounder\x12\x1e\n" +
+	"\acreator\x18( \x01(\bB\x04\xa0\xbb\x18\x00R\acreator\x12\x1a\n" +
+	"\x05named\x18) \x01(\rB\x04\xa0\xbb\x18\x00R\x05named\x12$\n" +
 	"\n" +
-	"attributes\x18< \x01(\tR\n" +
-	"attributes\x12\x1d\n" +
+	"attributes\x18< \x01(\tB\x04\xa0\xbb\x18\x00R\n" +
+	"attributes\x12#\n" +
 	"\n" +
-	"last_entry\x18\x03 \x01(\x04R\tlastEntry\x12\x1d\n" +
+	"last_entry\x18\x03 \x01(\x04B\x04\xa0\xbb\x18\x00R\tlastEntry\x12#\n" +
 	"\n" +
-	"last_named\x18\x0f \x01(\x04R\tlastNamed\x12\x1d\n" +
+	"last_named\x18\x0f \x01(\x04B\x04\xa0\xbb\x18\x00R\tlastNamed\x12#\n" +
 	"\n" +
-	"erase_from\x18K \x01(\x04R\teraseFrom\x12\x18\n" +
-	"\aentries\x18\x12 \x01(\x04R\aentries\x12\x12\n" +
-	"\x04skip\x18\x13 \x01(\x04R\x04skip\x12\"\n" +
-	"\fdeleted_from\x18\xb0\x01 \x01(\x04R\vdeletedFrom\x12(\n" +
-	"\x0fdeleted_through\x18\xb1\x01 \x01(\x04R\x0edeletedThrough\x12\x12\n" +
-	"\x04sent\x18\x04 \x01(\x04R\x04sent\x12\x17\n" +
-	"\asent_at\x18\x05 \x01(\x03R\x06sentAt\x12\x1b\n" +
-	"\tnewest_id\x18\x14 \x01(\fR\bnewestId\x12\x12\n" +
-	"\x04read\x18\b \x01(\x04R\x04read\x12\x1d\n" +
+	"erase_from\x18K \x01(\x04B\x04\xa0\xbb\x18\x00R\teraseFrom\x12\x1e\n" +
+	"\aentries\x18\x12 \x01(\x04B\x04\xa0\xbb\x18\x00R\aentries\x12\x18\n" +
+	"\x04skip\x18\x13 \x01(\x04B\x04\xa0\xbb\x18\x00R\x04skip\x12(\n" +
+	"\fdeleted_from\x18\xb0\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vdeletedFrom\x12.\n" +
+	"\x0fdeleted_through\x18\xb1\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\x0edeletedThrough\x12\x18\n" +
+	"\x04sent\x18\x04 \x01(\x04B\x04\xa0\xbb\x18\x00R\x04sent\x12\x1d\n" +
+	"\asent_at\x18\x05 \x01(\x03B\x04\xa0\xbb\x18\x00R\x06sentAt\x12!\n" +
+	"\tnewest_id\x18\x14 \x01(\fB\x04\xa0\xbb\x18\x00R\bnewestId\x12\x12\n" +
+	"\x04read\x18\b \x01(\x04R\x04read\x12#\n" +
 	"\n" +
-	"read_count\x18\t \x01(\x04R\treadCount\x12\x1b\n" +
+	"read_count\x18\t \x01(\x04B\x04\xa0\xbb\x18\x00R\treadCount\x12!\n" +
 	"\tread_sent\x18\n" +
-	" \x01(\x04R\breadSent\x12\x1a\n" +
-	"\bmentions\x18\v \x03(\x04R\bmentions\x12$\n" +
-	"\rimported_read\x18\xcd\x01 \x01(\x04R\fimportedRead\x12\x1a\n" +
-	"\bnotified\x18\x16 \x01(\x04R\bnotified\x12\x19\n" +
-	"\acleared\x18\x9b\x01 \x01(\x04R\acleared\x12&\n" +
-	"\x04mark\x18\xc8\x01 \x01(\v2\x11.muster.chat.MarkR\x04mark\x12\x19\n" +
-	"\areactor\x18\x9c\x01 \x01(\bR\areactor\x12\x12\n" +
-	"\x04peer\x18\f \x01(\tR\x04peer\x12\x16\n" +
-	"\x06blocks\x18\r \x01(\bR\x06blocks\x12!\n" +
-	"\fblocks_known\x18\x0e \x01(\bR\vblocksKnown\x12\x1a\n" +
+	" \x01(\x04B\x04\xa0\xbb\x18\x00R\breadSent\x12 \n" +
+	"\bmentions\x18\v \x03(\x04B\x04\xa0\xbb\x18\x00R\bmentions\x12*\n" +
+	"\rimported_read\x18\xcd\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\fimportedRead\x12 \n" +
+	"\bnotified\x18\x16 \x01(\x04B\x04\xa0\xbb\x18\x00R\bnotified\x12\x19\n" +
+	"\acleared\x18\x9b\x01 \x01(\x04R\acleared\x12,\n" +
+	"\x04mark\x18\xc8\x01 \x01(\v2\x11.muster.chat.MarkB\x04\xa0\xbb\x18\x00R\x04mark\x12\x1f\n" +
+	"\areactor\x18\x9c\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\areactor\x12\x12\n" +
+	"\x04peer\x18\f \x01(\tR\x04peer\x12\x1c\n" +
+	"\x06blocks\x18\r \x01(\bB\x04\xa0\xbb\x18\x00R\x06blocks\x12'\n" +
+	"\fblocks_known\x18\x0e \x01(\bB\x04\xa0\xbb\x18\x00R\vblocksKnown\x12\x1a\n" +
 	"\bunlisted\x18F \x01(\bR\bunlisted\"V\n" +
 	"\x04Mark\x12\x12\n" +
 	"\x04read\x18\x01 \x01(\x04R\x04read\x12\x1d\n" +
 	"\n" +
 	"read_count\x18\x02 \x01(\x04R\treadCount\x12\x1b\n" +
-	"\tread_sent\x18\x03 \x01(\x04R\breadSent\"\xaa\x03\n" +
+	"\tread_sent\x18\x03 \x01(\x04R\breadSent\"\xf2\x03\n" +
 	"\x05Entry\x120\n" +
-	"\amessage\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x19\n" +
-	"\bonly_for\x18\x03 \x01(\tR\aonlyFor\x12'\n" +
-	"\x05views\x18F \x03(\v2\x11.muster.chat.ViewR\x05views\x12\x18\n" +
-	"\achanged\x18\x05 \x01(\x04R\achanged\x12\x1a\n" +
-	"\bprevious\x18\x02 \x01(\x04R\bprevious\x12\x12\n" +
-	"\x04skip\x18\a \x01(\x04R\x04skip\x12\x1f\n" +
-	"\vauthor_sent\x18\x04 \x01(\x04R\n" +
-	"authorSent\x12%\n" +
-	"\x0eprevious_named\x18\x06 \x03(\x04R\rpreviousNamed\x12\x1d\n" +
+	"\amessage\x18\x01 \x01(\v2\x16.muster.v1.RoomMessageR\amessage\x12\x1f\n" +
+	"\bonly_for\x18\x03 \x01(\tB\x04\xa0\xbb\x18\x00R\aonlyFor\x12-\n" +
+	"\x05views\x18F \x03(\v2\x11.muster.chat.ViewB\x04\xa0\xbb\x18\x00R\x05views\x12\x1e\n" +
+	"\achanged\x18\x05 \x01(\x04B\x04\xa0\xbb\x18\x00R\achanged\x12 \n" +
+	"\bprevious\x18\x02 \x01(\x04B\x04\xa0\xbb\x18\x00R\bprevious\x12\x18\n" +
+	"\x04skip\x18\a \x01(\x04B\x04\xa0\xbb\x18\x00R\x04skip\x12%\n" +
+	"\vauthor_sent\x18\x04 \x01(\x04B\x04\xa0\xbb\x18\x00R\n" +
+	"authorSent\x12+\n" +
+	"\x0eprevious_named\x18\x06 \x03(\x04B\x04\xa0\xbb\x18\x00R\rpreviousNamed\x12#\n" +
 	"\n" +
-	"last_reply\x18\b \x01(\x04R\tlastReply\x12%\n" +
-	"\x0eprevious_reply\x18\t \x01(\x04R\rpreviousReply\x12\x14\n" +
-	"\x05cause\x18\x14 \x01(\tR\x05cause\x12\x1c\n" +
-	"\timport_id\x18\xcd\x01 \x01(\x04R\bimportId\x12\x1f\n" +
-	"\vextra_bytes\x18( \x01(\rR\n" +
+	"last_reply\x18\b \x01(\x04B\x04\xa0\xbb\x18\x00R\tlastReply\x12+\n" +
+	"\x0eprevious_reply\x18\t \x01(\x04B\x04\xa0\xbb\x18\x00R\rpreviousReply\x12\x1a\n" +
+	"\x05cause\x18\x14 \x01(\tB\x04\xa0\xbb\x18\x00R\x05cause\x12\"\n" +
+	"\timport_id\x18\xcd\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\bimportId\x12%\n" +
+	"\vextra_bytes\x18( \x01(\rB\x04\xa0\xbb\x18\x00R\n" +
 	"extraBytes\"\x87\x01\n" +
 	"\n" +
 	"PrivateLog\x12\x16\n" +
@@ -2453,10 +2490,10 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x0eThreadPosition\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x12\n" +
-	"\x04read\x18\x02 \x01(\x04R\x04read\"8\n" +
+	"\x04read\x18\x02 \x01(\x04R\x04read\">\n" +
 	"\x03Pin\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x19\n" +
-	"\bonly_for\x18\x02 \x01(\rR\aonlyFor\"Q\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x1f\n" +
+	"\bonly_for\x18\x02 \x01(\rB\x04\xa0\xbb\x18\x00R\aonlyFor\"Q\n" +
 	"\x06Stream\x12\x16\n" +
 	"\x06offset\x18\x01 \x01(\x04R\x06offset\x12\x17\n" +
 	"\aends_at\x18\x02 \x01(\x03R\x06endsAt\x12\x16\n" +
@@ -2499,7 +2536,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bCreation\x12\x0f\n" +
 	"\vNOT_CREATED\x10\x00\x12\x10\n" +
 	"\fCREATED_ROOM\x10\x01\x12\x11\n" +
-	"\rCREATED_LOBBY\x10\x02B\x1bZ\x19muster/actors/chat/schemab\x06proto3"
+	"\rCREATED_LOBBY\x10\x02:;\n" +
+	"\bexported\x12\x1d.google.protobuf.FieldOptions\x18\xb4\x87\x03 \x01(\bR\bexportedB\x1bZ\x19muster/actors/chat/schemab\x06proto3"
 
 var (
 	file_actors_chat_schema_schema_proto_rawDescOnce sync.Once
@@ -2516,31 +2554,32 @@ func file_actors_chat_schema_schema_proto_rawDescGZIP() []byte {
 var file_actors_chat_schema_schema_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_actors_chat_schema_schema_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_actors_chat_schema_schema_proto_goTypes = []any{
-	(Creation)(0),                 // 0: muster.chat.Creation
-	(*Head)(nil),                  // 1: muster.chat.Head
-	(*SearchIndex)(nil),           // 2: muster.chat.SearchIndex
-	(*Imported)(nil),              // 3: muster.chat.Imported
-	(*Member)(nil),                // 4: muster.chat.Member
-	(*Mark)(nil),                  // 5: muster.chat.Mark
-	(*Entry)(nil),                 // 6: muster.chat.Entry
-	(*PrivateLog)(nil),            // 7: muster.chat.PrivateLog
-	(*View)(nil),                  // 8: muster.chat.View
-	(*PrivateReactions)(nil),      // 9: muster.chat.PrivateReactions
-	(*ReactionKeys)(nil),          // 10: muster.chat.ReactionKeys
-	(*Deletion)(nil),              // 11: muster.chat.Deletion
-	(*Reactor)(nil),               // 12: muster.chat.Reactor
-	(*DeletedBlock)(nil),          // 13: muster.chat.DeletedBlock
-	(*ThreadRef)(nil),             // 14: muster.chat.ThreadRef
-	(*ThreadPosition)(nil),        // 15: muster.chat.ThreadPosition
-	(*Pin)(nil),                   // 16: muster.chat.Pin
-	(*Stream)(nil),                // 17: muster.chat.Stream
-	(*StreamTail)(nil),            // 18: muster.chat.StreamTail
-	(*Round)(nil),                 // 19: muster.chat.Round
-	(*Message)(nil),               // 20: muster.chat.Message
-	(*Scheduled)(nil),             // 21: muster.chat.Scheduled
-	(*wire.RoomMessage)(nil),      // 22: muster.v1.RoomMessage
-	(*wire.Reaction)(nil),         // 23: muster.v1.Reaction
-	(*wire.ScheduledMessage)(nil), // 24: muster.v1.ScheduledMessage
+	(Creation)(0),                     // 0: muster.chat.Creation
+	(*Head)(nil),                      // 1: muster.chat.Head
+	(*SearchIndex)(nil),               // 2: muster.chat.SearchIndex
+	(*Imported)(nil),                  // 3: muster.chat.Imported
+	(*Member)(nil),                    // 4: muster.chat.Member
+	(*Mark)(nil),                      // 5: muster.chat.Mark
+	(*Entry)(nil),                     // 6: muster.chat.Entry
+	(*PrivateLog)(nil),                // 7: muster.chat.PrivateLog
+	(*View)(nil),                      // 8: muster.chat.View
+	(*PrivateReactions)(nil),          // 9: muster.chat.PrivateReactions
+	(*ReactionKeys)(nil),              // 10: muster.chat.ReactionKeys
+	(*Deletion)(nil),                  // 11: muster.chat.Deletion
+	(*Reactor)(nil),                   // 12: muster.chat.Reactor
+	(*DeletedBlock)(nil),              // 13: muster.chat.DeletedBlock
+	(*ThreadRef)(nil),                 // 14: muster.chat.ThreadRef
+	(*ThreadPosition)(nil),            // 15: muster.chat.ThreadPosition
+	(*Pin)(nil),                       // 16: muster.chat.Pin
+	(*Stream)(nil),                    // 17: muster.chat.Stream
+	(*StreamTail)(nil),                // 18: muster.chat.StreamTail
+	(*Round)(nil),                     // 19: muster.chat.Round
+	(*Message)(nil),                   // 20: muster.chat.Message
+	(*Scheduled)(nil),                 // 21: muster.chat.Scheduled
+	(*wire.RoomMessage)(nil),          // 22: muster.v1.RoomMessage
+	(*wire.Reaction)(nil),             // 23: muster.v1.Reaction
+	(*wire.ScheduledMessage)(nil),     // 24: muster.v1.ScheduledMessage
+	(*descriptorpb.FieldOptions)(nil), // 25: google.protobuf.FieldOptions
 }
 var file_actors_chat_schema_schema_proto_depIdxs = []int32{
 	17, // 0: muster.chat.Head.streams:type_name -> muster.chat.Stream
@@ -2561,10 +2600,11 @@ var file_actors_chat_schema_schema_proto_depIdxs = []int32{
 	21, // 15: muster.chat.Message.failed:type_name -> muster.chat.Scheduled
 	0,  // 16: muster.chat.Message.created:type_name -> muster.chat.Creation
 	24, // 17: muster.chat.Scheduled.message:type_name -> muster.v1.ScheduledMessage
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
+	25, // 18: muster.chat.exported:extendee -> google.protobuf.FieldOptions
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	18, // [18:19] is the sub-list for extension extendee
 	0,  // [0:18] is the sub-list for field type_name
 }
 
@@ -2589,13 +2629,14 @@ func file_actors_chat_schema_schema_proto_init() {
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_chat_schema_schema_proto_rawDesc), len(file_actors_chat_schema_schema_proto_rawDesc)),
 			NumEnums:      1,
 			NumMessages:   21,
-			NumExtensions: 0,
+			NumExtensions: 1,
 			NumServices:   0,
 		},
 		GoTypes:           file_actors_chat_schema_schema_proto_goTypes,
 		DependencyIndexes: file_actors_chat_schema_schema_proto_depIdxs,
 		EnumInfos:         file_actors_chat_schema_schema_proto_enumTypes,
 		MessageInfos:      file_actors_chat_schema_schema_proto_msgTypes,
+		ExtensionInfos:    file_actors_chat_schema_schema_proto_extTypes,
 	}.Build()
 	File_actors_chat_schema_schema_proto = out.File
 	file_actors_chat_schema_schema_proto_goTypes = nil
