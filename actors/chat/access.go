@@ -13,19 +13,23 @@ import (
 
 // Access decides whether a caller may send a command at all. Other callers get the same reply as for a room that does
 // not exist, so that they learn nothing.
+//
+// Only Members guarantees that the caller is a user who has a row in the room. The others also admit the backend, which
+// may act for a stranger or for no user.
 type Access func(s *Step, me *schema.Member) bool
 
-// Members is the Access for members and the backend.
-func Members(s *Step, me *schema.Member) bool {
+// Members is the Access for members, and for the backend if it acts for one. Use it for a command that stores anything
+// for the caller.
+func Members(s *Step, me *schema.Member) bool { return s.room.Exists() && me.IsMember() }
+
+// MembersOrBackend is the Access for members and the backend.
+func MembersOrBackend(s *Step, me *schema.Member) bool {
 	return s.room.Exists() && s.HasRole(me, schema.Ordinary)
 }
 
-// OwnMembership is the Access for commands that change a member's own data. The backend must act for a member.
-func OwnMembership(s *Step, me *schema.Member) bool { return s.room.Exists() && me.IsMember() }
-
-// Readers is the Access for Members and for users whom the setting `enter` admits.
+// Readers is the Access for MembersOrBackend and for users whom the setting `enter` admits.
 func Readers(s *Step, me *schema.Member) bool {
-	return Members(s, me) || s.room.Exists() && me.InAudience(s.room.settings.Enter, s.Now)
+	return MembersOrBackend(s, me) || s.room.Exists() && me.InAudience(s.room.settings.Enter, s.Now)
 }
 
 // Participants is the Access for Readers and for users whom the setting `send` admits. It does not mean that they can
@@ -34,9 +38,9 @@ func Participants(s *Step, me *schema.Member) bool {
 	return Readers(s, me) || s.room.Exists() && me.InAudience(s.room.settings.Send, s.Now)
 }
 
-// Invitees is the Access for Members and for users who may join or ask to join.
+// Invitees is the Access for MembersOrBackend and for users who may join or ask to join.
 func Invitees(s *Step, me *schema.Member) bool {
-	return Members(s, me) || s.room.Exists() && s.IsInvited(s.In.User)
+	return MembersOrBackend(s, me) || s.room.Exists() && s.IsInvited(s.In.User)
 }
 
 // Anyone is the Access for a command that reveals nothing about the room, which may not even exist.

@@ -11,7 +11,7 @@ import (
 
 func init() {
 	Register((*wire.Command).GetDeleteAll, Command[*wire.DeleteAll]{
-		Access: Members, Rules: []Rule{outranksAuthor}, Handle: handleDeleteAll,
+		Access: MembersOrBackend, Rules: []Rule{outranksAuthor}, Handle: handleDeleteAll,
 		Retry: func(s *Step, _ *schema.Member, m *wire.DeleteAll, _ *kernel.DedupeRecord) kernel.Reply {
 			return replyToDeleteAll(s, m)
 		},

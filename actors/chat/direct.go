@@ -24,7 +24,7 @@ import (
 func init() {
 	Register((*wire.Command).GetRoomOpen, Command[*wire.RoomOpen]{
 		Access: func(s *Step, me *schema.Member) bool {
-			return s.room.isDirect() && (s.missingPeer(me) != "" || OwnMembership(s, me))
+			return s.room.isDirect() && (s.missingPeer(me) != "" || Members(s, me))
 		},
 		Handle: handleOpen,
 	})

@@ -23,7 +23,7 @@ var singleRows = []core.Row{schema.SettingsRow(), schema.DocumentRow(), schema.R
 func init() {
 	// An ended room no longer knows its members, so it confirms the end to anyone who retries.
 	Register((*wire.Command).GetRoomEnd, Command[*wire.RoomEnd]{
-		Access: func(s *Step, me *schema.Member) bool { return s.head.EndedAt != 0 || Members(s, me) },
+		Access: func(s *Step, me *schema.Member) bool { return s.head.EndedAt != 0 || MembersOrBackend(s, me) },
 		Rules: []Rule{
 			whileExists(NotDirect), whileExists(RequireRole(schema.Owner, "only the owner can end a room")),
 			respectsFinal,

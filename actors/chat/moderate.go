@@ -13,16 +13,19 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRoomAdd, Command[*wire.RoomAdd]{
-		Access: Members, Rules: []Rule{NotDirect, RequireRole(schema.Moderator, "only moderators can add members")},
-		Handle: handleAdd, Retry: retryAdd,
+		Access: MembersOrBackend, Handle: handleAdd, Retry: retryAdd,
+		Rules: []Rule{NotDirect, RequireRole(schema.Moderator, "only moderators can add members")},
 	})
 	Register((*wire.Command).GetRoomRemove, Command[*wire.RoomRemove]{
-		Access: Members, Rules: []Rule{NotDirect, outranksTargets("remove"), respectsFinal}, Handle: handleRemove,
+		Access: MembersOrBackend, Rules: []Rule{NotDirect, outranksTargets("remove"), respectsFinal},
+		Handle: handleRemove,
 	})
 	Register((*wire.Command).GetRoomMute, Command[*wire.RoomMute]{
-		Access: Members, Rules: []Rule{NotDirect, outranksTargets("mute"), respectsFinal}, Handle: handleMute,
+		Access: MembersOrBackend, Rules: []Rule{NotDirect, outranksTargets("mute"), respectsFinal}, Handle: handleMute,
 	})
-	Register((*wire.Command).GetRoomMembers, Command[*wire.RoomMembers]{Access: Members, Handle: handleMembers})
+	Register((*wire.Command).GetRoomMembers, Command[*wire.RoomMembers]{
+		Access: MembersOrBackend, Handle: handleMembers,
+	})
 }
 
 // outranksTargets returns the Rule that the caller of room.remove or room.mute is at least a moderator, and has a

@@ -19,12 +19,12 @@ import (
 
 func init() {
 	Register((*wire.Command).GetPin, Command[*wire.Pin]{
-		Access: Members, Rules: []Rule{canChangePins, CanSend}, Handle: handlePin,
+		Access: MembersOrBackend, Rules: []Rule{canChangePins, CanSend}, Handle: handlePin,
 	})
 	Register((*wire.Command).GetUnpin, Command[*wire.Unpin]{
-		Access: Members, Rules: []Rule{canChangePins}, Handle: handleUnpin,
+		Access: MembersOrBackend, Rules: []Rule{canChangePins}, Handle: handleUnpin,
 	})
-	Register((*wire.Command).GetPins, Command[*wire.Pins]{Access: Members, Handle: handlePins})
+	Register((*wire.Command).GetPins, Command[*wire.Pins]{Access: MembersOrBackend, Handle: handlePins})
 	messageCleanups = append(messageCleanups, unpinRemoved)
 }
 

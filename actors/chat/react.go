@@ -20,9 +20,9 @@ const (
 
 func init() {
 	Register((*wire.Command).GetReact, Command[*wire.React]{
-		Access: OwnMembership, Handle: handleReact, Retry: retryReact,
+		Access: Members, Handle: handleReact, Retry: retryReact,
 	})
-	Register((*wire.Command).GetReactions, Command[*wire.Reactions]{Access: Members, Handle: handleReactions})
+	Register((*wire.Command).GetReactions, Command[*wire.Reactions]{Access: MembersOrBackend, Handle: handleReactions})
 	messageCleanups = append(messageCleanups, deleteReactions)
 }
 

@@ -12,10 +12,10 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRead, Command[*wire.Read]{
-		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleRead,
+		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleRead,
 	})
 	Register((*wire.Command).GetRoomClear, Command[*wire.RoomClear]{
-		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleClear,
+		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleClear,
 		Retry: func(s *Step, me *schema.Member, _ *wire.RoomClear, _ *kernel.DedupeRecord) kernel.Reply {
 			return replyToClear(s, me)
 		},

@@ -12,13 +12,13 @@ func init() {
 	// An ack is never rejected. The handler ignores one that is not from a member.
 	Register((*wire.Command).GetAck, Command[*wire.Ack]{Access: Anyone, Handle: handleAck})
 	Register((*wire.Command).GetReceipts, Command[*wire.Receipts]{
-		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleReceipts,
+		Access: MembersOrBackend, Rules: []Rule{NotEphemeral}, Handle: handleReceipts,
 	})
 }
 
 // handleAck records how far one of the caller's devices has received the log.
 func handleAck(s *Step, me *schema.Member, m *wire.Ack) kernel.Reply {
-	if OwnMembership(s, me) && len(m.Rooms) == 1 {
+	if Members(s, me) && len(m.Rooms) == 1 {
 		s.recordReceipt(me, min(m.Rooms[0].Offset, s.head.Offset), 0)
 	}
 	return kernel.Reply{}

@@ -14,7 +14,7 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRoomSet, Command[*wire.RoomSet]{
-		Access: Members, Rules: []Rule{respectsFinal, canChangeDocument}, Handle: handleSet,
+		Access: MembersOrBackend, Rules: []Rule{respectsFinal, canChangeDocument}, Handle: handleSet,
 	})
 }
 

@@ -148,8 +148,12 @@ func updateSearchIndex(s *Step) {
 	s.room.indexAt = index.WakeAt
 }
 
-// Write stores a row, or deletes it if the value is nil.
+// Write stores a row, or deletes it if the value is nil. It panics if a handler treats the backend as a member, and the
+// shard then discards the step.
 func (s *Step) Write(at core.Row, v proto.Message) {
+	if at.Kind == schema.OfMember && at.ID == "" && v != nil {
+		panic("chat: a member must have a user ID; a command that stores its caller needs the Access Members")
+	}
 	if at == kernel.HeadRow() || at == schema.ReceiptsRow() { // one step can write these once for each of many members
 		s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
 	}

@@ -11,7 +11,7 @@ import (
 func init() {
 	Register((*wire.Command).GetThreads, Command[*wire.Threads]{Access: Readers, Handle: handleThreads})
 	Register((*wire.Command).GetThreadRead, Command[*wire.ThreadRead]{
-		Access: OwnMembership, Rules: []Rule{NotEphemeral}, Handle: handleThreadRead,
+		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleThreadRead,
 	})
 }
 
