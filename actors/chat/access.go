@@ -114,45 +114,8 @@ func NotMuted(s *Step, me *schema.Member) kernel.Reply {
 	return kernel.Reply{}
 }
 
-// respectsFinal is the Rule that only the backend makes a ban, mute or closure final, or changes one that is. A client
-// may repeat a final ban or mute, which changes nothing. CheckAdmission protects final bans from the commands that add
-// members.
-func respectsFinal(s *Step, _ *schema.Member) kernel.Reply {
-	if isApplication(s) {
-		return kernel.Reply{}
-	}
-	if m, ok := s.Request().(interface{ GetFinal() bool }); ok && m.GetFinal() {
-		return kernel.Reject(core.Denied, "%s.final: only the backend can set it", s.In.Command.Name())
-	}
-	switch m := s.Request().(type) {
-	case *wire.RoomRemove:
-		for _, user := range m.Users {
-			if target := s.Member(user); target.HasFinalBan(s.Now) && target.BannedUntil != banEnd(m) {
-				return rejectFinal("the ban of " + user)
-			}
-		}
-	case *wire.RoomMute:
-		for _, user := range m.Users {
-			if target := s.Member(user); target.HasFinalMute(s.Now) && target.MutedUntil != muteEnd(m) {
-				return rejectFinal("the mute of " + user)
-			}
-		}
-	case *wire.RoomSet, *wire.RoomEnd:
-		if s.room.hasFinalClosure() {
-			return rejectFinal("the closure of the room")
-		}
-	}
-	return kernel.Reply{}
-}
-
-func rejectFinal(what string) kernel.Reply {
-	return kernel.Reject(core.Denied, "%s is final; only the backend can change it", what)
-}
-
 // isApplication reports whether the caller is the backend itself, and not a game server with some of its permissions.
-func isApplication(s *Step) bool { return s.In.Backend && !s.GameServer }
-
-func (r *Room) hasFinalClosure() bool { return r.head.ClosedFinal && r.settings.GetClosed() }
+func (s *Step) isApplication() bool { return s.In.Backend && !s.GameServer }
 
 // rank returns the role with which the caller acts.
 func (s *Step) rank(me *schema.Member) schema.Role {

@@ -8,12 +8,12 @@ import (
 
 func init() {
 	Register((*wire.Command).GetCast, Command[*wire.Cast]{
-		Access: Participants, Rules: []Rule{CanSend}, Handle: handleCast,
+		Access: Participants, Rules: []Rule{CanSend}, Handle: (*Step).handleCast,
 	})
 }
 
 // handleCast publishes transient data to the room's occupants. It stores nothing.
-func handleCast(s *Step, me *schema.Member, m *wire.Cast) kernel.Reply {
+func (s *Step) handleCast(me *schema.Member, m *wire.Cast) kernel.Reply {
 	blocked, known := s.isBlocked(me)
 	s.Out.Wait = !known
 	if known && (!blocked || m.To == s.In.User) {

@@ -43,7 +43,7 @@ var commands = map[string]*registration{}
 
 // Register adds a command to the registry. Call it from an init function, with the command's getter:
 //
-//	Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: handleHistory})
+//	Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: (*Step).handleHistory})
 //
 // It panics if Access or Handle is missing, or if the command is already registered.
 func Register[T any](get func(*wire.Command) *T, c Command[*T]) {
@@ -122,15 +122,15 @@ func (s *Step) Execute() kernel.Reply {
 	if r := s.Authorize(me, s.command.access, s.command.rules...); !r.OK() {
 		return r
 	}
-	if refersToLostEntry(s) {
+	if s.refersToLostEntry() {
 		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history")
 	}
-	return handleWithinQuota(s, me)
+	return s.handleWithinQuota(me)
 }
 
 // refersToLostEntry reports whether the command names an offset of an earlier epoch that the current log does not
 // share with it.
-func refersToLostEntry(s *Step) bool {
+func (s *Step) refersToLostEntry() bool {
 	seen, _ := wire.ParseEpoch(s.In.Command.Epoch)
 	if seen == 0 || seen == s.room.Epoch() {
 		return false

@@ -14,7 +14,7 @@ func TestRegisterRejectsIncompleteCommands(t *testing.T) {
 		"no access":  func() { Register((*wire.Command).GetPing, Command[*wire.Ping]{Handle: ping}) },
 		"no handler": func() { Register((*wire.Command).GetPing, Command[*wire.Ping]{Access: MembersOrBackend}) },
 		"a duplicate": func() {
-			Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: handleHistory})
+			Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: (*Step).handleHistory})
 		},
 	} {
 		t.Run(problem, func(t *testing.T) {

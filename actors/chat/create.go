@@ -13,11 +13,11 @@ import (
 func init() {
 	// The room's ID is derived from the client ID, so a retry finds that the room exists.
 	Register((*wire.Command).GetRoomCreate, Command[*wire.RoomCreate]{
-		Access: Anyone, OwnDedupe: true, Handle: handleCreate,
+		Access: Anyone, OwnDedupe: true, Handle: (*Step).handleCreate,
 	})
 }
 
-func handleCreate(s *Step, _ *schema.Member, m *wire.RoomCreate) kernel.Reply {
+func (s *Step) handleCreate(_ *schema.Member, m *wire.RoomCreate) kernel.Reply {
 	if !s.room.Exists() {
 		if r := s.Create(m); !r.OK() {
 			return r
@@ -61,7 +61,7 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 		s.Out, *s.Effects = kernel.Output{}, Effects{}
 		return r
 	}
-	chargeCreator(s)
+	s.chargeCreator()
 	if s.Out.Wait { // their seats are pending
 		owner, others = nil, nil
 	}

@@ -18,7 +18,7 @@ const ephemeralFor = 600_000
 // but a copy that was stuck in a frozen edge node can arrive after the client's next command: a quit after a new join.
 func (s *Step) dispatchOnce() kernel.Reply {
 	first := &kernel.DedupeRecord{}
-	switch known := s.room.Exists() && readDedupeRecord(s, first); {
+	switch known := s.room.Exists() && s.readDedupeRecord(first); {
 	case known && first.Digest != s.In.Digest:
 		return kernel.RejectReusedID()
 	case first.Rejected:
@@ -65,7 +65,7 @@ func (s *Step) answerOwnRetry() (_ kernel.Reply, isRetry bool) {
 	}
 	me, first := s.Member(s.In.User), &kernel.DedupeRecord{}
 	maybeKnown := me.NewestId == nil || bytes.Compare(s.In.ClientID[:], me.NewestId) <= 0
-	switch known := maybeKnown && readDedupeRecord(s, first); {
+	switch known := maybeKnown && s.readDedupeRecord(first); {
 	case known && first.At < s.head.CreatedAt:
 		return kernel.Reject(core.IDExpired, "client_id was used in a room that has ended"), true
 	case known && first.Digest != s.In.Digest:
@@ -88,7 +88,7 @@ func (s *Step) CheckClientID() kernel.Reply {
 }
 
 // readDedupeRecord reads the record of the caller's client ID, and reports whether there is one.
-func readDedupeRecord(s *Step, into *kernel.DedupeRecord) bool {
+func (s *Step) readDedupeRecord(into *kernel.DedupeRecord) bool {
 	isNew := s.room.idsBefore != 0 && s.In.ClientID.Time() >= s.room.idsBefore
 	return !isNew && s.Rows.Get(s.dedupeRow(), into)
 }

@@ -11,9 +11,9 @@ import (
 
 func init() {
 	Register((*wire.Command).GetDeleteAll, Command[*wire.DeleteAll]{
-		Access: MembersOrBackend, Rules: []Rule{outranksAuthor}, Handle: handleDeleteAll,
+		Access: MembersOrBackend, Rules: []Rule{outranksAuthor}, Handle: (*Step).handleDeleteAll,
 		Retry: func(s *Step, _ *schema.Member, m *wire.DeleteAll, _ *kernel.DedupeRecord) kernel.Reply {
-			return replyToDeleteAll(s, m)
+			return s.replyToDeleteAll(m)
 		},
 	})
 }
@@ -37,7 +37,7 @@ func outranksAuthor(s *Step, me *schema.Member) kernel.Reply {
 
 // handleDeleteAll starts to delete a user's messages. As with delete, a moderator reaches only those that they may
 // read. The author's row records the range that has been covered, so that repeating the command reads nothing again.
-func handleDeleteAll(s *Step, me *schema.Member, m *wire.DeleteAll) kernel.Reply {
+func (s *Step) handleDeleteAll(me *schema.Member, m *wire.DeleteAll) kernel.Reply {
 	h, author := s.head, s.Member(m.Author)
 	from, limit := s.room.firstReadable(me), limits.Deletions
 	if s.In.Backend {
@@ -49,7 +49,7 @@ func handleDeleteAll(s *Step, me *schema.Member, m *wire.DeleteAll) kernel.Reply
 	}
 	switch {
 	case author.LastEntry < floor:
-		return replyToDeleteAll(s, m)
+		return s.replyToDeleteAll(m)
 	case len(h.Deletions) >= limit:
 		return kernel.Reject(core.Busy, "too many deletions are in progress in this room")
 	}
@@ -57,11 +57,11 @@ func handleDeleteAll(s *Step, me *schema.Member, m *wire.DeleteAll) kernel.Reply
 	s.Write(schema.MemberRow(m.Author), author)
 	deletion := &schema.Deletion{Author: s.memberNumber(m.Author), Next: author.LastEntry, Floor: floor}
 	h.Deletions = slices.Insert(h.Deletions, 0, deletion)
-	continueDeletion(s)
-	return replyToDeleteAll(s, m)
+	s.continueDeletion()
+	return s.replyToDeleteAll(m)
 }
 
-func replyToDeleteAll(s *Step, m *wire.DeleteAll) kernel.Reply {
+func (s *Step) replyToDeleteAll(m *wire.DeleteAll) kernel.Reply {
 	author := s.Member(m.Author).Number
 	pending := slices.ContainsFunc(s.head.Deletions, func(d *schema.Deletion) bool { return d.Author == author })
 	reply := &wire.DeleteAllReply{Pending: pending}
@@ -70,7 +70,7 @@ func replyToDeleteAll(s *Step, m *wire.DeleteAll) kernel.Reply {
 
 // continueDeletion runs one step of the room's first deletion, and moves it to the back unless it has finished. Each
 // message gets an ordinary entry about its deletion, which clients and event consumers of every release understand.
-func continueDeletion(s *Step) {
+func (s *Step) continueDeletion() {
 	h, in, budget := s.head, s.In, deletionBudget
 	d := h.Deletions[0]
 	s.In = &kernel.Input{} // the entries have no author and no client ID, whichever step appends them

@@ -26,9 +26,9 @@ func init() {
 		Access: func(s *Step, me *schema.Member) bool {
 			return s.room.isDirect() && (s.missingPeer(me) != "" || Members(s, me))
 		},
-		Handle: handleOpen,
+		Handle: (*Step).handleOpen,
 	})
-	messageCleanups = append(messageCleanups, dropPrivateContent)
+	messageCleanups = append(messageCleanups, (*Step).dropPrivateContent)
 }
 
 // isDirect reports whether the room is the direct room of two users. Its ID is derived from theirs.
@@ -43,7 +43,7 @@ func (s *Step) missingPeer(me *schema.Member) string {
 }
 
 // handleOpen opens a direct room and puts it into its members' lists, as a message from the caller would.
-func handleOpen(s *Step, me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
+func (s *Step) handleOpen(me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
 	if s.room.settings.GetClosed() {
 		return kernel.Reject(core.Denied, "the room is closed")
 	}
@@ -55,7 +55,7 @@ func handleOpen(s *Step, me *schema.Member, _ *wire.RoomOpen) kernel.Reply {
 	if !known {
 		return kernel.Reply{}
 	}
-	if wait, r := relistDirectRoom(s, me, blocked); wait || !r.OK() {
+	if wait, r := s.relistDirectRoom(me, blocked); wait || !r.OK() {
 		s.Out.Wait = wait
 		return r
 	}
@@ -79,7 +79,7 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 	}
 	if !s.room.Exists() {
 		s.initialize(nil)
-		chargeCreator(s)
+		s.chargeCreator()
 	}
 	for i, user := range users {
 		m := s.Member(user)
@@ -96,7 +96,7 @@ func (s *Step) openDirectRoom(peer string) kernel.Reply {
 }
 
 // directMembers returns the current members of a direct room.
-func directMembers(s *Step) (users []string) {
+func (s *Step) directMembers() (users []string) {
 	for at := range schema.ScanMembers(s.Rows, "") {
 		if s.Member(at.ID).IsMember() {
 			users = append(users, at.ID)
@@ -111,14 +111,14 @@ func (r *Room) isConcealed(m *schema.Member) bool { return m.IsConcealedBy(&r.he
 // relistDirectRoom adds a direct room to the lists that lack it, for the users who will see the caller's next message.
 // A command must wait for those lists, and is rejected if one of them is full. A scheduled message must not wait,
 // because the answer of its author's list is delivered only after it. A full list then stays without the room.
-func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool, _ kernel.Reply) {
+func (s *Step) relistDirectRoom(me *schema.Member, blocked bool) (wait bool, _ kernel.Reply) {
 	if !s.room.isDirect() {
 		return false, kernel.Reply{}
 	}
 	rejected := s.In.Resumed && s.Now-s.room.rejectedAt < 5000
 	users := []string{s.In.User, me.Peer}
 	if s.In.User == "" {
-		users = directMembers(s)
+		users = s.directMembers()
 	}
 	for _, user := range users {
 		if m := s.Member(user); m.Unlisted && m.IsMember() && (m == me || !blocked) {
@@ -138,7 +138,7 @@ func relistDirectRoom(s *Step, me *schema.Member, blocked bool) (wait bool, _ ke
 
 // unlistDirectRoom removes a direct room from the caller's conversation list, until the next message. They remain a
 // member, so the peer notices nothing and the history stays.
-func unlistDirectRoom(s *Step, me *schema.Member) {
+func (s *Step) unlistDirectRoom(me *schema.Member) {
 	if s.Out.Wait = !me.BlocksKnown; s.Out.Wait || me.Unlisted { // their list has not answered yet
 		return
 	}
@@ -172,7 +172,7 @@ func (s *Step) recordBlock(user string, blocks bool) {
 	}
 	if blocks && !m.Blocks {
 		s.announceReactions(nil, true)
-		flushReceipts(s)
+		s.flushReceipts()
 	}
 	m.Unlisted = m.Unlisted && (blocks || m.BlocksKnown) // only the list's first answer means that it has the room
 	m.Blocks, m.BlocksKnown = blocks, true
@@ -180,7 +180,7 @@ func (s *Step) recordBlock(user string, blocks bool) {
 }
 
 // privateLog returns a member's private log, which it adds if necessary. The step stores the head.
-func privateLog(s *Step, user string) *schema.PrivateLog {
+func (s *Step) privateLog(user string) *schema.PrivateLog {
 	number := s.memberNumber(user)
 	private := s.head.PrivateLogOf(number)
 	if private == nil {
@@ -192,17 +192,17 @@ func privateLog(s *Step, user string) *schema.PrivateLog {
 }
 
 // setPrivateContent stores content that only the caller sees instead of a message's.
-func setPrivateContent(s *Step, e *schema.Entry, content *wire.RoomMessage) {
+func (s *Step) setPrivateContent(e *schema.Entry, content *wire.RoomMessage) {
 	private := &wire.RoomMessage{}
 	schema.CopyContent(private, content)
 	s.head.Bytes -= e.Size()
-	e.EnsureView(privateLog(s, s.In.User).Member).Content = private
+	e.EnsureView(s.privateLog(s.In.User).Member).Content = private
 	s.head.Bytes += e.Size()
 	s.Write(schema.EntryRow(e.Message.Offset), e)
 }
 
 // dropPrivateContent removes the private content of a message. The caller stores the entry and the head.
-func dropPrivateContent(s *Step, e *schema.Entry) {
+func (s *Step) dropPrivateContent(e *schema.Entry) {
 	before := e.Size()
 	for _, v := range e.Views {
 		v.Content = nil
@@ -211,14 +211,14 @@ func dropPrivateContent(s *Step, e *schema.Entry) {
 }
 
 // blankHiddenEntry turns a hidden entry of an erased user into the placeholder that their peer has always seen.
-func blankHiddenEntry(s *Step, e *schema.Entry) {
+func (s *Step) blankHiddenEntry(e *schema.Entry) {
 	s.replaceContent(e, &wire.RoomMessage{Deleted: true})
 	e.Message, e.OnlyFor = schema.Placeholder(e.Message), ""
 }
 
 // publishViews returns the pushes of the step's entries if the two members see the log differently. Each member
 // receives the entries as history would show them.
-func publishViews(s *Step) (pushes []kernel.Publish) {
+func (s *Step) publishViews() (pushes []kernel.Publish) {
 	if slices.ContainsFunc(s.Effects.Entries, endsSubscriptions) {
 		push := proto.CloneOf(&wire.Push{Messages: s.Effects.Entries})
 		for _, m := range push.Messages {
@@ -227,7 +227,7 @@ func publishViews(s *Step) (pushes []kernel.Publish) {
 		return []kernel.Publish{{Push: push}}
 	}
 	rows := (*currentRows)(s)
-	for _, user := range directMembers(s) {
+	for _, user := range s.directMembers() {
 		member, push := s.Member(user), &wire.Push{}
 		reader := history.Reader{Rows: rows, User: user, Role: member.Role, Number: member.Number}
 		for _, published := range s.Effects.Entries {

@@ -25,18 +25,21 @@
 //	schema/                     the rows and messages
 //	room.go, step.go            a room, and one input to it
 //	commands.go, access.go      the command registry; who may do what
-//	limits.go, dedupe.go        limits and quotas; client IDs
+//	limits.go, quotas.go        the limits of a room; the quotas of a user
+//	dedupe.go                   client IDs
 //	create.go, end.go           creating and ending a room
 //	import.go, archive/         import and export
 //	state.go, history/          returning state and history
-//	search/                     the search index
+//	search.go, search/          the search index
 //	send.go, edit.go            sending, editing and deleting messages
 //	deleteall.go                deleting all messages of a user
 //	react.go, stream.go         reactions; streamed messages
+//	pin.go                      pinned messages
 //	cast.go, files.go           transient data; attachments
 //	members.go                  how membership changes
 //	listeners.go                pushes that a later join has overtaken
 //	join.go, moderate.go        the commands that change it
+//	final.go                    bans, mutes and closures that only the backend can change
 //	settings.go, document/      settings and the document
 //	catalog/                    how a room appears in a list of rooms
 //	locks/                      the settings that clients cannot choose

@@ -11,12 +11,14 @@ import (
 )
 
 func init() {
-	Register((*wire.Command).GetEdit, Command[*wire.Edit]{Access: Participants, OwnDedupe: true, Handle: handleEdit})
-	Register((*wire.Command).GetDelete, Command[*wire.Delete]{Access: Participants, Handle: handleDelete})
+	Register((*wire.Command).GetEdit, Command[*wire.Edit]{
+		Access: Participants, OwnDedupe: true, Handle: (*Step).handleEdit,
+	})
+	Register((*wire.Command).GetDelete, Command[*wire.Delete]{Access: Participants, Handle: (*Step).handleDelete})
 }
 
 // handleEdit replaces a message's body, once per client ID.
-func handleEdit(s *Step, me *schema.Member, m *wire.Edit) kernel.Reply {
+func (s *Step) handleEdit(me *schema.Member, m *wire.Edit) kernel.Reply {
 	if r := s.CheckClientID(); !r.OK() {
 		return r
 	}
@@ -36,7 +38,7 @@ func handleEdit(s *Step, me *schema.Member, m *wire.Edit) kernel.Reply {
 }
 
 // handleDelete removes a message's content. The message keeps its offset and still counts.
-func handleDelete(s *Step, me *schema.Member, m *wire.Delete) kernel.Reply {
+func (s *Step) handleDelete(me *schema.Member, m *wire.Delete) kernel.Reply {
 	target := s.reader(me).Message(m.Offset)
 	switch {
 	case target == nil:
@@ -60,10 +62,10 @@ func (s *Step) changeMessage(me *schema.Member, target *schema.Entry, content *w
 	offset := target.Message.Offset
 	content.Edits, content.EditedAt = offset, uint64(s.Now)
 	if !blocked || content.Deleted || target.OnlyFor != "" {
-		dropPrivateContent(s, target)
+		s.dropPrivateContent(target)
 		return s.replaceAndLog(me, target, content)
 	}
-	setPrivateContent(s, target, content)
+	s.setPrivateContent(target, content)
 	if target.Message.Open { // the stream must end for the peer too
 		whole := wholeStream(target, schema.ReadTail(s.Rows, offset))
 		whole.ClientId = content.ClientId
@@ -117,11 +119,11 @@ func (s *Step) removeMessage(e *schema.Entry, expired bool) {
 		cleanup(s, e)
 	}
 	if expired {
-		unindexExpired(s, e)
+		s.unindexExpired(e)
 	} else {
-		indexDeletion(s, e)
+		s.indexDeletion(e)
 	}
-	if (!expired || mayAwaitPush(s, e)) && e.Counts() && s.causesPush(e.Message.Mentions) {
+	if (!expired || s.mayAwaitPush(e)) && e.Counts() && s.causesPush(e.Message.Mentions) {
 		unread.PlanDeletion(s.head, s.Now, e.Message.Offset)
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"math"
 	"time"
 
-	"google.golang.org/protobuf/proto"
-
 	"muster/actors/chat/schema"
 	"muster/actors/chat/search"
 	"muster/actors/core"
@@ -28,7 +26,7 @@ func init() {
 			whileExists(NotDirect), whileExists(RequireRole(schema.Owner, "only the owner can end a room")),
 			respectsFinal,
 		},
-		Handle: handleEnd,
+		Handle: (*Step).handleEnd,
 	})
 }
 
@@ -41,10 +39,10 @@ func whileExists(rule Rule) Rule {
 	}
 }
 
-func handleEnd(s *Step, _ *schema.Member, _ *wire.RoomEnd) kernel.Reply {
+func (s *Step) handleEnd(_ *schema.Member, _ *wire.RoomEnd) kernel.Reply {
 	if s.room.Exists() {
 		s.End()
-	} else if s.head.ReservedUntil != 0 && isApplication(s) {
+	} else if s.head.ReservedUntil != 0 && s.isApplication() {
 		s.head.ReservedUntil = 0
 		s.releaseMembers()
 	}
@@ -75,7 +73,7 @@ func (s *Step) End() {
 			s.deleteRows(span[0], span[1])
 		}
 	}
-	ephemeral, reserved := h.Ephemeral, reservedUntil(s)
+	ephemeral, reserved := h.Ephemeral, s.reservedUntil()
 	s.room.reset()
 	h.EndedAt, h.Ephemeral, h.ReservedUntil, s.Effects.RevokedAll = s.Now, ephemeral, reserved, true
 	for _, at := range singleRows {
@@ -87,20 +85,6 @@ func (s *Step) End() {
 		s.deleteRows(dedupeRowsFrom(0), dedupeRowsFrom(s.Now+2*kernel.MaxIDAhead.Milliseconds()))
 	}
 	s.releaseMembers()
-}
-
-// reservedUntil returns how long a room that ends now must keep its ID beyond the usual time, or 0.
-//
-// A client can create a room with a generated ID again, by repeating its client ID, and so shed final bans and mutes. A
-// lobby rejects an expired client ID. Any other room keeps its ID until the backend ends it too.
-func reservedUntil(s *Step) int64 {
-	switch generated := len(s.room.id) == len(wire.RoomName(wire.KindOf(s.room.id))); {
-	case !s.head.HadFinal || isApplication(s) || !generated:
-		return 0
-	case s.room.IsLobby():
-		return s.Now + reservedFor.Milliseconds()
-	}
-	return wire.NoEnd
 }
 
 // Discard ends a room that has never had a member, and frees its ID at once.
@@ -120,7 +104,7 @@ func (s *Step) releaseMembers() {
 		ended := &schema.Message{What: &schema.Message_Member{Member: false}, Ended: true}
 		s.sendToList(at.ID, ended)
 		if m.Creator && s.head.Ephemeral {
-			reportToCreator(s, at.ID, ended)
+			s.reportToCreator(at.ID, ended)
 		}
 		s.updateNotifier(at.ID, m)
 		n++
@@ -147,30 +131,4 @@ func (s *Step) releaseMembers() {
 		return
 	}
 	s.WriteHead()
-}
-
-// maxSingleDeletes is the number of rows up to which deleteRows avoids a range deletion, because each range deletion
-// slows down the reads of the whole store.
-const maxSingleDeletes = 256
-
-// deleteRows deletes an inclusive range that may contain only a few rows.
-func (s *Step) deleteRows(from, through core.Row) {
-	var rows []core.Row
-	for _, p := range s.Out.Writes { // Rows does not show these yet
-		inRange := from.ID <= p.ID && p.ID <= through.ID && from.Offset <= p.Offset && p.Offset <= through.Offset
-		if p.Kind == from.Kind && p.Value != nil && inRange {
-			rows = append(rows, p.Row)
-		}
-	}
-	s.Rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
-		rows = append(rows, at)
-		return len(rows) <= maxSingleDeletes
-	})
-	if len(rows) > maxSingleDeletes {
-		s.deleteRange(from, through)
-		return
-	}
-	for _, at := range rows {
-		s.Write(at, nil)
-	}
 }

@@ -48,20 +48,20 @@ func (s *Step) eraseUser(user string, bodies bool) {
 	walkChain(s.Rows, &m.LastEntry, &budget, func(e *schema.Entry) uint64 {
 		s.Invalidate(m.LastEntry)
 		removeAuthor(e.Message)
-		dropPrivateContent(s, e)
+		s.dropPrivateContent(e)
 		if e.OnlyFor != "" {
-			blankHiddenEntry(s, e)
+			s.blankHiddenEntry(e)
 		} else if bodies {
 			deleted := e.Message.Deleted || e.Message.Body != ""
 			s.replaceContent(e, &wire.RoomMessage{Deleted: deleted, EditedAt: e.Message.EditedAt})
 		} else {
-			disownFiles(s, e)
+			s.disownFiles(e)
 			s.Write(schema.EntryRow(m.LastEntry), e)
 		}
 		return e.Previous
 	})
 	if m.LastEntry == 0 && m.LastNamed == 0 && m.EraseFrom != 0 {
-		searchLog(s, user, m, bodies, budget)
+		s.searchLog(user, m, bodies, budget)
 	}
 	s.WriteHead()
 	if m.LastEntry != 0 || m.LastNamed != 0 || m.EraseFrom != 0 {
@@ -84,7 +84,7 @@ func removeAuthor(m *wire.RoomMessage) {
 
 // searchLog removes a user from the entries that no chain leads to: mentions of them, and with bodies their reactions.
 // It continues at m.EraseFrom, which is 0 afterwards if it has reached the end of the log.
-func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) {
+func (s *Step) searchLog(user string, m *schema.Member, bodies bool, budget int) {
 	written := map[uint64]*schema.Entry{} // Rows does not show these yet
 	for _, p := range s.Out.Writes {
 		if e, ok := p.Value.(*schema.Entry); ok {
@@ -99,7 +99,7 @@ func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) 
 		}
 		e = cmp.Or(written[at.Offset], e)
 		size, cost := e.Size(), 1+history.Weight(e.Message)/512
-		changed := bodies && removeReactions(s, e, m.Number)
+		changed := bodies && s.removeReactions(e, m.Number)
 		if v := e.ViewOf(m.Number); v.GetReactions() != nil { // nobody else has seen those of a blocked user
 			v.Reactions, changed = nil, true
 		}
@@ -114,28 +114,6 @@ func searchLog(s *Step, user string, m *schema.Member, bodies bool, budget int) 
 		}
 	}
 	m.EraseFrom = 0
-}
-
-// removeReactions takes back a member's reactions to a message, and reports whether there were any.
-func removeReactions(s *Step, e *schema.Entry, member uint32) bool {
-	if member == 0 || len(e.Message.Reactions) == 0 {
-		return false
-	}
-	at := schema.ReactionsRow(e.Message.Offset, member)
-	keys := core.Read[schema.ReactionKeys](s.Rows, at).Keys
-	for _, key := range keys {
-		undo := &wire.React{Key: key, End: true}
-		e.Message.Reactions = countReaction(e.Message.Reactions, undo)
-		for _, view := range e.Views {
-			if view.Reactions != nil {
-				view.Reactions.Counts = countReaction(view.Reactions.Counts, undo)
-			}
-		}
-	}
-	if len(keys) > 0 {
-		s.Write(at, nil)
-	}
-	return len(keys) > 0
 }
 
 // removeAnonymously ends a membership. The published entry names the user, but the stored one does not.

@@ -11,8 +11,8 @@ import (
 )
 
 func init() {
-	Register((*wire.Command).GetDownload, Command[*wire.Download]{Access: Readers, Handle: handleDownload})
-	messageCleanups = append(messageCleanups, deleteFiles)
+	Register((*wire.Command).GetDownload, Command[*wire.Download]{Access: Readers, Handle: (*Step).handleDownload})
+	messageCleanups = append(messageCleanups, (*Step).deleteFiles)
 }
 
 // AuthorizeUpload decides whether the caller of upload could send a message now. It changes nothing.
@@ -30,12 +30,12 @@ func (r *Room) AuthorizeUpload(now time.Time, in *kernel.Input, rows core.Rows) 
 }
 
 // findUploads returns the uploads that a message attaches.
-func findUploads(s *Step, m *wire.Send) ([]*files.Upload, kernel.Reply) {
+func (s *Step) findUploads(m *wire.Send) ([]*files.Upload, kernel.Reply) {
 	return s.Env.Unsent.Find(s.Now, s.In.User, m.ClientId, m.Files)
 }
 
 // attachFiles makes the message at an offset the owner of uploads.
-func attachFiles(s *Step, offset uint64, uploads []*files.Upload) {
+func (s *Step) attachFiles(offset uint64, uploads []*files.Upload) {
 	if len(uploads) > 0 {
 		sent, writes := files.Take(uploads)
 		s.Write(files.SentRow(offset), sent)
@@ -44,7 +44,7 @@ func attachFiles(s *Step, offset uint64, uploads []*files.Upload) {
 }
 
 // handleDownload returns the files of a message, if history would show it to the caller. The edge node adds the URLs.
-func handleDownload(s *Step, me *schema.Member, m *wire.Download) kernel.Reply {
+func (s *Step) handleDownload(me *schema.Member, m *wire.Download) kernel.Reply {
 	reader, e := s.reader(me), schema.ReadEntry(s.Rows, m.Offset)
 	if e == nil || m.Offset < reader.Floor {
 		return rejectNoMessage("download.offset")
@@ -61,7 +61,7 @@ func handleDownload(s *Step, me *schema.Member, m *wire.Download) kernel.Reply {
 }
 
 // readSent returns the objects of a message, or nil if it has none.
-func readSent(s *Step, e *schema.Entry) *files.Objects {
+func (s *Step) readSent(e *schema.Entry) *files.Objects {
 	if len(e.Message.Files) == 0 {
 		return nil
 	}
@@ -71,16 +71,16 @@ func readSent(s *Step, e *schema.Entry) *files.Objects {
 	return nil
 }
 
-func deleteFiles(s *Step, e *schema.Entry) {
-	if sent := readSent(s, e); sent != nil {
+func (s *Step) deleteFiles(e *schema.Entry) {
+	if sent := s.readSent(e); sent != nil {
 		s.Write(files.SentRow(e.Message.Offset), nil)
 		files.Delete(&s.Out, s.room.id, sent)
 	}
 }
 
 // disownFiles keeps the files of an erased user's message, but no longer as theirs.
-func disownFiles(s *Step, e *schema.Entry) {
-	if sent := readSent(s, e); sent != nil {
+func (s *Step) disownFiles(e *schema.Entry) {
+	if sent := s.readSent(e); sent != nil {
 		files.Disown(&s.Out, sent)
 		s.Write(files.SentRow(e.Message.Offset), sent)
 	}

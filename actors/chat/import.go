@@ -12,7 +12,7 @@ import (
 )
 
 // importBatch applies a part of an archive. Imported entries are not published, so they cause no pushes or events.
-func importBatch(s *Step, batch []byte) kernel.Reply {
+func (s *Step) importBatch(batch []byte) kernel.Reply {
 	pending := archive.NewPending(s.Rows, &s.Out)
 	s.Rows = pending
 	r := archive.Import(importTarget{s}, pending, batch, s.Now)
@@ -53,11 +53,11 @@ func (t importTarget) Append(m *wire.RoomMessage, parent *schema.Entry) *schema.
 	if parent != nil {
 		before := threads.LastReplies(parent)
 		parent.LinkReply(e, 0)
-		indexThread(t.Step, parent, before)
+		t.indexThread(parent, before)
 		t.Write(schema.EntryRow(parent.Message.Offset), parent)
 	}
 	if m.Deleted {
-		indexDeletion(t.Step, e)
+		t.indexDeletion(e)
 	}
 	return e
 }
@@ -76,7 +76,7 @@ func (t importTarget) SetReactions(offset uint64, user string, keys []string) {
 	number := t.memberNumber(user)
 	if m := t.Member(user); !m.Reactor {
 		m.Reactor = true
-		writeIndex(t.Step, schema.ReactorRow(number), &schema.Reactor{User: user})
+		t.writeIndex(schema.ReactorRow(number), &schema.Reactor{User: user})
 	}
 	t.Write(schema.ReactionsRow(offset, number), &schema.ReactionKeys{Keys: keys})
 }

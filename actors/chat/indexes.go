@@ -23,7 +23,7 @@ const entriesPerIndexStep = 500
 func (r *Room) LacksIndexes() bool { return r.Exists() && r.head.IndexedFrom != 1 }
 
 // buildIndexes indexes the next batch of such a log, newest first. It also deletes what that release has left behind.
-func buildIndexes(s *Step) {
+func (s *Step) buildIndexes() {
 	h := s.head
 	if !s.room.LacksIndexes() {
 		return
@@ -31,15 +31,15 @@ func buildIndexes(s *Step) {
 	to := cmp.Or(h.IndexedFrom, h.Offset+1) - 1
 	from := to - min(to, entriesPerIndexStep) + 1
 	for _, e := range core.Scan[schema.Entry](s.Rows, schema.EntryRow(from), schema.EntryRow(to)) {
-		indexThread(s, e, nil)
+		s.indexThread(e, nil)
 		if e.Message.Deleted && len(e.Message.Files) > 0 {
 			s.replaceContent(e, &wire.RoomMessage{Deleted: true, EditedAt: e.Message.EditedAt})
 		} else if e.Message.Deleted {
-			indexDeletion(s, e)
+			s.indexDeletion(e)
 		}
 	}
 	h.IndexedFrom = max(from, 2)
-	if from <= h.First && deleteLeftovers(s) {
+	if from <= h.First && s.deleteLeftovers() {
 		h.IndexedFrom = 1
 		s.fetchRequired = s.fetchRequired || h.LastDeleted != 0 // subscribers have counts that are too high
 	}
@@ -49,7 +49,7 @@ func buildIndexes(s *Step) {
 
 // deleteLeftovers deletes a batch of the rows of entries that an earlier release has trimmed, and of users whom it has
 // erased. It reports whether all are gone.
-func deleteLeftovers(s *Step) bool {
+func (s *Step) deleteLeftovers() bool {
 	h, trimmed := s.head, s.head.First-1
 	if files.DeleteSent(&s.Out, s.room.id, s.Rows, trimmed) {
 		return false
@@ -80,7 +80,7 @@ func deleteLeftovers(s *Step) bool {
 }
 
 // writeIndex stores a row of one of the kinds in schema.IndexRanges.
-func writeIndex(s *Step, at core.Row, value proto.Message) {
+func (s *Step) writeIndex(at core.Row, value proto.Message) {
 	s.Write(at, value)
 	if !s.head.HasIndexes {
 		s.head.HasIndexes = true
@@ -89,7 +89,7 @@ func writeIndex(s *Step, at core.Row, value proto.Message) {
 }
 
 // indexThread updates the index of threads for a message, whose previous threads.LastReplies are given.
-func indexThread(s *Step, parent *schema.Entry, before []uint64) {
+func (s *Step) indexThread(parent *schema.Entry, before []uint64) {
 	after := threads.LastReplies(parent)
 	for _, offset := range before {
 		if !slices.Contains(after, offset) {
@@ -98,13 +98,13 @@ func indexThread(s *Step, parent *schema.Entry, before []uint64) {
 	}
 	for _, offset := range after {
 		if !slices.Contains(before, offset) {
-			writeIndex(s, schema.ThreadRow(offset), &schema.ThreadRef{Parent: parent.Message.Offset})
+			s.writeIndex(schema.ThreadRow(offset), &schema.ThreadRef{Parent: parent.Message.Offset})
 		}
 	}
 }
 
 // indexDeletion records a deleted message for unread.Visible.
-func indexDeletion(s *Step, e *schema.Entry) {
+func (s *Step) indexDeletion(e *schema.Entry) {
 	if !e.Counts() {
 		return
 	}
@@ -117,11 +117,11 @@ func indexDeletion(s *Step, e *schema.Entry) {
 	unread.AddDeleted(s.head, block, m.Offset, author)
 	// One step can delete hundreds of messages, and must not write the block for each.
 	s.Out.Writes = slices.DeleteFunc(s.Out.Writes, func(p core.Put) bool { return p.Row == at })
-	writeIndex(s, at, block)
+	s.writeIndex(at, block)
 }
 
 // unindexExpired deletes the index rows that are obsolete once an entry has expired.
-func unindexExpired(s *Step, e *schema.Entry) {
+func (s *Step) unindexExpired(e *schema.Entry) {
 	offset := e.Message.Offset
 	if !s.head.HasIndexes {
 		return

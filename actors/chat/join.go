@@ -9,18 +9,18 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRoomJoin, Command[*wire.RoomJoin]{
-		Access: Invitees, Rules: []Rule{NotDirect}, Handle: handleJoin,
+		Access: Invitees, Rules: []Rule{NotDirect}, Handle: (*Step).handleJoin,
 	})
 	Register((*wire.Command).GetRoomQuit, Command[*wire.RoomQuit]{
 		Access: func(s *Step, me *schema.Member) bool {
 			return s.room.Exists() && (me.IsMember() || me.Asking || s.isExpected(s.In.User))
 		},
-		Handle: handleQuit,
+		Handle: (*Step).handleQuit,
 	})
 }
 
 // handleJoin makes the caller a member, or records their request to join.
-func handleJoin(s *Step, me *schema.Member, m *wire.RoomJoin) (r kernel.Reply) {
+func (s *Step) handleJoin(me *schema.Member, m *wire.RoomJoin) (r kernel.Reply) {
 	caller, client := []string{s.In.User}, !s.In.Backend
 	switch {
 	case m.Party != "" && !s.extended():
@@ -63,9 +63,9 @@ func (s *Step) requestToJoin(me *schema.Member) kernel.Reply {
 }
 
 // handleQuit ends the caller's membership, or withdraws their request to join. A direct room keeps its members.
-func handleQuit(s *Step, me *schema.Member, _ *wire.RoomQuit) kernel.Reply {
+func (s *Step) handleQuit(me *schema.Member, _ *wire.RoomQuit) kernel.Reply {
 	if s.room.isDirect() {
-		unlistDirectRoom(s, me)
+		s.unlistDirectRoom(me)
 	} else {
 		s.LogMembers(s.RemoveMember(s.In.User))
 	}

@@ -4,7 +4,6 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
-	"muster/clients/wire"
 )
 
 // listsPerStep is the number of conversation lists that one step notifies of a change that concerns all members.
@@ -30,7 +29,7 @@ func (s *Step) handleMessage() kernel.Reply {
 		return kernel.Reply{}
 	}
 	if batch := m.GetImportBatch(); batch != nil {
-		return importBatch(s, batch)
+		return s.importBatch(batch)
 	}
 	if !s.room.Exists() {
 		return kernel.Reply{}
@@ -41,27 +40,11 @@ func (s *Step) handleMessage() kernel.Reply {
 	case *schema.Message_Erased:
 		s.eraseUser(s.In.From, m.Bodies)
 	case *schema.Message_MarkedFrom:
-		recordMark(s, s.In.From, what.MarkedFrom)
+		s.recordMark(s.In.From, what.MarkedFrom)
 	default:
 		return kernel.Reject(core.BadRequest, "unknown actor message for a room")
 	}
 	return kernel.Reply{}
-}
-
-// sendScheduled posts a scheduled message as its author, or returns it to their list with the reason for the rejection.
-// An actor message arrives exactly once, so no deduplication is needed.
-func (s *Step) sendScheduled(m *schema.Scheduled) {
-	user, r := s.In.From, s.room.rejectUnknown()
-	s.In = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}
-	s.Env = &Env{Push: s.Env.Push, Unsent: s.Env.Unsent, Search: s.Env.Search, LowDisk: s.Env.LowDisk}
-	if me := s.Member(user); Participants(s, me) {
-		r = s.postMessage(me, m.Message.Send)
-	}
-	s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false
-	if !r.OK() {
-		failed := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message}}
-		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: failed}})
-	}
 }
 
 // handleRejected undoes a membership that the user's conversation list has rejected because of a quota.
@@ -92,11 +75,11 @@ func (s *Step) sendToList(user string, m *schema.Message) {
 
 // updateList notifies a user's list of whether the room belongs in it. If not, the list still records that the room
 // names the user.
-func (s *Step) updateList(user string, m *schema.Member) { s.sendToList(user, listUpdate(s, m)) }
+func (s *Step) updateList(user string, m *schema.Member) { s.sendToList(user, s.listUpdate(m)) }
 
 // listUpdate returns the message of updateList. For a user who has just become a member, and in a direct room, it names
 // the caller, whose quota the conversation counts towards.
-func listUpdate(s *Step, m *schema.Member) *schema.Message {
+func (s *Step) listUpdate(m *schema.Member) *schema.Message {
 	listed := m.IsMember() && !s.room.settings.GetClosed() && !m.LeftOutOfList()
 	update := &schema.Message{What: &schema.Message_Member{Member: listed}, Peer: m.Peer, UnlessBlocked: m.Unlisted}
 	if m.IsMember() && (m.Since > s.head.Offset || s.room.isDirect()) {
@@ -124,7 +107,7 @@ func (s *Step) updateAllLists() {
 			return
 		}
 		if m.IsMember() {
-			update := listUpdate(s, m)
+			update := s.listUpdate(m)
 			if update.GetMember() {
 				update.Reopened, update.ByBackend = true, update.ByBackend || s.head.ReopenedByBackend
 			}

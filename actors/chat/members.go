@@ -63,7 +63,7 @@ func (r *Room) vacancies() int { return max(r.maxMembers()-int(r.head.Members), 
 // command brings them. A direct room always has room for its two users. Call it once, with all new members of the step.
 func (s *Step) CheckAdmission(users []string) kernel.Reply {
 	for _, user := range users {
-		if !isApplication(s) && s.Member(user).HasFinalBan(s.Now) {
+		if !s.isApplication() && s.Member(user).HasFinalBan(s.Now) {
 			return rejectFinal("the ban of " + user)
 		}
 	}
@@ -125,7 +125,7 @@ func (s *Step) SetRole(users []string, role schema.Role, bannedUntil int64) (cha
 			s.Effects.Revoked = append(s.Effects.Revoked, user)
 		}
 		if before == schema.NoRole || role == schema.NoRole {
-			update := listUpdate(s, m)
+			update := s.listUpdate(m)
 			if asked && role != schema.NoRole { // it was the user's own wish
 				update.AddedBy = user
 			}

@@ -13,18 +13,19 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRoomAdd, Command[*wire.RoomAdd]{
-		Access: MembersOrBackend, Handle: handleAdd, Retry: retryAdd,
+		Access: MembersOrBackend, Handle: (*Step).handleAdd, Retry: (*Step).retryAdd,
 		Rules: []Rule{NotDirect, RequireRole(schema.Moderator, "only moderators can add members")},
 	})
 	Register((*wire.Command).GetRoomRemove, Command[*wire.RoomRemove]{
 		Access: MembersOrBackend, Rules: []Rule{NotDirect, outranksTargets("remove"), respectsFinal},
-		Handle: handleRemove,
+		Handle: (*Step).handleRemove,
 	})
 	Register((*wire.Command).GetRoomMute, Command[*wire.RoomMute]{
-		Access: MembersOrBackend, Rules: []Rule{NotDirect, outranksTargets("mute"), respectsFinal}, Handle: handleMute,
+		Access: MembersOrBackend, Rules: []Rule{NotDirect, outranksTargets("mute"), respectsFinal},
+		Handle: (*Step).handleMute,
 	})
 	Register((*wire.Command).GetRoomMembers, Command[*wire.RoomMembers]{
-		Access: MembersOrBackend, Handle: handleMembers,
+		Access: MembersOrBackend, Handle: (*Step).handleMembers,
 	})
 }
 
@@ -54,7 +55,7 @@ func (s *Step) LacksConsent(user string) bool {
 
 // handleAdd adds members or changes their role. At the member limit, it adds the first users who fit. It skips users
 // who have not consented, without revealing that.
-func handleAdd(s *Step, me *schema.Member, m *wire.RoomAdd) kernel.Reply {
+func (s *Step) handleAdd(me *schema.Member, m *wire.RoomAdd) kernel.Reply {
 	role, hasRole := schema.ParseRole(m.Role)
 	role = max(role, schema.Ordinary)
 	users, owner := SortedSet(m.Users), s.head.Owner
@@ -86,7 +87,7 @@ func handleAdd(s *Step, me *schema.Member, m *wire.RoomAdd) kernel.Reply {
 	return s.replyToAdd(newcomers[len(admitted):])
 }
 
-func retryAdd(s *Step, _ *schema.Member, m *wire.RoomAdd, first *kernel.DedupeRecord) kernel.Reply {
+func (s *Step) retryAdd(_ *schema.Member, m *wire.RoomAdd, first *kernel.DedupeRecord) kernel.Reply {
 	if first.Partial {
 		return s.replyToAdd(s.newcomers(m.Users))
 	}
@@ -124,7 +125,7 @@ func banEnd(m *wire.RoomRemove) int64 {
 func muteEnd(m *wire.RoomMute) int64 { return int64(min(m.Until, wire.NoEnd)) }
 
 // handleRemove ends memberships and join requests, and starts or lifts bans. A final ban stays final until it ends.
-func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
+func (s *Step) handleRemove(_ *schema.Member, m *wire.RoomRemove) kernel.Reply {
 	users := SortedSet(m.Users)
 	s.LogMembers(s.SetRole(users, schema.NoRole, banEnd(m)))
 	if m.Final {
@@ -133,7 +134,7 @@ func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
 			target.BanFinal = true
 			s.Write(schema.MemberRow(user), target)
 		}
-		noteFinal(s)
+		s.noteFinal()
 	}
 	return s.ReplyWithState()
 }
@@ -141,7 +142,7 @@ func handleRemove(s *Step, _ *schema.Member, m *wire.RoomRemove) kernel.Reply {
 // handleMute prevents users from writing until a given time. A final mute stays final until it ends.
 //
 // The mute of a user who is not a member is stored without an entry, so that quitting first does not evade it.
-func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
+func (s *Step) handleMute(_ *schema.Member, m *wire.RoomMute) kernel.Reply {
 	var changes []*wire.MemberChange
 	until := muteEnd(m)
 	for _, user := range SortedSet(m.Users) {
@@ -159,19 +160,13 @@ func handleMute(s *Step, _ *schema.Member, m *wire.RoomMute) kernel.Reply {
 	}
 	s.LogMembers(changes)
 	if m.Final {
-		noteFinal(s)
+		s.noteFinal()
 	}
 	return kernel.Reply{}
 }
 
-// noteFinal records that the room has a final ban, mute or closure. See reservedUntil.
-func noteFinal(s *Step) {
-	s.head.HadFinal = true
-	s.WriteHead()
-}
-
 // handleMembers returns a page of members. Moderators can list bans and join requests instead.
-func handleMembers(s *Step, me *schema.Member, m *wire.RoomMembers) kernel.Reply {
+func (s *Step) handleMembers(me *schema.Member, m *wire.RoomMembers) kernel.Reply {
 	if (m.Banned || m.Asking) && !s.HasRole(me, schema.Moderator) {
 		return kernel.Reject(core.Denied, "only moderators can list bans and join requests")
 	}

@@ -19,13 +19,13 @@ import (
 
 func init() {
 	Register((*wire.Command).GetPin, Command[*wire.Pin]{
-		Access: MembersOrBackend, Rules: []Rule{canChangePins, CanSend}, Handle: handlePin,
+		Access: MembersOrBackend, Rules: []Rule{canChangePins, CanSend}, Handle: (*Step).handlePin,
 	})
 	Register((*wire.Command).GetUnpin, Command[*wire.Unpin]{
-		Access: MembersOrBackend, Rules: []Rule{canChangePins}, Handle: handleUnpin,
+		Access: MembersOrBackend, Rules: []Rule{canChangePins}, Handle: (*Step).handleUnpin,
 	})
-	Register((*wire.Command).GetPins, Command[*wire.Pins]{Access: MembersOrBackend, Handle: handlePins})
-	messageCleanups = append(messageCleanups, unpinRemoved)
+	Register((*wire.Command).GetPins, Command[*wire.Pins]{Access: MembersOrBackend, Handle: (*Step).handlePins})
+	messageCleanups = append(messageCleanups, (*Step).unpinRemoved)
 }
 
 // canChangePins is the Rule that the caller is a moderator, unless the room is a direct room, which has none.
@@ -37,7 +37,7 @@ func canChangePins(s *Step, me *schema.Member) kernel.Reply {
 }
 
 // handlePin puts a message at the front of the pins, unless it is already pinned.
-func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
+func (s *Step) handlePin(me *schema.Member, m *wire.Pin) kernel.Reply {
 	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Pin{Pin: &wire.Empty{}}}}
 	target := readPinnable(s.reader(me), m.Offset)
 	blocked, known := s.isBlocked(me)
@@ -66,7 +66,7 @@ func handlePin(s *Step, me *schema.Member, m *wire.Pin) kernel.Reply {
 }
 
 // handleUnpin removes a pin. It rejects an offset from before the caller's history, whether or not that is pinned.
-func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
+func (s *Step) handleUnpin(me *schema.Member, m *wire.Unpin) kernel.Reply {
 	done := kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Unpin{Unpin: &wire.Empty{}}}}
 	reader := s.reader(me)
 	if m.Offset < reader.Floor {
@@ -92,7 +92,7 @@ func handleUnpin(s *Step, me *schema.Member, m *wire.Unpin) kernel.Reply {
 }
 
 // handlePins returns a page of the pinned messages that the caller can see.
-func handlePins(s *Step, me *schema.Member, m *wire.Pins) kernel.Reply {
+func (s *Step) handlePins(me *schema.Member, m *wire.Pins) kernel.Reply {
 	reader, page := s.reader(me), &wire.PinsReply{}
 	position, bytes := uint32(0), 0
 	for _, pin := range s.head.Pins {
@@ -115,7 +115,7 @@ func handlePins(s *Step, me *schema.Member, m *wire.Pins) kernel.Reply {
 
 // unpinRemoved unpins a message that is deleted, erased or expired. It notifies only the users who saw a pin. A blocked
 // user must never receive a placeholder, so the removal of their peer's private pin is announced only by the deletion.
-func unpinRemoved(s *Step, e *schema.Entry) {
+func (s *Step) unpinRemoved(e *schema.Entry) {
 	for _, pin := range s.head.Pins {
 		if pin.Offset != e.Message.Offset {
 			continue
@@ -125,12 +125,12 @@ func unpinRemoved(s *Step, e *schema.Entry) {
 			s.notice().Message.PinsChanged = true
 			continue
 		}
-		for _, user := range directMembers(s) {
+		for _, user := range s.directMembers() {
 			m := s.Member(user)
 			blocked, _ := s.isBlocked(m)
 			wasBlocked := blocked || s.head.PrivateLogOf(m.Number) != nil
 			if seesPin(m, pin) && (e.OnlyFor == user || e.OnlyFor == "" && wasBlocked) {
-				s.notice().EnsureView(privateLog(s, user).Member).PinsChanged = true
+				s.notice().EnsureView(s.privateLog(user).Member).PinsChanged = true
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package chat
 
 import (
 	"slices"
+	"time"
 
 	"muster/actors/chat/document"
 	"muster/actors/chat/schema"
@@ -16,6 +17,13 @@ const membersPerRoundStep = 200
 // causesPush reports whether a message with the given mentions can cause a push notification.
 func (s *Step) causesPush(mentions []string) bool {
 	return s.Env.Push && !s.head.Ephemeral && (!s.room.Large() || len(mentions) > 0)
+}
+
+// mayAwaitPush reports whether a notifier may still hold the preview of a message that expires. A notifier holds only
+// the last message and a mention. Older messages are skipped, so that routine trimming starts no push rounds.
+func (s *Step) mayAwaitPush(e *schema.Entry) bool {
+	m := e.Message
+	return (m.Offset == s.head.LastMessage || len(m.Mentions) > 0) && s.Now-int64(m.At) < (48*time.Hour).Milliseconds()
 }
 
 func (s *Step) newScanner() *unread.Scanner {

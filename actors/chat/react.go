@@ -20,14 +20,16 @@ const (
 
 func init() {
 	Register((*wire.Command).GetReact, Command[*wire.React]{
-		Access: Members, Handle: handleReact, Retry: retryReact,
+		Access: Members, Handle: (*Step).handleReact, Retry: (*Step).retryReact,
 	})
-	Register((*wire.Command).GetReactions, Command[*wire.Reactions]{Access: MembersOrBackend, Handle: handleReactions})
-	messageCleanups = append(messageCleanups, deleteReactions)
+	Register((*wire.Command).GetReactions, Command[*wire.Reactions]{
+		Access: MembersOrBackend, Handle: (*Step).handleReactions,
+	})
+	messageCleanups = append(messageCleanups, (*Step).deleteReactions)
 }
 
 // handleReact adds or removes one of the caller's reactions. That of a blocked caller changes only their view.
-func handleReact(s *Step, me *schema.Member, m *wire.React) kernel.Reply {
+func (s *Step) handleReact(me *schema.Member, m *wire.React) kernel.Reply {
 	reader := s.reader(me)
 	target := reader.Message(m.Offset)
 	switch {
@@ -80,7 +82,7 @@ func storedKey(key string, own []string, counts []*wire.Reaction) string {
 	return key
 }
 
-func retryReact(s *Step, me *schema.Member, m *wire.React, _ *kernel.DedupeRecord) kernel.Reply {
+func (s *Step) retryReact(me *schema.Member, m *wire.React, _ *kernel.DedupeRecord) kernel.Reply {
 	reader := s.reader(me)
 	reactions := history.MarkOwn(reader.Reactions(reader.Message(m.Offset)))
 	result := &wire.Reacted{Room: s.room.id, Offset: m.Offset, Reactions: reactions}
@@ -130,9 +132,9 @@ func (s *Step) storeReaction(
 		}
 	}
 	if shared {
-		storeSharedReaction(s, target, m, counts, keys)
+		s.storeSharedReaction(target, m, counts, keys)
 	} else {
-		batch = &privateLog(s, s.In.User).Reacted
+		batch = &s.privateLog(s.In.User).Reacted
 	}
 	s.Write(schema.EntryRow(m.Offset), target)
 	if !slices.Contains(*batch, m.Offset) {
@@ -143,7 +145,7 @@ func (s *Step) storeReaction(
 }
 
 // storeSharedReaction sets a message's shared counts and the caller's keys, and counts the reaction in the peer's view.
-func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string) {
+func (s *Step) storeSharedReaction(target *schema.Entry, m *wire.React, counts []*wire.Reaction, keys []string) {
 	number := s.memberNumber(s.In.User)
 	if at := schema.ReactionsRow(m.Offset, number); len(keys) > 0 {
 		s.Write(at, &schema.ReactionKeys{Keys: keys})
@@ -153,7 +155,7 @@ func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []
 	if me := s.Member(s.In.User); !me.Reactor {
 		me.Reactor = true
 		s.Write(schema.MemberRow(s.In.User), me)
-		writeIndex(s, schema.ReactorRow(number), &schema.Reactor{User: s.In.User})
+		s.writeIndex(schema.ReactorRow(number), &schema.Reactor{User: s.In.User})
 	}
 	target.Message.Reactions = counts
 	for _, v := range target.Views {
@@ -164,7 +166,7 @@ func storeSharedReaction(s *Step, target *schema.Entry, m *wire.React, counts []
 }
 
 // handleReactions returns a page of the users who reacted to a message.
-func handleReactions(s *Step, me *schema.Member, m *wire.Reactions) kernel.Reply {
+func (s *Step) handleReactions(me *schema.Member, m *wire.Reactions) kernel.Reply {
 	reader := s.reader(me)
 	target := readPinnable(reader, m.Offset)
 	if target == nil {
@@ -219,7 +221,7 @@ func (s *Step) announceReactions(changed *schema.Entry, early bool) {
 	h.Reacted, h.ReactedAt = nil, s.Now
 }
 
-func deleteReactions(s *Step, e *schema.Entry) {
+func (s *Step) deleteReactions(e *schema.Entry) {
 	for _, v := range e.Views {
 		v.Reactions = nil
 	}
@@ -227,4 +229,26 @@ func deleteReactions(s *Step, e *schema.Entry) {
 		m.Reactions = nil
 		s.deleteRange(schema.ReactionsRow(m.Offset, 0), schema.ReactionsRow(m.Offset, math.MaxUint32))
 	}
+}
+
+// removeReactions takes back a member's reactions to a message, and reports whether there were any.
+func (s *Step) removeReactions(e *schema.Entry, member uint32) bool {
+	if member == 0 || len(e.Message.Reactions) == 0 {
+		return false
+	}
+	at := schema.ReactionsRow(e.Message.Offset, member)
+	keys := core.Read[schema.ReactionKeys](s.Rows, at).Keys
+	for _, key := range keys {
+		undo := &wire.React{Key: key, End: true}
+		e.Message.Reactions = countReaction(e.Message.Reactions, undo)
+		for _, view := range e.Views {
+			if view.Reactions != nil {
+				view.Reactions.Counts = countReaction(view.Reactions.Counts, undo)
+			}
+		}
+	}
+	if len(keys) > 0 {
+		s.Write(at, nil)
+	}
+	return len(keys) > 0
 }

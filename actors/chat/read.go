@@ -12,18 +12,18 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRead, Command[*wire.Read]{
-		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleRead,
+		Access: Members, Rules: []Rule{NotEphemeral}, Handle: (*Step).handleRead,
 	})
 	Register((*wire.Command).GetRoomClear, Command[*wire.RoomClear]{
-		Access: Members, Rules: []Rule{NotEphemeral}, Handle: handleClear,
+		Access: Members, Rules: []Rule{NotEphemeral}, Handle: (*Step).handleClear,
 		Retry: func(s *Step, me *schema.Member, _ *wire.RoomClear, _ *kernel.DedupeRecord) kernel.Reply {
-			return replyToClear(s, me)
+			return s.replyToClear(me)
 		},
 	})
 }
 
 // handleRead advances the caller's read position. Reading a message that is marked as unread ends its effect on counts.
-func handleRead(s *Step, me *schema.Member, m *wire.Read) kernel.Reply {
+func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
 	unmarked := me.Mark != nil && m.Offset > me.Mark.Read
 	if unmarked {
 		me.Mark = nil
@@ -39,7 +39,7 @@ func handleRead(s *Step, me *schema.Member, m *wire.Read) kernel.Reply {
 }
 
 // handleClear raises the first offset that the caller can read, and their read position with it.
-func handleClear(s *Step, me *schema.Member, m *wire.RoomClear) kernel.Reply {
+func (s *Step) handleClear(me *schema.Member, m *wire.RoomClear) kernel.Reply {
 	if to := min(cmp.Or(m.Offset, s.head.Offset), s.head.Offset); to > me.Cleared {
 		me.Cleared = to
 		unread.MarkRead(s.head, me, s.Rows, to)
@@ -50,16 +50,16 @@ func handleClear(s *Step, me *schema.Member, m *wire.RoomClear) kernel.Reply {
 		s.publishFirst(max(s.head.First, s.room.firstReadable(me)), s.In.User)
 		s.publishReadPosition(me)
 	}
-	return replyToClear(s, me)
+	return s.replyToClear(me)
 }
 
-func replyToClear(s *Step, me *schema.Member) kernel.Reply {
+func (s *Step) replyToClear(me *schema.Member) kernel.Reply {
 	c := s.room.summarize(s.In.User, me, s.Rows)
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_RoomClear{RoomClear: c}}}
 }
 
 // recordMark stores from which offset a user has marked the room as unread, or that they have not if it is 0.
-func recordMark(s *Step, user string, from uint64) {
+func (s *Step) recordMark(user string, from uint64) {
 	m := s.Member(user)
 	if m.Mark == nil && (from == 0 || !m.IsMember()) {
 		return

@@ -10,14 +10,14 @@ import (
 
 func init() {
 	// An ack is never rejected. The handler ignores one that is not from a member.
-	Register((*wire.Command).GetAck, Command[*wire.Ack]{Access: Anyone, Handle: handleAck})
+	Register((*wire.Command).GetAck, Command[*wire.Ack]{Access: Anyone, Handle: (*Step).handleAck})
 	Register((*wire.Command).GetReceipts, Command[*wire.Receipts]{
-		Access: MembersOrBackend, Rules: []Rule{NotEphemeral}, Handle: handleReceipts,
+		Access: MembersOrBackend, Rules: []Rule{NotEphemeral}, Handle: (*Step).handleReceipts,
 	})
 }
 
 // handleAck records how far one of the caller's devices has received the log.
-func handleAck(s *Step, me *schema.Member, m *wire.Ack) kernel.Reply {
+func (s *Step) handleAck(me *schema.Member, m *wire.Ack) kernel.Reply {
 	if Members(s, me) && len(m.Rooms) == 1 {
 		s.recordReceipt(me, min(m.Rooms[0].Offset, s.head.Offset), 0)
 	}
@@ -25,7 +25,7 @@ func handleAck(s *Step, me *schema.Member, m *wire.Ack) kernel.Reply {
 }
 
 // handleReceipts lists who has received or read a message.
-func handleReceipts(s *Step, me *schema.Member, m *wire.Receipts) kernel.Reply {
+func (s *Step) handleReceipts(me *schema.Member, m *wire.Receipts) kernel.Reply {
 	if !s.room.offersReceipts() {
 		return kernel.Reject(core.Limit, "receipts are not available in rooms with more than %d members",
 			limits.Receipts)
@@ -86,7 +86,7 @@ func (r *Room) hasEarlierMessages(m *schema.Member) bool {
 }
 
 // flushReceipts stores the receipts and publishes the ticks, if any receipt has changed.
-func flushReceipts(s *Step) {
+func (s *Step) flushReceipts() {
 	if tracker := &s.room.receipts; tracker.DueAt() != 0 {
 		s.Write(schema.ReceiptsRow(), tracker.Row())
 		s.Out.Publishes = append(s.Out.Publishes, tracker.Flush(s.room.id, s.Now)...)

@@ -59,7 +59,7 @@ func (s *Step) publishFirst(first uint64, users ...string) {
 
 // enforceKeepBytes is the gate for the size of the log. It counts the real size of every entry that the step has
 // written, whichever feature wrote it, and schedules a trim if the log has become too large.
-func enforceKeepBytes(s *Step) {
+func (s *Step) enforceKeepBytes() {
 	if len(s.Out.Writes) == 0 || !s.room.Exists() {
 		return
 	}
@@ -101,11 +101,4 @@ func (s *Step) trimOnSend() {
 	if next := s.trimLog(trimsPerSend); overdue && s.head.ListCursor == "" {
 		s.head.MaintenanceAt = max(next, s.Now+time.Minute.Milliseconds())
 	}
-}
-
-// mayAwaitPush reports whether a notifier may still hold the preview of a message that expires. A notifier holds only
-// the last message and a mention. Older messages are skipped, so that routine trimming starts no push rounds.
-func mayAwaitPush(s *Step, e *schema.Entry) bool {
-	m := e.Message
-	return (m.Offset == s.head.LastMessage || len(m.Mentions) > 0) && s.Now-int64(m.At) < (48*time.Hour).Milliseconds()
 }

@@ -15,19 +15,19 @@ import (
 func init() {
 	Register((*wire.Command).GetSend, Command[*wire.Send]{
 		Access:    func(s *Step, me *schema.Member) bool { return s.missingPeer(me) != "" || Participants(s, me) },
-		OwnDedupe: true, Handle: handleSend,
+		OwnDedupe: true, Handle: (*Step).handleSend,
 	})
 }
 
 // handleSend posts a message, once per client ID. The first message to a user opens their direct room.
-func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
+func (s *Step) handleSend(me *schema.Member, m *wire.Send) kernel.Reply {
 	switch r, peer := s.CheckClientID(), s.missingPeer(me); {
 	case !r.OK():
 		return r
 	case peer != "" && m.ReplyTo > s.head.Offset: // a rejected message must not open the room
 		return rejectNoMessage("send.reply_to")
 	case peer != "":
-		if _, r := findUploads(s, m); !r.OK() {
+		if _, r := s.findUploads(m); !r.OK() {
 			return r
 		}
 		return s.openDirectRoom(peer)
@@ -35,12 +35,28 @@ func handleSend(s *Step, me *schema.Member, m *wire.Send) kernel.Reply {
 	return s.postMessage(me, m)
 }
 
+// sendScheduled posts a scheduled message as its author, or returns it to their list with the reason for the rejection.
+// An actor message arrives exactly once, so no deduplication is needed.
+func (s *Step) sendScheduled(m *schema.Scheduled) {
+	user, r := s.In.From, s.room.rejectUnknown()
+	s.In = &kernel.Input{Caller: kernel.Caller{User: user, Backend: m.Backend}}
+	s.Env = &Env{Push: s.Env.Push, Unsent: s.Env.Unsent, Search: s.Env.Search, LowDisk: s.Env.LowDisk}
+	if me := s.Member(user); Participants(s, me) {
+		r = s.postMessage(me, m.Message.Send)
+	}
+	s.Out.Redeliver, s.Out.Wait = s.Out.Wait, false
+	if !r.OK() {
+		failed := &schema.Scheduled{Message: &wire.ScheduledMessage{Send: m.Message.Send, Failed: r.Message}}
+		s.sendToList(user, &schema.Message{What: &schema.Message_Failed{Failed: failed}})
+	}
+}
+
 // postMessage checks and appends a new message.
 func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	if r := s.checkMessage(me, m); !r.OK() {
 		return r
 	}
-	uploads, r := findUploads(s, m)
+	uploads, r := s.findUploads(m)
 	if !r.OK() {
 		return r
 	}
@@ -49,7 +65,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		s.Out.Wait = true
 		return kernel.Reply{}
 	}
-	if wait, r := relistDirectRoom(s, me, blocked); wait || !r.OK() {
+	if wait, r := s.relistDirectRoom(me, blocked); wait || !r.OK() {
 		s.Out.Wait = wait
 		return r
 	}
@@ -58,7 +74,7 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	me.SentAt = s.Now
 	if blocked {
 		onlyFor = s.In.User
-		private := privateLog(s, onlyFor)
+		private := s.privateLog(onlyFor)
 		private.Count, private.LastMessage, private.At = private.Count+1, h.Offset+1, s.Now
 	} else {
 		h.Count, h.LastMessage, h.At, me.Sent = h.Count+1, h.Offset+1, s.Now, me.Sent+1
@@ -73,10 +89,10 @@ func (s *Step) postMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 		ClientId: m.ClientId, Body: m.Body, ReplyTo: m.ReplyTo, Mentions: mentions, Preview: m.Preview, Open: m.Open,
 		Files: files.Attachments(uploads),
 	}, onlyFor)
-	attachFiles(s, h.Offset, uploads)
+	s.attachFiles(h.Offset, uploads)
 	if m.Open {
 		h.Streams = append(h.Streams, &schema.Stream{
-			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(), Author: streamAuthor(s),
+			Offset: h.Offset, EndsAt: s.Now + limits.StreamSilence.Milliseconds(), Author: s.streamAuthor(),
 		})
 	}
 	if !blocked {
@@ -99,7 +115,7 @@ func (s *Step) checkMessage(me *schema.Member, m *wire.Send) kernel.Reply {
 	}
 	moderator, wait := s.HasRole(me, schema.Moderator), me.SentAt+int64(s.room.settings.GetSlowMs())-s.Now
 	switch {
-	case m.Open && !canOpenStream(s, me):
+	case m.Open && !s.canOpenStream(me):
 		return kernel.Reject(core.Limit, "a sender can have at most %d open streamed messages in a room, and all "+
 			"users together %d", limits.OpenStreams, limits.UserStreams)
 	case m.ReplyTo > s.head.Offset:
@@ -137,7 +153,7 @@ func (s *Step) linkReply(me *schema.Member, reply *schema.Entry) {
 	}
 	before := threads.LastReplies(parent)
 	parent.LinkReply(reply, s.Member(reply.OnlyFor).Number)
-	indexThread(s, parent, before)
+	s.indexThread(parent, before)
 	s.Write(schema.EntryRow(parent.Message.Offset), parent)
 }
 

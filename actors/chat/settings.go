@@ -14,7 +14,7 @@ import (
 
 func init() {
 	Register((*wire.Command).GetRoomSet, Command[*wire.RoomSet]{
-		Access: MembersOrBackend, Rules: []Rule{respectsFinal, canChangeDocument}, Handle: handleSet,
+		Access: MembersOrBackend, Rules: []Rule{respectsFinal, canChangeDocument}, Handle: (*Step).handleSet,
 	})
 }
 
@@ -33,7 +33,7 @@ func canChangeDocument(s *Step, me *schema.Member) kernel.Reply {
 }
 
 // handleSet changes the settings and the document atomically. Each part of the document requires its own role.
-func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
+func (s *Step) handleSet(me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	switch {
 	case m.Settings != nil && !s.HasRole(me, schema.Owner):
 		return kernel.Reject(core.Denied, "only the owner can change settings")
@@ -68,7 +68,7 @@ func handleSet(s *Step, me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 		change.Settings = s.changeSettings(m.Settings)
 		s.head.ClosedFinal = (stays || m.Final) && s.room.settings.GetClosed()
 		if m.Final {
-			noteFinal(s)
+			s.noteFinal()
 		}
 	}
 	// Subscribers who are not members must not receive the members' part.
@@ -105,14 +105,14 @@ func (s *Step) changeSettings(change *wire.RoomSettings) *wire.RoomSettings {
 func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	current, defaults := s.room.settings, s.Env.Defaults
 	change = proto.CloneOf(change)
-	if change != nil && !isApplication(s) {
+	if change != nil && !s.isApplication() {
 		restrictSettings(change, current, defaults)
 	}
 	if change.GetKeepMs() == wire.NoEnd && change.KeepBytes == nil && current.KeepBytes == nil {
 		// The built-in size limit would delete history that is meant to be kept forever.
 		change.KeepBytes = new(cmp.Or(defaults.GetKeepBytes(), wire.NoEnd))
 	}
-	trackTimeouts(s, change.GetLobby())
+	s.trackTimeouts(change.GetLobby())
 	wire.ChangeSettings(current, change)
 	s.Write(schema.SettingsRow(), current)
 	return change
@@ -126,7 +126,7 @@ func (s *Step) checkLocks(change *wire.RoomSettings) kernel.Reply {
 		current = s.Env.Defaults
 	}
 	locked := s.Env.Locked.Changed(change, current)
-	if len(locked) == 0 || isApplication(s) {
+	if len(locked) == 0 || s.isApplication() {
 		return kernel.Reply{}
 	}
 	return kernel.Reject(core.Denied, "settings.%s: locked for this kind of room; only the backend can set it",
@@ -156,6 +156,22 @@ func restrictSettings(change, current, defaults *wire.RoomSettings) {
 func capLimit[N uint32 | uint64](requested *N, current, ofKind, builtIn N) {
 	if requested != nil {
 		*requested = min(*requested, max(cmp.Or(current, builtIn), cmp.Or(ofKind, builtIn)))
+	}
+}
+
+// usualTimeout is the longest built-in timeout of a lobby without connected members, in ms.
+const usualTimeout = 120_000
+
+// trackTimeouts records whether a client has made a lobby outlast its members for longer than its kind does. Such a
+// lobby may have been abandoned long ago, so it attracts no quick joins while nobody is connected.
+func (s *Step) trackTimeouts(change *wire.LobbySettings) {
+	current, defaults := s.room.settings.Lobby, s.Env.Defaults.GetLobby()
+	for _, timeout := range []func(*wire.LobbySettings) uint64{
+		(*wire.LobbySettings).GetGraceMs, (*wire.LobbySettings).GetGameGraceMs, (*wire.LobbySettings).GetEmptyMs,
+	} {
+		if !s.In.Backend && timeout(change) > max(timeout(current), timeout(defaults), usualTimeout) {
+			s.head.ClientTimeouts = true
+		}
 	}
 }
 

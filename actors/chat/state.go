@@ -9,9 +9,6 @@ import (
 	"muster/actors/chat/document"
 	"muster/actors/chat/history"
 	"muster/actors/chat/schema"
-	"muster/actors/chat/search"
-	"muster/actors/chat/search/query"
-	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
 )
@@ -21,8 +18,7 @@ func init() {
 		Access: canSeeState,
 		Handle: func(s *Step, _ *schema.Member, _ *wire.RoomGet) kernel.Reply { return s.ReplyWithState() },
 	})
-	Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: handleHistory})
-	Register((*wire.Command).GetSearch, Command[*wire.Search]{Access: Readers, Handle: handleSearch})
+	Register((*wire.Command).GetHistory, Command[*wire.History]{Access: Readers, Handle: (*Step).handleHistory})
 }
 
 // canSeeState is the Access for Participants, and for Invitees who are not banned.
@@ -74,7 +70,7 @@ func ifFuture(at, now int64) uint64 {
 }
 
 // handleHistory returns a page of the log or of a thread.
-func handleHistory(s *Step, me *schema.Member, m *wire.History) kernel.Reply {
+func (s *Step) handleHistory(me *schema.Member, m *wire.History) kernel.Reply {
 	reader, h := s.reader(me), s.head
 	page := &wire.HistoryReply{
 		Room: s.room.id, Epoch: wire.EpochWord(s.room.Epoch()), Head: h.Offset, Began: h.Began,
@@ -102,21 +98,4 @@ func handleHistory(s *Step, me *schema.Member, m *wire.History) kernel.Reply {
 		reader.ReadBefore(page, before, size)
 	}
 	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_History{History: page}}}
-}
-
-// handleSearch runs one step of a search. The edge node merges the steps of all rooms into the client's page.
-func handleSearch(s *Step, me *schema.Member, m *wire.Search) kernel.Reply {
-	q, err := query.Parse(m.Query)
-	if err != nil {
-		return kernel.Reject(core.BadRequest, "search.query: %v", err)
-	}
-	page, sharing := &wire.SearchReply{Skipped: 1}, max(s.Env.Pages, 1)
-	if s.Env.Search != nil {
-		page, s.Out.Work = search.Find(s.head, search.Request{
-			Query: q, Fields: s.Env.Search, Reader: s.reader(me), Before: query.ParsePosition(m.After).Before,
-			Page: history.PageSize{Entries: int(max(m.Limit, 1)), Bytes: limits.HistoryBytes / sharing},
-			Work: max(search.StepWork/sharing, 1),
-		})
-	}
-	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_Search{Search: page}}}
 }

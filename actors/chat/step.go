@@ -10,7 +10,6 @@ import (
 	"muster/actors/chat/locks"
 	"muster/actors/chat/receipts"
 	"muster/actors/chat/schema"
-	"muster/actors/chat/search"
 	"muster/actors/chat/search/query"
 	"muster/actors/core"
 	"muster/actors/files"
@@ -105,15 +104,15 @@ func (s *Step) Run() {
 		}
 	}
 	if s.reload != nil && s.room.Exists() {
-		logReload(s)
+		s.logReload()
 	}
 }
 
 // Finish completes Out with the timer and the new entries. extensionTimer is when the extension needs a timer, in Unix
 // ms, or 0.
 func (s *Step) Finish(extensionTimer int64) {
-	enforceKeepBytes(s)
-	updateSearchIndex(s)
+	s.enforceKeepBytes()
+	s.updateSearchIndex()
 	s.head.UpdateSeal()
 	s.setTimer(extensionTimer)
 	first := s.firstPublish[:0]
@@ -122,7 +121,7 @@ func (s *Step) Finish(extensionTimer int64) {
 		first = append(first, kernel.Publish{FetchRequired: true})
 	case len(s.Effects.Entries) == 0:
 	case len(s.head.Private) > 0:
-		first = publishViews(s)
+		first = s.publishViews()
 	default:
 		first = append(first, kernel.Publish{Push: &wire.Push{Messages: s.Effects.Entries}})
 	}
@@ -131,21 +130,6 @@ func (s *Step) Finish(extensionTimer int64) {
 	if len(s.room.members) > membersCached {
 		s.room.members = nil
 	}
-}
-
-// updateSearchIndex lets the search index follow the step's changes of the log, and do the work that is due.
-func updateSearchIndex(s *Step) {
-	if s.Env.Search == nil && s.head.Search == nil {
-		return
-	}
-	index := search.Step{
-		Now: s.Now, Timer: s.In.Timer, Head: s.head, Rows: s.Rows, Out: &s.Out, Fields: s.Env.Search,
-		LowDisk: s.Env.LowDisk, DeleteRows: s.deleteRows, WakeAt: s.room.indexAt,
-	}
-	if index.Run() {
-		s.WriteHead()
-	}
-	s.room.indexAt = index.WakeAt
 }
 
 // Write stores a row, or deletes it if the value is nil. It panics if a handler treats the backend as a member, and the
@@ -175,6 +159,32 @@ func (s *Step) WriteHead() { s.Write(kernel.HeadRow(), s.head) }
 // deleteRange deletes an inclusive range of rows.
 func (s *Step) deleteRange(from, through core.Row) {
 	s.Out.Writes = append(s.Out.Writes, core.Put{Row: from, Through: through})
+}
+
+// maxSingleDeletes is the number of rows up to which deleteRows avoids a range deletion, because each range deletion
+// slows down the reads of the whole store.
+const maxSingleDeletes = 256
+
+// deleteRows deletes an inclusive range that may contain only a few rows.
+func (s *Step) deleteRows(from, through core.Row) {
+	var rows []core.Row
+	for _, p := range s.Out.Writes { // Rows does not show these yet
+		inRange := from.ID <= p.ID && p.ID <= through.ID && from.Offset <= p.Offset && p.Offset <= through.Offset
+		if p.Kind == from.Kind && p.Value != nil && inRange {
+			rows = append(rows, p.Row)
+		}
+	}
+	s.Rows.Each(from, through, func(at core.Row, _ func(proto.Message)) bool {
+		rows = append(rows, at)
+		return len(rows) <= maxSingleDeletes
+	})
+	if len(rows) > maxSingleDeletes {
+		s.deleteRange(from, through)
+		return
+	}
+	for _, at := range rows {
+		s.Write(at, nil)
+	}
 }
 
 // ReadRow reads a row into an empty message, as of this step's last Write to it. It reports whether the row exists.
@@ -220,7 +230,7 @@ func (s *Step) appendFor(onlyFor string, m *wire.RoomMessage, me *schema.Member)
 		return s.appendAsCaller(m, me)
 	}
 	owner := s.Member(onlyFor)
-	privateLog(s, onlyFor)
+	s.privateLog(onlyFor)
 	s.RememberUser(onlyFor, owner)
 	e := s.appendEntry(m, owner)
 	e.OnlyFor = onlyFor
@@ -257,7 +267,7 @@ func (s *Step) Invalidate(offset uint64) {
 
 // logReload puts the invalidated range on the step's last entry, which it appends if there is none. Because the range
 // is in the log, it also reaches the clients that are offline now.
-func logReload(s *Step) {
+func (s *Step) logReload() {
 	if len(s.Effects.Entries) == 0 {
 		s.appendAnonymous(&wire.RoomMessage{})
 	}

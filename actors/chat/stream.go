@@ -14,12 +14,12 @@ import (
 const maxTailBytes = 1 << 10
 
 func init() {
-	Register((*wire.Command).GetAppend, Command[*wire.Append]{Access: Participants, Handle: handleAppend})
+	Register((*wire.Command).GetAppend, Command[*wire.Append]{Access: Participants, Handle: (*Step).handleAppend})
 }
 
 // handleAppend adds a chunk to a streamed message. It ignores text that the message already has, so it is idempotent.
 // Each chunk is stored before it is published, but only the end of the stream is an entry.
-func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
+func (s *Step) handleAppend(me *schema.Member, m *wire.Append) kernel.Reply {
 	target := s.reader(me).Message(m.Offset)
 	if target == nil || !s.In.Backend && target.Message.From != s.In.User {
 		return rejectNoMessage("append.offset")
@@ -50,7 +50,7 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 			if chunk != "" {
 				content := wholeStream(target, tail)
 				content.Text = text + chunk
-				setPrivateContent(s, target, content)
+				s.setPrivateContent(target, content)
 			}
 		}
 		if m.End {
@@ -72,7 +72,7 @@ func handleAppend(s *Step, me *schema.Member, m *wire.Append) kernel.Reply {
 }
 
 // streamAuthor returns Stream.Author for a stream that the caller opens.
-func streamAuthor(s *Step) uint32 {
+func (s *Step) streamAuthor() uint32 {
 	if s.In.Backend {
 		return 0
 	}
@@ -80,7 +80,7 @@ func streamAuthor(s *Step) uint32 {
 }
 
 // canOpenStream reports whether the caller is within the limits on open streams. Users cannot use up the backend's.
-func canOpenStream(s *Step, me *schema.Member) bool {
+func (s *Step) canOpenStream(me *schema.Member) bool {
 	ofBackend, ofCaller := 0, 0
 	for _, stream := range s.head.Streams {
 		switch stream.Author {

@@ -24,15 +24,15 @@ func (s *Step) handleTimer() {
 		return // Rows still shows the trimmed entries, so all other work waits for the next step
 	}
 	if h := s.head; h.DeletionAt != 0 && h.DeletionAt <= s.Now {
-		continueDeletion(s)
+		s.continueDeletion()
 		return // likewise, Rows still shows the deleted messages
 	}
 	if s.room.receipts.DueAt() <= s.Now {
-		flushReceipts(s)
+		s.flushReceipts()
 	}
 	s.announceReactions(nil, false)
 	s.expireStreams()
-	buildIndexes(s)
+	s.buildIndexes()
 	s.runPushRound()
 }
 
