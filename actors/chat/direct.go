@@ -125,9 +125,6 @@ func (s *Step) relistDirectRoom(me *schema.Member, blocked bool) (wait bool, _ k
 			if rejected {
 				return false, RejectFullList()
 			}
-			if s.room.isConcealed(m) { // a list on an older node has it already, and would notify no device
-				s.sendToList(user, &schema.Message{What: &schema.Message_Member{Member: false}})
-			}
 			m.Unlisted, m.BlocksKnown, wait = false, false, true
 			s.Write(schema.MemberRow(user), m)
 			s.updateList(user, m)

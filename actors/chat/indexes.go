@@ -18,7 +18,7 @@ import (
 // entriesPerIndexStep is the number of entries that one step of buildIndexes reads.
 const entriesPerIndexStep = 500
 
-// LacksIndexes reports whether a release that did not index deletions and threads has changed the log. The room indexes
+// LacksIndexes reports whether the log is from release 0.2, which did not index deletions and threads. The room indexes
 // it on its next timer.
 func (r *Room) LacksIndexes() bool { return r.Exists() && r.head.IndexedFrom != 1 }
 
@@ -47,8 +47,8 @@ func (s *Step) buildIndexes() {
 	s.WriteHead()
 }
 
-// deleteLeftovers deletes a batch of the rows of entries that an earlier release has trimmed, and of users whom it has
-// erased. It reports whether all are gone.
+// deleteLeftovers deletes a batch of the rows of entries that release 0.2 trimmed, and of users whom it erased.
+// It reports whether all are gone.
 func (s *Step) deleteLeftovers() bool {
 	h, trimmed := s.head, s.head.First-1
 	if files.DeleteSent(&s.Out, s.room.id, s.Rows, trimmed) {

@@ -10,8 +10,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Pins are stored in the head. A release without pins preserves them there and deletes them with the room, but does not
-// unpin a message that it removes. A stored pin therefore counts only if its message still exists.
+// Pins are stored in the head. A stored pin counts only if its message still exists, because release 0.2 did not unpin
+// a message that it removed.
 //
 // In a direct room, a blocked user's changes must neither reach the peer nor reveal the block. Their pin is private to
 // them, and their unpin leaves a pin that is private to the peer. The limit applies to the shared pins plus the

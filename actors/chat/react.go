@@ -62,7 +62,7 @@ func inStoredForm(m *wire.React, own []string, counts []*wire.Reaction) *wire.Re
 	return &wire.React{Offset: m.Offset, Key: storedKey(m.Key, own, counts), End: m.End}
 }
 
-// storedKey returns the form of a key that the caller or the message already uses, or else the key. An earlier release
+// storedKey returns the form of a key that the caller or the message already uses, or else the key. Release 0.2
 // may have stored two forms, so an exact match comes first.
 func storedKey(key string, own []string, counts []*wire.Reaction) string {
 	all := make([]string, len(counts))

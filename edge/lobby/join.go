@@ -32,7 +32,7 @@ type Session interface {
 
 // Join runs a room.join, or a room.create, which seats its caller if it creates a lobby. It usually ends after the
 // stage seat, in which the leader also enters the session. The stages enter and get follow if the leader has not, for
-// example because the user's visibility changed meanwhile.
+// example because the session changed while the join was in flight.
 //
 // A session is in the lobby before any change after the snapshot in its reply is published, and the reply is delivered
 // in order with the lobby's pushes. So the client misses no change. Only one stage is active at a time.

@@ -101,7 +101,7 @@ func setAudience(_ Caller, m *wire.Audience) *link.Act {
 		for _, name := range g.Fields {
 			grant.Fields |= uint32(fieldNames[name])
 		}
-		if grant.Fields == 0 { // a request that ends a grant may list none
+		if grant.Fields == 0 { // the core node requires fields even to end a grant, and then ignores them
 			grant.Fields = uint32(presence.AllFields)
 		}
 		a.Grants = append(a.Grants, grant)

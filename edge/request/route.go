@@ -107,7 +107,7 @@ func identify(act *link.Act, id []byte) {
 // idempotentID returns the client_id of a command that is not deduplicated, so that a rejection can be recorded. That
 // of scheduled names a message instead.
 func (l *Command) idempotentID(c *wire.Command) string {
-	if m := c.GetRoomCreate(); m.GetRoom() != "" { // released backends may send any text with a room ID
+	if m := c.GetRoomCreate(); m.GetRoom() != "" { // with a room ID, client_id can be any text
 		if _, valid := ClientID(m.ClientId); valid {
 			return m.ClientId
 		}

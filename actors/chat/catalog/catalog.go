@@ -53,7 +53,7 @@ func (f Filter) Summarize(id string, rows core.Rows) *wire.RoomSummary {
 	return room
 }
 
-// createdBy reports whether a user created the room. Earlier releases recorded that only in the room's first entry.
+// createdBy reports whether a user created the room. Release 0.2 recorded that only in the room's first entry.
 func createdBy(user string, rows core.Rows) bool {
 	return core.Read[schema.Member](rows, schema.MemberRow(user)).Founder ||
 		schema.ReadEntry(rows, 1).GetMessage().GetFrom() == user

@@ -64,14 +64,14 @@ func usersOf(rows core.Rows, numbers []uint32) map[uint32]string {
 		case reactor.User == "":
 		case core.Read[schema.Member](rows, schema.MemberRow(reactor.User)).Number == number:
 			users[number] = reactor.User
-		default: // an earlier release has erased the user or ended the room
+		default: // release 0.2 left the row behind
 			unknown[number] = true
 		}
 	}
 	if len(unknown) == 0 {
 		return users
 	}
-	for at, m := range schema.ScanMembers(rows, "") { // they last reacted under an earlier release
+	for at, m := range schema.ScanMembers(rows, "") { // release 0.2 stored no Reactor rows
 		if unknown[m.Number] {
 			users[m.Number] = at.ID
 			delete(unknown, m.Number)

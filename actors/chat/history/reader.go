@@ -58,13 +58,13 @@ func (r Reader) Present(e *schema.Entry) *wire.RoomMessage {
 		if r.Hidden(target) {
 			return schema.Placeholder(m)
 		}
-		// An earlier release stored a hidden edit with its own content and EditedAt.
+		// Release 0.2 stored a hidden edit with its own content and EditedAt.
 		current := cmp.Or(target.GetMessage(), &wire.RoomMessage{Deleted: true})
 		if m.EditedAt == 0 || current.Deleted {
 			schema.CopyContent(m, current)
 		}
 	case m.Deleted:
-		m.Files = nil // an earlier release leaves them
+		m.Files = nil // until buildIndexes has removed those that release 0.2 left
 	case m.RoomChange.GetDocument() != nil:
 		document.Redact(m.RoomChange.Document, r.Role)
 	case m.Open && e.PrivateContent(r.Number) == nil:

@@ -6,6 +6,6 @@
 //	rows.go       the keys, and functions that read rows
 //	member.go     roles
 //	entry.go      properties of log entries
-//	seal.go       detecting that an earlier release has changed the log
+//	seal.go       recognizing a log that release 0.2 wrote last
 //	view.go       what only a blocked member of a direct room sees
 package schema

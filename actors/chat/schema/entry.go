@@ -24,8 +24,7 @@ func (e *Entry) Size() uint64 {
 const reactionRowBytes = 64
 
 // MeasureExtra returns the value for ExtraBytes: how far the entry and its rows of reactions exceed a plain message
-// with the same text and IDs. It is stored, so that an entry leaves Head.Bytes with the size that it was counted with,
-// even if an earlier release wrote it.
+// with the same text and IDs. It is stored, so that an entry leaves Head.Bytes with the size that it was counted with.
 func (e *Entry) MeasureExtra() uint32 {
 	m, stored := e.Message, e.ExtraBytes
 	e.ExtraBytes = 0

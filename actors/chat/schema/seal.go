@@ -4,8 +4,9 @@ package schema
 // is appended, trimmed or emptied, and each of those also stores the head.
 func (h *Head) UpdateSeal() { h.Seal = h.Offset*0x9E3779B97F4A7C15 + h.Bytes }
 
-// CheckSeal marks all indexes for rebuilding if a release without them has changed the log. Such a release preserves
-// the indexes and the seal, but updates neither. Call it on a head that has just been read.
+// CheckSeal marks all indexes for rebuilding if release 0.2, which updates neither them nor the seal, was the last to
+// change the log. A room is migrated only when it is used, so any later data directory can still have such rooms. Call
+// it on a head that has just been read.
 func (h *Head) CheckSeal() {
 	stored := h.Seal
 	h.UpdateSeal()

@@ -24,7 +24,7 @@
 // # Rebuilding
 //
 // An index is valid only for the format and the fields that it was built with, and only if it has seen every change of
-// the log. A release without search preserves the index but does not maintain it, which schema.Head.CheckSeal detects.
+// the log. schema.Head.CheckSeal detects the changes that release 0.2 made without it.
 // An invalid index is deleted and built again. Until then, searches scan the log.
 //
 // # Files

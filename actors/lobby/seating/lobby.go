@@ -107,7 +107,7 @@ func (s *Step) Flush() (puts []core.Put, status *wire.Lobby) {
 	}
 	now := s.status()
 	if last := s.head.Status; last != nil && last.WaitingFor == "" && now.WaitingFor != "" && len(s.changed) == 0 {
-		s.head.Status = proto.CloneOf(last) // an earlier release stored no reason, and adding it needs no entry
+		s.head.Status = proto.CloneOf(last) // release 0.2 stored no reason, and adding it needs no entry
 		s.head.Status.WaitingFor, s.head.Status.Missing = now.WaitingFor, now.Missing
 	}
 	if !proto.Equal(now, s.head.Status) {

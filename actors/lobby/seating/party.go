@@ -30,8 +30,7 @@ func (p *Party) With(caller string) []Companion {
 	return all
 }
 
-// maxSubscriptions bounds the subscriptions that a queue of an earlier release has not ended. A party has at most one
-// ticket in each pool.
+// maxSubscriptions bounds a party's subscriptions. It has at most one ticket in each pool.
 const maxSubscriptions = 64
 
 // Subscriptions returns the tickets that follow this party. Later steps do not modify the result.
