@@ -199,7 +199,8 @@ func (w *world) exportAndImport() *world {
 	m := &schema.Message{What: &schema.Message_ImportBatch{ImportBatch: archive.AppendLine(nil, batch)}}
 	out := imported.step(&kernel.Input{Caller: kernel.Caller{Backend: true}, Message: m})
 	var result archive.Result
-	if err := json.Unmarshal([]byte(out.Reply.Data), &result); err != nil || result.Problems != nil || result.Next != 0 {
+	err := json.Unmarshal([]byte(out.Reply.Data), &result)
+	if err != nil || result.Problems != nil || result.Next != 0 {
 		w.t.Fatalf("the import of %s returned %+v", page.Lines, out.Reply)
 	}
 	return imported

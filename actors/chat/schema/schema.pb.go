@@ -77,63 +77,96 @@ func (Creation) EnumDescriptor() ([]byte, []int) {
 
 // Head summarizes a room. It is written with every log entry.
 type Head struct {
-	state       protoimpl.MessageState `protogen:"open.v1"`
-	CreatedAt   int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // 0 if the room does not exist
-	EndedAt     int64                  `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`      // an ended room keeps little else than this and its timer
-	Generation  uint64                 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`                // the shard's generation when this row was written
-	Began       uint64                 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`                          // the last offset at the start of that generation
-	Ephemeral   bool                   `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`                 // the room is a lobby that is not a conversation
-	IdsFrom     int64                  `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`      // an ephemeral lobby has deleted the client IDs from before this time
-	Offset      uint64                 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`                        // the last entry
-	At          int64                  `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`                                // when the last message was sent, or the room was created
-	Count       uint64                 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`                          // the number of messages up to the last entry
-	LastMessage uint64                 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
-	First       uint64                 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`                           // the oldest retained entry
-	Trimmed     uint64                 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`                      // the number of messages before first
-	Bytes       uint64                 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`                           // the size of the retained entries
-	Ver         uint64                 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`                              // the last entry that changed the settings or the document
-	Mentions    []uint64               `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`             // the latest messages that mention everyone
-	Reacted     []uint64               `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`               // messages with reactions that no entry has announced yet
-	ReactedAt   int64                  `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"` // when the last entry with reactions was written
-	Streams     []*Stream              `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
-	Pins        []*Pin                 `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"` // most recently pinned first
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 0 if the room does not exist
+	CreatedAt int64 `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"`
+	// an ended room keeps little else than this and its timer
+	EndedAt int64 `protobuf:"varint,10,opt,name=ended_at,json=endedAt,proto3" json:"ended_at,omitempty"`
+	// the shard's generation when this row was written
+	Generation uint64 `protobuf:"varint,6,opt,name=generation,proto3" json:"generation,omitempty"`
+	// the last offset at the start of that generation
+	Began uint64 `protobuf:"varint,7,opt,name=began,proto3" json:"began,omitempty"`
+	// the room is a lobby that is not a conversation
+	Ephemeral bool `protobuf:"varint,26,opt,name=ephemeral,proto3" json:"ephemeral,omitempty"`
+	// an ephemeral lobby has deleted the client IDs from before this time
+	IdsFrom int64 `protobuf:"varint,27,opt,name=ids_from,json=idsFrom,proto3" json:"ids_from,omitempty"`
+	// the last entry
+	Offset uint64 `protobuf:"varint,2,opt,name=offset,proto3" json:"offset,omitempty"`
+	// when the last message was sent, or the room was created
+	At int64 `protobuf:"varint,8,opt,name=at,proto3" json:"at,omitempty"`
+	// the number of messages up to the last entry
+	Count       uint64 `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	LastMessage uint64 `protobuf:"varint,12,opt,name=last_message,json=lastMessage,proto3" json:"last_message,omitempty"`
+	// the oldest retained entry
+	First uint64 `protobuf:"varint,4,opt,name=first,proto3" json:"first,omitempty"`
+	// the number of messages before first
+	Trimmed uint64 `protobuf:"varint,14,opt,name=trimmed,proto3" json:"trimmed,omitempty"`
+	// the size of the retained entries
+	Bytes uint64 `protobuf:"varint,9,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	// the last entry that changed the settings or the document
+	Ver uint64 `protobuf:"varint,16,opt,name=ver,proto3" json:"ver,omitempty"`
+	// the latest messages that mention everyone
+	Mentions []uint64 `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`
+	// messages with reactions that no entry has announced yet
+	Reacted []uint64 `protobuf:"varint,22,rep,packed,name=reacted,proto3" json:"reacted,omitempty"`
+	// when the last entry with reactions was written
+	ReactedAt int64     `protobuf:"varint,23,opt,name=reacted_at,json=reactedAt,proto3" json:"reacted_at,omitempty"`
+	Streams   []*Stream `protobuf:"bytes,24,rep,name=streams,proto3" json:"streams,omitempty"`
+	// most recently pinned first
+	Pins []*Pin `protobuf:"bytes,33,rep,name=pins,proto3" json:"pins,omitempty"`
 	// in a direct room: one for each member who has acted while blocked
-	Private     []*PrivateLog `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"`
-	NoPublic    bool          `protobuf:"varint,155,opt,name=no_public,json=noPublic,proto3" json:"no_public,omitempty"`          // the room was created without a public document; valid while ver is 0
-	LastDeleted uint64        `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"` // the highest offset in a DeletedBlock
-	// deletions and threads are indexed from this offset on; 0 if an earlier release has changed the log and indexing has
-	// not begun
-	IndexedFrom uint64       `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"`
-	HasIndexes  bool         `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"` // the room may have rows of the kinds in IndexRanges
-	Search      *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`                            // absent if the room has no search index
-	// a checksum of the log's state, which adc6776 does not update; see CheckSeal
+	Private []*PrivateLog `protobuf:"bytes,70,rep,name=private,proto3" json:"private,omitempty"`
+	// the room was created without a public document; valid while ver is 0
+	NoPublic bool `protobuf:"varint,155,opt,name=no_public,json=noPublic,proto3" json:"no_public,omitempty"`
+	// the highest offset in a DeletedBlock
+	LastDeleted uint64 `protobuf:"varint,156,opt,name=last_deleted,json=lastDeleted,proto3" json:"last_deleted,omitempty"`
+	// deletions and threads are indexed from this offset on; 0 in a log of release 0.2 before indexing begins
+	IndexedFrom uint64 `protobuf:"varint,157,opt,name=indexed_from,json=indexedFrom,proto3" json:"indexed_from,omitempty"`
+	// the room may have rows of the kinds in IndexRanges
+	HasIndexes bool `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"`
+	// absent if the room has no search index
+	Search *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`
+	// a checksum of the log's state, which release 0.2 does not update; see CheckSeal
 	Seal uint64 `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`
 	// while indexing: the last Reactor row that was compared with its member
 	ReactorsChecked uint32 `protobuf:"varint,202,opt,name=reactors_checked,json=reactorsChecked,proto3" json:"reactors_checked,omitempty"`
 	Members         uint32 `protobuf:"varint,5,opt,name=members,proto3" json:"members,omitempty"`
-	Owner           string `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`                        // empty if only the backend manages the room
-	LastJoin        uint64 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"` // the last entry that added a member
-	JoinRequests    uint32 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
-	Numbers         uint32 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"` // the highest Member.number
-	HasReceipts     bool   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
+	// empty if only the backend manages the room
+	Owner string `protobuf:"bytes,13,opt,name=owner,proto3" json:"owner,omitempty"`
+	// the last entry that added a member
+	LastJoin     uint64 `protobuf:"varint,17,opt,name=last_join,json=lastJoin,proto3" json:"last_join,omitempty"`
+	JoinRequests uint32 `protobuf:"varint,18,opt,name=join_requests,json=joinRequests,proto3" json:"join_requests,omitempty"`
+	// the highest Member.number
+	Numbers     uint32 `protobuf:"varint,21,opt,name=numbers,proto3" json:"numbers,omitempty"`
+	HasReceipts bool   `protobuf:"varint,25,opt,name=has_receipts,json=hasReceipts,proto3" json:"has_receipts,omitempty"`
 	// a client has extended how long the lobby survives without connected members
-	ClientTimeouts bool  `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"`
-	ClosedFinal    bool  `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`       // only the backend can reopen the room; ignored while it is open
-	HadFinal       bool  `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`                // the room has had a final ban, mute or closure
-	ReservedUntil  int64 `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"` // an ended room keeps its ID at least until this time
-	Timer          int64 `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`                                      // the timer that the shard has stored: the earliest of all times in this row
+	ClientTimeouts bool `protobuf:"varint,40,opt,name=client_timeouts,json=clientTimeouts,proto3" json:"client_timeouts,omitempty"`
+	// only the backend can reopen the room; ignored while it is open
+	ClosedFinal bool `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`
+	// the room has had a final ban, mute or closure
+	HadFinal bool `protobuf:"varint,46,opt,name=had_final,json=hadFinal,proto3" json:"had_final,omitempty"`
+	// an ended room keeps its ID at least until this time
+	ReservedUntil int64 `protobuf:"varint,47,opt,name=reserved_until,json=reservedUntil,proto3" json:"reserved_until,omitempty"`
+	// the timer that the shard has stored: the earliest of all times in this row
+	Timer int64 `protobuf:"varint,20,opt,name=timer,proto3" json:"timer,omitempty"`
 	// when to trim the log, or to update the next batch of conversation lists
 	MaintenanceAt int64 `protobuf:"varint,15,opt,name=maintenance_at,json=maintenanceAt,proto3" json:"maintenance_at,omitempty"`
 	// the lists of members from this ID on do not know yet that the room closed or opened
-	ListCursor        string `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`
-	ReopenedByBackend bool   `protobuf:"varint,41,opt,name=reopened_by_backend,json=reopenedByBackend,proto3" json:"reopened_by_backend,omitempty"` // with list_cursor: quotas do not apply to those lists
-	NextRound         *Round `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`                            // the planned push round
-	Round             *Round `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`                                                     // the push round in progress
-	RoundAt           int64  `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`                                 // when the last push round began
+	ListCursor string `protobuf:"bytes,19,opt,name=list_cursor,json=listCursor,proto3" json:"list_cursor,omitempty"`
+	// with list_cursor: quotas do not apply to those lists
+	ReopenedByBackend bool `protobuf:"varint,41,opt,name=reopened_by_backend,json=reopenedByBackend,proto3" json:"reopened_by_backend,omitempty"`
+	// the planned push round
+	NextRound *Round `protobuf:"bytes,30,opt,name=next_round,json=nextRound,proto3" json:"next_round,omitempty"`
+	// the push round in progress
+	Round *Round `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`
+	// when the last push round began
+	RoundAt int64 `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`
 	// the unfinished work of delete_all, in the order of its next steps
-	Deletions     []*Deletion `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`
-	DeletionAt    int64       `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"` // when that continues
-	Imported      *Imported   `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`                        // set if an import created the room
+	Deletions []*Deletion `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`
+	// when that continues
+	DeletionAt int64 `protobuf:"varint,176,opt,name=deletion_at,json=deletionAt,proto3" json:"deletion_at,omitempty"`
+	// set if an import created the room
+	Imported      *Imported `protobuf:"bytes,205,opt,name=imported,proto3" json:"imported,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -662,46 +695,74 @@ func (x *Imported) GetLastId() uint64 {
 // Member is a user whom the room names: a current or former member, an author, or a banned user.
 type Member struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Role  uint32                 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`   // 0 if the user is not a member
-	Since uint64                 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"` // the entry that made the user a member
+	// 0 if the user is not a member
+	Role uint32 `protobuf:"varint,1,opt,name=role,proto3" json:"role,omitempty"`
+	// the entry that made the user a member
+	Since uint64 `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`
 	// replaces the user ID in rows that an erasure does not visit; 0 until it is needed
 	Number      uint32 `protobuf:"varint,21,opt,name=number,proto3" json:"number,omitempty"`
 	BannedUntil int64  `protobuf:"varint,7,opt,name=banned_until,json=bannedUntil,proto3" json:"banned_until,omitempty"`
 	MutedUntil  int64  `protobuf:"varint,16,opt,name=muted_until,json=mutedUntil,proto3" json:"muted_until,omitempty"`
-	BanFinal    bool   `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`    // only the backend can change banned_until before that time
-	MuteFinal   bool   `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"` // only the backend can change muted_until before that time
-	Asking      bool   `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`                        // the user has asked to join
-	Founder     bool   `protobuf:"varint,175,opt,name=founder,proto3" json:"founder,omitempty"`                     // the user created the room, or the backend did for them
-	Creator     bool   `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`                      // the room counts towards this user's quota of created rooms
-	Named       uint32 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`                          // how many users the room has a row for because of this user's commands
-	Attributes  string `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`                 // in a lobby: the attributes in the user's token, for a party's ticket
-	LastEntry   uint64 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`  // the user's last entry, which starts the chain of Entry.previous
+	// only the backend can change banned_until before that time
+	BanFinal bool `protobuf:"varint,45,opt,name=ban_final,json=banFinal,proto3" json:"ban_final,omitempty"`
+	// only the backend can change muted_until before that time
+	MuteFinal bool `protobuf:"varint,46,opt,name=mute_final,json=muteFinal,proto3" json:"mute_final,omitempty"`
+	// the user has asked to join
+	Asking bool `protobuf:"varint,17,opt,name=asking,proto3" json:"asking,omitempty"`
+	// the user created the room, or the backend did for them
+	Founder bool `protobuf:"varint,175,opt,name=founder,proto3" json:"founder,omitempty"`
+	// the room counts towards this user's quota of created rooms
+	Creator bool `protobuf:"varint,40,opt,name=creator,proto3" json:"creator,omitempty"`
+	// how many users the room has a row for because of this user's commands
+	Named uint32 `protobuf:"varint,41,opt,name=named,proto3" json:"named,omitempty"`
+	// in a lobby: the attributes in the user's token, for a party's ticket
+	Attributes string `protobuf:"bytes,60,opt,name=attributes,proto3" json:"attributes,omitempty"`
+	// the user's last entry, which starts the chain of Entry.previous
+	LastEntry uint64 `protobuf:"varint,3,opt,name=last_entry,json=lastEntry,proto3" json:"last_entry,omitempty"`
 	// the last entry about the user, which starts the chain of Entry.previous_named
 	LastNamed uint64 `protobuf:"varint,15,opt,name=last_named,json=lastNamed,proto3" json:"last_named,omitempty"`
 	// the next entry that the user's erasure searches for mentions and reactions
-	EraseFrom      uint64 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`
-	Entries        uint64 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`                                      // the number of entries that the user has written
-	Skip           uint64 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`                                            // the value of Entry.skip for the user's next entry
-	DeletedFrom    uint64 `protobuf:"varint,176,opt,name=deleted_from,json=deletedFrom,proto3" json:"deleted_from,omitempty"`          // delete_all has covered the user's messages from this offset
-	DeletedThrough uint64 `protobuf:"varint,177,opt,name=deleted_through,json=deletedThrough,proto3" json:"deleted_through,omitempty"` // through this one
-	Sent           uint64 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`                                             // the number of messages that the user has sent
-	SentAt         int64  `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`                           // when the user sent the last one
-	NewestId       []byte `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`                     // the user's greatest client ID; a greater one needs no lookup
-	Read           uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`                                             // the read position
-	ReadCount      uint64 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`                  // the number of messages up to the read position
-	ReadSent       uint64 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`                    // how many of those the user sent
+	EraseFrom uint64 `protobuf:"varint,75,opt,name=erase_from,json=eraseFrom,proto3" json:"erase_from,omitempty"`
+	// the number of entries that the user has written
+	Entries uint64 `protobuf:"varint,18,opt,name=entries,proto3" json:"entries,omitempty"`
+	// the value of Entry.skip for the user's next entry
+	Skip uint64 `protobuf:"varint,19,opt,name=skip,proto3" json:"skip,omitempty"`
+	// delete_all has covered the user's messages from this offset
+	DeletedFrom uint64 `protobuf:"varint,176,opt,name=deleted_from,json=deletedFrom,proto3" json:"deleted_from,omitempty"`
+	// through this one
+	DeletedThrough uint64 `protobuf:"varint,177,opt,name=deleted_through,json=deletedThrough,proto3" json:"deleted_through,omitempty"`
+	// the number of messages that the user has sent
+	Sent uint64 `protobuf:"varint,4,opt,name=sent,proto3" json:"sent,omitempty"`
+	// when the user sent the last one
+	SentAt int64 `protobuf:"varint,5,opt,name=sent_at,json=sentAt,proto3" json:"sent_at,omitempty"`
+	// the user's greatest client ID; a greater one needs no lookup
+	NewestId []byte `protobuf:"bytes,20,opt,name=newest_id,json=newestId,proto3" json:"newest_id,omitempty"`
+	// the read position
+	Read uint64 `protobuf:"varint,8,opt,name=read,proto3" json:"read,omitempty"`
+	// the number of messages up to the read position
+	ReadCount uint64 `protobuf:"varint,9,opt,name=read_count,json=readCount,proto3" json:"read_count,omitempty"`
+	// how many of those the user sent
+	ReadSent uint64 `protobuf:"varint,10,opt,name=read_sent,json=readSent,proto3" json:"read_sent,omitempty"`
 	// the latest messages after the read position that mention the user
 	Mentions []uint64 `protobuf:"varint,11,rep,packed,name=mentions,proto3" json:"mentions,omitempty"`
 	// the read position after an import; threads count as read up to here
-	ImportedRead  uint64 `protobuf:"varint,205,opt,name=imported_read,json=importedRead,proto3" json:"imported_read,omitempty"`
-	Notified      uint64 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`                          // the last message that the user's notifier knows to be unread
-	Cleared       uint64 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`                           // the user has hidden the entries up to this offset from themselves
-	Mark          *Mark  `protobuf:"bytes,200,opt,name=mark,proto3" json:"mark,omitempty"`                                  // absent unless the user has marked the room as unread from a message
-	Reactor       bool   `protobuf:"varint,156,opt,name=reactor,proto3" json:"reactor,omitempty"`                           // the room has a Reactor row for the user's number
-	Peer          string `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`                                   // in a direct room: the other user
-	Blocks        bool   `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`                              // this user has blocked the peer
-	BlocksKnown   bool   `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"` // the user's conversation list has reported blocks
-	Unlisted      bool   `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`                          // the peer opened the room while blocked, so it is not in this user's list
+	ImportedRead uint64 `protobuf:"varint,205,opt,name=imported_read,json=importedRead,proto3" json:"imported_read,omitempty"`
+	// the last message that the user's notifier knows to be unread
+	Notified uint64 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`
+	// the user has hidden the entries up to this offset from themselves
+	Cleared uint64 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`
+	// absent unless the user has marked the room as unread from a message
+	Mark *Mark `protobuf:"bytes,200,opt,name=mark,proto3" json:"mark,omitempty"`
+	// the room has a Reactor row for the user's number
+	Reactor bool `protobuf:"varint,156,opt,name=reactor,proto3" json:"reactor,omitempty"`
+	// in a direct room: the other user
+	Peer string `protobuf:"bytes,12,opt,name=peer,proto3" json:"peer,omitempty"`
+	// this user has blocked the peer
+	Blocks bool `protobuf:"varint,13,opt,name=blocks,proto3" json:"blocks,omitempty"`
+	// the user's conversation list has reported blocks
+	BlocksKnown bool `protobuf:"varint,14,opt,name=blocks_known,json=blocksKnown,proto3" json:"blocks_known,omitempty"`
+	// the peer opened the room while blocked, so it is not in this user's list
+	Unlisted      bool `protobuf:"varint,70,opt,name=unlisted,proto3" json:"unlisted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1044,22 +1105,32 @@ func (x *Mark) GetReadSent() uint64 {
 
 // Entry is an entry of the log.
 type Entry struct {
-	state      protoimpl.MessageState `protogen:"open.v1"`
-	Message    *wire.RoomMessage      `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
-	OnlyFor    string                 `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`           // only this user sees the entry, because the peer has blocked them
-	Views      []*View                `protobuf:"bytes,70,rep,name=views,proto3" json:"views,omitempty"`                             // how the entry differs for the members in Head.private
-	Changed    uint64                 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`                         // the last entry that edits or deletes this message
-	Previous   uint64                 `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"`                       // the author's previous entry
-	Skip       uint64                 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`                               // a much earlier entry of the author, which shortens long walks
-	AuthorSent uint64                 `protobuf:"varint,4,opt,name=author_sent,json=authorSent,proto3" json:"author_sent,omitempty"` // the author's Member.sent at this entry
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Message *wire.RoomMessage      `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	// only this user sees the entry, because the peer has blocked them
+	OnlyFor string `protobuf:"bytes,3,opt,name=only_for,json=onlyFor,proto3" json:"only_for,omitempty"`
+	// how the entry differs for the members in Head.private
+	Views []*View `protobuf:"bytes,70,rep,name=views,proto3" json:"views,omitempty"`
+	// the last entry that edits or deletes this message
+	Changed uint64 `protobuf:"varint,5,opt,name=changed,proto3" json:"changed,omitempty"`
+	// the author's previous entry
+	Previous uint64 `protobuf:"varint,2,opt,name=previous,proto3" json:"previous,omitempty"`
+	// a much earlier entry of the author, which shortens long walks
+	Skip uint64 `protobuf:"varint,7,opt,name=skip,proto3" json:"skip,omitempty"`
+	// the author's Member.sent at this entry
+	AuthorSent uint64 `protobuf:"varint,4,opt,name=author_sent,json=authorSent,proto3" json:"author_sent,omitempty"`
 	// for each of message.members, the previous entry about that user
 	PreviousNamed []uint64 `protobuf:"varint,6,rep,packed,name=previous_named,json=previousNamed,proto3" json:"previous_named,omitempty"`
-	LastReply     uint64   `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`             // the last reply to this message
-	PreviousReply uint64   `protobuf:"varint,9,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"` // the previous reply to the same message
-	Cause         string   `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`                                      // in a lobby, except for messages: the command or timer that wrote the entry
+	// the last reply to this message
+	LastReply uint64 `protobuf:"varint,8,opt,name=last_reply,json=lastReply,proto3" json:"last_reply,omitempty"`
+	// the previous reply to the same message
+	PreviousReply uint64 `protobuf:"varint,9,opt,name=previous_reply,json=previousReply,proto3" json:"previous_reply,omitempty"`
+	// in a lobby, except for messages: the command or timer that wrote the entry
+	Cause string `protobuf:"bytes,20,opt,name=cause,proto3" json:"cause,omitempty"`
 	// an imported message's ID in its archive; these increase with the offset
-	ImportId      uint64 `protobuf:"varint,205,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
-	ExtraBytes    uint32 `protobuf:"varint,40,opt,name=extra_bytes,json=extraBytes,proto3" json:"extra_bytes,omitempty"` // what Head.bytes counts for the entry besides its text; see Entry.Size
+	ImportId uint64 `protobuf:"varint,205,opt,name=import_id,json=importId,proto3" json:"import_id,omitempty"`
+	// what Head.bytes counts for the entry besides its text; see Entry.Size
+	ExtraBytes    uint32 `protobuf:"varint,40,opt,name=extra_bytes,json=extraBytes,proto3" json:"extra_bytes,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1587,7 +1658,7 @@ func (x *Reactor) GetUser() string {
 // DeletedBlock lists the deleted messages among DeletedBlockSize consecutive offsets.
 type DeletedBlock struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // of the room, because an earlier release leaves this row behind when the room ends
+	CreatedAt     int64                  `protobuf:"varint,1,opt,name=created_at,json=createdAt,proto3" json:"created_at,omitempty"` // of the room, because release 0.2 left this row behind when a room ended
 	Positions     []uint32               `protobuf:"varint,2,rep,packed,name=positions,proto3" json:"positions,omitempty"`           // within the block, ascending
 	Authors       []uint32               `protobuf:"varint,3,rep,packed,name=authors,proto3" json:"authors,omitempty"`               // for each position, the Member.number of the author if they are a member, or 0
 	unknownFields protoimpl.UnknownFields
