@@ -25,16 +25,23 @@ func (w *world) rejects(user, command, message string) {
 func TestDocumentChangeIsAWrite(t *testing.T) {
 	const empty, topic = `"room.set":{"document":{}}`, `"room.set":{"document":{"public":{"topic":1}}}`
 	w := roomWith(t, "")
-	w.rejects("bob", empty, "only moderators")
+	ignoresEmpty := func(user string) {
+		t.Helper()
+		if out := w.do(user, empty); len(out.Writes) > 0 {
+			t.Errorf("%s has stored %d rows with an empty document", user, len(out.Writes))
+		}
+	}
+	ignoresEmpty("bob")
+	w.rejects("bob", topic, "only moderators")
 	for _, nothing := range []string{empty, `"room.set":{"settings":{}}`} {
 		w.do("ann", nothing, `"head":1`)
 	}
 	w.add("ann", "moderator", "mia")
 	w.do("ann", `"room.mute":{"users":["mia"],`+forever+`}`)
-	w.rejects("mia", empty, "muted")
+	ignoresEmpty("mia")
 	w.rejects("mia", topic, "muted")
 	w.do("ann", `"room.set":{"settings":{"closed":true},"document":{"public":{"note":"archived"}}}`, "archived")
-	w.rejects("ann", empty, "closed")
+	ignoresEmpty("ann")
 	w.rejects("ann", topic, "closed")
 	w.do("", topic, "topic")
 	w.do("ann", `"room.set":{"settings":{"closed":false},"document":{"public":{"note":null}}}`, "!archived")
