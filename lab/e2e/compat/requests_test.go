@@ -111,7 +111,7 @@ var acceptedRequests = []acceptedRequest{
 		command: `"ack":{"rooms":[{"room":"$room","offset":1}],"epoch":"0000000000000001"}`},
 	{name: "invisible with a long text as in 0.1",
 		command: `"status":{"state":"invisible","text":"` + strings.Repeat("x", 200) + `"}`,
-		user:    "$eve", then: `"query":{"users":["$eve"]}`, want: []string{`"offline"`, `!xxx`}},
+		then:    `"query":{"users":["$ann"]}`, want: []string{`"$ann"`, `!"state":"online"`, `!xxx`}},
 }
 
 // Except for the request of 0.1, the test also passes if TEST_MUSTER_BINARY is a build of release 0.2.
