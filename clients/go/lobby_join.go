@@ -17,7 +17,7 @@ type (
 func (c *Client) CreateLobby(ctx context.Context, m *NewLobby) (*Lobby, error) {
 	m = overlay(&NewLobby{Settings: &RoomSettings{Lobby: &LobbySettings{}}}, m)
 	cmd := &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}}
-	state, entered, err := c.seat(ctx, &m.ClientId, cmd, (*wire.Reply).GetRoomCreate)
+	state, entered, err := c.seat(ctx, cmd, (*wire.Reply).GetRoomCreate)
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func (c *Client) JoinLobby(ctx context.Context, m *Join) (*Lobby, error) {
 	for {
 		m := overlay(new(Join), m)
 		cmd := &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}}
-		state, entered, err := c.seat(ctx, &m.ClientId, cmd, (*wire.Reply).GetRoomJoin)
+		state, entered, err := c.seat(ctx, cmd, (*wire.Reply).GetRoomJoin)
 		switch {
 		case err != nil:
 			return nil, err
@@ -82,7 +82,7 @@ type joinStart struct {
 
 // seat sends a command that takes a seat. That enters the lobby, on the socket returned if it is still the client's.
 func (c *Client) seat(
-	ctx context.Context, id *string, cmd *wire.Command, of func(*wire.Reply) *RoomState,
+	ctx context.Context, cmd *wire.Command, of func(*wire.Reply) *RoomState,
 ) (state *RoomState, entered joinStart, err error) {
 	c.input()
 	if entered.socket, err = c.live(ctx); err != nil {
@@ -91,7 +91,7 @@ func (c *Client) seat(
 	c.mu.Lock()
 	entered.logPushes = c.logPushes
 	c.mu.Unlock()
-	r, err := c.Commands().sendWithID(ctx, id, cmd)
+	r, err := c.start(ctx, record{command: cmd, TakesSeat: true}).Wait()
 	if err != nil {
 		return nil, entered, err
 	}

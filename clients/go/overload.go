@@ -40,11 +40,8 @@ func newOverload(backoff Backoff) *overload {
 
 // isExempt reports whether a command never waits for an overload to end. Its answer says nothing about one either.
 func isExempt(cmd *wire.Command) bool {
-	switch cmd.Name() {
-	case "connect", "ping", "ack", "activity", "client_state", "refresh", "bye", "typing", "cast":
-		return true
-	}
-	return false
+	rule := wire.SpecOf(cmd.Name()).GetOverload()
+	return rule == wire.CommandSpec_ADMITTED || rule == wire.CommandSpec_DROPPED
 }
 
 func isBusy(err error) bool {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -48,6 +49,9 @@ type record struct {
 
 	SentAt time.Time    `json:"sent_at,omitzero"` // when the first copy left, by the server's clock
 	Files  []Attachment `json:"files,omitempty"`  // the files of a message, to show until it is stored
+
+	TakesSeat bool     `json:"takes_seat,omitempty"` // it comes from CreateLobby or JoinLobby
+	Lobbies   []string `json:"lobbies,omitempty"`    // those that the client was in when the call was cancelled
 }
 
 // Command returns the command, with its ID. The caller must not modify it.
@@ -65,11 +69,16 @@ func (w *Call) Wait() (*wire.Reply, error) {
 
 // Cancel fails a call that has no result yet with context.Canceled, and keeps its command from taking effect. If the
 // server has already applied a send, room.create, queue.join or room.join of a lobby, the client reverses it. Other
-// commands that were already applied stay in effect.
+// commands that were already applied stay in effect. The user keeps a ticket that they had before, and their seat in a
+// [Lobby] that the client was already in.
 func (w *Call) Cancel() {
+	var lobbies []string
+	if w.queue != nil && undoRuleOf(w.Command()).GetGuard() == wire.QueueRules_Undo_NEW_SEAT {
+		lobbies = w.queue.c.lobbyIDs()
+	}
 	w.mu.Lock()
 	if !isDone(w.done) {
-		w.Withdrawn, w.Undo, w.err = true, true, context.Canceled
+		w.Withdrawn, w.Undo, w.Lobbies, w.err = true, true, lobbies, context.Canceled
 		close(w.done)
 	}
 	w.mu.Unlock()
@@ -107,14 +116,15 @@ func failedCall(cmd *wire.Command, err error) *Call {
 // to different rooms. The client generates the command's ID if it has none, and retries until the server has applied or
 // rejected it, or ctx ends. With Options.Queue, the command is stored before Start returns.
 func (c *Client) Start(ctx context.Context, cmd *wire.Command) *Call {
-	return c.start(ctx, cmd, attachmentsOf(cmd.GetSend()))
+	return c.start(ctx, record{command: cmd, Files: attachmentsOf(cmd.GetSend())})
 }
 
-func (c *Client) start(ctx context.Context, cmd *wire.Command, files []Attachment) *Call {
+func (c *Client) start(ctx context.Context, r record) *Call {
+	cmd := r.command
 	if !isWrite(cmd) {
 		return failedCall(cmd, fmt.Errorf("muster: %q is not a command that writes", cmd.Name()))
 	}
-	r := record{command: proto.CloneOf(cmd), At: c.serverTime(), Files: files}
+	r.command, r.At = proto.CloneOf(cmd), c.serverTime()
 	if id := idField(r.command); id != nil && *id == "" {
 		*id, r.OwnID = newID(r.At), true
 	}
@@ -156,10 +166,11 @@ type queue struct {
 	number  uint64           // of the last key
 	last    map[string]*Call // by lane
 	pending map[*Call]struct{}
+	tickets map[string]uint64 // by pool, the last ticket that a caller has received
 }
 
 func newQueue(c *Client) *queue {
-	return &queue{c: c, last: map[string]*Call{}, pending: map[*Call]struct{}{}}
+	return &queue{c: c, last: map[string]*Call{}, pending: map[*Call]struct{}{}, tickets: map[string]uint64{}}
 }
 
 // add appends a write. key is empty unless it comes from the store.
@@ -170,7 +181,8 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 	}
 	w := &Call{record: r, queue: q, done: make(chan struct{}), settled: make(chan struct{})}
 	ctx, w.interrupt = context.WithCancel(ctx)
-	w.lanes, w.claim = lanesOf(r.command, c.Session().User), c.takeClaim(claimID(r.command))
+	lanes, awaited := lanesOf(r.command, c.Session().User)
+	w.lanes, w.claim = lanes, c.takeClaim(claimID(r.command))
 	q.mu.Lock()
 	if q.closed {
 		q.mu.Unlock()
@@ -179,20 +191,10 @@ func (q *queue) add(ctx context.Context, key string, r record) *Call {
 	}
 	q.number++
 	w.key = cmp.Or(key, keyOf(q.number))
-	for _, lane := range append([]string{userLane}, w.lanes...) {
+	for _, lane := range slices.Concat(awaited, lanes) {
 		if earlier := q.last[lane]; earlier != nil {
 			w.after = append(w.after, earlier)
 		}
-	}
-	if mark := r.command.GetConversation(); mark.GetMarkedFrom() != 0 { // a later read would end the mark's effect
-		for earlier := range q.pending {
-			if read := earlier.Command().GetRead(); read != nil && read.Room == mark.Room {
-				w.after = append(w.after, earlier)
-			}
-		}
-	}
-	if r.command.GetRead() != nil { // the position only advances, so nothing else has to wait for it
-		w.lanes = nil
 	}
 	for _, lane := range w.lanes {
 		q.last[lane] = w
@@ -224,6 +226,11 @@ func (q *queue) run(ctx context.Context, w *Call) {
 	c.recordClaim(w, err)
 	c.stale.markApplied(reply, c.Room)
 	w.finish(reply, err)
+	if t := reply.GetQueueJoin(); t != nil && !w.snapshot().Undo {
+		q.mu.Lock()
+		q.tickets[t.Pool] = t.Id
+		q.mu.Unlock()
+	}
 	if err == nil && w.snapshot().Undo {
 		if err = q.undo(w, reply); err != nil {
 			c.o.Logger.Warn("muster: could not undo a cancelled call", "command", w.Command().Name(), "error", err)
@@ -284,8 +291,7 @@ func (q *queue) send(ctx context.Context, w *Call) (*wire.Reply, error) {
 		return nil, ctx.Err()
 	}
 	cmd := w.Command()
-	removes := cmd.GetClaimEnd() != nil || cmd.GetScheduled().GetCancel()
-	if removes && (copies > 1 || w.claim != nil) && errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
+	if removesTarget(cmd) && (copies > 1 || w.claim != nil) && errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
 		return wire.EmptyReply(cmd.Name()), nil // an earlier copy has removed it, or the claim ended with its session
 	}
 	return reply, err
@@ -347,14 +353,43 @@ func (q *queue) withdraw(w *Call) (*wire.Reply, error) {
 
 // undo reverses a write that was cancelled too late.
 func (q *queue) undo(w *Call, reply *wire.Reply) error {
-	cmd := inverseOf(w.snapshot(), reply, q.c.Session().User)
-	if cmd == nil {
+	r := w.snapshot()
+	rule, result := undoRuleOf(r.command), resultOf(reply, r.command)
+	if rule == nil || !q.hasCreated(r, rule.Guard, result) {
 		return nil
 	}
+	cmd := buildUndo(rule, r.command, result, q.c.Session().User)
 	if id := idField(cmd); id != nil {
 		*id = newID(q.c.serverTime())
 	}
 	return errOf(q.c.request(context.Background(), func() *wire.Command { return cmd }))
+}
+
+// clockSlack is how far the clocks of two nodes may differ.
+const clockSlack = time.Second
+
+// hasCreated reports whether a write has created the seat or ticket in its result, which the user may have had before.
+func (q *queue) hasCreated(r record, guard wire.QueueRules_Undo_Guard, result fields) bool {
+	switch guard {
+	case wire.QueueRules_Undo_NEW_SEAT:
+		state := result.message.Interface().(*wire.RoomState)
+		hadSeat := slices.Contains(r.Lobbies, state.GetRoom()) || slices.Contains(q.c.lobbyIDs(), state.GetRoom())
+		return (state.GetLobby() != nil || state.GetPlace() > 0 || state.GetAsking()) && !hadSeat
+	case wire.QueueRules_Undo_NEW_TICKET:
+		t := result.message.Interface().(*wire.Ticket)
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		return t.GetState() != "ended" && t.GetId() != q.tickets[t.GetPool()] &&
+			instant(t.GetSince()).After(r.SentAt.Add(-clockSlack))
+	}
+	return true
+}
+
+// lobbyIDs lists the lobbies that the client is in.
+func (c *Client) lobbyIDs() []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Sorted(maps.Keys(c.lobbies))
 }
 
 // notify tells the timelines that their unsent messages may have changed.
@@ -379,9 +414,7 @@ func (q *queue) all() (list []*Call) {
 
 // flush waits until the read positions and the changes to the user have their results, or ctx ends.
 func (q *queue) flush(ctx context.Context) {
-	_ = awaitAll(ctx, slices.DeleteFunc(q.all(), func(w *Call) bool {
-		return w.Command().GetRead() == nil && wire.SpecOf(w.Command().Name()).Owner != wire.CommandSpec_USER
-	}))
+	_ = awaitAll(ctx, slices.DeleteFunc(q.all(), func(w *Call) bool { return !precedesClose(w.Command()) }))
 }
 
 // stop waits for the goroutines of a client that has ended.

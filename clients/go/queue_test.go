@@ -150,6 +150,25 @@ func TestQueueSurvivesARestart(t *testing.T) {
 	})
 }
 
+// The command alone does not show that its room is a lobby.
+func TestStoredLobbyJoinExpires(t *testing.T) {
+	dir := QueueDir(t.TempDir())
+	bubble(t, func(t *testing.T, srv *server) {
+		o := srv.options()
+		o.Queue = dir
+		c, p, _ := srv.dial(o, currentServer)
+		go func() { _, _ = c.JoinLobby(t.Context(), &Join{Room: "game:a"}) }()
+		p.expect("game:a")
+		c.Start(t.Context(), command(t, `"room.join":{"room":"team:a"}`))
+		c.Close()
+
+		time.Sleep(maxStartAge + time.Second)
+		c, p, _ = srv.dial(o, currentServer)
+		defer c.Close()
+		p.expect("team:a")
+	})
+}
+
 func TestTokenOfAnotherUserStopsTheClient(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, _ := srv.dial(srv.options(), currentServer)

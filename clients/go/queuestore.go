@@ -110,7 +110,7 @@ func (q *queue) restore() error {
 		if err == nil {
 			err = wire.Decode([]byte(stored.Command), stored.command)
 		}
-		if err != nil || !isWrite(stored.command) || isObsolete(stored.command, c.serverTime().Sub(stored.At)) {
+		if err != nil || !isWrite(stored.command) || stored.isObsolete(c.serverTime()) {
 			c.o.Logger.Warn("muster: dropped a stored command that is obsolete or unreadable", "key", key, "error", err)
 			q.forget(&Call{key: key})
 			continue

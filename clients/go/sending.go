@@ -89,7 +89,7 @@ func (c *Client) Post(ctx context.Context, d Draft) *Sending {
 	case len(text) > wire.MaxBody:
 		s.call = failedCall(cmd, fmt.Errorf("muster: the body is larger than %d bytes", wire.MaxBody))
 	default:
-		s.call = c.start(ctx, cmd, slices.Clone(d.Files))
+		s.call = c.start(ctx, record{command: cmd, Files: slices.Clone(d.Files)})
 	}
 	return s
 }

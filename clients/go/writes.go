@@ -4,66 +4,80 @@ import (
 	"cmp"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"muster/clients/wire"
 )
 
-// This file has what the queue needs to know about individual commands.
+// This file applies the rules that the schema declares for each write. See [wire.QueueRules].
+
+// rulesOf returns the queue rules of a command, or nil if it has none.
+func rulesOf(cmd *wire.Command) *wire.QueueRules { return wire.SpecOf(cmd.Name()).GetQueue() }
 
 // isWrite reports whether a command goes through the queue.
 func isWrite(cmd *wire.Command) bool {
-	if m := cmd.GetScheduled(); m != nil {
-		return m.ClientId != "" // otherwise it only lists
-	}
-	return wire.SpecOf(cmd.Name()).GetWrites() && cmd.GetAck() == nil
+	rules := rulesOf(cmd)
+	return rules != nil && rules.Order != wire.QueueRules_NOT_QUEUED &&
+		(rules.QueuedIf == "" || paramsOf(cmd).has(rules.QueuedIf))
 }
 
 // messageOf returns the message of a command's method, such as a *wire.Send.
 func messageOf(cmd *wire.Command) any { return reflect.ValueOf(cmd.Method).Elem().Field(0).Interface() }
 
-// idField returns the field by which the server deduplicates a command, or nil if it does not.
-func idField(cmd *wire.Command) *string {
-	if m := cmd.GetScheduled(); m != nil {
-		return &m.ChangeId
-	}
-	m := reflect.ValueOf(messageOf(cmd))
-	if !wire.SpecOf(cmd.Name()).Deduplicates() || m.IsNil() {
-		return nil
-	}
-	return m.Elem().FieldByName("ClientId").Addr().Interface().(*string)
+// fields gives access to the fields of a message by their names in the schema.
+type fields struct{ message protoreflect.Message }
+
+// paramsOf returns the fields of a command's method.
+func paramsOf(cmd *wire.Command) fields {
+	return fields{messageOf(cmd).(protoreflect.ProtoMessage).ProtoReflect()}
 }
 
-// Writes in the same lane take effect in order. Each room is a lane, and there are two more, which no room ID equals.
-const (
-	userLane  = "user"  // changes to the user; all later writes depend on them
-	seatsLane = "seats" // commands that can take or free a seat or a ticket
-)
+// resultOf returns the fields of a reply to a command.
+func resultOf(reply *wire.Reply, cmd *wire.Command) fields {
+	return fields{fields{reply.ProtoReflect()}.get(fieldName(cmd.Name())).Message()}
+}
 
-// lanesOf returns the lanes of a user's write. A command about another user is in the lane of their direct room.
-func lanesOf(cmd *wire.Command, me string) (lanes []string) {
-	m, owner := messageOf(cmd), wire.SpecOf(cmd.Name()).GetOwner()
-	switch m.(type) {
-	case *wire.RoomCreate, *wire.RoomJoin, *wire.RoomQuit, *wire.RoomEnd, *wire.QueueJoin, *wire.QueueLeave:
-		lanes = append(lanes, seatsLane)
+// fieldName returns the name of a method's field in Command and Reply.
+func fieldName(method string) string { return strings.ReplaceAll(method, ".", "_") }
+
+// find returns nil if the message has no such field.
+func (f fields) find(name string) protoreflect.FieldDescriptor {
+	return f.message.Descriptor().Fields().ByName(protoreflect.Name(name))
+}
+
+func (f fields) get(name string) protoreflect.Value { return f.message.Get(f.find(name)) }
+
+// has reports whether a field exists and is set. The name can be a path, such as settings.lobby.
+func (f fields) has(path string) bool {
+	name, rest, nested := strings.Cut(path, ".")
+	field := f.find(name)
+	return field != nil && f.message.Has(field) && (!nested || fields{f.message.Get(field).Message()}.has(rest))
+}
+
+// text returns a string field, or "" if the message has no such field.
+func (f fields) text(name string) string {
+	if !f.has(name) {
+		return ""
 	}
-	if m, ok := m.(interface{ GetRoom() string }); ok && m.GetRoom() != "" {
-		lanes = append(lanes, m.GetRoom())
+	return f.get(name).String()
+}
+
+func (f fields) set(name string, value protoreflect.Value) { f.message.Set(f.find(name), value) }
+
+func (f fields) copyFrom(from fields, names []string) {
+	for _, name := range names {
+		if from.has(name) {
+			f.set(name, from.get(name))
+		}
 	}
-	if m, ok := m.(interface{ GetParty() string }); ok && m.GetParty() != "" {
-		lanes = append(lanes, m.GetParty())
-	}
-	users := slices.Concat(cmd.GetBlock().GetAdd(), cmd.GetBlock().GetRemove())
-	if m, ok := m.(interface{ GetUser() string }); ok && m.GetUser() != "" {
-		users = append(users, m.GetUser())
-	}
-	for _, user := range users {
-		lanes = append(lanes, wire.DirectRoom(me, user))
-	}
-	if owner == wire.CommandSpec_USER || len(lanes) == 0 {
-		lanes = append(lanes, userLane)
-	}
-	return lanes
+}
+
+// room returns the room that a user's command names, in room or as the direct room with user.
+func (f fields) room(me string) string {
+	return roomOf(&wire.Send{Room: f.text("room"), User: f.text("user")}, me)
 }
 
 // roomOf returns the room that a user's message goes to.
@@ -74,58 +88,118 @@ func roomOf(m *wire.Send, me string) string {
 	return m.Room
 }
 
-// roomOfOffset returns the room of the message that a user's room command refers to, or "" if there is none.
-func roomOfOffset(cmd *wire.Command, me string) string {
-	m, ok := messageOf(cmd).(interface {
-		GetRoom() string
-		GetUser() string
-	})
-	_, hasOffset := m.(interface{ GetOffset() uint64 })
-	if !ok || !hasOffset && cmd.GetSend().GetReplyTo() == 0 || wire.SpecOf(cmd.Name()).Owner != wire.CommandSpec_ROOM {
-		return ""
+// idField returns the field by which the server deduplicates a command, or nil if it does not.
+func idField(cmd *wire.Command) *string {
+	spec, m := wire.SpecOf(cmd.Name()), reflect.ValueOf(messageOf(cmd))
+	name := spec.GetQueue().GetIdField()
+	if name == "" && !spec.Deduplicates() || m.IsNil() {
+		return nil
 	}
-	return roomOf(&wire.Send{Room: m.GetRoom(), User: m.GetUser()}, me)
+	name = strings.ReplaceAll(cmp.Or(name, "client_id"), "_", "")
+	field := m.Elem().FieldByNameFunc(func(goName string) bool { return strings.EqualFold(goName, name) })
+	return field.Addr().Interface().(*string)
 }
 
-// clockSlack is how far the clocks of two nodes may differ.
-const clockSlack = time.Second
+// Writes in the same lane take effect in order. Each room is a lane. No room ID equals the other lanes.
+const (
+	userLane   = "user"    // changes to the user; all later writes depend on them
+	seatsLane  = "seats"   // commands that can take or free a seat or a ticket
+	readLane   = "read "   // with a room ID: commands that move its read position or depend on it
+	methodLane = "method " // with a method: its commands that have no other lane
+)
 
-// inverseOf returns the command that reverses a write that was applied, or nil if there is none.
-func inverseOf(r record, reply *wire.Reply, me string) *wire.Command {
-	switch m := messageOf(r.command).(type) {
-	case *wire.Send:
-		if m.Due != 0 {
-			cancel := &wire.Scheduled{Room: roomOf(m, me), ClientId: m.ClientId, Cancel: true, Limit: 1}
-			return &wire.Command{Method: &wire.Command_Scheduled{Scheduled: cancel}}
+// lanesOf returns the lanes that a user's write is in, and the other lanes whose writes it waits for. A command about
+// another user is in the lane of their direct room.
+func lanesOf(cmd *wire.Command, me string) (lanes, awaited []string) {
+	rules, params := rulesOf(cmd), paramsOf(cmd)
+	switch rules.Order {
+	case wire.QueueRules_READ:
+		return []string{readLane + params.room(me)}, []string{userLane, seatsLane}
+	case wire.QueueRules_USER:
+		lanes = append(lanes, userLane)
+	case wire.QueueRules_SEAT:
+		lanes = append(lanes, seatsLane)
+	}
+	lanes = append(lanes, params.text("room"), params.text("party"), params.room(me))
+	for _, name := range rules.UserLists {
+		for users, i := params.get(name).List(), 0; i < users.Len(); i++ {
+			lanes = append(lanes, wire.DirectRoom(me, users.Get(i).String()))
 		}
-		remove := &wire.Delete{Room: roomOf(m, me), Offset: reply.GetSend().GetOffset()}
-		return &wire.Command{Method: &wire.Command_Delete{Delete: remove}, Epoch: reply.GetSend().GetEpoch()}
-	case *wire.RoomCreate:
-		end := &wire.RoomEnd{Room: reply.GetRoomCreate().GetRoom()}
-		return &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: end}}
-	case *wire.RoomJoin:
-		if state := reply.GetRoomJoin(); state.GetSettings().GetLobby() != nil {
-			return &wire.Command{Method: &wire.Command_RoomQuit{RoomQuit: &wire.RoomQuit{Room: state.Room}}}
-		}
-	case *wire.QueueJoin:
-		// The command returns the user's existing ticket if they have one, and that must stay.
-		t := reply.GetQueueJoin()
-		if t.GetState() != "ended" && instant(t.GetSince()).After(r.SentAt.Add(-clockSlack)) {
-			return &wire.Command{Method: &wire.Command_QueueLeave{QueueLeave: &wire.QueueLeave{Pool: m.Pool}}}
+	}
+	if params.has(rules.ReadsIf) {
+		lanes = append(lanes, readLane+params.room(me))
+	}
+	lanes = slices.DeleteFunc(lanes, func(lane string) bool { return lane == "" })
+	if len(lanes) == 0 {
+		lanes = append(lanes, methodLane+cmd.Name())
+	}
+	return lanes, []string{userLane}
+}
+
+// precedesClose reports whether the client sends a write before it closes its socket.
+func precedesClose(cmd *wire.Command) bool {
+	order := rulesOf(cmd).GetOrder()
+	return order == wire.QueueRules_USER || order == wire.QueueRules_READ
+}
+
+// removesTarget reports whether UNKNOWN_TARGET on a retry means that an earlier copy has succeeded.
+func removesTarget(cmd *wire.Command) bool { return paramsOf(cmd).has(rulesOf(cmd).GetRemovesIf()) }
+
+// roomOfOffset returns the room of the message that a user's room command refers to, or "" if there is none.
+func roomOfOffset(cmd *wire.Command, me string) string {
+	params := paramsOf(cmd)
+	if wire.SpecOf(cmd.Name()).Owner != wire.CommandSpec_ROOM || !params.has("offset") && !params.has("reply_to") {
+		return ""
+	}
+	return params.room(me)
+}
+
+// undoRuleOf returns the rule for reversing a write, or nil if there is none.
+func undoRuleOf(cmd *wire.Command) *wire.QueueRules_Undo {
+	for _, rule := range rulesOf(cmd).GetUndo() {
+		if rule.OnlyIf == "" || paramsOf(cmd).has(rule.OnlyIf) {
+			return rule
 		}
 	}
 	return nil
 }
 
+// buildUndo returns the command that reverses a user's write, given the write's result.
+func buildUndo(rule *wire.QueueRules_Undo, write *wire.Command, result fields, me string) *wire.Command {
+	cmd := new(wire.Command)
+	envelope := fields{cmd.ProtoReflect()}
+	params := fields{envelope.message.Mutable(envelope.find(fieldName(rule.Command))).Message()}
+	params.copyFrom(paramsOf(write), rule.FromWrite)
+	params.copyFrom(result, rule.FromReply)
+	if slices.Contains(rule.FromWrite, "room") && !slices.Contains(rule.FromWrite, "user") {
+		params.set("room", protoreflect.ValueOfString(paramsOf(write).room(me)))
+	}
+	if rule.Set != "" {
+		params.set(rule.Set, protoreflect.ValueOfBool(true))
+	}
+	if slices.Contains(rule.FromReply, "offset") {
+		cmd.Epoch = result.text("epoch")
+	}
+	return cmd
+}
+
 // maxStartAge is how long after a restart a stored command may still start a game or a search for one.
 const maxStartAge = 10 * time.Minute
 
-// isObsolete reports whether a stored command of some age has lost its purpose.
-func isObsolete(cmd *wire.Command, age time.Duration) bool {
-	if ttl := cmp.Or(cmd.GetStatus().GetTtlMs(), cmd.GetClaim().GetTtlMs()); ttl != 0 {
-		return age > millis(ttl)
+// isObsolete reports whether a stored write has lost its purpose. A withdrawn one must still be undone.
+func (r record) isObsolete(now time.Time) bool {
+	rules, params, age := rulesOf(r.command), paramsOf(r.command), now.Sub(r.At)
+	applies := r.TakesSeat || len(rules.ExpiresIf) == 0 || slices.ContainsFunc(rules.ExpiresIf, params.has)
+	if r.Withdrawn || !applies || params.has(rules.ExpiresUnless) {
+		return false
 	}
-	starts := cmd.GetQueueJoin() != nil || cmd.GetRoomJoin().Seeks() || cmd.GetLobbyReady().GetReady() ||
-		cmd.GetLobbyStart() != nil && !cmd.GetLobbyStart().Cancel
-	return starts && age > maxStartAge || cmd.GetUpload() != nil // nobody is left to send an upload's bytes
+	switch rules.Expiry {
+	case wire.QueueRules_RESTART:
+		return true
+	case wire.QueueRules_TTL:
+		return params.has("ttl_ms") && age > millis(params.get("ttl_ms").Uint())
+	case wire.QueueRules_GAME:
+		return age > maxStartAge
+	}
+	return false
 }

@@ -9,7 +9,7 @@
 //	client.ts, fullclient.ts, chat.ts  join the parts below: those for presence, all others, and those for chat
 //	session.ts, conn.ts, token.ts      reconnects; one socket; the token
 //	writes.ts, durable.ts              the write queue; its persistence, tabs and cancellation
-//	ordering.ts, savedwrites.ts        which writes wait for which; their format in storage
+//	queuerules.ts, savedwrites.ts      the order, undo and expiry of writes; their format in storage
 //	subscriptions.ts, claims.ts        what each connection restores: users and rooms; claims of the session
 //	view.ts, room.ts, outbox.ts        presence, occupants and outbox entries
 //	logs.ts, log.ts, window.ts         fetching the logs of rooms; one log's cursor; the messages on screen
@@ -21,7 +21,7 @@
 //	push.ts                            the browser's subscription to Web Push
 //	pace.ts, retry.ts                  the server's rate; back-off
 //	react/index.ts                     the hooks, an entry of their own: docs/reference/react.md
-//	wire.ts, commands.ts               the types and methods of the protocol, written by make proto
+//	wire.ts, commands.ts, rules.ts     the types, methods and rules of the protocol, written by make proto
 package js
 
 import _ "embed"

@@ -444,6 +444,228 @@ func (CommandSpec_Retry) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{0, 2}
 }
 
+// Overload is what an overloaded node does with a command. After a `BUSY`, the SDKs hold back all commands except
+// those that are ADMITTED or DROPPED.
+type CommandSpec_Overload int32
+
+const (
+	CommandSpec_REJECTED            CommandSpec_Overload = 0 // it may be rejected with `BUSY`, unless it has no `id` and therefore could not be retried
+	CommandSpec_REJECTED_WITHOUT_ID CommandSpec_Overload = 1 // it may be rejected even without an `id`
+	CommandSpec_DROPPED             CommandSpec_Overload = 2 // it is transient, so it may be rejected, or dropped silently if it has no `id`
+	CommandSpec_ADMITTED            CommandSpec_Overload = 3 // the edge node admits it, because it keeps a session alive. Connects wait in a queue of their own.
+	CommandSpec_ADMITTED_BY_SHARD   CommandSpec_Overload = 4 // like REJECTED on the edge node, but the shard admits it, because signing out depends on it
+)
+
+// Enum value maps for CommandSpec_Overload.
+var (
+	CommandSpec_Overload_name = map[int32]string{
+		0: "REJECTED",
+		1: "REJECTED_WITHOUT_ID",
+		2: "DROPPED",
+		3: "ADMITTED",
+		4: "ADMITTED_BY_SHARD",
+	}
+	CommandSpec_Overload_value = map[string]int32{
+		"REJECTED":            0,
+		"REJECTED_WITHOUT_ID": 1,
+		"DROPPED":             2,
+		"ADMITTED":            3,
+		"ADMITTED_BY_SHARD":   4,
+	}
+)
+
+func (x CommandSpec_Overload) Enum() *CommandSpec_Overload {
+	p := new(CommandSpec_Overload)
+	*p = x
+	return p
+}
+
+func (x CommandSpec_Overload) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CommandSpec_Overload) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[7].Descriptor()
+}
+
+func (CommandSpec_Overload) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[7]
+}
+
+func (x CommandSpec_Overload) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CommandSpec_Overload.Descriptor instead.
+func (CommandSpec_Overload) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{0, 3}
+}
+
+// Order says which earlier writes must have a final result before a write is sent. Every write waits for USER writes.
+type QueueRules_Order int32
+
+const (
+	QueueRules_ORDER_UNSPECIFIED QueueRules_Order = 0
+	QueueRules_NOT_QUEUED        QueueRules_Order = 1 // the command bypasses the queue
+	QueueRules_TARGET            QueueRules_Order = 2 // those with the same `room`, `party` or `user`. If it names none, those with the same method.
+	QueueRules_USER              QueueRules_Order = 3 // like TARGET, and it changes the caller, so all later writes wait for it. It is sent before a close.
+	QueueRules_SEAT              QueueRules_Order = 4 // like TARGET, and all SEAT writes, because each can take or free a seat or a ticket
+	QueueRules_READ              QueueRules_Order = 5 // SEAT writes, and those that move the room's read position. It is sent before a close.
+)
+
+// Enum value maps for QueueRules_Order.
+var (
+	QueueRules_Order_name = map[int32]string{
+		0: "ORDER_UNSPECIFIED",
+		1: "NOT_QUEUED",
+		2: "TARGET",
+		3: "USER",
+		4: "SEAT",
+		5: "READ",
+	}
+	QueueRules_Order_value = map[string]int32{
+		"ORDER_UNSPECIFIED": 0,
+		"NOT_QUEUED":        1,
+		"TARGET":            2,
+		"USER":              3,
+		"SEAT":              4,
+		"READ":              5,
+	}
+)
+
+func (x QueueRules_Order) Enum() *QueueRules_Order {
+	p := new(QueueRules_Order)
+	*p = x
+	return p
+}
+
+func (x QueueRules_Order) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (QueueRules_Order) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[8].Descriptor()
+}
+
+func (QueueRules_Order) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[8]
+}
+
+func (x QueueRules_Order) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use QueueRules_Order.Descriptor instead.
+func (QueueRules_Order) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 0}
+}
+
+// Expiry says when a write that is restored from storage has lost its purpose. A cancelled write never expires.
+type QueueRules_Expiry int32
+
+const (
+	QueueRules_EXPIRY_UNSPECIFIED QueueRules_Expiry = 0
+	QueueRules_NEVER              QueueRules_Expiry = 1
+	QueueRules_RESTART            QueueRules_Expiry = 2 // always, because only its caller could use the reply
+	QueueRules_TTL                QueueRules_Expiry = 3 // when its `ttl_ms` has passed, if that is set
+	QueueRules_GAME               QueueRules_Expiry = 4 // after 10 minutes, because it starts a game or a search for one
+)
+
+// Enum value maps for QueueRules_Expiry.
+var (
+	QueueRules_Expiry_name = map[int32]string{
+		0: "EXPIRY_UNSPECIFIED",
+		1: "NEVER",
+		2: "RESTART",
+		3: "TTL",
+		4: "GAME",
+	}
+	QueueRules_Expiry_value = map[string]int32{
+		"EXPIRY_UNSPECIFIED": 0,
+		"NEVER":              1,
+		"RESTART":            2,
+		"TTL":                3,
+		"GAME":               4,
+	}
+)
+
+func (x QueueRules_Expiry) Enum() *QueueRules_Expiry {
+	p := new(QueueRules_Expiry)
+	*p = x
+	return p
+}
+
+func (x QueueRules_Expiry) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (QueueRules_Expiry) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[9].Descriptor()
+}
+
+func (QueueRules_Expiry) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[9]
+}
+
+func (x QueueRules_Expiry) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use QueueRules_Expiry.Descriptor instead.
+func (QueueRules_Expiry) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 1}
+}
+
+// Guard restricts an undo to what the write has created, because its reply can also show what existed before.
+type QueueRules_Undo_Guard int32
+
+const (
+	QueueRules_Undo_ALWAYS     QueueRules_Undo_Guard = 0
+	QueueRules_Undo_NEW_SEAT   QueueRules_Undo_Guard = 1 // the reply has `lobby`, `place` or `asking`, and the client was not in that lobby already
+	QueueRules_Undo_NEW_TICKET QueueRules_Undo_Guard = 2 // the reply is a ticket that has not ended, and that did not exist before the write
+)
+
+// Enum value maps for QueueRules_Undo_Guard.
+var (
+	QueueRules_Undo_Guard_name = map[int32]string{
+		0: "ALWAYS",
+		1: "NEW_SEAT",
+		2: "NEW_TICKET",
+	}
+	QueueRules_Undo_Guard_value = map[string]int32{
+		"ALWAYS":     0,
+		"NEW_SEAT":   1,
+		"NEW_TICKET": 2,
+	}
+)
+
+func (x QueueRules_Undo_Guard) Enum() *QueueRules_Undo_Guard {
+	p := new(QueueRules_Undo_Guard)
+	*p = x
+	return p
+}
+
+func (x QueueRules_Undo_Guard) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (QueueRules_Undo_Guard) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[10].Descriptor()
+}
+
+func (QueueRules_Undo_Guard) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[10]
+}
+
+func (x QueueRules_Undo_Guard) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use QueueRules_Undo_Guard.Descriptor instead.
+func (QueueRules_Undo_Guard) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 0, 0}
+}
+
 // Body overrides the rule that a POST or PUT needs a body unless the path leaves no field other than `client_id`.
 type Route_Body int32
 
@@ -478,11 +700,11 @@ func (x Route_Body) String() string {
 }
 
 func (Route_Body) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[7].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[11].Descriptor()
 }
 
 func (Route_Body) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[7]
+	return &file_clients_wire_muster_proto_enumTypes[11]
 }
 
 func (x Route_Body) Number() protoreflect.EnumNumber {
@@ -491,11 +713,12 @@ func (x Route_Body) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Route_Body.Descriptor instead.
 func (Route_Body) EnumDescriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 0}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2, 0}
 }
 
 // CommandSpec declares how Muster authorizes, routes and retries a command. It is never sent. Every command must set
-// owner, permission and writes, and a command that writes must have the field `client_id`, or `make proto` fails.
+// owner, permission and writes. A command that writes must also set queue and have the field `client_id`, or
+// `make proto` fails.
 type CommandSpec struct {
 	state      protoimpl.MessageState `protogen:"open.v1"`
 	Owner      CommandSpec_Owner      `protobuf:"varint,1,opt,name=owner,proto3,enum=muster.v1.CommandSpec_Owner" json:"owner,omitempty"`
@@ -508,7 +731,13 @@ type CommandSpec struct {
 	// The owner is EDGE, but the command also works without a session. Commands of other owners always do.
 	Sessionless bool `protobuf:"varint,6,opt,name=sessionless,proto3" json:"sessionless,omitempty"`
 	// The command concerns only the caller's own state, so a token that is restricted by `only` may always send it.
-	OwnUser       bool `protobuf:"varint,7,opt,name=own_user,json=ownUser,proto3" json:"own_user,omitempty"`
+	OwnUser  bool                 `protobuf:"varint,7,opt,name=own_user,json=ownUser,proto3" json:"own_user,omitempty"`
+	Overload CommandSpec_Overload `protobuf:"varint,8,opt,name=overload,proto3,enum=muster.v1.CommandSpec_Overload" json:"overload,omitempty"`
+	// The command replaces or ends what an earlier one with the same `user`, `room` or `id` has set, and can be in flight
+	// together with it. If the earlier one is rate limited, the SDKs repeat both in order. Commands whose names have the
+	// same first word, such as `claim` and `claim.end`, count as one.
+	LastWins      bool        `protobuf:"varint,9,opt,name=last_wins,json=lastWins,proto3" json:"last_wins,omitempty"`
+	Queue         *QueueRules `protobuf:"bytes,10,opt,name=queue,proto3" json:"queue,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -592,6 +821,156 @@ func (x *CommandSpec) GetOwnUser() bool {
 	return false
 }
 
+func (x *CommandSpec) GetOverload() CommandSpec_Overload {
+	if x != nil {
+		return x.Overload
+	}
+	return CommandSpec_REJECTED
+}
+
+func (x *CommandSpec) GetLastWins() bool {
+	if x != nil {
+		return x.LastWins
+	}
+	return false
+}
+
+func (x *CommandSpec) GetQueue() *QueueRules {
+	if x != nil {
+		return x.Queue
+	}
+	return nil
+}
+
+// QueueRules declares how the SDKs' write queues order, expire and undo a command. It is never sent. order is required,
+// and so is expiry unless the command is NOT_QUEUED. docs/internals/writing-an-sdk.md describes the queue.
+//
+// A field is "set" if it does not have its default value.
+type QueueRules struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Order  QueueRules_Order       `protobuf:"varint,1,opt,name=order,proto3,enum=muster.v1.QueueRules_Order" json:"order,omitempty"`
+	Expiry QueueRules_Expiry      `protobuf:"varint,2,opt,name=expiry,proto3,enum=muster.v1.QueueRules_Expiry" json:"expiry,omitempty"`
+	// The write expires only if one of these fields is set, or if it comes from an SDK's method for creating or joining a
+	// lobby. A name can be a path, such as `settings.lobby`.
+	ExpiresIf []string `protobuf:"bytes,3,rep,name=expires_if,json=expiresIf,proto3" json:"expires_if,omitempty"`
+	// The write does not expire if this field is set.
+	ExpiresUnless string `protobuf:"bytes,4,opt,name=expires_unless,json=expiresUnless,proto3" json:"expires_unless,omitempty"`
+	// The first of these whose only_if holds is used. Without one, a write that was applied stays in effect.
+	Undo []*QueueRules_Undo `protobuf:"bytes,5,rep,name=undo,proto3" json:"undo,omitempty"`
+	// The command is a write only if this field is set. Otherwise it is a query.
+	QueuedIf string `protobuf:"bytes,6,opt,name=queued_if,json=queuedIf,proto3" json:"queued_if,omitempty"`
+	// The field with the idempotency key, if it is not `client_id`.
+	IdField string `protobuf:"bytes,7,opt,name=id_field,json=idField,proto3" json:"id_field,omitempty"`
+	// If this field is set, the write removes its target, so `UNKNOWN_TARGET` on a retry means success.
+	RemovesIf string `protobuf:"bytes,8,opt,name=removes_if,json=removesIf,proto3" json:"removes_if,omitempty"`
+	// If this field is set, the write depends on the room's read position, and stays in order with READ writes.
+	ReadsIf string `protobuf:"bytes,9,opt,name=reads_if,json=readsIf,proto3" json:"reads_if,omitempty"`
+	// Fields that list users. The write is ordered as if it had each of them in `user`.
+	UserLists     []string `protobuf:"bytes,10,rep,name=user_lists,json=userLists,proto3" json:"user_lists,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueRules) Reset() {
+	*x = QueueRules{}
+	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueRules) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueRules) ProtoMessage() {}
+
+func (x *QueueRules) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueRules.ProtoReflect.Descriptor instead.
+func (*QueueRules) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *QueueRules) GetOrder() QueueRules_Order {
+	if x != nil {
+		return x.Order
+	}
+	return QueueRules_ORDER_UNSPECIFIED
+}
+
+func (x *QueueRules) GetExpiry() QueueRules_Expiry {
+	if x != nil {
+		return x.Expiry
+	}
+	return QueueRules_EXPIRY_UNSPECIFIED
+}
+
+func (x *QueueRules) GetExpiresIf() []string {
+	if x != nil {
+		return x.ExpiresIf
+	}
+	return nil
+}
+
+func (x *QueueRules) GetExpiresUnless() string {
+	if x != nil {
+		return x.ExpiresUnless
+	}
+	return ""
+}
+
+func (x *QueueRules) GetUndo() []*QueueRules_Undo {
+	if x != nil {
+		return x.Undo
+	}
+	return nil
+}
+
+func (x *QueueRules) GetQueuedIf() string {
+	if x != nil {
+		return x.QueuedIf
+	}
+	return ""
+}
+
+func (x *QueueRules) GetIdField() string {
+	if x != nil {
+		return x.IdField
+	}
+	return ""
+}
+
+func (x *QueueRules) GetRemovesIf() string {
+	if x != nil {
+		return x.RemovesIf
+	}
+	return ""
+}
+
+func (x *QueueRules) GetReadsIf() string {
+	if x != nil {
+		return x.ReadsIf
+	}
+	return ""
+}
+
+func (x *QueueRules) GetUserLists() []string {
+	if x != nil {
+		return x.UserLists
+	}
+	return nil
+}
+
 // Route declares an operation of the HTTP API. It is never sent.
 //
 // A placeholder in the path sets the command's field of the same name. The other fields are query parameters for GET
@@ -613,7 +992,7 @@ type Route struct {
 
 func (x *Route) Reset() {
 	*x = Route{}
-	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -625,7 +1004,7 @@ func (x *Route) String() string {
 func (*Route) ProtoMessage() {}
 
 func (x *Route) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[1]
+	mi := &file_clients_wire_muster_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -638,7 +1017,7 @@ func (x *Route) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Route.ProtoReflect.Descriptor instead.
 func (*Route) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Route) GetId() string {
@@ -802,7 +1181,7 @@ type Command struct {
 
 func (x *Command) Reset() {
 	*x = Command{}
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -814,7 +1193,7 @@ func (x *Command) String() string {
 func (*Command) ProtoMessage() {}
 
 func (x *Command) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[2]
+	mi := &file_clients_wire_muster_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -827,7 +1206,7 @@ func (x *Command) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Command.ProtoReflect.Descriptor instead.
 func (*Command) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{2}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *Command) GetId() uint64 {
@@ -2222,7 +2601,7 @@ type Reply struct {
 
 func (x *Reply) Reset() {
 	*x = Reply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2234,7 +2613,7 @@ func (x *Reply) String() string {
 func (*Reply) ProtoMessage() {}
 
 func (x *Reply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[3]
+	mi := &file_clients_wire_muster_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2247,7 +2626,7 @@ func (x *Reply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reply.ProtoReflect.Descriptor instead.
 func (*Reply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{3}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Reply) GetId() uint64 {
@@ -3567,7 +3946,7 @@ type Empty struct {
 
 func (x *Empty) Reset() {
 	*x = Empty{}
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3579,7 +3958,7 @@ func (x *Empty) String() string {
 func (*Empty) ProtoMessage() {}
 
 func (x *Empty) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[4]
+	mi := &file_clients_wire_muster_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3592,7 +3971,7 @@ func (x *Empty) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Empty.ProtoReflect.Descriptor instead.
 func (*Empty) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{4}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
 }
 
 // Error describes why a request failed. Codes and names are stable; the error reference lists them all.
@@ -3622,7 +4001,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3634,7 +4013,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[5]
+	mi := &file_clients_wire_muster_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3647,7 +4026,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{5}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Error) GetCode() uint32 {
@@ -3757,7 +4136,7 @@ type Connect struct {
 
 func (x *Connect) Reset() {
 	*x = Connect{}
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3769,7 +4148,7 @@ func (x *Connect) String() string {
 func (*Connect) ProtoMessage() {}
 
 func (x *Connect) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[6]
+	mi := &file_clients_wire_muster_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3782,7 +4161,7 @@ func (x *Connect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Connect.ProtoReflect.Descriptor instead.
 func (*Connect) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{6}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Connect) GetToken() string {
@@ -3912,7 +4291,7 @@ type OutboxPosition struct {
 
 func (x *OutboxPosition) Reset() {
 	*x = OutboxPosition{}
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3924,7 +4303,7 @@ func (x *OutboxPosition) String() string {
 func (*OutboxPosition) ProtoMessage() {}
 
 func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[7]
+	mi := &file_clients_wire_muster_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3937,7 +4316,7 @@ func (x *OutboxPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPosition.ProtoReflect.Descriptor instead.
 func (*OutboxPosition) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{7}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *OutboxPosition) GetEpoch() string {
@@ -4000,7 +4379,7 @@ type ConnectReply struct {
 
 func (x *ConnectReply) Reset() {
 	*x = ConnectReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4012,7 +4391,7 @@ func (x *ConnectReply) String() string {
 func (*ConnectReply) ProtoMessage() {}
 
 func (x *ConnectReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[8]
+	mi := &file_clients_wire_muster_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4025,7 +4404,7 @@ func (x *ConnectReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConnectReply.ProtoReflect.Descriptor instead.
 func (*ConnectReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{8}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ConnectReply) GetSessionId() string {
@@ -4152,7 +4531,7 @@ type Refresh struct {
 
 func (x *Refresh) Reset() {
 	*x = Refresh{}
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4164,7 +4543,7 @@ func (x *Refresh) String() string {
 func (*Refresh) ProtoMessage() {}
 
 func (x *Refresh) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[9]
+	mi := &file_clients_wire_muster_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4177,7 +4556,7 @@ func (x *Refresh) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refresh.ProtoReflect.Descriptor instead.
 func (*Refresh) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{9}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Refresh) GetToken() string {
@@ -4201,7 +4580,7 @@ type RefreshReply struct {
 
 func (x *RefreshReply) Reset() {
 	*x = RefreshReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4213,7 +4592,7 @@ func (x *RefreshReply) String() string {
 func (*RefreshReply) ProtoMessage() {}
 
 func (x *RefreshReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[10]
+	mi := &file_clients_wire_muster_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4226,7 +4605,7 @@ func (x *RefreshReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefreshReply.ProtoReflect.Descriptor instead.
 func (*RefreshReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{10}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RefreshReply) GetExpAt() uint64 {
@@ -4252,7 +4631,7 @@ type Bye struct {
 
 func (x *Bye) Reset() {
 	*x = Bye{}
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4264,7 +4643,7 @@ func (x *Bye) String() string {
 func (*Bye) ProtoMessage() {}
 
 func (x *Bye) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[11]
+	mi := &file_clients_wire_muster_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4277,7 +4656,7 @@ func (x *Bye) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bye.ProtoReflect.Descriptor instead.
 func (*Bye) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{11}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
 }
 
 // Ping returns the server's current time. It also keeps proxies from closing an idle socket.
@@ -4289,7 +4668,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4301,7 +4680,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[12]
+	mi := &file_clients_wire_muster_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4314,7 +4693,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{12}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
 }
 
 // PingReply holds the server's current time.
@@ -4328,7 +4707,7 @@ type PingReply struct {
 
 func (x *PingReply) Reset() {
 	*x = PingReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4340,7 +4719,7 @@ func (x *PingReply) String() string {
 func (*PingReply) ProtoMessage() {}
 
 func (x *PingReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[13]
+	mi := &file_clients_wire_muster_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4353,7 +4732,7 @@ func (x *PingReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PingReply.ProtoReflect.Descriptor instead.
 func (*PingReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{13}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PingReply) GetServerAt() uint64 {
@@ -4390,7 +4769,7 @@ type Watch struct {
 
 func (x *Watch) Reset() {
 	*x = Watch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4402,7 +4781,7 @@ func (x *Watch) String() string {
 func (*Watch) ProtoMessage() {}
 
 func (x *Watch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[14]
+	mi := &file_clients_wire_muster_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4415,7 +4794,7 @@ func (x *Watch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watch.ProtoReflect.Descriptor instead.
 func (*Watch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{14}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Watch) GetAdd() []string {
@@ -4476,7 +4855,7 @@ type WatchReply struct {
 
 func (x *WatchReply) Reset() {
 	*x = WatchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4488,7 +4867,7 @@ func (x *WatchReply) String() string {
 func (*WatchReply) ProtoMessage() {}
 
 func (x *WatchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[15]
+	mi := &file_clients_wire_muster_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4501,7 +4880,7 @@ func (x *WatchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchReply.ProtoReflect.Descriptor instead.
 func (*WatchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{15}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchReply) GetPresences() []*Presence {
@@ -4536,7 +4915,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4548,7 +4927,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[16]
+	mi := &file_clients_wire_muster_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4561,7 +4940,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{16}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Query) GetUsers() []string {
@@ -4587,7 +4966,7 @@ type QueryReply struct {
 
 func (x *QueryReply) Reset() {
 	*x = QueryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4599,7 +4978,7 @@ func (x *QueryReply) String() string {
 func (*QueryReply) ProtoMessage() {}
 
 func (x *QueryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[17]
+	mi := &file_clients_wire_muster_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4612,7 +4991,7 @@ func (x *QueryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueryReply.ProtoReflect.Descriptor instead.
 func (*QueryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{17}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *QueryReply) GetPresences() []*Presence {
@@ -4653,7 +5032,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4665,7 +5044,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[18]
+	mi := &file_clients_wire_muster_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4678,7 +5057,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{18}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Profile) GetUser() string {
@@ -4728,7 +5107,7 @@ type ProfileSet struct {
 
 func (x *ProfileSet) Reset() {
 	*x = ProfileSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4740,7 +5119,7 @@ func (x *ProfileSet) String() string {
 func (*ProfileSet) ProtoMessage() {}
 
 func (x *ProfileSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[19]
+	mi := &file_clients_wire_muster_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4753,7 +5132,7 @@ func (x *ProfileSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileSet.ProtoReflect.Descriptor instead.
 func (*ProfileSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{19}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ProfileSet) GetName() string {
@@ -4800,7 +5179,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4812,7 +5191,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[20]
+	mi := &file_clients_wire_muster_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4825,7 +5204,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{20}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Profiles) GetUsers() []string {
@@ -4860,7 +5239,7 @@ type ProfilesReply struct {
 
 func (x *ProfilesReply) Reset() {
 	*x = ProfilesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4872,7 +5251,7 @@ func (x *ProfilesReply) String() string {
 func (*ProfilesReply) ProtoMessage() {}
 
 func (x *ProfilesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[21]
+	mi := &file_clients_wire_muster_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4885,7 +5264,7 @@ func (x *ProfilesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesReply.ProtoReflect.Descriptor instead.
 func (*ProfilesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{21}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ProfilesReply) GetProfiles() []*Profile {
@@ -4917,7 +5296,7 @@ type Status struct {
 
 func (x *Status) Reset() {
 	*x = Status{}
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4929,7 +5308,7 @@ func (x *Status) String() string {
 func (*Status) ProtoMessage() {}
 
 func (x *Status) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[22]
+	mi := &file_clients_wire_muster_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4942,7 +5321,7 @@ func (x *Status) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Status.ProtoReflect.Descriptor instead.
 func (*Status) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{22}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Status) GetState() string {
@@ -5013,7 +5392,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5025,7 +5404,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[23]
+	mi := &file_clients_wire_muster_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5038,7 +5417,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{23}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Claim) GetId() string {
@@ -5118,7 +5497,7 @@ type ClaimEnd struct {
 
 func (x *ClaimEnd) Reset() {
 	*x = ClaimEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5130,7 +5509,7 @@ func (x *ClaimEnd) String() string {
 func (*ClaimEnd) ProtoMessage() {}
 
 func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[24]
+	mi := &file_clients_wire_muster_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5143,7 +5522,7 @@ func (x *ClaimEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimEnd.ProtoReflect.Descriptor instead.
 func (*ClaimEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{24}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ClaimEnd) GetId() string {
@@ -5171,7 +5550,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5183,7 +5562,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[25]
+	mi := &file_clients_wire_muster_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5196,7 +5575,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{25}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Activity) GetAway() bool {
@@ -5218,7 +5597,7 @@ type ClientState struct {
 
 func (x *ClientState) Reset() {
 	*x = ClientState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5230,7 +5609,7 @@ func (x *ClientState) String() string {
 func (*ClientState) ProtoMessage() {}
 
 func (x *ClientState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[26]
+	mi := &file_clients_wire_muster_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5243,7 +5622,7 @@ func (x *ClientState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClientState.ProtoReflect.Descriptor instead.
 func (*ClientState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{26}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ClientState) GetInactive() bool {
@@ -5267,7 +5646,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5279,7 +5658,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[27]
+	mi := &file_clients_wire_muster_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5292,7 +5671,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{27}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Rule) GetRule() string {
@@ -5341,7 +5720,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5353,7 +5732,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[28]
+	mi := &file_clients_wire_muster_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5366,7 +5745,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{28}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Audience) GetState() *Rule {
@@ -5455,7 +5834,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5467,7 +5846,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[29]
+	mi := &file_clients_wire_muster_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5480,7 +5859,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{29}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Grant) GetTo() string {
@@ -5521,7 +5900,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5533,7 +5912,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[30]
+	mi := &file_clients_wire_muster_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5546,7 +5925,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{30}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Typing) GetUser() string {
@@ -5596,7 +5975,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5608,7 +5987,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[31]
+	mi := &file_clients_wire_muster_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5621,7 +6000,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{31}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *RoomEnter) GetRoom() string {
@@ -5677,7 +6056,7 @@ type RoomEnterReply struct {
 
 func (x *RoomEnterReply) Reset() {
 	*x = RoomEnterReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5689,7 +6068,7 @@ func (x *RoomEnterReply) String() string {
 func (*RoomEnterReply) ProtoMessage() {}
 
 func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[32]
+	mi := &file_clients_wire_muster_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5702,7 +6081,7 @@ func (x *RoomEnterReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnterReply.ProtoReflect.Descriptor instead.
 func (*RoomEnterReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{32}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RoomEnterReply) GetRoom() string {
@@ -5758,7 +6137,7 @@ type RoomLeave struct {
 
 func (x *RoomLeave) Reset() {
 	*x = RoomLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5770,7 +6149,7 @@ func (x *RoomLeave) String() string {
 func (*RoomLeave) ProtoMessage() {}
 
 func (x *RoomLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[33]
+	mi := &file_clients_wire_muster_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5783,7 +6162,7 @@ func (x *RoomLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeave.ProtoReflect.Descriptor instead.
 func (*RoomLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{33}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RoomLeave) GetRoom() string {
@@ -5808,7 +6187,7 @@ type RoomWindow struct {
 
 func (x *RoomWindow) Reset() {
 	*x = RoomWindow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5820,7 +6199,7 @@ func (x *RoomWindow) String() string {
 func (*RoomWindow) ProtoMessage() {}
 
 func (x *RoomWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[34]
+	mi := &file_clients_wire_muster_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5833,7 +6212,7 @@ func (x *RoomWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindow.ProtoReflect.Descriptor instead.
 func (*RoomWindow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{34}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *RoomWindow) GetRoom() string {
@@ -5881,7 +6260,7 @@ type RoomWindowReply struct {
 
 func (x *RoomWindowReply) Reset() {
 	*x = RoomWindowReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5893,7 +6272,7 @@ func (x *RoomWindowReply) String() string {
 func (*RoomWindowReply) ProtoMessage() {}
 
 func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[35]
+	mi := &file_clients_wire_muster_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5906,7 +6285,7 @@ func (x *RoomWindowReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomWindowReply.ProtoReflect.Descriptor instead.
 func (*RoomWindowReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{35}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RoomWindowReply) GetRoom() string {
@@ -5982,7 +6361,7 @@ type RoomCreate struct {
 
 func (x *RoomCreate) Reset() {
 	*x = RoomCreate{}
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5994,7 +6373,7 @@ func (x *RoomCreate) String() string {
 func (*RoomCreate) ProtoMessage() {}
 
 func (x *RoomCreate) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[36]
+	mi := &file_clients_wire_muster_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6007,7 +6386,7 @@ func (x *RoomCreate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCreate.ProtoReflect.Descriptor instead.
 func (*RoomCreate) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{36}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RoomCreate) GetKind() string {
@@ -6089,7 +6468,7 @@ type RoomOpen struct {
 
 func (x *RoomOpen) Reset() {
 	*x = RoomOpen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6101,7 +6480,7 @@ func (x *RoomOpen) String() string {
 func (*RoomOpen) ProtoMessage() {}
 
 func (x *RoomOpen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[37]
+	mi := &file_clients_wire_muster_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6114,7 +6493,7 @@ func (x *RoomOpen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOpen.ProtoReflect.Descriptor instead.
 func (*RoomOpen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{37}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RoomOpen) GetRoom() string {
@@ -6157,7 +6536,7 @@ type RoomClear struct {
 
 func (x *RoomClear) Reset() {
 	*x = RoomClear{}
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6169,7 +6548,7 @@ func (x *RoomClear) String() string {
 func (*RoomClear) ProtoMessage() {}
 
 func (x *RoomClear) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[38]
+	mi := &file_clients_wire_muster_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6182,7 +6561,7 @@ func (x *RoomClear) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomClear.ProtoReflect.Descriptor instead.
 func (*RoomClear) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{38}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RoomClear) GetRoom() string {
@@ -6224,7 +6603,7 @@ type RoomGet struct {
 
 func (x *RoomGet) Reset() {
 	*x = RoomGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6236,7 +6615,7 @@ func (x *RoomGet) String() string {
 func (*RoomGet) ProtoMessage() {}
 
 func (x *RoomGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[39]
+	mi := &file_clients_wire_muster_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6249,7 +6628,7 @@ func (x *RoomGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomGet.ProtoReflect.Descriptor instead.
 func (*RoomGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{39}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RoomGet) GetRoom() string {
@@ -6304,7 +6683,7 @@ type RoomState struct {
 
 func (x *RoomState) Reset() {
 	*x = RoomState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6316,7 +6695,7 @@ func (x *RoomState) String() string {
 func (*RoomState) ProtoMessage() {}
 
 func (x *RoomState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[40]
+	mi := &file_clients_wire_muster_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6329,7 +6708,7 @@ func (x *RoomState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomState.ProtoReflect.Descriptor instead.
 func (*RoomState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{40}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RoomState) GetRoom() string {
@@ -6468,7 +6847,7 @@ type RoomDocument struct {
 
 func (x *RoomDocument) Reset() {
 	*x = RoomDocument{}
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6480,7 +6859,7 @@ func (x *RoomDocument) String() string {
 func (*RoomDocument) ProtoMessage() {}
 
 func (x *RoomDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[41]
+	mi := &file_clients_wire_muster_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6493,7 +6872,7 @@ func (x *RoomDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomDocument.ProtoReflect.Descriptor instead.
 func (*RoomDocument) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{41}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RoomDocument) GetPublic() string {
@@ -6551,7 +6930,7 @@ type RoomSet struct {
 
 func (x *RoomSet) Reset() {
 	*x = RoomSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6563,7 +6942,7 @@ func (x *RoomSet) String() string {
 func (*RoomSet) ProtoMessage() {}
 
 func (x *RoomSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[42]
+	mi := &file_clients_wire_muster_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6576,7 +6955,7 @@ func (x *RoomSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSet.ProtoReflect.Descriptor instead.
 func (*RoomSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{42}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RoomSet) GetRoom() string {
@@ -6665,7 +7044,7 @@ type RoomSettings struct {
 
 func (x *RoomSettings) Reset() {
 	*x = RoomSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6677,7 +7056,7 @@ func (x *RoomSettings) String() string {
 func (*RoomSettings) ProtoMessage() {}
 
 func (x *RoomSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[43]
+	mi := &file_clients_wire_muster_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6690,7 +7069,7 @@ func (x *RoomSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSettings.ProtoReflect.Descriptor instead.
 func (*RoomSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{43}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RoomSettings) GetSend() string {
@@ -6838,7 +7217,7 @@ type LobbySettings struct {
 
 func (x *LobbySettings) Reset() {
 	*x = LobbySettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6850,7 +7229,7 @@ func (x *LobbySettings) String() string {
 func (*LobbySettings) ProtoMessage() {}
 
 func (x *LobbySettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[44]
+	mi := &file_clients_wire_muster_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6863,7 +7242,7 @@ func (x *LobbySettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySettings.ProtoReflect.Descriptor instead.
 func (*LobbySettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{44}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *LobbySettings) GetCapacity() uint32 {
@@ -7053,7 +7432,7 @@ type SeatType struct {
 
 func (x *SeatType) Reset() {
 	*x = SeatType{}
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7065,7 +7444,7 @@ func (x *SeatType) String() string {
 func (*SeatType) ProtoMessage() {}
 
 func (x *SeatType) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[45]
+	mi := &file_clients_wire_muster_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7078,7 +7457,7 @@ func (x *SeatType) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SeatType.ProtoReflect.Descriptor instead.
 func (*SeatType) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{45}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *SeatType) GetType() string {
@@ -7123,7 +7502,7 @@ type MemberData struct {
 
 func (x *MemberData) Reset() {
 	*x = MemberData{}
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7135,7 +7514,7 @@ func (x *MemberData) String() string {
 func (*MemberData) ProtoMessage() {}
 
 func (x *MemberData) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[46]
+	mi := &file_clients_wire_muster_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7148,7 +7527,7 @@ func (x *MemberData) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberData.ProtoReflect.Descriptor instead.
 func (*MemberData) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{46}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *MemberData) GetPublic() string {
@@ -7187,7 +7566,7 @@ type LobbySeat struct {
 
 func (x *LobbySeat) Reset() {
 	*x = LobbySeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7199,7 +7578,7 @@ func (x *LobbySeat) String() string {
 func (*LobbySeat) ProtoMessage() {}
 
 func (x *LobbySeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[47]
+	mi := &file_clients_wire_muster_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7212,7 +7591,7 @@ func (x *LobbySeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbySeat.ProtoReflect.Descriptor instead.
 func (*LobbySeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{47}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *LobbySeat) GetRoom() string {
@@ -7263,7 +7642,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7275,7 +7654,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[48]
+	mi := &file_clients_wire_muster_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7288,7 +7667,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{48}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Move) GetUser() string {
@@ -7328,7 +7707,7 @@ type LobbyReserve struct {
 
 func (x *LobbyReserve) Reset() {
 	*x = LobbyReserve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7340,7 +7719,7 @@ func (x *LobbyReserve) String() string {
 func (*LobbyReserve) ProtoMessage() {}
 
 func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[49]
+	mi := &file_clients_wire_muster_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7353,7 +7732,7 @@ func (x *LobbyReserve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReserve.ProtoReflect.Descriptor instead.
 func (*LobbyReserve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{49}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *LobbyReserve) GetRoom() string {
@@ -7426,7 +7805,7 @@ type LobbyInvite struct {
 
 func (x *LobbyInvite) Reset() {
 	*x = LobbyInvite{}
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7438,7 +7817,7 @@ func (x *LobbyInvite) String() string {
 func (*LobbyInvite) ProtoMessage() {}
 
 func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[50]
+	mi := &file_clients_wire_muster_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7451,7 +7830,7 @@ func (x *LobbyInvite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyInvite.ProtoReflect.Descriptor instead.
 func (*LobbyInvite) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{50}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *LobbyInvite) GetRoom() string {
@@ -7554,7 +7933,7 @@ type Lobby struct {
 
 func (x *Lobby) Reset() {
 	*x = Lobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7566,7 +7945,7 @@ func (x *Lobby) String() string {
 func (*Lobby) ProtoMessage() {}
 
 func (x *Lobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[51]
+	mi := &file_clients_wire_muster_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7579,7 +7958,7 @@ func (x *Lobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lobby.ProtoReflect.Descriptor instead.
 func (*Lobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{51}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Lobby) GetSeats() []*Seat {
@@ -7738,7 +8117,7 @@ type Seat struct {
 
 func (x *Seat) Reset() {
 	*x = Seat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7750,7 +8129,7 @@ func (x *Seat) String() string {
 func (*Seat) ProtoMessage() {}
 
 func (x *Seat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[52]
+	mi := &file_clients_wire_muster_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7763,7 +8142,7 @@ func (x *Seat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seat.ProtoReflect.Descriptor instead.
 func (*Seat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{52}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Seat) GetUser() string {
@@ -7851,7 +8230,7 @@ type LobbyMatch struct {
 
 func (x *LobbyMatch) Reset() {
 	*x = LobbyMatch{}
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7863,7 +8242,7 @@ func (x *LobbyMatch) String() string {
 func (*LobbyMatch) ProtoMessage() {}
 
 func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[53]
+	mi := &file_clients_wire_muster_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7876,7 +8255,7 @@ func (x *LobbyMatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMatch.ProtoReflect.Descriptor instead.
 func (*LobbyMatch) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{53}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *LobbyMatch) GetPool() string {
@@ -7917,7 +8296,7 @@ type MatchDetails struct {
 
 func (x *MatchDetails) Reset() {
 	*x = MatchDetails{}
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7929,7 +8308,7 @@ func (x *MatchDetails) String() string {
 func (*MatchDetails) ProtoMessage() {}
 
 func (x *MatchDetails) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[54]
+	mi := &file_clients_wire_muster_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7942,7 +8321,7 @@ func (x *MatchDetails) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchDetails.ProtoReflect.Descriptor instead.
 func (*MatchDetails) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{54}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *MatchDetails) GetPool() string {
@@ -7992,7 +8371,7 @@ type MatchPlayer struct {
 
 func (x *MatchPlayer) Reset() {
 	*x = MatchPlayer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8004,7 +8383,7 @@ func (x *MatchPlayer) String() string {
 func (*MatchPlayer) ProtoMessage() {}
 
 func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[55]
+	mi := &file_clients_wire_muster_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8017,7 +8396,7 @@ func (x *MatchPlayer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MatchPlayer.ProtoReflect.Descriptor instead.
 func (*MatchPlayer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{55}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *MatchPlayer) GetUser() string {
@@ -8064,7 +8443,7 @@ type LobbyMine struct {
 
 func (x *LobbyMine) Reset() {
 	*x = LobbyMine{}
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8076,7 +8455,7 @@ func (x *LobbyMine) String() string {
 func (*LobbyMine) ProtoMessage() {}
 
 func (x *LobbyMine) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[56]
+	mi := &file_clients_wire_muster_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8089,7 +8468,7 @@ func (x *LobbyMine) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMine.ProtoReflect.Descriptor instead.
 func (*LobbyMine) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{56}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
 }
 
 // LobbyMineReply lists a user's lobby seats and matchmaking tickets.
@@ -8107,7 +8486,7 @@ type LobbyMineReply struct {
 
 func (x *LobbyMineReply) Reset() {
 	*x = LobbyMineReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8119,7 +8498,7 @@ func (x *LobbyMineReply) String() string {
 func (*LobbyMineReply) ProtoMessage() {}
 
 func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[57]
+	mi := &file_clients_wire_muster_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8132,7 +8511,7 @@ func (x *LobbyMineReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyMineReply.ProtoReflect.Descriptor instead.
 func (*LobbyMineReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{57}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *LobbyMineReply) GetSeats() []*OwnSeat {
@@ -8169,7 +8548,7 @@ type OwnSeat struct {
 
 func (x *OwnSeat) Reset() {
 	*x = OwnSeat{}
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8181,7 +8560,7 @@ func (x *OwnSeat) String() string {
 func (*OwnSeat) ProtoMessage() {}
 
 func (x *OwnSeat) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[58]
+	mi := &file_clients_wire_muster_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8194,7 +8573,7 @@ func (x *OwnSeat) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OwnSeat.ProtoReflect.Descriptor instead.
 func (*OwnSeat) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{58}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *OwnSeat) GetRoom() string {
@@ -8240,7 +8619,7 @@ type QueueJoin struct {
 
 func (x *QueueJoin) Reset() {
 	*x = QueueJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8252,7 +8631,7 @@ func (x *QueueJoin) String() string {
 func (*QueueJoin) ProtoMessage() {}
 
 func (x *QueueJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[59]
+	mi := &file_clients_wire_muster_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8265,7 +8644,7 @@ func (x *QueueJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueJoin.ProtoReflect.Descriptor instead.
 func (*QueueJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{59}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *QueueJoin) GetPool() string {
@@ -8332,7 +8711,7 @@ type QueueLeave struct {
 
 func (x *QueueLeave) Reset() {
 	*x = QueueLeave{}
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8344,7 +8723,7 @@ func (x *QueueLeave) String() string {
 func (*QueueLeave) ProtoMessage() {}
 
 func (x *QueueLeave) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[60]
+	mi := &file_clients_wire_muster_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8357,7 +8736,7 @@ func (x *QueueLeave) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueLeave.ProtoReflect.Descriptor instead.
 func (*QueueLeave) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{60}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *QueueLeave) GetPool() string {
@@ -8422,7 +8801,7 @@ type Ticket struct {
 
 func (x *Ticket) Reset() {
 	*x = Ticket{}
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8434,7 +8813,7 @@ func (x *Ticket) String() string {
 func (*Ticket) ProtoMessage() {}
 
 func (x *Ticket) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[61]
+	mi := &file_clients_wire_muster_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8447,7 +8826,7 @@ func (x *Ticket) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticket.ProtoReflect.Descriptor instead.
 func (*Ticket) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{61}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Ticket) GetId() uint64 {
@@ -8582,7 +8961,7 @@ type TicketMember struct {
 
 func (x *TicketMember) Reset() {
 	*x = TicketMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8594,7 +8973,7 @@ func (x *TicketMember) String() string {
 func (*TicketMember) ProtoMessage() {}
 
 func (x *TicketMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[62]
+	mi := &file_clients_wire_muster_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8607,7 +8986,7 @@ func (x *TicketMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketMember.ProtoReflect.Descriptor instead.
 func (*TicketMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{62}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *TicketMember) GetUser() string {
@@ -8635,7 +9014,7 @@ type QueueStatus struct {
 
 func (x *QueueStatus) Reset() {
 	*x = QueueStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8647,7 +9026,7 @@ func (x *QueueStatus) String() string {
 func (*QueueStatus) ProtoMessage() {}
 
 func (x *QueueStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[63]
+	mi := &file_clients_wire_muster_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8660,7 +9039,7 @@ func (x *QueueStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueStatus.ProtoReflect.Descriptor instead.
 func (*QueueStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{63}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *QueueStatus) GetPool() string {
@@ -8692,7 +9071,7 @@ type PoolStatus struct {
 
 func (x *PoolStatus) Reset() {
 	*x = PoolStatus{}
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8704,7 +9083,7 @@ func (x *PoolStatus) String() string {
 func (*PoolStatus) ProtoMessage() {}
 
 func (x *PoolStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[64]
+	mi := &file_clients_wire_muster_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8717,7 +9096,7 @@ func (x *PoolStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PoolStatus.ProtoReflect.Descriptor instead.
 func (*PoolStatus) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{64}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *PoolStatus) GetPool() string {
@@ -8781,7 +9160,7 @@ type Vacancy struct {
 
 func (x *Vacancy) Reset() {
 	*x = Vacancy{}
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8793,7 +9172,7 @@ func (x *Vacancy) String() string {
 func (*Vacancy) ProtoMessage() {}
 
 func (x *Vacancy) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[65]
+	mi := &file_clients_wire_muster_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8806,7 +9185,7 @@ func (x *Vacancy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vacancy.ProtoReflect.Descriptor instead.
 func (*Vacancy) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{65}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Vacancy) GetRoom() string {
@@ -8860,7 +9239,7 @@ type QueueClaim struct {
 
 func (x *QueueClaim) Reset() {
 	*x = QueueClaim{}
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8872,7 +9251,7 @@ func (x *QueueClaim) String() string {
 func (*QueueClaim) ProtoMessage() {}
 
 func (x *QueueClaim) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[66]
+	mi := &file_clients_wire_muster_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8885,7 +9264,7 @@ func (x *QueueClaim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaim.ProtoReflect.Descriptor instead.
 func (*QueueClaim) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{66}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *QueueClaim) GetPool() string {
@@ -8926,7 +9305,7 @@ type QueueClaimReply struct {
 
 func (x *QueueClaimReply) Reset() {
 	*x = QueueClaimReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8938,7 +9317,7 @@ func (x *QueueClaimReply) String() string {
 func (*QueueClaimReply) ProtoMessage() {}
 
 func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[67]
+	mi := &file_clients_wire_muster_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8951,7 +9330,7 @@ func (x *QueueClaimReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueClaimReply.ProtoReflect.Descriptor instead.
 func (*QueueClaimReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{67}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *QueueClaimReply) GetClaim() uint64 {
@@ -9003,7 +9382,7 @@ type QueueCommit struct {
 
 func (x *QueueCommit) Reset() {
 	*x = QueueCommit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9015,7 +9394,7 @@ func (x *QueueCommit) String() string {
 func (*QueueCommit) ProtoMessage() {}
 
 func (x *QueueCommit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[68]
+	mi := &file_clients_wire_muster_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9028,7 +9407,7 @@ func (x *QueueCommit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommit.ProtoReflect.Descriptor instead.
 func (*QueueCommit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{68}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *QueueCommit) GetPool() string {
@@ -9088,7 +9467,7 @@ type TicketPick struct {
 
 func (x *TicketPick) Reset() {
 	*x = TicketPick{}
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9100,7 +9479,7 @@ func (x *TicketPick) String() string {
 func (*TicketPick) ProtoMessage() {}
 
 func (x *TicketPick) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[69]
+	mi := &file_clients_wire_muster_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9113,7 +9492,7 @@ func (x *TicketPick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TicketPick.ProtoReflect.Descriptor instead.
 func (*TicketPick) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{69}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *TicketPick) GetId() uint64 {
@@ -9148,7 +9527,7 @@ type QueueCommitReply struct {
 
 func (x *QueueCommitReply) Reset() {
 	*x = QueueCommitReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9160,7 +9539,7 @@ func (x *QueueCommitReply) String() string {
 func (*QueueCommitReply) ProtoMessage() {}
 
 func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[70]
+	mi := &file_clients_wire_muster_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9173,7 +9552,7 @@ func (x *QueueCommitReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueCommitReply.ProtoReflect.Descriptor instead.
 func (*QueueCommitReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{70}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *QueueCommitReply) GetRoom() string {
@@ -9198,7 +9577,7 @@ type QueueRelease struct {
 
 func (x *QueueRelease) Reset() {
 	*x = QueueRelease{}
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9210,7 +9589,7 @@ func (x *QueueRelease) String() string {
 func (*QueueRelease) ProtoMessage() {}
 
 func (x *QueueRelease) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[71]
+	mi := &file_clients_wire_muster_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9223,7 +9602,7 @@ func (x *QueueRelease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QueueRelease.ProtoReflect.Descriptor instead.
 func (*QueueRelease) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{71}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *QueueRelease) GetPool() string {
@@ -9289,7 +9668,7 @@ type RoomJoin struct {
 
 func (x *RoomJoin) Reset() {
 	*x = RoomJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9301,7 +9680,7 @@ func (x *RoomJoin) String() string {
 func (*RoomJoin) ProtoMessage() {}
 
 func (x *RoomJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[72]
+	mi := &file_clients_wire_muster_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9314,7 +9693,7 @@ func (x *RoomJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomJoin.ProtoReflect.Descriptor instead.
 func (*RoomJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{72}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *RoomJoin) GetRoom() string {
@@ -9420,7 +9799,7 @@ type QuickJoin struct {
 
 func (x *QuickJoin) Reset() {
 	*x = QuickJoin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9432,7 +9811,7 @@ func (x *QuickJoin) String() string {
 func (*QuickJoin) ProtoMessage() {}
 
 func (x *QuickJoin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[73]
+	mi := &file_clients_wire_muster_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9445,7 +9824,7 @@ func (x *QuickJoin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuickJoin.ProtoReflect.Descriptor instead.
 func (*QuickJoin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{73}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *QuickJoin) GetKind() string {
@@ -9489,7 +9868,7 @@ type NewLobby struct {
 
 func (x *NewLobby) Reset() {
 	*x = NewLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9501,7 +9880,7 @@ func (x *NewLobby) String() string {
 func (*NewLobby) ProtoMessage() {}
 
 func (x *NewLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[74]
+	mi := &file_clients_wire_muster_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9514,7 +9893,7 @@ func (x *NewLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NewLobby.ProtoReflect.Descriptor instead.
 func (*NewLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{74}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *NewLobby) GetSettings() *RoomSettings {
@@ -9564,7 +9943,7 @@ type LobbyList struct {
 
 func (x *LobbyList) Reset() {
 	*x = LobbyList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9576,7 +9955,7 @@ func (x *LobbyList) String() string {
 func (*LobbyList) ProtoMessage() {}
 
 func (x *LobbyList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[75]
+	mi := &file_clients_wire_muster_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9589,7 +9968,7 @@ func (x *LobbyList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyList.ProtoReflect.Descriptor instead.
 func (*LobbyList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{75}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *LobbyList) GetKind() string {
@@ -9679,7 +10058,7 @@ type LobbyFilter struct {
 
 func (x *LobbyFilter) Reset() {
 	*x = LobbyFilter{}
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9691,7 +10070,7 @@ func (x *LobbyFilter) String() string {
 func (*LobbyFilter) ProtoMessage() {}
 
 func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[76]
+	mi := &file_clients_wire_muster_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9704,7 +10083,7 @@ func (x *LobbyFilter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyFilter.ProtoReflect.Descriptor instead.
 func (*LobbyFilter) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{76}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LobbyFilter) GetKey() string {
@@ -9745,7 +10124,7 @@ type LobbyPage struct {
 
 func (x *LobbyPage) Reset() {
 	*x = LobbyPage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9757,7 +10136,7 @@ func (x *LobbyPage) String() string {
 func (*LobbyPage) ProtoMessage() {}
 
 func (x *LobbyPage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[77]
+	mi := &file_clients_wire_muster_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9770,7 +10149,7 @@ func (x *LobbyPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyPage.ProtoReflect.Descriptor instead.
 func (*LobbyPage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{77}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *LobbyPage) GetLobbies() []*ListedLobby {
@@ -9839,7 +10218,7 @@ type ListedLobby struct {
 
 func (x *ListedLobby) Reset() {
 	*x = ListedLobby{}
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9851,7 +10230,7 @@ func (x *ListedLobby) String() string {
 func (*ListedLobby) ProtoMessage() {}
 
 func (x *ListedLobby) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[78]
+	mi := &file_clients_wire_muster_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9864,7 +10243,7 @@ func (x *ListedLobby) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListedLobby.ProtoReflect.Descriptor instead.
 func (*ListedLobby) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{78}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ListedLobby) GetRoom() string {
@@ -9978,7 +10357,7 @@ type FreeSeats struct {
 
 func (x *FreeSeats) Reset() {
 	*x = FreeSeats{}
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9990,7 +10369,7 @@ func (x *FreeSeats) String() string {
 func (*FreeSeats) ProtoMessage() {}
 
 func (x *FreeSeats) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[79]
+	mi := &file_clients_wire_muster_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10003,7 +10382,7 @@ func (x *FreeSeats) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FreeSeats.ProtoReflect.Descriptor instead.
 func (*FreeSeats) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{79}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *FreeSeats) GetType() string {
@@ -10037,7 +10416,7 @@ type RoomQuit struct {
 
 func (x *RoomQuit) Reset() {
 	*x = RoomQuit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10049,7 +10428,7 @@ func (x *RoomQuit) String() string {
 func (*RoomQuit) ProtoMessage() {}
 
 func (x *RoomQuit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[80]
+	mi := &file_clients_wire_muster_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10062,7 +10441,7 @@ func (x *RoomQuit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuit.ProtoReflect.Descriptor instead.
 func (*RoomQuit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{80}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RoomQuit) GetRoom() string {
@@ -10101,7 +10480,7 @@ type RoomAdd struct {
 
 func (x *RoomAdd) Reset() {
 	*x = RoomAdd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10113,7 +10492,7 @@ func (x *RoomAdd) String() string {
 func (*RoomAdd) ProtoMessage() {}
 
 func (x *RoomAdd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[81]
+	mi := &file_clients_wire_muster_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10126,7 +10505,7 @@ func (x *RoomAdd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAdd.ProtoReflect.Descriptor instead.
 func (*RoomAdd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{81}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *RoomAdd) GetRoom() string {
@@ -10184,7 +10563,7 @@ type RoomRemove struct {
 
 func (x *RoomRemove) Reset() {
 	*x = RoomRemove{}
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10196,7 +10575,7 @@ func (x *RoomRemove) String() string {
 func (*RoomRemove) ProtoMessage() {}
 
 func (x *RoomRemove) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[82]
+	mi := &file_clients_wire_muster_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10209,7 +10588,7 @@ func (x *RoomRemove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomRemove.ProtoReflect.Descriptor instead.
 func (*RoomRemove) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{82}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RoomRemove) GetRoom() string {
@@ -10280,7 +10659,7 @@ type LobbyReady struct {
 
 func (x *LobbyReady) Reset() {
 	*x = LobbyReady{}
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10292,7 +10671,7 @@ func (x *LobbyReady) String() string {
 func (*LobbyReady) ProtoMessage() {}
 
 func (x *LobbyReady) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[83]
+	mi := &file_clients_wire_muster_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10305,7 +10684,7 @@ func (x *LobbyReady) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyReady.ProtoReflect.Descriptor instead.
 func (*LobbyReady) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{83}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *LobbyReady) GetRoom() string {
@@ -10357,7 +10736,7 @@ type LobbyStart struct {
 
 func (x *LobbyStart) Reset() {
 	*x = LobbyStart{}
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10369,7 +10748,7 @@ func (x *LobbyStart) String() string {
 func (*LobbyStart) ProtoMessage() {}
 
 func (x *LobbyStart) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[84]
+	mi := &file_clients_wire_muster_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10382,7 +10761,7 @@ func (x *LobbyStart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyStart.ProtoReflect.Descriptor instead.
 func (*LobbyStart) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{84}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *LobbyStart) GetRoom() string {
@@ -10440,7 +10819,7 @@ type LobbyOwner struct {
 
 func (x *LobbyOwner) Reset() {
 	*x = LobbyOwner{}
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10452,7 +10831,7 @@ func (x *LobbyOwner) String() string {
 func (*LobbyOwner) ProtoMessage() {}
 
 func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[85]
+	mi := &file_clients_wire_muster_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10465,7 +10844,7 @@ func (x *LobbyOwner) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyOwner.ProtoReflect.Descriptor instead.
 func (*LobbyOwner) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{85}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *LobbyOwner) GetRoom() string {
@@ -10529,7 +10908,7 @@ type LobbyServer struct {
 
 func (x *LobbyServer) Reset() {
 	*x = LobbyServer{}
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10541,7 +10920,7 @@ func (x *LobbyServer) String() string {
 func (*LobbyServer) ProtoMessage() {}
 
 func (x *LobbyServer) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[86]
+	mi := &file_clients_wire_muster_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10554,7 +10933,7 @@ func (x *LobbyServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyServer.ProtoReflect.Descriptor instead.
 func (*LobbyServer) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{86}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *LobbyServer) GetRoom() string {
@@ -10618,7 +10997,7 @@ type LobbyToken struct {
 
 func (x *LobbyToken) Reset() {
 	*x = LobbyToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10630,7 +11009,7 @@ func (x *LobbyToken) String() string {
 func (*LobbyToken) ProtoMessage() {}
 
 func (x *LobbyToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[87]
+	mi := &file_clients_wire_muster_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10643,7 +11022,7 @@ func (x *LobbyToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LobbyToken.ProtoReflect.Descriptor instead.
 func (*LobbyToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{87}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *LobbyToken) GetRoom() string {
@@ -10679,7 +11058,7 @@ type JoinToken struct {
 
 func (x *JoinToken) Reset() {
 	*x = JoinToken{}
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10691,7 +11070,7 @@ func (x *JoinToken) String() string {
 func (*JoinToken) ProtoMessage() {}
 
 func (x *JoinToken) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[88]
+	mi := &file_clients_wire_muster_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10704,7 +11083,7 @@ func (x *JoinToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinToken.ProtoReflect.Descriptor instead.
 func (*JoinToken) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{88}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *JoinToken) GetToken() string {
@@ -10785,7 +11164,7 @@ type RoomMute struct {
 
 func (x *RoomMute) Reset() {
 	*x = RoomMute{}
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10797,7 +11176,7 @@ func (x *RoomMute) String() string {
 func (*RoomMute) ProtoMessage() {}
 
 func (x *RoomMute) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[89]
+	mi := &file_clients_wire_muster_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10810,7 +11189,7 @@ func (x *RoomMute) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMute.ProtoReflect.Descriptor instead.
 func (*RoomMute) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{89}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomMute) GetRoom() string {
@@ -10863,7 +11242,7 @@ type RoomEnd struct {
 
 func (x *RoomEnd) Reset() {
 	*x = RoomEnd{}
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10875,7 +11254,7 @@ func (x *RoomEnd) String() string {
 func (*RoomEnd) ProtoMessage() {}
 
 func (x *RoomEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[90]
+	mi := &file_clients_wire_muster_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10888,7 +11267,7 @@ func (x *RoomEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnd.ProtoReflect.Descriptor instead.
 func (*RoomEnd) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{90}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RoomEnd) GetRoom() string {
@@ -10928,7 +11307,7 @@ type RoomList struct {
 
 func (x *RoomList) Reset() {
 	*x = RoomList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10940,7 +11319,7 @@ func (x *RoomList) String() string {
 func (*RoomList) ProtoMessage() {}
 
 func (x *RoomList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[91]
+	mi := &file_clients_wire_muster_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10953,7 +11332,7 @@ func (x *RoomList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomList.ProtoReflect.Descriptor instead.
 func (*RoomList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{91}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *RoomList) GetKind() string {
@@ -11011,7 +11390,7 @@ type RoomListReply struct {
 
 func (x *RoomListReply) Reset() {
 	*x = RoomListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11023,7 +11402,7 @@ func (x *RoomListReply) String() string {
 func (*RoomListReply) ProtoMessage() {}
 
 func (x *RoomListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[92]
+	mi := &file_clients_wire_muster_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11036,7 +11415,7 @@ func (x *RoomListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomListReply.ProtoReflect.Descriptor instead.
 func (*RoomListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{92}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RoomListReply) GetRooms() []*RoomSummary {
@@ -11083,7 +11462,7 @@ type RoomSummary struct {
 
 func (x *RoomSummary) Reset() {
 	*x = RoomSummary{}
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11095,7 +11474,7 @@ func (x *RoomSummary) String() string {
 func (*RoomSummary) ProtoMessage() {}
 
 func (x *RoomSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[93]
+	mi := &file_clients_wire_muster_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11108,7 +11487,7 @@ func (x *RoomSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSummary.ProtoReflect.Descriptor instead.
 func (*RoomSummary) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{93}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RoomSummary) GetRoom() string {
@@ -11200,7 +11579,7 @@ type RoomMembers struct {
 
 func (x *RoomMembers) Reset() {
 	*x = RoomMembers{}
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11212,7 +11591,7 @@ func (x *RoomMembers) String() string {
 func (*RoomMembers) ProtoMessage() {}
 
 func (x *RoomMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[94]
+	mi := &file_clients_wire_muster_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11225,7 +11604,7 @@ func (x *RoomMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembers.ProtoReflect.Descriptor instead.
 func (*RoomMembers) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{94}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RoomMembers) GetRoom() string {
@@ -11276,7 +11655,7 @@ type RoomMembersReply struct {
 
 func (x *RoomMembersReply) Reset() {
 	*x = RoomMembersReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11288,7 +11667,7 @@ func (x *RoomMembersReply) String() string {
 func (*RoomMembersReply) ProtoMessage() {}
 
 func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[95]
+	mi := &file_clients_wire_muster_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11301,7 +11680,7 @@ func (x *RoomMembersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMembersReply.ProtoReflect.Descriptor instead.
 func (*RoomMembersReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{95}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RoomMembersReply) GetMembers() []*RoomMember {
@@ -11341,7 +11720,7 @@ type RoomMember struct {
 
 func (x *RoomMember) Reset() {
 	*x = RoomMember{}
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11353,7 +11732,7 @@ func (x *RoomMember) String() string {
 func (*RoomMember) ProtoMessage() {}
 
 func (x *RoomMember) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[96]
+	mi := &file_clients_wire_muster_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11366,7 +11745,7 @@ func (x *RoomMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMember.ProtoReflect.Descriptor instead.
 func (*RoomMember) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{96}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *RoomMember) GetUser() string {
@@ -11457,7 +11836,7 @@ type Send struct {
 
 func (x *Send) Reset() {
 	*x = Send{}
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11469,7 +11848,7 @@ func (x *Send) String() string {
 func (*Send) ProtoMessage() {}
 
 func (x *Send) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[97]
+	mi := &file_clients_wire_muster_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11482,7 +11861,7 @@ func (x *Send) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Send.ProtoReflect.Descriptor instead.
 func (*Send) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{97}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Send) GetRoom() string {
@@ -11580,7 +11959,7 @@ type SendReply struct {
 
 func (x *SendReply) Reset() {
 	*x = SendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11592,7 +11971,7 @@ func (x *SendReply) String() string {
 func (*SendReply) ProtoMessage() {}
 
 func (x *SendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[98]
+	mi := &file_clients_wire_muster_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11605,7 +11984,7 @@ func (x *SendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SendReply.ProtoReflect.Descriptor instead.
 func (*SendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{98}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *SendReply) GetClientId() string {
@@ -11653,7 +12032,7 @@ type Attachment struct {
 
 func (x *Attachment) Reset() {
 	*x = Attachment{}
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11665,7 +12044,7 @@ func (x *Attachment) String() string {
 func (*Attachment) ProtoMessage() {}
 
 func (x *Attachment) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[99]
+	mi := &file_clients_wire_muster_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11678,7 +12057,7 @@ func (x *Attachment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attachment.ProtoReflect.Descriptor instead.
 func (*Attachment) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{99}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Attachment) GetId() string {
@@ -11731,7 +12110,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11743,7 +12122,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[100]
+	mi := &file_clients_wire_muster_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11756,7 +12135,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{100}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Upload) GetRoom() string {
@@ -11818,7 +12197,7 @@ type UploadReply struct {
 
 func (x *UploadReply) Reset() {
 	*x = UploadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11830,7 +12209,7 @@ func (x *UploadReply) String() string {
 func (*UploadReply) ProtoMessage() {}
 
 func (x *UploadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[101]
+	mi := &file_clients_wire_muster_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11843,7 +12222,7 @@ func (x *UploadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadReply.ProtoReflect.Descriptor instead.
 func (*UploadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{101}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *UploadReply) GetFile() *Attachment {
@@ -11887,7 +12266,7 @@ type UploadHeader struct {
 
 func (x *UploadHeader) Reset() {
 	*x = UploadHeader{}
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11899,7 +12278,7 @@ func (x *UploadHeader) String() string {
 func (*UploadHeader) ProtoMessage() {}
 
 func (x *UploadHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[102]
+	mi := &file_clients_wire_muster_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11912,7 +12291,7 @@ func (x *UploadHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UploadHeader.ProtoReflect.Descriptor instead.
 func (*UploadHeader) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{102}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *UploadHeader) GetName() string {
@@ -11945,7 +12324,7 @@ type Download struct {
 
 func (x *Download) Reset() {
 	*x = Download{}
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11957,7 +12336,7 @@ func (x *Download) String() string {
 func (*Download) ProtoMessage() {}
 
 func (x *Download) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[103]
+	mi := &file_clients_wire_muster_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11970,7 +12349,7 @@ func (x *Download) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Download.ProtoReflect.Descriptor instead.
 func (*Download) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{103}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Download) GetRoom() string {
@@ -12007,7 +12386,7 @@ type DownloadReply struct {
 
 func (x *DownloadReply) Reset() {
 	*x = DownloadReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12019,7 +12398,7 @@ func (x *DownloadReply) String() string {
 func (*DownloadReply) ProtoMessage() {}
 
 func (x *DownloadReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[104]
+	mi := &file_clients_wire_muster_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12032,7 +12411,7 @@ func (x *DownloadReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadReply.ProtoReflect.Descriptor instead.
 func (*DownloadReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{104}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *DownloadReply) GetFiles() []*DownloadLink {
@@ -12063,7 +12442,7 @@ type DownloadLink struct {
 
 func (x *DownloadLink) Reset() {
 	*x = DownloadLink{}
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12075,7 +12454,7 @@ func (x *DownloadLink) String() string {
 func (*DownloadLink) ProtoMessage() {}
 
 func (x *DownloadLink) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[105]
+	mi := &file_clients_wire_muster_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12088,7 +12467,7 @@ func (x *DownloadLink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DownloadLink.ProtoReflect.Descriptor instead.
 func (*DownloadLink) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{105}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *DownloadLink) GetFile() *Attachment {
@@ -12128,7 +12507,7 @@ type Edit struct {
 
 func (x *Edit) Reset() {
 	*x = Edit{}
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12140,7 +12519,7 @@ func (x *Edit) String() string {
 func (*Edit) ProtoMessage() {}
 
 func (x *Edit) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[106]
+	mi := &file_clients_wire_muster_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12153,7 +12532,7 @@ func (x *Edit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Edit.ProtoReflect.Descriptor instead.
 func (*Edit) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{106}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Edit) GetRoom() string {
@@ -12216,7 +12595,7 @@ type Delete struct {
 
 func (x *Delete) Reset() {
 	*x = Delete{}
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12228,7 +12607,7 @@ func (x *Delete) String() string {
 func (*Delete) ProtoMessage() {}
 
 func (x *Delete) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[107]
+	mi := &file_clients_wire_muster_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12241,7 +12620,7 @@ func (x *Delete) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Delete.ProtoReflect.Descriptor instead.
 func (*Delete) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{107}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Delete) GetRoom() string {
@@ -12289,7 +12668,7 @@ type DeleteAll struct {
 
 func (x *DeleteAll) Reset() {
 	*x = DeleteAll{}
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12301,7 +12680,7 @@ func (x *DeleteAll) String() string {
 func (*DeleteAll) ProtoMessage() {}
 
 func (x *DeleteAll) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[108]
+	mi := &file_clients_wire_muster_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12314,7 +12693,7 @@ func (x *DeleteAll) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAll.ProtoReflect.Descriptor instead.
 func (*DeleteAll) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{108}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *DeleteAll) GetRoom() string {
@@ -12349,7 +12728,7 @@ type DeleteAllReply struct {
 
 func (x *DeleteAllReply) Reset() {
 	*x = DeleteAllReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12361,7 +12740,7 @@ func (x *DeleteAllReply) String() string {
 func (*DeleteAllReply) ProtoMessage() {}
 
 func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[109]
+	mi := &file_clients_wire_muster_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12374,7 +12753,7 @@ func (x *DeleteAllReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteAllReply.ProtoReflect.Descriptor instead.
 func (*DeleteAllReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{109}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *DeleteAllReply) GetPending() bool {
@@ -12407,7 +12786,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12419,7 +12798,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[110]
+	mi := &file_clients_wire_muster_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12432,7 +12811,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{110}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Report) GetRoom() string {
@@ -12488,7 +12867,7 @@ type ReportReply struct {
 
 func (x *ReportReply) Reset() {
 	*x = ReportReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12500,7 +12879,7 @@ func (x *ReportReply) String() string {
 func (*ReportReply) ProtoMessage() {}
 
 func (x *ReportReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[111]
+	mi := &file_clients_wire_muster_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12513,7 +12892,7 @@ func (x *ReportReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportReply.ProtoReflect.Descriptor instead.
 func (*ReportReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{111}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ReportReply) GetId() uint64 {
@@ -12536,7 +12915,7 @@ type ReportList struct {
 
 func (x *ReportList) Reset() {
 	*x = ReportList{}
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12548,7 +12927,7 @@ func (x *ReportList) String() string {
 func (*ReportList) ProtoMessage() {}
 
 func (x *ReportList) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[112]
+	mi := &file_clients_wire_muster_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12561,7 +12940,7 @@ func (x *ReportList) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportList.ProtoReflect.Descriptor instead.
 func (*ReportList) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{112}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *ReportList) GetAfter() uint64 {
@@ -12591,7 +12970,7 @@ type ReportListReply struct {
 
 func (x *ReportListReply) Reset() {
 	*x = ReportListReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12603,7 +12982,7 @@ func (x *ReportListReply) String() string {
 func (*ReportListReply) ProtoMessage() {}
 
 func (x *ReportListReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[113]
+	mi := &file_clients_wire_muster_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12616,7 +12995,7 @@ func (x *ReportListReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportListReply.ProtoReflect.Descriptor instead.
 func (*ReportListReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{113}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *ReportListReply) GetReports() []*OpenReport {
@@ -12644,7 +13023,7 @@ type ReportGet struct {
 
 func (x *ReportGet) Reset() {
 	*x = ReportGet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12656,7 +13035,7 @@ func (x *ReportGet) String() string {
 func (*ReportGet) ProtoMessage() {}
 
 func (x *ReportGet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[114]
+	mi := &file_clients_wire_muster_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12669,7 +13048,7 @@ func (x *ReportGet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportGet.ProtoReflect.Descriptor instead.
 func (*ReportGet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{114}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *ReportGet) GetReport() uint64 {
@@ -12695,7 +13074,7 @@ type ReportResolve struct {
 
 func (x *ReportResolve) Reset() {
 	*x = ReportResolve{}
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12707,7 +13086,7 @@ func (x *ReportResolve) String() string {
 func (*ReportResolve) ProtoMessage() {}
 
 func (x *ReportResolve) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[115]
+	mi := &file_clients_wire_muster_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12720,7 +13099,7 @@ func (x *ReportResolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReportResolve.ProtoReflect.Descriptor instead.
 func (*ReportResolve) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{115}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *ReportResolve) GetReports() []uint64 {
@@ -12775,7 +13154,7 @@ type OpenReport struct {
 
 func (x *OpenReport) Reset() {
 	*x = OpenReport{}
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12787,7 +13166,7 @@ func (x *OpenReport) String() string {
 func (*OpenReport) ProtoMessage() {}
 
 func (x *OpenReport) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[116]
+	mi := &file_clients_wire_muster_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12800,7 +13179,7 @@ func (x *OpenReport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenReport.ProtoReflect.Descriptor instead.
 func (*OpenReport) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{116}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *OpenReport) GetId() uint64 {
@@ -12896,7 +13275,7 @@ type React struct {
 
 func (x *React) Reset() {
 	*x = React{}
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12908,7 +13287,7 @@ func (x *React) String() string {
 func (*React) ProtoMessage() {}
 
 func (x *React) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[117]
+	mi := &file_clients_wire_muster_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -12921,7 +13300,7 @@ func (x *React) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use React.ProtoReflect.Descriptor instead.
 func (*React) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{117}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *React) GetRoom() string {
@@ -12981,7 +13360,7 @@ type Reacted struct {
 
 func (x *Reacted) Reset() {
 	*x = Reacted{}
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -12993,7 +13372,7 @@ func (x *Reacted) String() string {
 func (*Reacted) ProtoMessage() {}
 
 func (x *Reacted) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[118]
+	mi := &file_clients_wire_muster_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13006,7 +13385,7 @@ func (x *Reacted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reacted.ProtoReflect.Descriptor instead.
 func (*Reacted) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{118}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Reacted) GetRoom() string {
@@ -13046,7 +13425,7 @@ type Reaction struct {
 
 func (x *Reaction) Reset() {
 	*x = Reaction{}
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13058,7 +13437,7 @@ func (x *Reaction) String() string {
 func (*Reaction) ProtoMessage() {}
 
 func (x *Reaction) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[119]
+	mi := &file_clients_wire_muster_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13071,7 +13450,7 @@ func (x *Reaction) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reaction.ProtoReflect.Descriptor instead.
 func (*Reaction) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{119}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *Reaction) GetKey() string {
@@ -13114,7 +13493,7 @@ type Reactions struct {
 
 func (x *Reactions) Reset() {
 	*x = Reactions{}
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13126,7 +13505,7 @@ func (x *Reactions) String() string {
 func (*Reactions) ProtoMessage() {}
 
 func (x *Reactions) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[120]
+	mi := &file_clients_wire_muster_proto_msgTypes[121]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13139,7 +13518,7 @@ func (x *Reactions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactions.ProtoReflect.Descriptor instead.
 func (*Reactions) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{120}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
 }
 
 func (x *Reactions) GetRoom() string {
@@ -13190,7 +13569,7 @@ type ReactionsReply struct {
 
 func (x *ReactionsReply) Reset() {
 	*x = ReactionsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13202,7 +13581,7 @@ func (x *ReactionsReply) String() string {
 func (*ReactionsReply) ProtoMessage() {}
 
 func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[121]
+	mi := &file_clients_wire_muster_proto_msgTypes[122]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13215,7 +13594,7 @@ func (x *ReactionsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionsReply.ProtoReflect.Descriptor instead.
 func (*ReactionsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{121}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
 }
 
 func (x *ReactionsReply) GetReactors() []*Reactor {
@@ -13245,7 +13624,7 @@ type Reactor struct {
 
 func (x *Reactor) Reset() {
 	*x = Reactor{}
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13257,7 +13636,7 @@ func (x *Reactor) String() string {
 func (*Reactor) ProtoMessage() {}
 
 func (x *Reactor) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[122]
+	mi := &file_clients_wire_muster_proto_msgTypes[123]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13270,7 +13649,7 @@ func (x *Reactor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reactor.ProtoReflect.Descriptor instead.
 func (*Reactor) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{122}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
 }
 
 func (x *Reactor) GetUser() string {
@@ -13302,7 +13681,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13314,7 +13693,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[123]
+	mi := &file_clients_wire_muster_proto_msgTypes[124]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13327,7 +13706,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{123}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
 }
 
 func (x *Threads) GetRoom() string {
@@ -13364,7 +13743,7 @@ type ThreadsReply struct {
 
 func (x *ThreadsReply) Reset() {
 	*x = ThreadsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13376,7 +13755,7 @@ func (x *ThreadsReply) String() string {
 func (*ThreadsReply) ProtoMessage() {}
 
 func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[124]
+	mi := &file_clients_wire_muster_proto_msgTypes[125]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13389,7 +13768,7 @@ func (x *ThreadsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadsReply.ProtoReflect.Descriptor instead.
 func (*ThreadsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{124}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
 }
 
 func (x *ThreadsReply) GetThreads() []*RoomThread {
@@ -13426,7 +13805,7 @@ type ThreadRead struct {
 
 func (x *ThreadRead) Reset() {
 	*x = ThreadRead{}
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13438,7 +13817,7 @@ func (x *ThreadRead) String() string {
 func (*ThreadRead) ProtoMessage() {}
 
 func (x *ThreadRead) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[125]
+	mi := &file_clients_wire_muster_proto_msgTypes[126]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13451,7 +13830,7 @@ func (x *ThreadRead) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadRead.ProtoReflect.Descriptor instead.
 func (*ThreadRead) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{125}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
 }
 
 func (x *ThreadRead) GetRoom() string {
@@ -13512,7 +13891,7 @@ type RoomThread struct {
 
 func (x *RoomThread) Reset() {
 	*x = RoomThread{}
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13524,7 +13903,7 @@ func (x *RoomThread) String() string {
 func (*RoomThread) ProtoMessage() {}
 
 func (x *RoomThread) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[126]
+	mi := &file_clients_wire_muster_proto_msgTypes[127]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13537,7 +13916,7 @@ func (x *RoomThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomThread.ProtoReflect.Descriptor instead.
 func (*RoomThread) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{126}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
 }
 
 func (x *RoomThread) GetRoom() string {
@@ -13608,7 +13987,7 @@ type Pin struct {
 
 func (x *Pin) Reset() {
 	*x = Pin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13620,7 +13999,7 @@ func (x *Pin) String() string {
 func (*Pin) ProtoMessage() {}
 
 func (x *Pin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[127]
+	mi := &file_clients_wire_muster_proto_msgTypes[128]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13633,7 +14012,7 @@ func (x *Pin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pin.ProtoReflect.Descriptor instead.
 func (*Pin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{127}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
 }
 
 func (x *Pin) GetRoom() string {
@@ -13682,7 +14061,7 @@ type Unpin struct {
 
 func (x *Unpin) Reset() {
 	*x = Unpin{}
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13694,7 +14073,7 @@ func (x *Unpin) String() string {
 func (*Unpin) ProtoMessage() {}
 
 func (x *Unpin) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[128]
+	mi := &file_clients_wire_muster_proto_msgTypes[129]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13707,7 +14086,7 @@ func (x *Unpin) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unpin.ProtoReflect.Descriptor instead.
 func (*Unpin) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{128}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
 }
 
 func (x *Unpin) GetRoom() string {
@@ -13753,7 +14132,7 @@ type Pins struct {
 
 func (x *Pins) Reset() {
 	*x = Pins{}
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13765,7 +14144,7 @@ func (x *Pins) String() string {
 func (*Pins) ProtoMessage() {}
 
 func (x *Pins) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[129]
+	mi := &file_clients_wire_muster_proto_msgTypes[130]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13778,7 +14157,7 @@ func (x *Pins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pins.ProtoReflect.Descriptor instead.
 func (*Pins) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{129}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
 }
 
 func (x *Pins) GetRoom() string {
@@ -13815,7 +14194,7 @@ type PinsReply struct {
 
 func (x *PinsReply) Reset() {
 	*x = PinsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13827,7 +14206,7 @@ func (x *PinsReply) String() string {
 func (*PinsReply) ProtoMessage() {}
 
 func (x *PinsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[130]
+	mi := &file_clients_wire_muster_proto_msgTypes[131]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13840,7 +14219,7 @@ func (x *PinsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinsReply.ProtoReflect.Descriptor instead.
 func (*PinsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{130}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
 }
 
 func (x *PinsReply) GetMessages() []*RoomMessage {
@@ -13873,7 +14252,7 @@ type Receipts struct {
 
 func (x *Receipts) Reset() {
 	*x = Receipts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13885,7 +14264,7 @@ func (x *Receipts) String() string {
 func (*Receipts) ProtoMessage() {}
 
 func (x *Receipts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[131]
+	mi := &file_clients_wire_muster_proto_msgTypes[132]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13898,7 +14277,7 @@ func (x *Receipts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipts.ProtoReflect.Descriptor instead.
 func (*Receipts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{131}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
 }
 
 func (x *Receipts) GetRoom() string {
@@ -13935,7 +14314,7 @@ type ReceiptsReply struct {
 
 func (x *ReceiptsReply) Reset() {
 	*x = ReceiptsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -13947,7 +14326,7 @@ func (x *ReceiptsReply) String() string {
 func (*ReceiptsReply) ProtoMessage() {}
 
 func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[132]
+	mi := &file_clients_wire_muster_proto_msgTypes[133]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -13960,7 +14339,7 @@ func (x *ReceiptsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReceiptsReply.ProtoReflect.Descriptor instead.
 func (*ReceiptsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{132}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
 }
 
 func (x *ReceiptsReply) GetDelivered() []string {
@@ -13993,7 +14372,7 @@ type Ticks struct {
 
 func (x *Ticks) Reset() {
 	*x = Ticks{}
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14005,7 +14384,7 @@ func (x *Ticks) String() string {
 func (*Ticks) ProtoMessage() {}
 
 func (x *Ticks) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[133]
+	mi := &file_clients_wire_muster_proto_msgTypes[134]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14018,7 +14397,7 @@ func (x *Ticks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ticks.ProtoReflect.Descriptor instead.
 func (*Ticks) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{133}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
 }
 
 func (x *Ticks) GetRoom() string {
@@ -14067,7 +14446,7 @@ type Append struct {
 
 func (x *Append) Reset() {
 	*x = Append{}
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14079,7 +14458,7 @@ func (x *Append) String() string {
 func (*Append) ProtoMessage() {}
 
 func (x *Append) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[134]
+	mi := &file_clients_wire_muster_proto_msgTypes[135]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14092,7 +14471,7 @@ func (x *Append) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Append.ProtoReflect.Descriptor instead.
 func (*Append) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{134}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
 }
 
 func (x *Append) GetRoom() string {
@@ -14155,7 +14534,7 @@ type AppendReply struct {
 
 func (x *AppendReply) Reset() {
 	*x = AppendReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14167,7 +14546,7 @@ func (x *AppendReply) String() string {
 func (*AppendReply) ProtoMessage() {}
 
 func (x *AppendReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[135]
+	mi := &file_clients_wire_muster_proto_msgTypes[136]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14180,7 +14559,7 @@ func (x *AppendReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendReply.ProtoReflect.Descriptor instead.
 func (*AppendReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{135}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
 }
 
 func (x *AppendReply) GetLength() uint64 {
@@ -14208,7 +14587,7 @@ type AppendPush struct {
 
 func (x *AppendPush) Reset() {
 	*x = AppendPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14220,7 +14599,7 @@ func (x *AppendPush) String() string {
 func (*AppendPush) ProtoMessage() {}
 
 func (x *AppendPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[136]
+	mi := &file_clients_wire_muster_proto_msgTypes[137]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14233,7 +14612,7 @@ func (x *AppendPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AppendPush.ProtoReflect.Descriptor instead.
 func (*AppendPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{136}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
 }
 
 func (x *AppendPush) GetRoom() string {
@@ -14294,7 +14673,7 @@ type Scheduled struct {
 
 func (x *Scheduled) Reset() {
 	*x = Scheduled{}
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14306,7 +14685,7 @@ func (x *Scheduled) String() string {
 func (*Scheduled) ProtoMessage() {}
 
 func (x *Scheduled) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[137]
+	mi := &file_clients_wire_muster_proto_msgTypes[138]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14319,7 +14698,7 @@ func (x *Scheduled) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Scheduled.ProtoReflect.Descriptor instead.
 func (*Scheduled) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{137}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
 }
 
 func (x *Scheduled) GetRoom() string {
@@ -14398,7 +14777,7 @@ type ScheduledReply struct {
 
 func (x *ScheduledReply) Reset() {
 	*x = ScheduledReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14410,7 +14789,7 @@ func (x *ScheduledReply) String() string {
 func (*ScheduledReply) ProtoMessage() {}
 
 func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[138]
+	mi := &file_clients_wire_muster_proto_msgTypes[139]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14423,7 +14802,7 @@ func (x *ScheduledReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledReply.ProtoReflect.Descriptor instead.
 func (*ScheduledReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{138}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
 }
 
 func (x *ScheduledReply) GetMessages() []*ScheduledMessage {
@@ -14453,7 +14832,7 @@ type ScheduledMessage struct {
 
 func (x *ScheduledMessage) Reset() {
 	*x = ScheduledMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14465,7 +14844,7 @@ func (x *ScheduledMessage) String() string {
 func (*ScheduledMessage) ProtoMessage() {}
 
 func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[139]
+	mi := &file_clients_wire_muster_proto_msgTypes[140]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14478,7 +14857,7 @@ func (x *ScheduledMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScheduledMessage.ProtoReflect.Descriptor instead.
 func (*ScheduledMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{139}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
 }
 
 func (x *ScheduledMessage) GetSend() *Send {
@@ -14517,7 +14896,7 @@ type Cast struct {
 
 func (x *Cast) Reset() {
 	*x = Cast{}
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14529,7 +14908,7 @@ func (x *Cast) String() string {
 func (*Cast) ProtoMessage() {}
 
 func (x *Cast) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[140]
+	mi := &file_clients_wire_muster_proto_msgTypes[141]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14542,7 +14921,7 @@ func (x *Cast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cast.ProtoReflect.Descriptor instead.
 func (*Cast) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{140}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
 }
 
 func (x *Cast) GetRoom() string {
@@ -14600,7 +14979,7 @@ type CastPush struct {
 
 func (x *CastPush) Reset() {
 	*x = CastPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14612,7 +14991,7 @@ func (x *CastPush) String() string {
 func (*CastPush) ProtoMessage() {}
 
 func (x *CastPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[141]
+	mi := &file_clients_wire_muster_proto_msgTypes[142]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14625,7 +15004,7 @@ func (x *CastPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CastPush.ProtoReflect.Descriptor instead.
 func (*CastPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{141}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
 }
 
 func (x *CastPush) GetRoom() string {
@@ -14690,7 +15069,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14702,7 +15081,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[142]
+	mi := &file_clients_wire_muster_proto_msgTypes[143]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14715,7 +15094,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{142}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
 }
 
 func (x *History) GetRoom() string {
@@ -14780,7 +15159,7 @@ type Histories struct {
 
 func (x *Histories) Reset() {
 	*x = Histories{}
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14792,7 +15171,7 @@ func (x *Histories) String() string {
 func (*Histories) ProtoMessage() {}
 
 func (x *Histories) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[143]
+	mi := &file_clients_wire_muster_proto_msgTypes[144]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14805,7 +15184,7 @@ func (x *Histories) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Histories.ProtoReflect.Descriptor instead.
 func (*Histories) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{143}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
 }
 
 func (x *Histories) GetRooms() []*RoomOffset {
@@ -14833,7 +15212,7 @@ type HistoriesReply struct {
 
 func (x *HistoriesReply) Reset() {
 	*x = HistoriesReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14845,7 +15224,7 @@ func (x *HistoriesReply) String() string {
 func (*HistoriesReply) ProtoMessage() {}
 
 func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[144]
+	mi := &file_clients_wire_muster_proto_msgTypes[145]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14858,7 +15237,7 @@ func (x *HistoriesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoriesReply.ProtoReflect.Descriptor instead.
 func (*HistoriesReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{144}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
 }
 
 func (x *HistoriesReply) GetPages() []*HistoryReply {
@@ -14889,7 +15268,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14901,7 +15280,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[145]
+	mi := &file_clients_wire_muster_proto_msgTypes[146]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14914,7 +15293,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{145}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
 }
 
 func (x *Search) GetQuery() string {
@@ -14968,7 +15347,7 @@ type SearchReply struct {
 
 func (x *SearchReply) Reset() {
 	*x = SearchReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -14980,7 +15359,7 @@ func (x *SearchReply) String() string {
 func (*SearchReply) ProtoMessage() {}
 
 func (x *SearchReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[146]
+	mi := &file_clients_wire_muster_proto_msgTypes[147]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -14993,7 +15372,7 @@ func (x *SearchReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchReply.ProtoReflect.Descriptor instead.
 func (*SearchReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{146}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
 }
 
 func (x *SearchReply) GetMessages() []*RoomMessage {
@@ -15030,7 +15409,7 @@ type RoomOffset struct {
 
 func (x *RoomOffset) Reset() {
 	*x = RoomOffset{}
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15042,7 +15421,7 @@ func (x *RoomOffset) String() string {
 func (*RoomOffset) ProtoMessage() {}
 
 func (x *RoomOffset) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[147]
+	mi := &file_clients_wire_muster_proto_msgTypes[148]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15055,7 +15434,7 @@ func (x *RoomOffset) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomOffset.ProtoReflect.Descriptor instead.
 func (*RoomOffset) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{147}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
 }
 
 func (x *RoomOffset) GetRoom() string {
@@ -15089,7 +15468,7 @@ type Read struct {
 
 func (x *Read) Reset() {
 	*x = Read{}
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15101,7 +15480,7 @@ func (x *Read) String() string {
 func (*Read) ProtoMessage() {}
 
 func (x *Read) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[148]
+	mi := &file_clients_wire_muster_proto_msgTypes[149]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15114,7 +15493,7 @@ func (x *Read) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Read.ProtoReflect.Descriptor instead.
 func (*Read) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{148}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
 }
 
 func (x *Read) GetRoom() string {
@@ -15161,7 +15540,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15173,7 +15552,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[149]
+	mi := &file_clients_wire_muster_proto_msgTypes[150]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15186,7 +15565,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{149}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
 }
 
 func (x *Conversations) GetBefore() uint64 {
@@ -15225,7 +15604,7 @@ type ConversationsReply struct {
 
 func (x *ConversationsReply) Reset() {
 	*x = ConversationsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15237,7 +15616,7 @@ func (x *ConversationsReply) String() string {
 func (*ConversationsReply) ProtoMessage() {}
 
 func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[150]
+	mi := &file_clients_wire_muster_proto_msgTypes[151]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15250,7 +15629,7 @@ func (x *ConversationsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsReply.ProtoReflect.Descriptor instead.
 func (*ConversationsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{150}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
 }
 
 func (x *ConversationsReply) GetConversations() []*Conversation {
@@ -15322,7 +15701,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15334,7 +15713,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[151]
+	mi := &file_clients_wire_muster_proto_msgTypes[152]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15347,7 +15726,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{151}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
 }
 
 func (x *Conversation) GetRoom() string {
@@ -15490,7 +15869,7 @@ type ConversationSettings struct {
 
 func (x *ConversationSettings) Reset() {
 	*x = ConversationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15502,7 +15881,7 @@ func (x *ConversationSettings) String() string {
 func (*ConversationSettings) ProtoMessage() {}
 
 func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[152]
+	mi := &file_clients_wire_muster_proto_msgTypes[153]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15515,7 +15894,7 @@ func (x *ConversationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSettings.ProtoReflect.Descriptor instead.
 func (*ConversationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{152}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
 }
 
 func (x *ConversationSettings) GetMutedUntil() uint64 {
@@ -15589,7 +15968,7 @@ type ConversationSet struct {
 
 func (x *ConversationSet) Reset() {
 	*x = ConversationSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15601,7 +15980,7 @@ func (x *ConversationSet) String() string {
 func (*ConversationSet) ProtoMessage() {}
 
 func (x *ConversationSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[153]
+	mi := &file_clients_wire_muster_proto_msgTypes[154]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15614,7 +15993,7 @@ func (x *ConversationSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationSet.ProtoReflect.Descriptor instead.
 func (*ConversationSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{153}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
 }
 
 func (x *ConversationSet) GetRoom() string {
@@ -15689,7 +16068,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15701,7 +16080,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[154]
+	mi := &file_clients_wire_muster_proto_msgTypes[155]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15714,7 +16093,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{154}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
 }
 
 // NotificationsSet replaces the user's notification settings.
@@ -15734,7 +16113,7 @@ type NotificationsSet struct {
 
 func (x *NotificationsSet) Reset() {
 	*x = NotificationsSet{}
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15746,7 +16125,7 @@ func (x *NotificationsSet) String() string {
 func (*NotificationsSet) ProtoMessage() {}
 
 func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[155]
+	mi := &file_clients_wire_muster_proto_msgTypes[156]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15759,7 +16138,7 @@ func (x *NotificationsSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsSet.ProtoReflect.Descriptor instead.
 func (*NotificationsSet) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{155}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
 }
 
 func (x *NotificationsSet) GetLevel() string {
@@ -15796,7 +16175,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15808,7 +16187,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[156]
+	mi := &file_clients_wire_muster_proto_msgTypes[157]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15821,7 +16200,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{156}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
 }
 
 func (x *NotificationSettings) GetLevel() string {
@@ -15853,7 +16232,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15865,7 +16244,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[157]
+	mi := &file_clients_wire_muster_proto_msgTypes[158]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15878,7 +16257,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{157}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
 }
 
 func (x *QuietHours) GetStart() string {
@@ -15934,7 +16313,7 @@ type HistoryReply struct {
 
 func (x *HistoryReply) Reset() {
 	*x = HistoryReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -15946,7 +16325,7 @@ func (x *HistoryReply) String() string {
 func (*HistoryReply) ProtoMessage() {}
 
 func (x *HistoryReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[158]
+	mi := &file_clients_wire_muster_proto_msgTypes[159]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -15959,7 +16338,7 @@ func (x *HistoryReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HistoryReply.ProtoReflect.Descriptor instead.
 func (*HistoryReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{158}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
 }
 
 func (x *HistoryReply) GetRoom() string {
@@ -16116,7 +16495,7 @@ type RoomMessage struct {
 
 func (x *RoomMessage) Reset() {
 	*x = RoomMessage{}
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16128,7 +16507,7 @@ func (x *RoomMessage) String() string {
 func (*RoomMessage) ProtoMessage() {}
 
 func (x *RoomMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[159]
+	mi := &file_clients_wire_muster_proto_msgTypes[160]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16141,7 +16520,7 @@ func (x *RoomMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomMessage.ProtoReflect.Descriptor instead.
 func (*RoomMessage) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{159}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
 }
 
 func (x *RoomMessage) GetRoom() string {
@@ -16360,7 +16739,7 @@ type Reload struct {
 
 func (x *Reload) Reset() {
 	*x = Reload{}
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16372,7 +16751,7 @@ func (x *Reload) String() string {
 func (*Reload) ProtoMessage() {}
 
 func (x *Reload) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[160]
+	mi := &file_clients_wire_muster_proto_msgTypes[161]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16385,7 +16764,7 @@ func (x *Reload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reload.ProtoReflect.Descriptor instead.
 func (*Reload) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{160}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
 }
 
 func (x *Reload) GetFrom() uint64 {
@@ -16415,7 +16794,7 @@ type Trimmed struct {
 
 func (x *Trimmed) Reset() {
 	*x = Trimmed{}
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16427,7 +16806,7 @@ func (x *Trimmed) String() string {
 func (*Trimmed) ProtoMessage() {}
 
 func (x *Trimmed) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[161]
+	mi := &file_clients_wire_muster_proto_msgTypes[162]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16440,7 +16819,7 @@ func (x *Trimmed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trimmed.ProtoReflect.Descriptor instead.
 func (*Trimmed) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{161}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
 }
 
 func (x *Trimmed) GetRoom() string {
@@ -16470,7 +16849,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16482,7 +16861,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[162]
+	mi := &file_clients_wire_muster_proto_msgTypes[163]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16495,7 +16874,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{162}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
 }
 
 func (x *RoomChange) GetSettings() *RoomSettings {
@@ -16535,7 +16914,7 @@ type MemberChange struct {
 
 func (x *MemberChange) Reset() {
 	*x = MemberChange{}
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16547,7 +16926,7 @@ func (x *MemberChange) String() string {
 func (*MemberChange) ProtoMessage() {}
 
 func (x *MemberChange) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[163]
+	mi := &file_clients_wire_muster_proto_msgTypes[164]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16560,7 +16939,7 @@ func (x *MemberChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberChange.ProtoReflect.Descriptor instead.
 func (*MemberChange) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{163}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
 }
 
 func (x *MemberChange) GetUser() string {
@@ -16624,7 +17003,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16636,7 +17015,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[164]
+	mi := &file_clients_wire_muster_proto_msgTypes[165]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16649,7 +17028,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{164}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
 }
 
 func (x *Contact) GetUser() string {
@@ -16684,7 +17063,7 @@ type ContactReply struct {
 
 func (x *ContactReply) Reset() {
 	*x = ContactReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16696,7 +17075,7 @@ func (x *ContactReply) String() string {
 func (*ContactReply) ProtoMessage() {}
 
 func (x *ContactReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[165]
+	mi := &file_clients_wire_muster_proto_msgTypes[166]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16709,7 +17088,7 @@ func (x *ContactReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactReply.ProtoReflect.Descriptor instead.
 func (*ContactReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{165}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
 }
 
 func (x *ContactReply) GetContact() *ContactRow {
@@ -16732,7 +17111,7 @@ type Contacts struct {
 
 func (x *Contacts) Reset() {
 	*x = Contacts{}
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16744,7 +17123,7 @@ func (x *Contacts) String() string {
 func (*Contacts) ProtoMessage() {}
 
 func (x *Contacts) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[166]
+	mi := &file_clients_wire_muster_proto_msgTypes[167]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16757,7 +17136,7 @@ func (x *Contacts) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contacts.ProtoReflect.Descriptor instead.
 func (*Contacts) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{166}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
 }
 
 func (x *Contacts) GetAfter() string {
@@ -16787,7 +17166,7 @@ type ContactsReply struct {
 
 func (x *ContactsReply) Reset() {
 	*x = ContactsReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16799,7 +17178,7 @@ func (x *ContactsReply) String() string {
 func (*ContactsReply) ProtoMessage() {}
 
 func (x *ContactsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[167]
+	mi := &file_clients_wire_muster_proto_msgTypes[168]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16812,7 +17191,7 @@ func (x *ContactsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsReply.ProtoReflect.Descriptor instead.
 func (*ContactsReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{167}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
 }
 
 func (x *ContactsReply) GetContacts() []*ContactRow {
@@ -16852,7 +17231,7 @@ type ContactRow struct {
 
 func (x *ContactRow) Reset() {
 	*x = ContactRow{}
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16864,7 +17243,7 @@ func (x *ContactRow) String() string {
 func (*ContactRow) ProtoMessage() {}
 
 func (x *ContactRow) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[168]
+	mi := &file_clients_wire_muster_proto_msgTypes[169]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16877,7 +17256,7 @@ func (x *ContactRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactRow.ProtoReflect.Descriptor instead.
 func (*ContactRow) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{168}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
 }
 
 func (x *ContactRow) GetUser() string {
@@ -16939,7 +17318,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -16951,7 +17330,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[169]
+	mi := &file_clients_wire_muster_proto_msgTypes[170]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -16964,7 +17343,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{169}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
 }
 
 func (x *Block) GetAdd() []string {
@@ -17017,7 +17396,7 @@ type Publish struct {
 
 func (x *Publish) Reset() {
 	*x = Publish{}
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17029,7 +17408,7 @@ func (x *Publish) String() string {
 func (*Publish) ProtoMessage() {}
 
 func (x *Publish) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[170]
+	mi := &file_clients_wire_muster_proto_msgTypes[171]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17042,7 +17421,7 @@ func (x *Publish) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Publish.ProtoReflect.Descriptor instead.
 func (*Publish) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{170}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
 }
 
 func (x *Publish) GetUser() string {
@@ -17107,7 +17486,7 @@ type PublishReply struct {
 
 func (x *PublishReply) Reset() {
 	*x = PublishReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17119,7 +17498,7 @@ func (x *PublishReply) String() string {
 func (*PublishReply) ProtoMessage() {}
 
 func (x *PublishReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[171]
+	mi := &file_clients_wire_muster_proto_msgTypes[172]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17132,7 +17511,7 @@ func (x *PublishReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PublishReply.ProtoReflect.Descriptor instead.
 func (*PublishReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{171}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
 }
 
 func (x *PublishReply) GetClientId() string {
@@ -17170,7 +17549,7 @@ type Ack struct {
 
 func (x *Ack) Reset() {
 	*x = Ack{}
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17182,7 +17561,7 @@ func (x *Ack) String() string {
 func (*Ack) ProtoMessage() {}
 
 func (x *Ack) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[172]
+	mi := &file_clients_wire_muster_proto_msgTypes[173]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17195,7 +17574,7 @@ func (x *Ack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ack.ProtoReflect.Descriptor instead.
 func (*Ack) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{172}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
 }
 
 func (x *Ack) GetOutbox() uint64 {
@@ -17239,7 +17618,7 @@ type RoomAck struct {
 
 func (x *RoomAck) Reset() {
 	*x = RoomAck{}
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17251,7 +17630,7 @@ func (x *RoomAck) String() string {
 func (*RoomAck) ProtoMessage() {}
 
 func (x *RoomAck) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[173]
+	mi := &file_clients_wire_muster_proto_msgTypes[174]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17264,7 +17643,7 @@ func (x *RoomAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomAck.ProtoReflect.Descriptor instead.
 func (*RoomAck) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{173}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
 }
 
 func (x *RoomAck) GetRoom() string {
@@ -17304,7 +17683,7 @@ type NotifyWhen struct {
 
 func (x *NotifyWhen) Reset() {
 	*x = NotifyWhen{}
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17316,7 +17695,7 @@ func (x *NotifyWhen) String() string {
 func (*NotifyWhen) ProtoMessage() {}
 
 func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[174]
+	mi := &file_clients_wire_muster_proto_msgTypes[175]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17329,7 +17708,7 @@ func (x *NotifyWhen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotifyWhen.ProtoReflect.Descriptor instead.
 func (*NotifyWhen) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{174}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
 }
 
 func (x *NotifyWhen) GetUser() string {
@@ -17385,7 +17764,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17397,7 +17776,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[175]
+	mi := &file_clients_wire_muster_proto_msgTypes[176]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17410,7 +17789,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{175}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
 }
 
 func (x *Device) GetProvider() string {
@@ -17451,7 +17830,7 @@ type WebpushKey struct {
 
 func (x *WebpushKey) Reset() {
 	*x = WebpushKey{}
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17463,7 +17842,7 @@ func (x *WebpushKey) String() string {
 func (*WebpushKey) ProtoMessage() {}
 
 func (x *WebpushKey) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[176]
+	mi := &file_clients_wire_muster_proto_msgTypes[177]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17476,7 +17855,7 @@ func (x *WebpushKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKey.ProtoReflect.Descriptor instead.
 func (*WebpushKey) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{176}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
 }
 
 // WebpushKeyReply holds the server's Web Push key.
@@ -17490,7 +17869,7 @@ type WebpushKeyReply struct {
 
 func (x *WebpushKeyReply) Reset() {
 	*x = WebpushKeyReply{}
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17502,7 +17881,7 @@ func (x *WebpushKeyReply) String() string {
 func (*WebpushKeyReply) ProtoMessage() {}
 
 func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[177]
+	mi := &file_clients_wire_muster_proto_msgTypes[178]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17515,7 +17894,7 @@ func (x *WebpushKeyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WebpushKeyReply.ProtoReflect.Descriptor instead.
 func (*WebpushKeyReply) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{177}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
 }
 
 func (x *WebpushKeyReply) GetKey() string {
@@ -17546,7 +17925,7 @@ type OutboxPush struct {
 
 func (x *OutboxPush) Reset() {
 	*x = OutboxPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17558,7 +17937,7 @@ func (x *OutboxPush) String() string {
 func (*OutboxPush) ProtoMessage() {}
 
 func (x *OutboxPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[178]
+	mi := &file_clients_wire_muster_proto_msgTypes[179]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17571,7 +17950,7 @@ func (x *OutboxPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxPush.ProtoReflect.Descriptor instead.
 func (*OutboxPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{178}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
 }
 
 func (x *OutboxPush) GetEpoch() string {
@@ -17625,7 +18004,7 @@ type OutboxGap struct {
 
 func (x *OutboxGap) Reset() {
 	*x = OutboxGap{}
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17637,7 +18016,7 @@ func (x *OutboxGap) String() string {
 func (*OutboxGap) ProtoMessage() {}
 
 func (x *OutboxGap) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[179]
+	mi := &file_clients_wire_muster_proto_msgTypes[180]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17650,7 +18029,7 @@ func (x *OutboxGap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxGap.ProtoReflect.Descriptor instead.
 func (*OutboxGap) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{179}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
 }
 
 func (x *OutboxGap) GetFrom() uint64 {
@@ -17704,7 +18083,7 @@ type OutboxEntry struct {
 
 func (x *OutboxEntry) Reset() {
 	*x = OutboxEntry{}
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17716,7 +18095,7 @@ func (x *OutboxEntry) String() string {
 func (*OutboxEntry) ProtoMessage() {}
 
 func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[180]
+	mi := &file_clients_wire_muster_proto_msgTypes[181]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17729,7 +18108,7 @@ func (x *OutboxEntry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutboxEntry.ProtoReflect.Descriptor instead.
 func (*OutboxEntry) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{180}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
 }
 
 func (x *OutboxEntry) GetOffset() uint64 {
@@ -17820,7 +18199,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17832,7 +18211,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[181]
+	mi := &file_clients_wire_muster_proto_msgTypes[182]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17845,7 +18224,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{181}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
 }
 
 func (x *Occupant) GetUser() string {
@@ -17889,7 +18268,7 @@ type DeviceState struct {
 
 func (x *DeviceState) Reset() {
 	*x = DeviceState{}
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17901,7 +18280,7 @@ func (x *DeviceState) String() string {
 func (*DeviceState) ProtoMessage() {}
 
 func (x *DeviceState) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[182]
+	mi := &file_clients_wire_muster_proto_msgTypes[183]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17914,7 +18293,7 @@ func (x *DeviceState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeviceState.ProtoReflect.Descriptor instead.
 func (*DeviceState) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{182}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
 }
 
 func (x *DeviceState) GetClass() DeviceClass {
@@ -17969,7 +18348,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -17981,7 +18360,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[183]
+	mi := &file_clients_wire_muster_proto_msgTypes[184]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -17994,7 +18373,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{183}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
 }
 
 func (x *Presence) GetUser() string {
@@ -18112,7 +18491,7 @@ type Self struct {
 
 func (x *Self) Reset() {
 	*x = Self{}
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18124,7 +18503,7 @@ func (x *Self) String() string {
 func (*Self) ProtoMessage() {}
 
 func (x *Self) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[184]
+	mi := &file_clients_wire_muster_proto_msgTypes[185]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18137,7 +18516,7 @@ func (x *Self) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Self.ProtoReflect.Descriptor instead.
 func (*Self) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{184}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
 }
 
 func (x *Self) GetPresence() *Presence {
@@ -18187,7 +18566,7 @@ type TypingPush struct {
 
 func (x *TypingPush) Reset() {
 	*x = TypingPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18199,7 +18578,7 @@ func (x *TypingPush) String() string {
 func (*TypingPush) ProtoMessage() {}
 
 func (x *TypingPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[185]
+	mi := &file_clients_wire_muster_proto_msgTypes[186]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18212,7 +18591,7 @@ func (x *TypingPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingPush.ProtoReflect.Descriptor instead.
 func (*TypingPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{185}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
 }
 
 func (x *TypingPush) GetUser() string {
@@ -18279,7 +18658,7 @@ type RoomPush struct {
 
 func (x *RoomPush) Reset() {
 	*x = RoomPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18291,7 +18670,7 @@ func (x *RoomPush) String() string {
 func (*RoomPush) ProtoMessage() {}
 
 func (x *RoomPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[186]
+	mi := &file_clients_wire_muster_proto_msgTypes[187]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18304,7 +18683,7 @@ func (x *RoomPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomPush.ProtoReflect.Descriptor instead.
 func (*RoomPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{186}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
 }
 
 func (x *RoomPush) GetRoom() string {
@@ -18376,7 +18755,7 @@ type RoomLeft struct {
 
 func (x *RoomLeft) Reset() {
 	*x = RoomLeft{}
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18388,7 +18767,7 @@ func (x *RoomLeft) String() string {
 func (*RoomLeft) ProtoMessage() {}
 
 func (x *RoomLeft) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[187]
+	mi := &file_clients_wire_muster_proto_msgTypes[188]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18401,7 +18780,7 @@ func (x *RoomLeft) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomLeft.ProtoReflect.Descriptor instead.
 func (*RoomLeft) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{187}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
 }
 
 func (x *RoomLeft) GetUser() string {
@@ -18434,7 +18813,7 @@ type ReconnectPush struct {
 
 func (x *ReconnectPush) Reset() {
 	*x = ReconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18446,7 +18825,7 @@ func (x *ReconnectPush) String() string {
 func (*ReconnectPush) ProtoMessage() {}
 
 func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[188]
+	mi := &file_clients_wire_muster_proto_msgTypes[189]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18459,7 +18838,7 @@ func (x *ReconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconnectPush.ProtoReflect.Descriptor instead.
 func (*ReconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{188}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
 }
 
 func (x *ReconnectPush) GetCode() uint32 {
@@ -18500,7 +18879,7 @@ type DisconnectPush struct {
 
 func (x *DisconnectPush) Reset() {
 	*x = DisconnectPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18512,7 +18891,7 @@ func (x *DisconnectPush) String() string {
 func (*DisconnectPush) ProtoMessage() {}
 
 func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[189]
+	mi := &file_clients_wire_muster_proto_msgTypes[190]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18525,7 +18904,7 @@ func (x *DisconnectPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DisconnectPush.ProtoReflect.Descriptor instead.
 func (*DisconnectPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{189}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
 }
 
 func (x *DisconnectPush) GetCode() uint32 {
@@ -18567,7 +18946,7 @@ type SessionRevokedPush struct {
 
 func (x *SessionRevokedPush) Reset() {
 	*x = SessionRevokedPush{}
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18579,7 +18958,7 @@ func (x *SessionRevokedPush) String() string {
 func (*SessionRevokedPush) ProtoMessage() {}
 
 func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[190]
+	mi := &file_clients_wire_muster_proto_msgTypes[191]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18592,7 +18971,7 @@ func (x *SessionRevokedPush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionRevokedPush.ProtoReflect.Descriptor instead.
 func (*SessionRevokedPush) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{190}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
 }
 
 func (x *SessionRevokedPush) GetReason() string {
@@ -18661,7 +19040,7 @@ type Push struct {
 
 func (x *Push) Reset() {
 	*x = Push{}
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -18673,7 +19052,7 @@ func (x *Push) String() string {
 func (*Push) ProtoMessage() {}
 
 func (x *Push) ProtoReflect() protoreflect.Message {
-	mi := &file_clients_wire_muster_proto_msgTypes[191]
+	mi := &file_clients_wire_muster_proto_msgTypes[192]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -18686,7 +19065,7 @@ func (x *Push) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Push.ProtoReflect.Descriptor instead.
 func (*Push) Descriptor() ([]byte, []int) {
-	return file_clients_wire_muster_proto_rawDescGZIP(), []int{191}
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{192}
 }
 
 func (x *Push) GetPresence() []*Presence {
@@ -18857,6 +19236,91 @@ func (x *Push) GetScheduled() []string {
 	return nil
 }
 
+// Undo is a command that reverses a write which was applied before it could be cancelled.
+type QueueRules_Undo struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Command       string                 `protobuf:"bytes,1,opt,name=command,proto3" json:"command,omitempty"`                      // its name on the wire
+	OnlyIf        string                 `protobuf:"bytes,2,opt,name=only_if,json=onlyIf,proto3" json:"only_if,omitempty"`          // a field of the write that must be set
+	FromWrite     []string               `protobuf:"bytes,3,rep,name=from_write,json=fromWrite,proto3" json:"from_write,omitempty"` // the fields to copy from the write. A `user` that is not copied becomes `room`.
+	FromReply     []string               `protobuf:"bytes,4,rep,name=from_reply,json=fromReply,proto3" json:"from_reply,omitempty"` // the fields to copy from the reply. An `offset` comes with the reply's `epoch`.
+	Set           string                 `protobuf:"bytes,5,opt,name=set,proto3" json:"set,omitempty"`                              // a field to set to true
+	Guard         QueueRules_Undo_Guard  `protobuf:"varint,6,opt,name=guard,proto3,enum=muster.v1.QueueRules_Undo_Guard" json:"guard,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *QueueRules_Undo) Reset() {
+	*x = QueueRules_Undo{}
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *QueueRules_Undo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*QueueRules_Undo) ProtoMessage() {}
+
+func (x *QueueRules_Undo) ProtoReflect() protoreflect.Message {
+	mi := &file_clients_wire_muster_proto_msgTypes[193]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use QueueRules_Undo.ProtoReflect.Descriptor instead.
+func (*QueueRules_Undo) Descriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 0}
+}
+
+func (x *QueueRules_Undo) GetCommand() string {
+	if x != nil {
+		return x.Command
+	}
+	return ""
+}
+
+func (x *QueueRules_Undo) GetOnlyIf() string {
+	if x != nil {
+		return x.OnlyIf
+	}
+	return ""
+}
+
+func (x *QueueRules_Undo) GetFromWrite() []string {
+	if x != nil {
+		return x.FromWrite
+	}
+	return nil
+}
+
+func (x *QueueRules_Undo) GetFromReply() []string {
+	if x != nil {
+		return x.FromReply
+	}
+	return nil
+}
+
+func (x *QueueRules_Undo) GetSet() string {
+	if x != nil {
+		return x.Set
+	}
+	return ""
+}
+
+func (x *QueueRules_Undo) GetGuard() QueueRules_Undo_Guard {
+	if x != nil {
+		return x.Guard
+	}
+	return QueueRules_Undo_ALWAYS
+}
+
 var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 	{
 		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
@@ -18953,7 +19417,7 @@ var File_clients_wire_muster_proto protoreflect.FileDescriptor
 
 const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
-	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\x87\x05\n" +
+	"\x19clients/wire/muster.proto\x12\tmuster.v1\x1a google/protobuf/descriptor.proto\"\xf3\x06\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -18963,7 +19427,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x05retry\x18\x04 \x01(\x0e2\x1c.muster.v1.CommandSpec.RetryR\x05retry\x12*\n" +
 	"\x11ignores_client_id\x18\x05 \x01(\bR\x0fignoresClientId\x12 \n" +
 	"\vsessionless\x18\x06 \x01(\bR\vsessionless\x12\x19\n" +
-	"\bown_user\x18\a \x01(\bR\aownUser\"\x97\x01\n" +
+	"\bown_user\x18\a \x01(\bR\aownUser\x12;\n" +
+	"\boverload\x18\b \x01(\x0e2\x1f.muster.v1.CommandSpec.OverloadR\boverload\x12\x1b\n" +
+	"\tlast_wins\x18\t \x01(\bR\blastWins\x12+\n" +
+	"\x05queue\x18\n" +
+	" \x01(\v2\x15.muster.v1.QueueRulesR\x05queue\"\x97\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -18990,8 +19458,60 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bNO_RETRY\x10\x00\x12\x0e\n" +
 	"\n" +
 	"IDEMPOTENT\x10\x01\x12\r\n" +
-	"\tCLIENT_ID\x10\x02B\t\n" +
-	"\a_writes\"\x9a\x02\n" +
+	"\tCLIENT_ID\x10\x02\"c\n" +
+	"\bOverload\x12\f\n" +
+	"\bREJECTED\x10\x00\x12\x17\n" +
+	"\x13REJECTED_WITHOUT_ID\x10\x01\x12\v\n" +
+	"\aDROPPED\x10\x02\x12\f\n" +
+	"\bADMITTED\x10\x03\x12\x15\n" +
+	"\x11ADMITTED_BY_SHARD\x10\x04B\t\n" +
+	"\a_writes\"\x9a\x06\n" +
+	"\n" +
+	"QueueRules\x121\n" +
+	"\x05order\x18\x01 \x01(\x0e2\x1b.muster.v1.QueueRules.OrderR\x05order\x124\n" +
+	"\x06expiry\x18\x02 \x01(\x0e2\x1c.muster.v1.QueueRules.ExpiryR\x06expiry\x12\x1d\n" +
+	"\n" +
+	"expires_if\x18\x03 \x03(\tR\texpiresIf\x12%\n" +
+	"\x0eexpires_unless\x18\x04 \x01(\tR\rexpiresUnless\x12.\n" +
+	"\x04undo\x18\x05 \x03(\v2\x1a.muster.v1.QueueRules.UndoR\x04undo\x12\x1b\n" +
+	"\tqueued_if\x18\x06 \x01(\tR\bqueuedIf\x12\x19\n" +
+	"\bid_field\x18\a \x01(\tR\aidField\x12\x1d\n" +
+	"\n" +
+	"removes_if\x18\b \x01(\tR\tremovesIf\x12\x19\n" +
+	"\breads_if\x18\t \x01(\tR\areadsIf\x12\x1d\n" +
+	"\n" +
+	"user_lists\x18\n" +
+	" \x03(\tR\tuserLists\x1a\xf4\x01\n" +
+	"\x04Undo\x12\x18\n" +
+	"\acommand\x18\x01 \x01(\tR\acommand\x12\x17\n" +
+	"\aonly_if\x18\x02 \x01(\tR\x06onlyIf\x12\x1d\n" +
+	"\n" +
+	"from_write\x18\x03 \x03(\tR\tfromWrite\x12\x1d\n" +
+	"\n" +
+	"from_reply\x18\x04 \x03(\tR\tfromReply\x12\x10\n" +
+	"\x03set\x18\x05 \x01(\tR\x03set\x126\n" +
+	"\x05guard\x18\x06 \x01(\x0e2 .muster.v1.QueueRules.Undo.GuardR\x05guard\"1\n" +
+	"\x05Guard\x12\n" +
+	"\n" +
+	"\x06ALWAYS\x10\x00\x12\f\n" +
+	"\bNEW_SEAT\x10\x01\x12\x0e\n" +
+	"\n" +
+	"NEW_TICKET\x10\x02\"X\n" +
+	"\x05Order\x12\x15\n" +
+	"\x11ORDER_UNSPECIFIED\x10\x00\x12\x0e\n" +
+	"\n" +
+	"NOT_QUEUED\x10\x01\x12\n" +
+	"\n" +
+	"\x06TARGET\x10\x02\x12\b\n" +
+	"\x04USER\x10\x03\x12\b\n" +
+	"\x04SEAT\x10\x04\x12\b\n" +
+	"\x04READ\x10\x05\"K\n" +
+	"\x06Expiry\x12\x16\n" +
+	"\x12EXPIRY_UNSPECIFIED\x10\x00\x12\t\n" +
+	"\x05NEVER\x10\x01\x12\v\n" +
+	"\aRESTART\x10\x02\x12\a\n" +
+	"\x03TTL\x10\x03\x12\b\n" +
+	"\x04GAME\x10\x04\"\x9a\x02\n" +
 	"\x05Route\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x14\n" +
 	"\x05route\x18\x02 \x01(\tR\x05route\x12\x18\n" +
@@ -19004,85 +19524,80 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\xad\x88\x01\n" +
+	"\x04NONE\x10\x02\"\x8e\x8d\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
-	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12:\n" +
-	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\n" +
-	"\x9a\xb5\x18\x06\b\x01\x10\x01\x18\x00H\x00R\aconnect\x12<\n" +
-	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x008\x01H\x00R\arefresh\x120\n" +
-	"\x03bye\x18\x04 \x01(\v2\x0e.muster.v1.ByeB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x008\x01H\x00R\x03bye\x125\n" +
-	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x01\x18\x000\x018\x01H\x00R\x04ping\x124\n" +
-	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\n" +
-	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x05watch\x12\xbd\x02\n" +
+	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12<\n" +
+	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x00@\x03H\x00R\aconnect\x12>\n" +
+	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x01\x18\x008\x01@\x03H\x00R\arefresh\x122\n" +
+	"\x03bye\x18\x04 \x01(\v2\x0e.muster.v1.ByeB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x01\x18\x008\x01@\x03H\x00R\x03bye\x127\n" +
+	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x10\x9a\xb5\x18\f\b\x01\x10\x01\x18\x000\x018\x01@\x03H\x00R\x04ping\x126\n" +
+	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\x05watch\x12\xbd\x02\n" +
 	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x92\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x81\x02\n" +
-	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesH\x00R\x05query\x12\x80\x02\n" +
-	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xd2\x01\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xbf\x01\n" +
+	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesH\x00R\x05query\x12\x88\x02\n" +
+	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xda\x01\x9a\xb5\x18\x12\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03\xa2\xb5\x18\xbf\x01\n" +
 	"\n" +
-	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusH\x00R\x06status\x12\xa5\x03\n" +
-	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\xfa\x02\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xe7\x02\n" +
-	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimH\x00R\x05claim\x12\x99\x01\n" +
+	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusH\x00R\x06status\x12\xad\x03\n" +
+	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\x82\x03\x9a\xb5\x18\x12\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03\xa2\xb5\x18\xe7\x02\n" +
+	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimH\x00R\x05claim\x12\xa7\x01\n" +
 	"\tclaim_end\x18\n" +
-	" \x01(\v2\x13.muster.v1.ClaimEndBd\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18R\n" +
-	"\tend-claim\x12$DELETE /v1/users/{id}/claims/{claim}\x1a\x15Remove a status claimB\bendClaimH\x00R\tclaim.end\x12?\n" +
-	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\bactivity\x12I\n" +
-	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\vclientState\x12\xf1\x01\n" +
-	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xbd\x01\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xaa\x01\n" +
-	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceH\x00R\baudience\x127\n" +
-	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\n" +
-	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\x06typing\x12B\n" +
+	" \x01(\v2\x13.muster.v1.ClaimEndBr\x9a\xb5\x18\x18\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\b\b\x03\x10\x01B\x02id\xa2\xb5\x18R\n" +
+	"\tend-claim\x12$DELETE /v1/users/{id}/claims/{claim}\x1a\x15Remove a status claimB\bendClaimH\x00R\tclaim.end\x12A\n" +
+	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\bactivity\x12K\n" +
+	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\vclientState\x12\xf9\x01\n" +
+	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xc5\x01\x9a\xb5\x18\x12\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01\xa2\xb5\x18\xaa\x01\n" +
+	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceH\x00R\baudience\x129\n" +
+	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00@\x02H\x00R\x06typing\x12D\n" +
 	"\n" +
-	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB\n" +
-	"\x9a\xb5\x18\x06\b\x01\x10\x02\x18\x00H\x00R\n" +
-	"room.enter\x12D\n" +
+	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\n" +
+	"room.enter\x12F\n" +
 	"\n" +
-	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x008\x01H\x00R\n" +
+	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x008\x01H\x01H\x00R\n" +
 	"room.leave\x12\xbb\x02\n" +
 	"\vroom_window\x18\x11 \x01(\v2\x15.muster.v1.RoomWindowB\xff\x01\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\xee\x01\n" +
-	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsH\x00R\vroom.window\x12\x85\x02\n" +
-	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xd4\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x01 \x02\xa2\xb5\x18\xc3\x01\n" +
+	"\toccupants\x12\x1cGET /v1/rooms/{id}/occupants\x1a\x17List a room's occupants\"\x97\x01Returns the users who are in the room now, except invisible users. The room does not have to be created first; an unused room ID returns an empty list.*\x05roomsB\toccupantsH\x00R\vroom.window\x12\x8d\x02\n" +
+	"\acontact\x18\x12 \x01(\v2\x12.muster.v1.ContactB\xdc\x01\x9a\xb5\x18\x10\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01\xa2\xb5\x18\xc3\x01\n" +
 	"\acontact\x12&POST /v1/users/{id}/contacts/{contact}\x1a*Send or answer a contact request as a user\"OUses the same handshake as clients, so the other user has to approve a request.*\bcontactsB\thandshakeH\x00R\acontact\x12\xb6\x01\n" +
 	"\bcontacts\x18\x13 \x01(\v2\x13.muster.v1.ContactsB\x82\x01\x9a\xb5\x18\x06\b\x02\x10\x02\x18\x00\xa2\xb5\x18t\n" +
-	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsH\x00R\bcontacts\x12\xde\x01\n" +
-	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xb3\x01\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18\xa0\x01\n" +
+	"\bcontacts\x12\x1bGET /v1/users/{id}/contacts\x1a3List a user's contacts, contact requests and blocks*\bcontactsB\flistContactsH\x00R\bcontacts\x12\xf3\x01\n" +
+	"\x05block\x18\x14 \x01(\v2\x10.muster.v1.BlockB\xc8\x01\x9a\xb5\x18\x1f\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x11\b\x03\x10\x01R\x03addR\x06remove\xa2\xb5\x18\xa0\x01\n" +
 	"\n" +
-	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksH\x00R\x05block\x12\xb5\x04\n" +
-	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\x84\x04\x9a\xb5\x18\n" +
-	"\b\x01\x10\x04\x18\x01 \x020\x01\xa2\xb5\x18\xf1\x03\n" +
-	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishH\x00R\apublish\x122\n" +
-	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x01\x18\x01(\x010\x01H\x00R\x03ack\x12\xa7\x02\n" +
-	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\xec\x01\x9a\xb5\x18\b\b\x02\x10\x02\x18\x01 \x02\xa2\xb5\x18\xdb\x01\n" +
+	"set-blocks\x12\x1aPOST /v1/users/{id}/blocks\x1a\x16Block or unblock users\"IA block hides both users from each other and overrides all privacy rules.*\bcontactsB\tsetBlocksH\x00R\x05block\x12\xbd\x04\n" +
+	"\apublish\x18\x15 \x01(\v2\x12.muster.v1.PublishB\x8c\x04\x9a\xb5\x18\x12\b\x01\x10\x04\x18\x01 \x020\x01@\x01R\x04\b\x02\x10\x01\xa2\xb5\x18\xf1\x03\n" +
+	"\apublish\x12\x10POST /v1/publish\x1a5Publish an entry to the outboxes of up to 1,000 users\"\x8b\x03A result without an error means that the entry is durably stored. If you publish faster than the cluster can store, some results have the error BUSY within half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.*\x06outboxB\apublishH\x00R\apublish\x128\n" +
+	"\x03ack\x18\x16 \x01(\v2\x0e.muster.v1.AckB\x14\x9a\xb5\x18\x10\b\x01\x10\x01\x18\x01(\x010\x01@\x03R\x02\b\x01H\x00R\x03ack\x12\xaf\x02\n" +
+	"\vnotify_when\x18\x17 \x01(\v2\x15.muster.v1.NotifyWhenB\xf4\x01\x9a\xb5\x18\x10\b\x02\x10\x02\x18\x01 \x02H\x01R\x04\b\x03\x10\x01\xa2\xb5\x18\xdb\x01\n" +
 	"\vnotify-when\x12\x1fPOST /v1/users/{id}/notify_when\x1a,Notify a user when another user comes online\"iAdds one entry of the type notify_when to the user's outbox, if they may see the other user at that time.*\x06outboxB\n" +
 	"notifyWhenH\x00R\n" +
-	"notifyWhen\x12\xb6\x01\n" +
-	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x88\x01\x9a\xb5\x18\n" +
-	"\b\x02\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18v\n" +
-	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceH\x00R\x06device\x12\xeb\x01\n" +
-	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xaf\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x9e\x01\n" +
+	"notifyWhen\x12\xc0\x01\n" +
+	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\x92\x01\x9a\xb5\x18\x14\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\x04\b\x03\x10\x01\xa2\xb5\x18v\n" +
+	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceH\x00R\x06device\x12\x93\x02\n" +
+	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xd7\x01\x9a\xb5\x180\b\x03\x10\x03\x18\x01 \x02R&\b\x04\x10\x04\x1a\x0esettings.lobby*\x10\n" +
+	"\broom.end\"\x04room\xa2\xb5\x18\x9e\x01\n" +
 	"\vcreate-room\x12\x0ePOST /v1/rooms\x1a\x18Create a persistent room\"cA persistent room keeps its members and messages. If the room already exists, it is left unchanged.8\x01H\x00R\vroom.create\x12u\n" +
 	"\broom_get\x18\x1a \x01(\v2\x12.muster.v1.RoomGetBC\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x183\n" +
-	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomH\x00R\broom.get\x12\x91\x02\n" +
-	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xe9\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xd8\x01\n" +
+	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomH\x00R\broom.get\x12\xe2\x02\n" +
+	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xba\x02\x9a\xb5\x18Y\b\x03\x10\x03\x18\x01 \x02@\x01RM\b\x02\x10\x01*)\n" +
+	"\tscheduled\x12\x03due\x1a\x04room\x1a\tclient_id*\x06cancel*\x1c\n" +
+	"\x06delete\x1a\x04room\x1a\x04user\"\x06offset\xa2\xb5\x18\xd8\x01\n" +
 	"\x04send\x12\x1ePOST /v1/rooms/{room}/messages\x1a\x18Send a message to a room\"\x93\x01A successful response means that the message is durably stored. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.8\x01H\x00R\x04send\x12\x8e\x01\n" +
 	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryB^\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18P\n" +
 	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryH\x00R\ahistory\x12\xd1\x02\n" +
 	"\troom_list\x18\xaf\x01 \x01(\v2\x13.muster.v1.RoomListB\x9a\x02\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\x87\x02\n" +
 	"\n" +
-	"list-rooms\x12\rGET /v1/rooms\x1a\x15List persistent rooms\"\xd2\x01Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.H\x00R\troom.list\x12\xa3\x02\n" +
+	"list-rooms\x12\rGET /v1/rooms\x1a\x15List persistent rooms\"\xd2\x01Returns all rooms of the app, sorted by ID, or those of one kind, member or creator. With user, it returns the open rooms that this user can list. A page can be short or empty, so continue until next is absent.H\x00R\troom.list\x12\xa9\x02\n" +
 	"\n" +
-	"delete_all\x18\xb0\x01 \x01(\v2\x14.muster.v1.DeleteAllB\xea\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xd9\x01\n" +
+	"delete_all\x18\xb0\x01 \x01(\v2\x14.muster.v1.DeleteAllB\xf0\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xd9\x01\n" +
 	"\n" +
-	"delete-all\x12%POST /v1/rooms/{room}/messages/delete\x1a'Delete all messages of a user in a room\"{If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.H\x00R\tdeleteAll\x12\xe0\x01\n" +
-	"\x06report\x18\xb1\x01 \x01(\v2\x11.muster.v1.ReportB\xb1\x01\x9a\xb5\x18\b\b\x14\x10\x02\x18\x01 \x02\xa2\xb5\x18\xa0\x01\n" +
+	"delete-all\x12%POST /v1/rooms/{room}/messages/delete\x1a'Delete all messages of a user in a room\"{If the response has pending, the deletion continues in the background. Repeat the request to find out when it has finished.H\x00R\tdeleteAll\x12\xe6\x01\n" +
+	"\x06report\x18\xb1\x01 \x01(\v2\x11.muster.v1.ReportB\xb7\x01\x9a\xb5\x18\x0e\b\x14\x10\x02\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xa0\x01\n" +
 	"\x06report\x12\x10POST /v1/reports\x1a\x1aReport a message or a user\"\\The query parameter user names the reporter. Without it, the report comes from your backend.*\n" +
 	"moderationH\x00R\x06report\x12\xc1\x01\n" +
 	"\vreport_list\x18\xb2\x01 \x01(\v2\x15.muster.v1.ReportListB\x84\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x00 \x01\xa2\xb5\x18t\n" +
@@ -19093,113 +19608,106 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"get-report\x12\x18GET /v1/reports/{report}\x1a\x12Get an open report*\n" +
 	"moderationH\x00R\n" +
-	"report.get\x12\x81\x02\n" +
-	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xbb\x01\x9a\xb5\x18\b\b\x14\x10\x05\x18\x01 \x02\xa2\xb5\x18\xaa\x01\n" +
+	"report.get\x12\x87\x02\n" +
+	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xc1\x01\x9a\xb5\x18\x0e\b\x14\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xaa\x01\n" +
 	"\x0fresolve-reports\x12\x14POST /v1/resolutions\x1a\x0fResolve reports\"dDeletes the reports with their copies of messages. It does nothing to the messages or their authors.*\n" +
-	"moderationH\x00R\x0ereport.resolve\x12\xa3\x03\n" +
-	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xed\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
+	"moderationH\x00R\x0ereport.resolve\x12\xd3\x03\n" +
+	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\x9d\x03\x9a\xb5\x188\b\x03\x10\x03\x18\x01 \x02R.\b\x04\x10\x04\x1a\x04code\x1a\x06friend\x1a\x05quick*\x13\n" +
+	"\troom.quit\"\x04room0\x01\xa2\xb5\x18\x88\x01\n" +
 	"\tjoin-room\x12\x1aPOST /v1/rooms/{room}/join\x1a\x15Join a room as a user\"FThe room's log records that the user joined, not that they were added.0\x01\xa2\xb5\x18\xcf\x01\n" +
 	"\n" +
-	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01H\x00R\troom.join\x12\xcf\x01\n" +
-	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
-	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02H\x00R\troom.quit\x12\x9d\x01\n" +
-	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddBk\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18[\n" +
+	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01H\x00R\troom.join\x12\xd5\x01\n" +
+	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\x9f\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01\xa2\xb5\x18\x88\x01\n" +
+	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02H\x00R\troom.quit\x12\xa3\x01\n" +
+	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddBq\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18[\n" +
 	"\vadd-members\x12\x1dPOST /v1/rooms/{room}/members\x1a!Add members or change their rolesB\n" +
-	"addMembersH\x00R\broom.add\x12\xea\x01\n" +
-	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xae\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x9d\x01\n" +
+	"addMembersH\x00R\broom.add\x12\xf0\x01\n" +
+	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xb4\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\x9d\x01\n" +
 	"\x0eremove-members\x12$POST /v1/rooms/{room}/members/remove\x1a\x15Remove or ban members\"?The users leave the room immediately and can no longer read it.B\rremoveMembersH\x00R\vroom.remove\x12\x97\x01\n" +
 	"\froom_members\x18! \x01(\v2\x16.muster.v1.RoomMembersBY\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18K\n" +
-	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersH\x00R\froom.members\x12y\n" +
-	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBR\x9a\xb5\x18\b\b\x03\x10\x02\x18\x01(\x01\xa2\xb5\x18B\n" +
+	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersH\x00R\froom.members\x12\x7f\n" +
+	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBX\x9a\xb5\x18\x0e\b\x03\x10\x02\x18\x01(\x01R\x04\b\x05\x10\x01\xa2\xb5\x18B\n" +
 	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userH\x00R\x04read\x12\x9f\x02\n" +
 	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xdc\x01\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xc9\x01\n" +
-	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xb7\x01\n" +
-	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetBu\x9a\xb5\x18\b\b\x04\x10\x02\x18\x01 \x02\xa2\xb5\x18e\n" +
-	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationH\x00R\fconversation\x12\xcd\x01\n" +
-	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\x90\x01\x9a\xb5\x18\n" +
-	"\b\n" +
-	"\x10\x04\x18\x01 \x028\x01\xa2\xb5\x18~\n" +
-	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userH\x00R\vprofile.set\x12\xb6\x01\n" +
-	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x81\x01\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18o\n" +
+	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsH\x00R\rconversations\x12\xcd\x01\n" +
+	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\x8a\x01\x9a\xb5\x18\x1d\b\x04\x10\x02\x18\x01 \x02H\x01R\x11\b\x02\x10\x01J\vmarked_from\xa2\xb5\x18e\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationH\x00R\fconversation\x12\xd3\x01\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\x96\x01\x9a\xb5\x18\x10\b\n" +
+	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01\xa2\xb5\x18~\n" +
+	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userH\x00R\vprofile.set\x12\xb8\x01\n" +
+	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x83\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18o\n" +
 	"\bprofiles\x12\x11POST /v1/profiles\x1a#Get the profiles of up to 200 users\"%Users without a profile are left out.*\x04userH\x00R\bprofiles\x12\xc6\x01\n" +
 	"\rnotifications\x18\x9d\x01 \x01(\v2\x18.muster.v1.NotificationsB\x82\x01\x9a\xb5\x18\n" +
 	"\b\x04\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18p\n" +
-	"\x15notification-settings\x12 GET /v1/users/{id}/notifications\x1a/Get a user's notification level and quiet hours*\x04userH\x00R\rnotifications\x12\xd5\x01\n" +
-	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1b.muster.v1.NotificationsSetB\x86\x01\x9a\xb5\x18\n" +
-	"\b\x04\x10\x02\x18\x01 \x028\x01\xa2\xb5\x18t\n" +
-	"\x19set-notification-settings\x12 PUT /v1/users/{id}/notifications\x1a/Set a user's notification level and quiet hours*\x04userH\x00R\x11notifications.set\x12\x9c\x02\n" +
-	"\troom_open\x18\x9f\x01 \x01(\v2\x13.muster.v1.RoomOpenB\xe5\x01\x9a\xb5\x18\b\b\x03\x10\x05\x18\x01 \x02\xa2\xb5\x18\xd4\x01\n" +
-	"\x10open-direct-room\x12\x1aPOST /v1/users/{id}/direct\x1a,Open a direct conversation between two users\"vCreates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.H\x00R\troom.open\x12\xc1\x01\n" +
+	"\x15notification-settings\x12 GET /v1/users/{id}/notifications\x1a/Get a user's notification level and quiet hours*\x04userH\x00R\rnotifications\x12\xdb\x01\n" +
+	"\x11notifications_set\x18\x9e\x01 \x01(\v2\x1b.muster.v1.NotificationsSetB\x8c\x01\x9a\xb5\x18\x10\b\x04\x10\x02\x18\x01 \x028\x01R\x04\b\x02\x10\x01\xa2\xb5\x18t\n" +
+	"\x19set-notification-settings\x12 PUT /v1/users/{id}/notifications\x1a/Set a user's notification level and quiet hours*\x04userH\x00R\x11notifications.set\x12\xa2\x02\n" +
+	"\troom_open\x18\x9f\x01 \x01(\v2\x13.muster.v1.RoomOpenB\xeb\x01\x9a\xb5\x18\x0e\b\x03\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xd4\x01\n" +
+	"\x10open-direct-room\x12\x1aPOST /v1/users/{id}/direct\x1a,Open a direct conversation between two users\"vCreates the direct room without a message, and adds it to both conversation lists. If the room exists, it is returned.H\x00R\troom.open\x12\xc7\x01\n" +
 	"\n" +
-	"room_clear\x18\xa0\x01 \x01(\v2\x14.muster.v1.RoomClearB\x87\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18w\n" +
+	"room_clear\x18\xa0\x01 \x01(\v2\x14.muster.v1.RoomClearB\x8d\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18w\n" +
 	"\n" +
 	"clear-room\x12\x1bPOST /v1/rooms/{room}/clear\x1a#Clear a room's history for one user\"%The other members keep their history.0\x01H\x00R\n" +
 	"room.clear\x12\xa3\x01\n" +
 	"\treactions\x18\xa1\x01 \x01(\v2\x14.muster.v1.ReactionsBl\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\\\n" +
 	"\treactions\x120GET /v1/rooms/{room}/messages/{offset}/reactions\x1a\x1dList who reacted to a messageH\x00R\treactions\x12\xdf\x01\n" +
 	"\athreads\x18\xa2\x01 \x01(\v2\x12.muster.v1.ThreadsB\xad\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x9c\x01\n" +
-	"\athreads\x12\x1cGET /v1/rooms/{room}/threads\x1a\x15List a room's threads\"\\Returns the thread with the most recent reply first. With a user, each has its unread count.H\x00R\athreads\x12\xac\x01\n" +
-	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadBp\x9a\xb5\x18\n" +
-	"\b\x03\x10\x02\x18\x01 \x01(\x01\xa2\xb5\x18^\n" +
-	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userH\x00R\vthread.read\x12\xb3\x02\n" +
-	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x80\x02\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xef\x01\n" +
-	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x97\x02\n" +
-	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xe4\x01\x9a\xb5\x18\n" +
-	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18\xd1\x01\n" +
-	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomH\x00R\broom.end\x12\xec\x01\n" +
-	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xbd\x01\x9a\xb5\x18\b\b\b\x10\x03\x18\x01 \x02\xa2\xb5\x18\xac\x01\n" +
+	"\athreads\x12\x1cGET /v1/rooms/{room}/threads\x1a\x15List a room's threads\"\\Returns the thread with the most recent reply first. With a user, each has its unread count.H\x00R\athreads\x12\xb2\x01\n" +
+	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadBv\x9a\xb5\x18\x10\b\x03\x10\x02\x18\x01 \x01(\x01R\x04\b\x02\x10\x01\xa2\xb5\x18^\n" +
+	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userH\x00R\vthread.read\x12\xb9\x02\n" +
+	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\x86\x02\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xef\x01\n" +
+	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomH\x00R\broom.set\x12\x9d\x02\n" +
+	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xea\x01\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x04\x10\x01\xa2\xb5\x18\xd1\x01\n" +
+	"\bend-room\x12\x17DELETE /v1/rooms/{room}\x1a\x19Delete a room permanently\"\x87\x01Removes the room's members and history. For the next 25 hours, requests for the room ID fail with EXPIRED. The operation is idempotent.B\aendRoomH\x00R\broom.end\x12\xf2\x01\n" +
+	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xc3\x01\x9a\xb5\x18\x0e\b\b\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02\xa2\xb5\x18\xac\x01\n" +
 	"\rcreate-upload\x12\x1dPOST /v1/rooms/{room}/uploads\x1a\x1dGet a URL to upload a file to\"[Upload the file with PUT, and then send its ID in the files of a message, as the same user.8\x01H\x00R\x06upload\x12\xaa\x01\n" +
 	"\bdownload\x18\xbf\x01 \x01(\v2\x13.muster.v1.DownloadBv\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18f\n" +
-	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesH\x00R\bdownload\x12\xdb\x01\n" +
-	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xb3\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xa2\x01\n" +
-	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01H\x00R\x04edit\x12\xdd\x01\n" +
-	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xaf\x01\x9a\xb5\x18\n" +
-	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18\x9c\x01\n" +
-	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.H\x00R\x06delete\x12\xc4\x01\n" +
-	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\x9c\x01\x9a\xb5\x18\x06\b\x03\x10\x03\x18\x00\xa2\xb5\x18\x8d\x01\n" +
+	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesH\x00R\bdownload\x12\xe1\x01\n" +
+	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xb9\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\xa2\x01\n" +
+	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01H\x00R\x04edit\x12\xe3\x01\n" +
+	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xb5\x01\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01\xa2\xb5\x18\x9c\x01\n" +
+	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.H\x00R\x06delete\x12\xc6\x01\n" +
+	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\x9e\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x00@\x02\xa2\xb5\x18\x8d\x01\n" +
 	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.H\x00R\x04cast\x12B\n" +
 	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\xc0\x03\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x11.muster.v1.SearchB\x91\x03\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xc4\x01\n" +
 	"\vsearch-room\x12\x1bGET /v1/rooms/{room}/search\x1a\x18Search a room's messages\"~Returns the messages that contain all words of the query, newest first. The server's setting search must list the room's kind.\xa2\xb5\x18\xb5\x01\n" +
-	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"bReturns the messages that contain all words of the query and that the user can read, newest first.H\x00R\x06search\x12\x8e\x01\n" +
-	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactBd\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18T\n" +
+	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"bReturns the messages that contain all words of the query and that the user can read, newest first.H\x00R\x06search\x12\x94\x01\n" +
+	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactBj\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18T\n" +
 	"\x05react\x121POST /v1/rooms/{room}/messages/{offset}/reactions\x1a\x18Add or remove a reactionH\x00R\x05react\x12\x97\x01\n" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsBd\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18V\n" +
-	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsH\x00R\breceipts\x12\x9a\x01\n" +
-	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendBm\x9a\xb5\x18\n" +
-	"\b\x03\x10\x03\x18\x01 \x01(\x01\xa2\xb5\x18[\n" +
-	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageH\x00R\x06append\x12\xfa\x01\n" +
-	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\xc3\x01\x9a\xb5\x18\b\b\x04\x10\x03\x18\x01(\x01\xa2\xb5\x18P\n" +
+	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsH\x00R\breceipts\x12\xa0\x01\n" +
+	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendBs\x9a\xb5\x18\x10\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01\xa2\xb5\x18[\n" +
+	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageH\x00R\x06append\x12\x9e\x02\n" +
+	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\xe7\x01\x9a\xb5\x18,\b\x04\x10\x03\x18\x01(\x01R\"\b\x02\x10\x012\tclient_id:\tchange_idB\x06cancel\xa2\xb5\x18P\n" +
 	"\tscheduled\x12\x1dPOST /v1/users/{id}/scheduled\x1a$Update or cancel a scheduled message\xa2\xb5\x18_\n" +
-	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledH\x00R\tscheduled\x12\x9c\x01\n" +
-	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteBg\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18W\n" +
-	"\fmute-members\x12\"POST /v1/rooms/{room}/members/mute\x1a\x16Mute or unmute membersB\vmuteMembersH\x00R\troom.mute\x12\x9c\x01\n" +
-	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyBa\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18Q\n" +
-	"\vlobby-ready\x12\x1dPOST /v1/lobbies/{room}/ready\x1a#Mark a member as ready or not readyH\x00R\vlobby.ready\x12\xf9\x01\n" +
-	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xbd\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xac\x01\n" +
-	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.H\x00R\vlobby.start\x12\xa9\x01\n" +
-	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerBn\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18^\n" +
-	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsH\x00R\vlobby.owner\x12\x96\x02\n" +
-	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xd7\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\xc6\x01\n" +
+	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledH\x00R\tscheduled\x12\xa2\x01\n" +
+	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteBm\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18W\n" +
+	"\fmute-members\x12\"POST /v1/rooms/{room}/members/mute\x1a\x16Mute or unmute membersB\vmuteMembersH\x00R\troom.mute\x12\xa9\x01\n" +
+	"\vlobby_ready\x187 \x01(\v2\x15.muster.v1.LobbyReadyBn\x9a\xb5\x18\x15\b\x03\x10\x03\x18\x01 \x02R\v\b\x02\x10\x04\x1a\x05ready\xa2\xb5\x18Q\n" +
+	"\vlobby-ready\x12\x1dPOST /v1/lobbies/{room}/ready\x1a#Mark a member as ready or not readyH\x00R\vlobby.ready\x12\x87\x02\n" +
+	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xcb\x01\x9a\xb5\x18\x16\b\x03\x10\x03\x18\x01 \x02R\f\b\x02\x10\x04\"\x06cancel\xa2\xb5\x18\xac\x01\n" +
+	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.H\x00R\vlobby.start\x12\xaf\x01\n" +
+	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerBt\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18^\n" +
+	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsH\x00R\vlobby.owner\x12\xa1\x02\n" +
+	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xe2\x01\x9a\xb5\x18\x13\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03end\xa2\xb5\x18\xc6\x01\n" +
 	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.H\x00R\flobby.server\x12\xd7\x01\n" +
 	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\x9b\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8a\x01\n" +
-	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenH\x00R\vlobby.token\x12\xc3\x01\n" +
+	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenH\x00R\vlobby.token\x12\xc9\x01\n" +
 	"\n" +
-	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\x8a\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18z\n" +
+	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\x90\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18z\n" +
 	"\x04seat\x12\x1bPOST /v1/rooms/{room}/seats\x1a0Move members between teams or update member data\"#All changes are applied atomically.H\x00R\n" +
-	"lobby.seat\x12\xe0\x01\n" +
-	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\x9e\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x8d\x01\n" +
-	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.H\x00R\rlobby.reserve\x12\xc9\x01\n" +
-	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\x8a\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18z\n" +
+	"lobby.seat\x12\xeb\x01\n" +
+	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\xa9\x01\x9a\xb5\x18\x13\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03end\xa2\xb5\x18\x8d\x01\n" +
+	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.H\x00R\rlobby.reserve\x12\xd4\x01\n" +
+	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\x95\x01\x9a\xb5\x18\x13\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03end\xa2\xb5\x18z\n" +
 	"\x06invite\x12\x1dPOST /v1/rooms/{room}/invites\x1a\x1eInvite users or revoke invites\"1Muster notifies the users through their outboxes.H\x00R\flobby.invite\x12\xaa\x01\n" +
 	"\vwebpush_key\x180 \x01(\v2\x15.muster.v1.WebpushKeyBo\x9a\xb5\x18\b\b\a\x10\x02\x18\x008\x01\xa2\xb5\x18_\n" +
-	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxH\x00R\vwebpush.key\x12\xa5\x02\n" +
+	"\vwebpush-key\x12\x13GET /v1/webpush/key\x1a3Get the public VAPID key for Web Push subscriptions*\x06outboxH\x00R\vwebpush.key\x12\xa7\x02\n" +
 	"\n" +
-	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\xec\x01\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xd9\x01\n" +
+	"lobby_list\x18< \x01(\v2\x14.muster.v1.LobbyListB\xee\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18\xd9\x01\n" +
 	"\flist-lobbies\x12\x15POST /v1/lobbies/list\x1a\fList lobbies\"\x96\x01Returns the listed lobbies of one kind. While the list is still being assembled, the request fails with NOT_READY instead of returning a partial list.B\vlistLobbiesH\x00R\n" +
 	"lobby.list\x12\xf4\x01\n" +
 	"\n" +
@@ -19207,25 +19715,26 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\b\x05\x10\x02\x18\x00 \x018\x01\xa2\xb5\x18\xa8\x01\n" +
 	"\n" +
 	"user-seats\x12\x18GET /v1/users/{id}/seats\x1a\x1fList a user's seats and tickets\"_Returns the user's matchmaking tickets and their seats in lobbies that have an exclusive group.H\x00R\n" +
-	"lobby.mine\x12\xf9\x01\n" +
+	"lobby.mine\x12\x96\x02\n" +
 	"\n" +
-	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xc0\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x02\xa2\xb5\x18\xaf\x01\n" +
+	"queue_join\x18B \x01(\v2\x14.muster.v1.QueueJoinB\xdd\x01\x9a\xb5\x18%\b\x06\x10\x03\x18\x01 \x02R\x1b\b\x04\x10\x04*\x15\n" +
+	"\vqueue.leave\x1a\x04pool0\x02\xa2\xb5\x18\xaf\x01\n" +
 	"\n" +
 	"join-queue\x12\x1dPOST /v1/pools/{pool}/tickets\x1a/Create a matchmaking ticket for a user or party\"QUnlike a client, your backend can set any attribute. The operation is idempotent.H\x00R\n" +
-	"queue.join\x12\xf8\x01\n" +
-	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xbc\x01\x9a\xb5\x18\b\b\x06\x10\x03\x18\x01 \x02\xa2\xb5\x18\xab\x01\n" +
-	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.H\x00R\vqueue.leave\x12\xef\x01\n" +
-	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xb3\x01\x9a\xb5\x18\x06\b\x06\x10\x05\x18\x01\xa2\xb5\x18\xa4\x01\n" +
-	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.H\x00R\vqueue.claim\x12\xf3\x01\n" +
-	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xb4\x01\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18\xa3\x01\n" +
-	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.H\x00R\fqueue.commit\x12\xab\x01\n" +
-	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseBj\x9a\xb5\x18\b\b\x06\x10\x05\x18\x01(\x01\xa2\xb5\x18Z\n" +
+	"queue.join\x12\xfe\x01\n" +
+	"\vqueue_leave\x18C \x01(\v2\x15.muster.v1.QueueLeaveB\xc2\x01\x9a\xb5\x18\x0e\b\x06\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01\xa2\xb5\x18\xab\x01\n" +
+	"\vleave-queue\x12\x1fDELETE /v1/pools/{pool}/tickets\x1a\"Cancel a user's matchmaking ticket\"WIf the ticket is already matched, this declines the match. The operation is idempotent.H\x00R\vqueue.leave\x12\xf5\x01\n" +
+	"\vqueue_claim\x18D \x01(\v2\x15.muster.v1.QueueClaimB\xb9\x01\x9a\xb5\x18\f\b\x06\x10\x05\x18\x01R\x04\b\x02\x10\x01\xa2\xb5\x18\xa4\x01\n" +
+	"\rclaim-tickets\x12\x1bPOST /v1/pools/{pool}/claim\x1a$Lease tickets to your own matchmaker\"PReturns the pool's oldest tickets. No other caller receives them for 60 seconds.H\x00R\vqueue.claim\x12\xf9\x01\n" +
+	"\fqueue_commit\x18E \x01(\v2\x16.muster.v1.QueueCommitB\xba\x01\x9a\xb5\x18\x0e\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01\xa2\xb5\x18\xa3\x01\n" +
+	"\fcommit-match\x12\x1cPOST /v1/pools/{pool}/commit\x1a\"Create a match from leased tickets\"QRepeating the request while the players are still joining returns the same lobby.H\x00R\fqueue.commit\x12\xb1\x01\n" +
+	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseBp\x9a\xb5\x18\x0e\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01\xa2\xb5\x18Z\n" +
 	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseH\x00R\rqueue.release\x12\x98\x01\n" +
 	"\fqueue_status\x18} \x01(\v2\x16.muster.v1.QueueStatusBZ\x9a\xb5\x18\b\b\x06\x10\x02\x18\x00 \x01\xa2\xb5\x18J\n" +
-	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitH\x00R\fqueue.status\x12\xba\x01\n" +
-	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\x95\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x84\x01\n" +
-	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.H\x00R\x03pin\x12\xc4\x01\n" +
-	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\x99\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x01 \x02\xa2\xb5\x18\x88\x01\n" +
+	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitH\x00R\fqueue.status\x12\xc0\x01\n" +
+	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\x9b\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\x84\x01\n" +
+	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.H\x00R\x03pin\x12\xca\x01\n" +
+	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\x9f\x01\x9a\xb5\x18\x0e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01\xa2\xb5\x18\x88\x01\n" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.H\x00R\x05unpin\x12\xc7\x01\n" +
 	"\x04pins\x18I \x01(\v2\x0f.muster.v1.PinsB\x9f\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x8e\x01\n" +
 	"\x04pins\x12\x19GET /v1/rooms/{room}/pins\x1a\x1dList a room's pinned messages\"LReturns the messages with their current content, most recently pinned first.H\x00R\x04pinsB\b\n" +
@@ -20616,8 +21125,8 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 	return file_clients_wire_muster_proto_rawDescData
 }
 
-var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 192)
+var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 12)
+var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 194)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
 	(DeviceClass)(0),                  // 1: muster.v1.DeviceClass
@@ -20626,529 +21135,541 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(CommandSpec_Owner)(0),            // 4: muster.v1.CommandSpec.Owner
 	(CommandSpec_Permission)(0),       // 5: muster.v1.CommandSpec.Permission
 	(CommandSpec_Retry)(0),            // 6: muster.v1.CommandSpec.Retry
-	(Route_Body)(0),                   // 7: muster.v1.Route.Body
-	(*CommandSpec)(nil),               // 8: muster.v1.CommandSpec
-	(*Route)(nil),                     // 9: muster.v1.Route
-	(*Command)(nil),                   // 10: muster.v1.Command
-	(*Reply)(nil),                     // 11: muster.v1.Reply
-	(*Empty)(nil),                     // 12: muster.v1.Empty
-	(*Error)(nil),                     // 13: muster.v1.Error
-	(*Connect)(nil),                   // 14: muster.v1.Connect
-	(*OutboxPosition)(nil),            // 15: muster.v1.OutboxPosition
-	(*ConnectReply)(nil),              // 16: muster.v1.ConnectReply
-	(*Refresh)(nil),                   // 17: muster.v1.Refresh
-	(*RefreshReply)(nil),              // 18: muster.v1.RefreshReply
-	(*Bye)(nil),                       // 19: muster.v1.Bye
-	(*Ping)(nil),                      // 20: muster.v1.Ping
-	(*PingReply)(nil),                 // 21: muster.v1.PingReply
-	(*Watch)(nil),                     // 22: muster.v1.Watch
-	(*WatchReply)(nil),                // 23: muster.v1.WatchReply
-	(*Query)(nil),                     // 24: muster.v1.Query
-	(*QueryReply)(nil),                // 25: muster.v1.QueryReply
-	(*Profile)(nil),                   // 26: muster.v1.Profile
-	(*ProfileSet)(nil),                // 27: muster.v1.ProfileSet
-	(*Profiles)(nil),                  // 28: muster.v1.Profiles
-	(*ProfilesReply)(nil),             // 29: muster.v1.ProfilesReply
-	(*Status)(nil),                    // 30: muster.v1.Status
-	(*Claim)(nil),                     // 31: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 32: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 33: muster.v1.Activity
-	(*ClientState)(nil),               // 34: muster.v1.ClientState
-	(*Rule)(nil),                      // 35: muster.v1.Rule
-	(*Audience)(nil),                  // 36: muster.v1.Audience
-	(*Grant)(nil),                     // 37: muster.v1.Grant
-	(*Typing)(nil),                    // 38: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 39: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 40: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 41: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 42: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 43: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 44: muster.v1.RoomCreate
-	(*RoomOpen)(nil),                  // 45: muster.v1.RoomOpen
-	(*RoomClear)(nil),                 // 46: muster.v1.RoomClear
-	(*RoomGet)(nil),                   // 47: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 48: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 49: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 50: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 51: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 52: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 53: muster.v1.SeatType
-	(*MemberData)(nil),                // 54: muster.v1.MemberData
-	(*LobbySeat)(nil),                 // 55: muster.v1.LobbySeat
-	(*Move)(nil),                      // 56: muster.v1.Move
-	(*LobbyReserve)(nil),              // 57: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 58: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 59: muster.v1.Lobby
-	(*Seat)(nil),                      // 60: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 61: muster.v1.LobbyMatch
-	(*MatchDetails)(nil),              // 62: muster.v1.MatchDetails
-	(*MatchPlayer)(nil),               // 63: muster.v1.MatchPlayer
-	(*LobbyMine)(nil),                 // 64: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 65: muster.v1.LobbyMineReply
-	(*OwnSeat)(nil),                   // 66: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 67: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 68: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 69: muster.v1.Ticket
-	(*TicketMember)(nil),              // 70: muster.v1.TicketMember
-	(*QueueStatus)(nil),               // 71: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 72: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 73: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 74: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 75: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 76: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 77: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 78: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 79: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 80: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 81: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 82: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 83: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 84: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 85: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 86: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 87: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 88: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 89: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 90: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 91: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 92: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 93: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 94: muster.v1.LobbyServer
-	(*LobbyToken)(nil),                // 95: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 96: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 97: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 98: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 99: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 100: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 101: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 102: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 103: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 104: muster.v1.RoomMember
-	(*Send)(nil),                      // 105: muster.v1.Send
-	(*SendReply)(nil),                 // 106: muster.v1.SendReply
-	(*Attachment)(nil),                // 107: muster.v1.Attachment
-	(*Upload)(nil),                    // 108: muster.v1.Upload
-	(*UploadReply)(nil),               // 109: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 110: muster.v1.UploadHeader
-	(*Download)(nil),                  // 111: muster.v1.Download
-	(*DownloadReply)(nil),             // 112: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 113: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 114: muster.v1.Edit
-	(*Delete)(nil),                    // 115: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 116: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 117: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 118: muster.v1.Report
-	(*ReportReply)(nil),               // 119: muster.v1.ReportReply
-	(*ReportList)(nil),                // 120: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 121: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 122: muster.v1.ReportGet
-	(*ReportResolve)(nil),             // 123: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 124: muster.v1.OpenReport
-	(*React)(nil),                     // 125: muster.v1.React
-	(*Reacted)(nil),                   // 126: muster.v1.Reacted
-	(*Reaction)(nil),                  // 127: muster.v1.Reaction
-	(*Reactions)(nil),                 // 128: muster.v1.Reactions
-	(*ReactionsReply)(nil),            // 129: muster.v1.ReactionsReply
-	(*Reactor)(nil),                   // 130: muster.v1.Reactor
-	(*Threads)(nil),                   // 131: muster.v1.Threads
-	(*ThreadsReply)(nil),              // 132: muster.v1.ThreadsReply
-	(*ThreadRead)(nil),                // 133: muster.v1.ThreadRead
-	(*RoomThread)(nil),                // 134: muster.v1.RoomThread
-	(*Pin)(nil),                       // 135: muster.v1.Pin
-	(*Unpin)(nil),                     // 136: muster.v1.Unpin
-	(*Pins)(nil),                      // 137: muster.v1.Pins
-	(*PinsReply)(nil),                 // 138: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 139: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 140: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 141: muster.v1.Ticks
-	(*Append)(nil),                    // 142: muster.v1.Append
-	(*AppendReply)(nil),               // 143: muster.v1.AppendReply
-	(*AppendPush)(nil),                // 144: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 145: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 146: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 147: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 148: muster.v1.Cast
-	(*CastPush)(nil),                  // 149: muster.v1.CastPush
-	(*History)(nil),                   // 150: muster.v1.History
-	(*Histories)(nil),                 // 151: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 152: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 153: muster.v1.Search
-	(*SearchReply)(nil),               // 154: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 155: muster.v1.RoomOffset
-	(*Read)(nil),                      // 156: muster.v1.Read
-	(*Conversations)(nil),             // 157: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 158: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 159: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 160: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 161: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 162: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 163: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 164: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 165: muster.v1.QuietHours
-	(*HistoryReply)(nil),              // 166: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 167: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 168: muster.v1.Reload
-	(*Trimmed)(nil),                   // 169: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 170: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 171: muster.v1.MemberChange
-	(*Contact)(nil),                   // 172: muster.v1.Contact
-	(*ContactReply)(nil),              // 173: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 174: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 175: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 176: muster.v1.ContactRow
-	(*Block)(nil),                     // 177: muster.v1.Block
-	(*Publish)(nil),                   // 178: muster.v1.Publish
-	(*PublishReply)(nil),              // 179: muster.v1.PublishReply
-	(*Ack)(nil),                       // 180: muster.v1.Ack
-	(*RoomAck)(nil),                   // 181: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 182: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 183: muster.v1.Device
-	(*WebpushKey)(nil),                // 184: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 185: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 186: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 187: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 188: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 189: muster.v1.Occupant
-	(*DeviceState)(nil),               // 190: muster.v1.DeviceState
-	(*Presence)(nil),                  // 191: muster.v1.Presence
-	(*Self)(nil),                      // 192: muster.v1.Self
-	(*TypingPush)(nil),                // 193: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 194: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 195: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 196: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 197: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 198: muster.v1.SessionRevokedPush
-	(*Push)(nil),                      // 199: muster.v1.Push
-	(*descriptorpb.FieldOptions)(nil), // 200: google.protobuf.FieldOptions
+	(CommandSpec_Overload)(0),         // 7: muster.v1.CommandSpec.Overload
+	(QueueRules_Order)(0),             // 8: muster.v1.QueueRules.Order
+	(QueueRules_Expiry)(0),            // 9: muster.v1.QueueRules.Expiry
+	(QueueRules_Undo_Guard)(0),        // 10: muster.v1.QueueRules.Undo.Guard
+	(Route_Body)(0),                   // 11: muster.v1.Route.Body
+	(*CommandSpec)(nil),               // 12: muster.v1.CommandSpec
+	(*QueueRules)(nil),                // 13: muster.v1.QueueRules
+	(*Route)(nil),                     // 14: muster.v1.Route
+	(*Command)(nil),                   // 15: muster.v1.Command
+	(*Reply)(nil),                     // 16: muster.v1.Reply
+	(*Empty)(nil),                     // 17: muster.v1.Empty
+	(*Error)(nil),                     // 18: muster.v1.Error
+	(*Connect)(nil),                   // 19: muster.v1.Connect
+	(*OutboxPosition)(nil),            // 20: muster.v1.OutboxPosition
+	(*ConnectReply)(nil),              // 21: muster.v1.ConnectReply
+	(*Refresh)(nil),                   // 22: muster.v1.Refresh
+	(*RefreshReply)(nil),              // 23: muster.v1.RefreshReply
+	(*Bye)(nil),                       // 24: muster.v1.Bye
+	(*Ping)(nil),                      // 25: muster.v1.Ping
+	(*PingReply)(nil),                 // 26: muster.v1.PingReply
+	(*Watch)(nil),                     // 27: muster.v1.Watch
+	(*WatchReply)(nil),                // 28: muster.v1.WatchReply
+	(*Query)(nil),                     // 29: muster.v1.Query
+	(*QueryReply)(nil),                // 30: muster.v1.QueryReply
+	(*Profile)(nil),                   // 31: muster.v1.Profile
+	(*ProfileSet)(nil),                // 32: muster.v1.ProfileSet
+	(*Profiles)(nil),                  // 33: muster.v1.Profiles
+	(*ProfilesReply)(nil),             // 34: muster.v1.ProfilesReply
+	(*Status)(nil),                    // 35: muster.v1.Status
+	(*Claim)(nil),                     // 36: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 37: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 38: muster.v1.Activity
+	(*ClientState)(nil),               // 39: muster.v1.ClientState
+	(*Rule)(nil),                      // 40: muster.v1.Rule
+	(*Audience)(nil),                  // 41: muster.v1.Audience
+	(*Grant)(nil),                     // 42: muster.v1.Grant
+	(*Typing)(nil),                    // 43: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 44: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 45: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 46: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 47: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 48: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 49: muster.v1.RoomCreate
+	(*RoomOpen)(nil),                  // 50: muster.v1.RoomOpen
+	(*RoomClear)(nil),                 // 51: muster.v1.RoomClear
+	(*RoomGet)(nil),                   // 52: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 53: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 54: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 55: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 56: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 57: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 58: muster.v1.SeatType
+	(*MemberData)(nil),                // 59: muster.v1.MemberData
+	(*LobbySeat)(nil),                 // 60: muster.v1.LobbySeat
+	(*Move)(nil),                      // 61: muster.v1.Move
+	(*LobbyReserve)(nil),              // 62: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 63: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 64: muster.v1.Lobby
+	(*Seat)(nil),                      // 65: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 66: muster.v1.LobbyMatch
+	(*MatchDetails)(nil),              // 67: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 68: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 69: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 70: muster.v1.LobbyMineReply
+	(*OwnSeat)(nil),                   // 71: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 72: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 73: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 74: muster.v1.Ticket
+	(*TicketMember)(nil),              // 75: muster.v1.TicketMember
+	(*QueueStatus)(nil),               // 76: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 77: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 78: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 79: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 80: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 81: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 82: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 83: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 84: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 85: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 86: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 87: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 88: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 89: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 90: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 91: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 92: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 93: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 94: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 95: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 96: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 97: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 98: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 99: muster.v1.LobbyServer
+	(*LobbyToken)(nil),                // 100: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 101: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 102: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 103: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 104: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 105: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 106: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 107: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 108: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 109: muster.v1.RoomMember
+	(*Send)(nil),                      // 110: muster.v1.Send
+	(*SendReply)(nil),                 // 111: muster.v1.SendReply
+	(*Attachment)(nil),                // 112: muster.v1.Attachment
+	(*Upload)(nil),                    // 113: muster.v1.Upload
+	(*UploadReply)(nil),               // 114: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 115: muster.v1.UploadHeader
+	(*Download)(nil),                  // 116: muster.v1.Download
+	(*DownloadReply)(nil),             // 117: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 118: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 119: muster.v1.Edit
+	(*Delete)(nil),                    // 120: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 121: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 122: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 123: muster.v1.Report
+	(*ReportReply)(nil),               // 124: muster.v1.ReportReply
+	(*ReportList)(nil),                // 125: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 126: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 127: muster.v1.ReportGet
+	(*ReportResolve)(nil),             // 128: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 129: muster.v1.OpenReport
+	(*React)(nil),                     // 130: muster.v1.React
+	(*Reacted)(nil),                   // 131: muster.v1.Reacted
+	(*Reaction)(nil),                  // 132: muster.v1.Reaction
+	(*Reactions)(nil),                 // 133: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 134: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 135: muster.v1.Reactor
+	(*Threads)(nil),                   // 136: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 137: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 138: muster.v1.ThreadRead
+	(*RoomThread)(nil),                // 139: muster.v1.RoomThread
+	(*Pin)(nil),                       // 140: muster.v1.Pin
+	(*Unpin)(nil),                     // 141: muster.v1.Unpin
+	(*Pins)(nil),                      // 142: muster.v1.Pins
+	(*PinsReply)(nil),                 // 143: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 144: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 145: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 146: muster.v1.Ticks
+	(*Append)(nil),                    // 147: muster.v1.Append
+	(*AppendReply)(nil),               // 148: muster.v1.AppendReply
+	(*AppendPush)(nil),                // 149: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 150: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 151: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 152: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 153: muster.v1.Cast
+	(*CastPush)(nil),                  // 154: muster.v1.CastPush
+	(*History)(nil),                   // 155: muster.v1.History
+	(*Histories)(nil),                 // 156: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 157: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 158: muster.v1.Search
+	(*SearchReply)(nil),               // 159: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 160: muster.v1.RoomOffset
+	(*Read)(nil),                      // 161: muster.v1.Read
+	(*Conversations)(nil),             // 162: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 163: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 164: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 165: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 166: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 167: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 168: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 169: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 170: muster.v1.QuietHours
+	(*HistoryReply)(nil),              // 171: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 172: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 173: muster.v1.Reload
+	(*Trimmed)(nil),                   // 174: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 175: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 176: muster.v1.MemberChange
+	(*Contact)(nil),                   // 177: muster.v1.Contact
+	(*ContactReply)(nil),              // 178: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 179: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 180: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 181: muster.v1.ContactRow
+	(*Block)(nil),                     // 182: muster.v1.Block
+	(*Publish)(nil),                   // 183: muster.v1.Publish
+	(*PublishReply)(nil),              // 184: muster.v1.PublishReply
+	(*Ack)(nil),                       // 185: muster.v1.Ack
+	(*RoomAck)(nil),                   // 186: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 187: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 188: muster.v1.Device
+	(*WebpushKey)(nil),                // 189: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 190: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 191: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 192: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 193: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 194: muster.v1.Occupant
+	(*DeviceState)(nil),               // 195: muster.v1.DeviceState
+	(*Presence)(nil),                  // 196: muster.v1.Presence
+	(*Self)(nil),                      // 197: muster.v1.Self
+	(*TypingPush)(nil),                // 198: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 199: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 200: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 201: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 202: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 203: muster.v1.SessionRevokedPush
+	(*Push)(nil),                      // 204: muster.v1.Push
+	(*QueueRules_Undo)(nil),           // 205: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 206: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	4,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
 	5,   // 1: muster.v1.CommandSpec.permission:type_name -> muster.v1.CommandSpec.Permission
 	6,   // 2: muster.v1.CommandSpec.retry:type_name -> muster.v1.CommandSpec.Retry
-	7,   // 3: muster.v1.Route.body:type_name -> muster.v1.Route.Body
-	14,  // 4: muster.v1.Command.connect:type_name -> muster.v1.Connect
-	17,  // 5: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
-	19,  // 6: muster.v1.Command.bye:type_name -> muster.v1.Bye
-	20,  // 7: muster.v1.Command.ping:type_name -> muster.v1.Ping
-	22,  // 8: muster.v1.Command.watch:type_name -> muster.v1.Watch
-	24,  // 9: muster.v1.Command.query:type_name -> muster.v1.Query
-	30,  // 10: muster.v1.Command.status:type_name -> muster.v1.Status
-	31,  // 11: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	32,  // 12: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	33,  // 13: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	34,  // 14: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	36,  // 15: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	38,  // 16: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	39,  // 17: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	41,  // 18: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	42,  // 19: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	172, // 20: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	174, // 21: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	177, // 22: muster.v1.Command.block:type_name -> muster.v1.Block
-	178, // 23: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	180, // 24: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	182, // 25: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	183, // 26: muster.v1.Command.device:type_name -> muster.v1.Device
-	44,  // 27: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	47,  // 28: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	105, // 29: muster.v1.Command.send:type_name -> muster.v1.Send
-	150, // 30: muster.v1.Command.history:type_name -> muster.v1.History
-	99,  // 31: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	116, // 32: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	118, // 33: muster.v1.Command.report:type_name -> muster.v1.Report
-	120, // 34: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	122, // 35: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	123, // 36: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
-	80,  // 37: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	88,  // 38: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	89,  // 39: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	90,  // 40: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	102, // 41: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	156, // 42: muster.v1.Command.read:type_name -> muster.v1.Read
-	157, // 43: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	161, // 44: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	27,  // 45: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
-	28,  // 46: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	162, // 47: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	163, // 48: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
-	45,  // 49: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
-	46,  // 50: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
-	128, // 51: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
-	131, // 52: muster.v1.Command.threads:type_name -> muster.v1.Threads
-	133, // 53: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
-	50,  // 54: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	98,  // 55: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	108, // 56: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	111, // 57: muster.v1.Command.download:type_name -> muster.v1.Download
-	114, // 58: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	115, // 59: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	148, // 60: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	151, // 61: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	153, // 62: muster.v1.Command.search:type_name -> muster.v1.Search
-	125, // 63: muster.v1.Command.react:type_name -> muster.v1.React
-	139, // 64: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	142, // 65: muster.v1.Command.append:type_name -> muster.v1.Append
-	145, // 66: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	97,  // 67: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	91,  // 68: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	92,  // 69: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	93,  // 70: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	94,  // 71: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	95,  // 72: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	55,  // 73: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	57,  // 74: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	58,  // 75: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	184, // 76: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	83,  // 77: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	64,  // 78: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	67,  // 79: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	68,  // 80: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	74,  // 81: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	76,  // 82: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	79,  // 83: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	71,  // 84: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	135, // 85: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	136, // 86: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	137, // 87: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	13,  // 88: muster.v1.Reply.error:type_name -> muster.v1.Error
-	16,  // 89: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	18,  // 90: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	12,  // 91: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	21,  // 92: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	23,  // 93: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	25,  // 94: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	12,  // 95: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	12,  // 96: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	12,  // 97: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	12,  // 98: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	12,  // 99: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	12,  // 100: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	12,  // 101: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	40,  // 102: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	12,  // 103: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	43,  // 104: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	173, // 105: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	175, // 106: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	12,  // 107: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	179, // 108: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	12,  // 109: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	12,  // 110: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	12,  // 111: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	199, // 112: muster.v1.Reply.push:type_name -> muster.v1.Push
-	48,  // 113: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	48,  // 114: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	106, // 115: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	166, // 116: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	48,  // 117: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	12,  // 118: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	48,  // 119: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	48,  // 120: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	103, // 121: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	100, // 122: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	117, // 123: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	119, // 124: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	121, // 125: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	124, // 126: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	12,  // 127: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	159, // 128: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	158, // 129: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	12,  // 130: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	26,  // 131: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
-	29,  // 132: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	164, // 133: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	164, // 134: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
-	48,  // 135: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	159, // 136: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	129, // 137: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	132, // 138: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	134, // 139: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	48,  // 140: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	12,  // 141: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	109, // 142: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	112, // 143: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	106, // 144: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	106, // 145: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	12,  // 146: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	152, // 147: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	154, // 148: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	126, // 149: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	140, // 150: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	143, // 151: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	146, // 152: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	12,  // 153: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	48,  // 154: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	48,  // 155: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	48,  // 156: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	48,  // 157: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	96,  // 158: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	12,  // 159: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	48,  // 160: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	12,  // 161: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	185, // 162: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	85,  // 163: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	65,  // 164: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	69,  // 165: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	12,  // 166: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	75,  // 167: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	78,  // 168: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	12,  // 169: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	72,  // 170: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	12,  // 171: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	12,  // 172: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	138, // 173: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	86,  // 174: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 175: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	39,  // 176: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	15,  // 177: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	191, // 178: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	40,  // 179: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	192, // 180: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	186, // 181: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	158, // 182: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	191, // 183: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	191, // 184: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	26,  // 185: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
-	35,  // 186: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	35,  // 187: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	35,  // 188: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	35,  // 189: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	35,  // 190: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	35,  // 191: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	35,  // 192: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	37,  // 193: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	35,  // 194: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	189, // 195: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	13,  // 196: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	189, // 197: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	51,  // 198: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	49,  // 199: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	54,  // 200: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	51,  // 201: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	49,  // 202: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	59,  // 203: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	62,  // 204: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	51,  // 205: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	49,  // 206: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	52,  // 207: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	53,  // 208: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	56,  // 209: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	54,  // 210: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	60,  // 211: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	61,  // 212: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	63,  // 213: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	66,  // 214: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	69,  // 215: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	69,  // 216: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	70,  // 217: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	87,  // 218: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	70,  // 219: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	69,  // 220: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	73,  // 221: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	77,  // 222: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	54,  // 223: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	81,  // 224: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	83,  // 225: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	84,  // 226: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	82,  // 227: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	51,  // 228: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	49,  // 229: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	84,  // 230: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	86,  // 231: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	87,  // 232: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	101, // 233: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	51,  // 234: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	104, // 235: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	107, // 236: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	110, // 237: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	113, // 238: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	107, // 239: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	124, // 240: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	167, // 241: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	127, // 242: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	130, // 243: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	134, // 244: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	167, // 245: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	167, // 246: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	167, // 247: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	147, // 248: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	105, // 249: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	155, // 250: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	166, // 251: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	167, // 252: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	159, // 253: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	159, // 254: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	167, // 255: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	160, // 256: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	141, // 257: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	165, // 258: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	165, // 259: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	167, // 260: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	13,  // 261: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	141, // 262: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	171, // 263: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	107, // 264: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	170, // 265: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	127, // 266: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	126, // 267: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	59,  // 268: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	168, // 269: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	51,  // 270: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	49,  // 271: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	60,  // 272: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	176, // 273: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	176, // 274: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	181, // 275: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	188, // 276: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	187, // 277: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 278: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 279: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 280: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 281: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 282: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	190, // 283: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 284: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	191, // 285: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	31,  // 286: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	36,  // 287: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	189, // 288: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	189, // 289: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	195, // 290: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 291: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	191, // 292: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	192, // 293: muster.v1.Push.self:type_name -> muster.v1.Self
-	193, // 294: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	194, // 295: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	196, // 296: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	197, // 297: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	198, // 298: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	186, // 299: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	176, // 300: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	167, // 301: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	159, // 302: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	149, // 303: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	26,  // 304: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	164, // 305: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	134, // 306: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	141, // 307: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	126, // 308: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	144, // 309: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	85,  // 310: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	69,  // 311: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	169, // 312: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	200, // 313: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	200, // 314: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	200, // 315: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	200, // 316: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	200, // 317: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	200, // 318: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	200, // 319: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	8,   // 320: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	9,   // 321: muster.v1.http:type_name -> muster.v1.Route
-	322, // [322:322] is the sub-list for method output_type
-	322, // [322:322] is the sub-list for method input_type
-	320, // [320:322] is the sub-list for extension type_name
-	313, // [313:320] is the sub-list for extension extendee
-	0,   // [0:313] is the sub-list for field type_name
+	7,   // 3: muster.v1.CommandSpec.overload:type_name -> muster.v1.CommandSpec.Overload
+	13,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
+	8,   // 5: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
+	9,   // 6: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
+	205, // 7: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	11,  // 8: muster.v1.Route.body:type_name -> muster.v1.Route.Body
+	19,  // 9: muster.v1.Command.connect:type_name -> muster.v1.Connect
+	22,  // 10: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
+	24,  // 11: muster.v1.Command.bye:type_name -> muster.v1.Bye
+	25,  // 12: muster.v1.Command.ping:type_name -> muster.v1.Ping
+	27,  // 13: muster.v1.Command.watch:type_name -> muster.v1.Watch
+	29,  // 14: muster.v1.Command.query:type_name -> muster.v1.Query
+	35,  // 15: muster.v1.Command.status:type_name -> muster.v1.Status
+	36,  // 16: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	37,  // 17: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	38,  // 18: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	39,  // 19: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	41,  // 20: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	43,  // 21: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	44,  // 22: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	46,  // 23: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	47,  // 24: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	177, // 25: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	179, // 26: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	182, // 27: muster.v1.Command.block:type_name -> muster.v1.Block
+	183, // 28: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	185, // 29: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	187, // 30: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	188, // 31: muster.v1.Command.device:type_name -> muster.v1.Device
+	49,  // 32: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	52,  // 33: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	110, // 34: muster.v1.Command.send:type_name -> muster.v1.Send
+	155, // 35: muster.v1.Command.history:type_name -> muster.v1.History
+	104, // 36: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	121, // 37: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	123, // 38: muster.v1.Command.report:type_name -> muster.v1.Report
+	125, // 39: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	127, // 40: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	128, // 41: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	85,  // 42: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	93,  // 43: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	94,  // 44: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	95,  // 45: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	107, // 46: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	161, // 47: muster.v1.Command.read:type_name -> muster.v1.Read
+	162, // 48: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	166, // 49: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	32,  // 50: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
+	33,  // 51: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
+	167, // 52: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	168, // 53: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	50,  // 54: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
+	51,  // 55: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
+	133, // 56: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	136, // 57: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	138, // 58: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	55,  // 59: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	103, // 60: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	113, // 61: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	116, // 62: muster.v1.Command.download:type_name -> muster.v1.Download
+	119, // 63: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	120, // 64: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	153, // 65: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	156, // 66: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	158, // 67: muster.v1.Command.search:type_name -> muster.v1.Search
+	130, // 68: muster.v1.Command.react:type_name -> muster.v1.React
+	144, // 69: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	147, // 70: muster.v1.Command.append:type_name -> muster.v1.Append
+	150, // 71: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	102, // 72: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	96,  // 73: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	97,  // 74: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	98,  // 75: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	99,  // 76: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	100, // 77: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	60,  // 78: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	62,  // 79: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	63,  // 80: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	189, // 81: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	88,  // 82: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	69,  // 83: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	72,  // 84: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	73,  // 85: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	79,  // 86: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	81,  // 87: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	84,  // 88: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	76,  // 89: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	140, // 90: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	141, // 91: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	142, // 92: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	18,  // 93: muster.v1.Reply.error:type_name -> muster.v1.Error
+	21,  // 94: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	23,  // 95: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	17,  // 96: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	26,  // 97: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	28,  // 98: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	30,  // 99: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	17,  // 100: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	17,  // 101: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	17,  // 102: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	17,  // 103: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	17,  // 104: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	17,  // 105: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	17,  // 106: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	45,  // 107: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	17,  // 108: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	48,  // 109: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	178, // 110: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	180, // 111: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	17,  // 112: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	184, // 113: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	17,  // 114: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	17,  // 115: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	17,  // 116: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	204, // 117: muster.v1.Reply.push:type_name -> muster.v1.Push
+	53,  // 118: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	53,  // 119: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	111, // 120: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	171, // 121: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	53,  // 122: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	17,  // 123: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	53,  // 124: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	53,  // 125: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	108, // 126: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	105, // 127: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	122, // 128: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	124, // 129: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	126, // 130: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	129, // 131: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	17,  // 132: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	164, // 133: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	163, // 134: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	17,  // 135: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	31,  // 136: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	34,  // 137: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	169, // 138: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	169, // 139: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	53,  // 140: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	164, // 141: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	134, // 142: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	137, // 143: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	139, // 144: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	53,  // 145: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	17,  // 146: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	114, // 147: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	117, // 148: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	111, // 149: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	111, // 150: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	17,  // 151: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	157, // 152: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	159, // 153: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	131, // 154: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	145, // 155: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	148, // 156: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	151, // 157: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	17,  // 158: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	53,  // 159: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	53,  // 160: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	53,  // 161: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	53,  // 162: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	101, // 163: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	17,  // 164: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	53,  // 165: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	17,  // 166: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	190, // 167: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	90,  // 168: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	70,  // 169: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	74,  // 170: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	17,  // 171: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	80,  // 172: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	83,  // 173: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	17,  // 174: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	77,  // 175: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	17,  // 176: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	17,  // 177: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	143, // 178: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	91,  // 179: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 180: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	44,  // 181: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	20,  // 182: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	196, // 183: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	45,  // 184: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	197, // 185: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	191, // 186: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	163, // 187: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	196, // 188: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	196, // 189: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	31,  // 190: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	40,  // 191: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	40,  // 192: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	40,  // 193: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	40,  // 194: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	40,  // 195: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	40,  // 196: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	40,  // 197: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	42,  // 198: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	40,  // 199: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	194, // 200: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	18,  // 201: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	194, // 202: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	56,  // 203: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	54,  // 204: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	59,  // 205: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	56,  // 206: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	54,  // 207: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	64,  // 208: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	67,  // 209: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	56,  // 210: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	54,  // 211: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	57,  // 212: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	58,  // 213: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	61,  // 214: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	59,  // 215: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	65,  // 216: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	66,  // 217: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	68,  // 218: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	71,  // 219: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	74,  // 220: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	74,  // 221: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	75,  // 222: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	92,  // 223: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	75,  // 224: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	74,  // 225: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	78,  // 226: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	82,  // 227: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	59,  // 228: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	86,  // 229: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	88,  // 230: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	89,  // 231: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	87,  // 232: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	56,  // 233: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	54,  // 234: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	89,  // 235: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	91,  // 236: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	92,  // 237: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	106, // 238: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	56,  // 239: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	109, // 240: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	112, // 241: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	115, // 242: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	118, // 243: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	112, // 244: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	129, // 245: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	172, // 246: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	132, // 247: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	135, // 248: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	139, // 249: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	172, // 250: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	172, // 251: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	172, // 252: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	152, // 253: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	110, // 254: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	160, // 255: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	171, // 256: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	172, // 257: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	164, // 258: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	164, // 259: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	172, // 260: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	165, // 261: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	146, // 262: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	170, // 263: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	170, // 264: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	172, // 265: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	18,  // 266: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	146, // 267: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	176, // 268: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	112, // 269: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	175, // 270: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	132, // 271: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	131, // 272: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	64,  // 273: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	173, // 274: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	56,  // 275: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	54,  // 276: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	65,  // 277: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	181, // 278: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	181, // 279: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	186, // 280: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	193, // 281: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	192, // 282: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 283: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 284: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 285: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 286: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 287: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	195, // 288: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 289: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	196, // 290: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	36,  // 291: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	41,  // 292: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	194, // 293: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	194, // 294: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	200, // 295: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 296: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	196, // 297: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	197, // 298: muster.v1.Push.self:type_name -> muster.v1.Self
+	198, // 299: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	199, // 300: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	201, // 301: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	202, // 302: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	203, // 303: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	191, // 304: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	181, // 305: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	172, // 306: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	164, // 307: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	154, // 308: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	31,  // 309: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	169, // 310: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	139, // 311: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	146, // 312: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	131, // 313: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	149, // 314: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	90,  // 315: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	74,  // 316: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	174, // 317: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	10,  // 318: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	206, // 319: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	206, // 320: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	206, // 321: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	206, // 322: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	206, // 323: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	206, // 324: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	206, // 325: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	12,  // 326: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	14,  // 327: muster.v1.http:type_name -> muster.v1.Route
+	328, // [328:328] is the sub-list for method output_type
+	328, // [328:328] is the sub-list for method input_type
+	326, // [326:328] is the sub-list for extension type_name
+	319, // [319:326] is the sub-list for extension extendee
+	0,   // [0:319] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -21157,7 +21678,7 @@ func file_clients_wire_muster_proto_init() {
 		return
 	}
 	file_clients_wire_muster_proto_msgTypes[0].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[2].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[3].OneofWrappers = []any{
 		(*Command_Connect)(nil),
 		(*Command_Refresh)(nil),
 		(*Command_Bye)(nil),
@@ -21243,7 +21764,7 @@ func file_clients_wire_muster_proto_init() {
 		(*Command_Unpin)(nil),
 		(*Command_Pins)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[3].OneofWrappers = []any{
+	file_clients_wire_muster_proto_msgTypes[4].OneofWrappers = []any{
 		(*Reply_Error)(nil),
 		(*Reply_Connect)(nil),
 		(*Reply_Refresh)(nil),
@@ -21331,24 +21852,24 @@ func file_clients_wire_muster_proto_init() {
 		(*Reply_Unpin)(nil),
 		(*Reply_Pins)(nil),
 	}
-	file_clients_wire_muster_proto_msgTypes[6].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[14].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[23].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[29].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[43].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[7].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[15].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[24].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[30].OneofWrappers = []any{}
 	file_clients_wire_muster_proto_msgTypes[44].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[64].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[86].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[142].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[149].OneofWrappers = []any{}
-	file_clients_wire_muster_proto_msgTypes[153].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[45].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[65].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[87].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[143].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[150].OneofWrappers = []any{}
+	file_clients_wire_muster_proto_msgTypes[154].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
-			NumEnums:      8,
-			NumMessages:   192,
+			NumEnums:      12,
+			NumMessages:   194,
 			NumExtensions: 7,
 			NumServices:   0,
 		},

@@ -11,6 +11,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/tracing"
+	"muster/clients/wire"
 	"muster/edge/admission"
 )
 
@@ -123,14 +124,48 @@ func (h *Hub) sendOrWait(shard uint32, id uint64, up *link.Up) {
 	}
 }
 
-// sendCall sends the request of a call, and returns false if the shard is unreachable. An overloaded shard may reject
-// commands and queries. It must handle the other requests, because they tell it what the edge node holds, or come from
-// a client that is signing out.
+// sendCall sends the request of a call, and returns false if the shard is unreachable.
 func (h *Hub) sendCall(c *call, up *link.Up) bool {
-	if act := up.GetAct(); up.GetAsk() != nil || act != nil && act.GetEndClaim() == "" && act.GetDevice() == nil {
+	if isSheddable(up) {
 		up.TimeoutMs = uint32(max(c.expires-h.Now(), 1))
 	}
 	return h.Notify(c.shard, up)
+}
+
+// isSheddable reports whether an overloaded shard may reject a request. That is true of queries, and of commands unless
+// the schema exempts them. A shard must handle the other requests, because they tell it what the edge node holds.
+func isSheddable(up *link.Up) bool {
+	if act := up.GetAct(); act != nil {
+		return wire.SpecOf(methodOf(act)).GetOverload() != wire.CommandSpec_ADMITTED_BY_SHARD
+	}
+	return up.GetAsk() != nil
+}
+
+// methodOf returns the command that an act carries out, or "" if the protocol has none for it.
+func methodOf(act *link.Act) string {
+	switch act.What.(type) {
+	case *link.Act_Claim:
+		return "claim"
+	case *link.Act_EndClaim:
+		return "claim.end"
+	case *link.Act_Invisible:
+		return "status"
+	case *link.Act_Audience:
+		return "audience"
+	case *link.Act_Relations:
+		return "block"
+	case *link.Act_Contact:
+		return "contact"
+	case *link.Act_Publish:
+		return "publish"
+	case *link.Act_NotifyWhen:
+		return "notify_when"
+	case *link.Act_Device:
+		return "device"
+	case *link.Act_Ack:
+		return "ack"
+	}
+	return act.GetCommand().Name()
 }
 
 // waitForLeader keeps a call's request until its shard opens, or fails the call if too many bytes are waiting.

@@ -11,11 +11,12 @@ import (
 
 // shedCommand rejects a command, and returns true, if the hub's gate does not admit it.
 func (sv *Service) shedCommand(s *conn.Socket, c *wire.Command, arrived int64) bool {
-	if alwaysAdmitted(s, c) || sv.hub.Gate.Admit(&userOf(s.User).account, request.Work(c), arrived) {
+	rule := request.Of(c).Spec.Overload
+	if alwaysAdmitted(s, c, rule) || sv.hub.Gate.Admit(&userOf(s.User).account, request.Work(c), arrived) {
 		return false
 	}
 	sv.hub.Group.Count.Shed.Add(1)
-	if c.Id != 0 || !isTransient(c) {
+	if c.Id != 0 || rule != wire.CommandSpec_DROPPED {
 		sv.hub.Conns.Count.Refused.Add(1)
 		busy := &wire.Reply_Error{Error: wire.CodeBusy.Error(admission.Overloaded, admission.RetryAfter())}
 		sv.hub.Out.Post(s, conn.ReplyFrame(&wire.Reply{Id: c.Id, Body: busy})) // rejections share a write
@@ -25,13 +26,10 @@ func (sv *Service) shedCommand(s *conn.Socket, c *wire.Command, arrived int64) b
 
 // alwaysAdmitted reports whether a command keeps its session current, or could not be retried. Clients end
 // subscriptions and sign out with commands that have no ID.
-func alwaysAdmitted(s *conn.Socket, c *wire.Command) bool {
-	return c.GetAck() != nil || c.GetActivity() != nil || c.GetClientState() != nil || s.Is(saidBye) ||
-		c.Id == 0 && !isTransient(c) && c.GetSend() == nil && c.GetPublish() == nil
+func alwaysAdmitted(s *conn.Socket, c *wire.Command, rule wire.CommandSpec_Overload) bool {
+	needsID := rule != wire.CommandSpec_DROPPED && rule != wire.CommandSpec_REJECTED_WITHOUT_ID
+	return rule == wire.CommandSpec_ADMITTED || s.Is(saidBye) || c.Id == 0 && needsID
 }
-
-// isTransient reports whether a command may be lost without harm.
-func isTransient(c *wire.Command) bool { return c.GetTyping() != nil || c.GetCast() != nil }
 
 // reserveTurn returns how long a command must wait because it is large.
 func (sv *Service) reserveTurn(s *conn.Socket, c *wire.Command) time.Duration {

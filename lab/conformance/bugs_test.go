@@ -127,6 +127,12 @@ func (r *run) rewriteOutput(line string) string {
 		}
 		return encode(output)
 	}
+	if shift := r.clockShift.Load(); shift != 0 && strings.Contains(line, `"server_at":`) {
+		output := decode(line)
+		body := asObject(output[methodOf(output)])
+		body["server_at"] = body.num("server_at") + shift
+		return encode(output)
+	}
 	if shift := r.ticketShift.Load(); shift != 0 && strings.Contains(line, `"queue.join":`) {
 		output := decode(line)
 		ticket := asObject(output["queue.join"])

@@ -42,8 +42,8 @@ func storiesOf(kind topology, bodies ...func(*run)) (stories []story) {
 
 func TestConformance(t *testing.T) {
 	runStories(t, slices.Concat(
-		serverStories, randomStories(), overloadStories, viewStories, callStories, changeStories(), chatStories,
-		fileStories, bugStories,
+		serverStories, randomStories(), overloadStories, viewStories, callStories, ruleStories, changeStories(),
+		chatStories, fileStories, bugStories,
 	))
 }
 

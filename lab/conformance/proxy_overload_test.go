@@ -1,12 +1,15 @@
 package conformance
 
 import (
-	"slices"
 	"time"
+
+	"muster/clients/wire"
 )
 
-// neverBusy are the commands that a link passes on under overload. The empty method is the answer to a ping.
-var neverBusy = []string{"", "connect", "ping", "ack", "activity", "client_state", "refresh", "bye"}
+// isNeverBusy reports whether a link passes a command on under overload. The empty method is the answer to a ping.
+func isNeverBusy(method string) bool {
+	return method == "" || wire.SpecOf(method).GetOverload() == wire.CommandSpec_ADMITTED
+}
 
 // overload makes a link answer commands with BUSY, without passing them on.
 type overload struct {
@@ -25,7 +28,7 @@ func (l *link) rejectAsBusy(s *socket, line string) bool {
 	command := decode(line)
 	method, id := methodOf(command), command.num("id")
 	params := asObject(command[method])
-	if l.overload == nil || slices.Contains(neverBusy, method) || !l.overload.rejects(method, params) {
+	if l.overload == nil || isNeverBusy(method) || !l.overload.rejects(method, params) {
 		return false
 	}
 	delete(s.unanswered, id)

@@ -26,6 +26,7 @@ type run struct {
 
 	endlessTyping atomic.Bool  // the proxy keeps typing indicators from expiring
 	ticketShift   atomic.Int64 // the milliseconds that the proxy adds to the time of a ticket in a reply
+	clockShift    atomic.Int64 // the milliseconds that the proxy adds to the server's time
 
 	tabs      []*tab
 	controls  []*tab

@@ -18,7 +18,6 @@ namespace Muster {
 
 		internal abstract string Method { get; }
 		internal abstract Repeat Repeat { get; }
-		internal virtual bool Writes => false;
 		internal abstract TAnswer AnswerIn(Reply reply);
 
 		/// <summary>

@@ -118,10 +118,14 @@ namespace Muster {
 
 		/// <summary>Returns the epoch in which the client has seen a room's messages, or "".</summary>
 		internal string EpochOf(string room, string user) {
-			if (room == "") room = Conversations.FirstOrDefault(c => user != "" && c.User == user)?.Room ?? "";
+			if (room == "") room = DirectRoom(user);
 			var epoch = Rooms.LogOf(room)?.Epoch ?? "";
 			return epoch != "" ? epoch : conversations.Get(room)?.Epoch ?? "";
 		}
+
+		/// <summary>Returns the ID of the direct room with a user, or "" if it is not in the list.</summary>
+		internal string DirectRoom(string user) =>
+			Conversations.FirstOrDefault(c => user != "" && c.User == user)?.Room ?? "";
 
 		/// <summary>Takes the reply to a write.</summary>
 		internal void Applied(Write write, Reply reply) {

@@ -1031,7 +1031,6 @@ namespace Muster {
 
 		internal override string Method => "profile.set";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Profile AnswerIn(Reply reply) => reply.ProfileSet;
 		public static ProfileSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ProfileSet {
 			Name = Codec.String(json["name"]),
@@ -1105,7 +1104,6 @@ namespace Muster {
 
 		internal override string Method => "status";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Status;
 		public static Status FromJson(JsonValue json) => !Codec.Has(json) ? null : new Status {
 			State = Codec.String(json["state"]),
@@ -1148,7 +1146,6 @@ namespace Muster {
 
 		internal override string Method => "claim";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Claim;
 		public static Claim FromJson(JsonValue json) => !Codec.Has(json) ? null : new Claim {
 			Id = Codec.String(json["id"]),
@@ -1185,7 +1182,6 @@ namespace Muster {
 
 		internal override string Method => "claim.end";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.ClaimEnd;
 		public static ClaimEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new ClaimEnd {
 			Id = Codec.String(json["id"]),
@@ -1279,7 +1275,6 @@ namespace Muster {
 
 		internal override string Method => "audience";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Audience;
 		public static Audience FromJson(JsonValue json) => !Codec.Has(json) ? null : new Audience {
 			State = Muster.Rule.FromJson(json["state"]),
@@ -1529,7 +1524,6 @@ namespace Muster {
 
 		internal override string Method => "room.create";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomCreate;
 		public static RoomCreate FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomCreate {
 			Kind = Codec.String(json["kind"]),
@@ -1568,7 +1562,6 @@ namespace Muster {
 
 		internal override string Method => "room.open";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomOpen;
 		public static RoomOpen FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomOpen {
 			Room = Codec.String(json["room"]),
@@ -1597,7 +1590,6 @@ namespace Muster {
 
 		internal override string Method => "room.clear";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Conversation AnswerIn(Reply reply) => reply.RoomClear;
 		public static RoomClear FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomClear {
 			Room = Codec.String(json["room"]),
@@ -1758,7 +1750,6 @@ namespace Muster {
 
 		internal override string Method => "room.set";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomSet;
 		public static RoomSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomSet {
 			Room = Codec.String(json["room"]),
@@ -2001,7 +1992,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.seat";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.LobbySeat;
 		public static LobbySeat FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbySeat {
 			Room = Codec.String(json["room"]),
@@ -2057,7 +2047,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.reserve";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyReserve;
 		public static LobbyReserve FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyReserve {
 			Room = Codec.String(json["room"]),
@@ -2098,7 +2087,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.invite";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.LobbyInvite;
 		public static LobbyInvite FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyInvite {
 			Room = Codec.String(json["room"]),
@@ -2412,7 +2400,6 @@ namespace Muster {
 
 		internal override string Method => "queue.join";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Ticket AnswerIn(Reply reply) => reply.QueueJoin;
 		public static QueueJoin FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueJoin {
 			Pool = Codec.String(json["pool"]),
@@ -2445,7 +2432,6 @@ namespace Muster {
 
 		internal override string Method => "queue.leave";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueLeave;
 		public static QueueLeave FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueLeave {
 			Pool = Codec.String(json["pool"]),
@@ -2652,7 +2638,6 @@ namespace Muster {
 
 		internal override string Method => "queue.claim";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override QueueClaimReply AnswerIn(Reply reply) => reply.QueueClaim;
 		public static QueueClaim FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueClaim {
 			Pool = Codec.String(json["pool"]),
@@ -2712,7 +2697,6 @@ namespace Muster {
 
 		internal override string Method => "queue.commit";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override QueueCommitReply AnswerIn(Reply reply) => reply.QueueCommit;
 		public static QueueCommit FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueCommit {
 			Pool = Codec.String(json["pool"]),
@@ -2783,7 +2767,6 @@ namespace Muster {
 
 		internal override string Method => "queue.release";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.QueueRelease;
 		public static QueueRelease FromJson(JsonValue json) => !Codec.Has(json) ? null : new QueueRelease {
 			Pool = Codec.String(json["pool"]),
@@ -2828,7 +2811,6 @@ namespace Muster {
 
 		internal override string Method => "room.join";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomJoin;
 		public static RoomJoin FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomJoin {
 			Room = Codec.String(json["room"]),
@@ -3107,7 +3089,6 @@ namespace Muster {
 
 		internal override string Method => "room.quit";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomQuit;
 		public static RoomQuit FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomQuit {
 			Room = Codec.String(json["room"]),
@@ -3134,7 +3115,6 @@ namespace Muster {
 
 		internal override string Method => "room.add";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomAdd;
 		public static RoomAdd FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomAdd {
 			Room = Codec.String(json["room"]),
@@ -3171,7 +3151,6 @@ namespace Muster {
 
 		internal override string Method => "room.remove";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.RoomRemove;
 		public static RoomRemove FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomRemove {
 			Room = Codec.String(json["room"]),
@@ -3208,7 +3187,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.ready";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyReady;
 		public static LobbyReady FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyReady {
 			Room = Codec.String(json["room"]),
@@ -3241,7 +3219,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.start";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyStart;
 		public static LobbyStart FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyStart {
 			Room = Codec.String(json["room"]),
@@ -3276,7 +3253,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.owner";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyOwner;
 		public static LobbyOwner FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyOwner {
 			Room = Codec.String(json["room"]),
@@ -3315,7 +3291,6 @@ namespace Muster {
 
 		internal override string Method => "lobby.server";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override RoomState AnswerIn(Reply reply) => reply.LobbyServer;
 		public static LobbyServer FromJson(JsonValue json) => !Codec.Has(json) ? null : new LobbyServer {
 			Room = Codec.String(json["room"]),
@@ -3415,7 +3390,6 @@ namespace Muster {
 
 		internal override string Method => "room.mute";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomMute;
 		public static RoomMute FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomMute {
 			Room = Codec.String(json["room"]),
@@ -3444,7 +3418,6 @@ namespace Muster {
 
 		internal override string Method => "room.end";
 		internal override Repeat Repeat => Repeat.AsItIs;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.RoomEnd;
 		public static RoomEnd FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomEnd {
 			Room = Codec.String(json["room"]),
@@ -3685,7 +3658,6 @@ namespace Muster {
 
 		internal override string Method => "send";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Send;
 		public static Send FromJson(JsonValue json) => !Codec.Has(json) ? null : new Send {
 			Room = Codec.String(json["room"]),
@@ -3788,7 +3760,6 @@ namespace Muster {
 
 		internal override string Method => "upload";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override UploadReply AnswerIn(Reply reply) => reply.Upload;
 		public static Upload FromJson(JsonValue json) => !Codec.Has(json) ? null : new Upload {
 			Room = Codec.String(json["room"]),
@@ -3937,7 +3908,6 @@ namespace Muster {
 
 		internal override string Method => "edit";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Edit;
 		public static Edit FromJson(JsonValue json) => !Codec.Has(json) ? null : new Edit {
 			Room = Codec.String(json["room"]),
@@ -3972,7 +3942,6 @@ namespace Muster {
 
 		internal override string Method => "delete";
 		internal override Repeat Repeat => Repeat.AsItIs;
-		internal override bool Writes => true;
 		internal override SendReply AnswerIn(Reply reply) => reply.Delete;
 		public static Delete FromJson(JsonValue json) => !Codec.Has(json) ? null : new Delete {
 			Room = Codec.String(json["room"]),
@@ -4001,7 +3970,6 @@ namespace Muster {
 
 		internal override string Method => "delete_all";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override DeleteAllReply AnswerIn(Reply reply) => reply.DeleteAll;
 		public static DeleteAll FromJson(JsonValue json) => !Codec.Has(json) ? null : new DeleteAll {
 			Room = Codec.String(json["room"]),
@@ -4049,7 +4017,6 @@ namespace Muster {
 
 		internal override string Method => "report";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override ReportReply AnswerIn(Reply reply) => reply.Report;
 		public static Report FromJson(JsonValue json) => !Codec.Has(json) ? null : new Report {
 			Room = Codec.String(json["room"]),
@@ -4156,7 +4123,6 @@ namespace Muster {
 
 		internal override string Method => "report.resolve";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.ReportResolve;
 		public static ReportResolve FromJson(JsonValue json) => !Codec.Has(json) ? null : new ReportResolve {
 			Reports = Codec.List(json["reports"], v => Codec.Uint64(v)),
@@ -4240,7 +4206,6 @@ namespace Muster {
 
 		internal override string Method => "react";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Reacted AnswerIn(Reply reply) => reply.React;
 		public static React FromJson(JsonValue json) => !Codec.Has(json) ? null : new React {
 			Room = Codec.String(json["room"]),
@@ -4440,7 +4405,6 @@ namespace Muster {
 
 		internal override string Method => "thread.read";
 		internal override Repeat Repeat => Repeat.AsItIs;
-		internal override bool Writes => true;
 		internal override RoomThread AnswerIn(Reply reply) => reply.ThreadRead;
 		public static ThreadRead FromJson(JsonValue json) => !Codec.Has(json) ? null : new ThreadRead {
 			Room = Codec.String(json["room"]),
@@ -4512,7 +4476,6 @@ namespace Muster {
 
 		internal override string Method => "pin";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Pin;
 		public static Pin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Pin {
 			Room = Codec.String(json["room"]),
@@ -4543,7 +4506,6 @@ namespace Muster {
 
 		internal override string Method => "unpin";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Unpin;
 		public static Unpin FromJson(JsonValue json) => !Codec.Has(json) ? null : new Unpin {
 			Room = Codec.String(json["room"]),
@@ -4693,7 +4655,6 @@ namespace Muster {
 
 		internal override string Method => "append";
 		internal override Repeat Repeat => Repeat.AsItIs;
-		internal override bool Writes => true;
 		internal override AppendReply AnswerIn(Reply reply) => reply.Append;
 		public static Append FromJson(JsonValue json) => !Codec.Has(json) ? null : new Append {
 			Room = Codec.String(json["room"]),
@@ -4782,7 +4743,6 @@ namespace Muster {
 
 		internal override string Method => "scheduled";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override ScheduledReply AnswerIn(Reply reply) => reply.Scheduled;
 		public static Scheduled FromJson(JsonValue json) => !Codec.Has(json) ? null : new Scheduled {
 			Room = Codec.String(json["room"]),
@@ -5081,7 +5041,6 @@ namespace Muster {
 
 		internal override string Method => "read";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override Conversation AnswerIn(Reply reply) => reply.Read;
 		public static Read FromJson(JsonValue json) => !Codec.Has(json) ? null : new Read {
 			Room = Codec.String(json["room"]),
@@ -5285,7 +5244,6 @@ namespace Muster {
 
 		internal override string Method => "conversation";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Conversation;
 		public static ConversationSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new ConversationSet {
 			Room = Codec.String(json["room"]),
@@ -5338,7 +5296,6 @@ namespace Muster {
 
 		internal override string Method => "notifications.set";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override NotificationSettings AnswerIn(Reply reply) => reply.NotificationsSet;
 		public static NotificationsSet FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotificationsSet {
 			Level = Codec.String(json["level"]),
@@ -5681,7 +5638,6 @@ namespace Muster {
 
 		internal override string Method => "contact";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override ContactReply AnswerIn(Reply reply) => reply.Contact;
 		public static Contact FromJson(JsonValue json) => !Codec.Has(json) ? null : new Contact {
 			User = Codec.String(json["user"]),
@@ -5799,7 +5755,6 @@ namespace Muster {
 
 		internal override string Method => "block";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Block;
 		public static Block FromJson(JsonValue json) => !Codec.Has(json) ? null : new Block {
 			Add = Codec.List(json["add"], v => Codec.String(v)),
@@ -5834,7 +5789,6 @@ namespace Muster {
 
 		internal override string Method => "publish";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override PublishReply AnswerIn(Reply reply) => reply.Publish;
 		public static Publish FromJson(JsonValue json) => !Codec.Has(json) ? null : new Publish {
 			User = Codec.String(json["user"]),
@@ -5890,7 +5844,6 @@ namespace Muster {
 
 		internal override string Method => "ack";
 		internal override Repeat Repeat => Repeat.Never;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Ack;
 		public static Ack FromJson(JsonValue json) => !Codec.Has(json) ? null : new Ack {
 			Outbox = Codec.Uint64(json["outbox"]),
@@ -5942,7 +5895,6 @@ namespace Muster {
 
 		internal override string Method => "notify_when";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.NotifyWhen;
 		public static NotifyWhen FromJson(JsonValue json) => !Codec.Has(json) ? null : new NotifyWhen {
 			User = Codec.String(json["user"]),
@@ -5975,7 +5927,6 @@ namespace Muster {
 
 		internal override string Method => "device";
 		internal override Repeat Repeat => Repeat.UnderOneId;
-		internal override bool Writes => true;
 		internal override Empty AnswerIn(Reply reply) => reply.Device;
 		public static Device FromJson(JsonValue json) => !Codec.Has(json) ? null : new Device {
 			Provider = Codec.String(json["provider"]),
@@ -6529,6 +6480,63 @@ namespace Muster {
 			Codec.Put(json, "trimmed", Trimmed);
 			Codec.Put(json, "scheduled", Scheduled);
 			return json;
+		}
+	}
+
+	namespace Internal {
+		static partial class Rules {
+			static readonly string[] skipsBackoff = new[] { "connect", "refresh", "bye", "ping", "activity", "client_state", "typing", "ack", "cast" };
+			static readonly string[] lastWins = new[] { "watch", "status", "claim", "claim.end", "audience", "room.enter", "room.leave", "contact", "block", "notify_when", "device", "conversation", "profiles", "lobby.list" };
+			static readonly Dictionary<string, QueueRules> queued = new Dictionary<string, QueueRules> {
+				["status"] = new QueueRules { Order = Order.User, Expiry = Expiry.Ttl },
+				["claim"] = new QueueRules { Order = Order.User, Expiry = Expiry.Ttl },
+				["claim.end"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never, RemovesIf = "id" },
+				["audience"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never },
+				["contact"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never },
+				["block"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never, UserLists = new[] { "add", "remove" } },
+				["publish"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["notify_when"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never },
+				["device"] = new QueueRules { Order = Order.User, Expiry = Expiry.Never },
+				["room.create"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Game, ExpiresIf = new[] { "settings.lobby" }, Undo = new[] { new Undo { Command = "room.end", FromReply = new[] { "room" } } } },
+				["send"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Undo = new[] { new Undo { Command = "scheduled", OnlyIf = "due", FromWrite = new[] { "room", "client_id" }, Set = "cancel" }, new Undo { Command = "delete", FromWrite = new[] { "room", "user" }, FromReply = new[] { "offset" } } }, Offsets = new[] { "reply_to" } },
+				["delete_all"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["report"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["report.resolve"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["room.join"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Game, ExpiresIf = new[] { "code", "friend", "quick" }, Undo = new[] { new Undo { Command = "room.quit", FromReply = new[] { "room" }, Guard = Guard.NewSeat } } },
+				["room.quit"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Never },
+				["room.add"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["room.remove"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["read"] = new QueueRules { Order = Order.Read, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["conversation"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, ReadsIf = "marked_from" },
+				["profile.set"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["notifications.set"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["room.open"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["room.clear"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["thread.read"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset", "reply_to" } },
+				["room.set"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["room.end"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Never },
+				["upload"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Restart },
+				["edit"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["delete"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["react"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["append"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["scheduled"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, QueuedIf = "client_id", IdField = "change_id", RemovesIf = "cancel" },
+				["room.mute"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["lobby.ready"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Game, ExpiresIf = new[] { "ready" } },
+				["lobby.start"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Game, ExpiresUnless = "cancel" },
+				["lobby.owner"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["lobby.server"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Game, ExpiresUnless = "end" },
+				["lobby.seat"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["lobby.reserve"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Game, ExpiresUnless = "end" },
+				["lobby.invite"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Game, ExpiresUnless = "end" },
+				["queue.join"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Game, Undo = new[] { new Undo { Command = "queue.leave", FromWrite = new[] { "pool" }, Guard = Guard.NewTicket } } },
+				["queue.leave"] = new QueueRules { Order = Order.Seat, Expiry = Expiry.Never },
+				["queue.claim"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["queue.commit"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["queue.release"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never },
+				["pin"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+				["unpin"] = new QueueRules { Order = Order.Target, Expiry = Expiry.Never, Offsets = new[] { "offset" } },
+			};
 		}
 	}
 }

@@ -103,6 +103,15 @@ static class Commands {
 		Want.Equal(away.Status, TaskStatus.RanToCompletion);
 	}
 
+	public static void ARateLimitedLobbyListStaysEnded() {
+		var sim = new Sim().Connected();
+		sim.Client.Lobbies.Watch(new LobbyList { Kind = "game" }, page => { }).Dispose();
+		sim.Refuse("lobby.list", 111, ",'retryable':true,'retry_after_ms':100");
+		sim.Answer("lobby.list");
+		sim.Pass(1000);
+		Want.All(sim.All("lobby.list").Select(list => list["end"].AsBool ? "end" : "watch"), "watch end watch end");
+	}
+
 	public static void BusyHoldsAllWritesButNotThoseBeforeAClose() {
 		var sim = new Sim().Connected();
 		for (var i = 0; i < 5; i++) sim.Client.CallAsync(new Send { Room = "a:" + i, Body = i });

@@ -54,6 +54,16 @@ static class Writes {
 		Want.Equal($"{sim.Answer("delete")["offset"]} {sim.Asked("send")["body"]}", "7 2");
 	}
 
+	public static void ACancelledChangeOfAScheduledMessageIsWithdrawn() {
+		var sim = new Sim().Connected(more: CanWithdraw);
+		var cancel = new CancellationTokenSource();
+		sim.Client.CallAsync(new Scheduled { Room = "a:b", ClientId = "m", Body = 1 }, cancel.Token);
+		sim.Lose();
+		cancel.Cancel();
+		sim.Welcome(CanWithdraw);
+		Want.All(sim.Last.Sent.Skip(1).Select(frame => frame["cancel"]), "true");
+	}
+
 	public static void ACancelledWriteIsNotResentToAnOlderServer() {
 		var sim = new Sim().Connected();
 		var cancel = new CancellationTokenSource();

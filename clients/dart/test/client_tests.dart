@@ -34,6 +34,22 @@ void _writes() {
     expect(await leavesAfter(Ticket(id: 3, since: sim.serverTime)), 1);
   });
 
+  simTest('a cancelled change of a scheduled message is withdrawn', (sim) async {
+    final client = await sim.connected();
+    final cancellation = Cancellation();
+    client
+        .call(
+          const Scheduled(room: 'team:a', clientId: 'm', body: 1),
+          cancellation: cancellation,
+        )
+        .ignore();
+    await sim.elapse();
+    cancellation.cancel();
+    sim.socket.drop();
+    await sim.elapse(1000);
+    expect(sim.sent('scheduled').map((command) => command.frame['cancel']), [null, true]);
+  });
+
   simTest('a cancelled write is not repeated to a server that would apply it', (sim) async {
     sim.revision = 0;
     final client = await sim.connected();

@@ -162,6 +162,366 @@ const DEDUPLICATED = [
 	"pin",
 	"unpin"
 ];
+// src/rules.ts
+/** The commands that never wait for an overload to end. Their answers say nothing about it. */
+const SKIPS_BACKOFF = [
+	"connect",
+	"refresh",
+	"bye",
+	"ping",
+	"activity",
+	"client_state",
+	"typing",
+	"ack",
+	"cast"
+];
+/** The commands that must stay in order for each subject when one of them is rate limited. */
+const LAST_WINS = [
+	"watch",
+	"status",
+	"claim",
+	"claim.end",
+	"audience",
+	"room.enter",
+	"room.leave",
+	"contact",
+	"block",
+	"notify_when",
+	"device",
+	"conversation",
+	"profiles",
+	"lobby.list"
+];
+/** For the writes that can remove their target, the field that is set if they do. */
+const REMOVES_IF = {
+	"claim.end": "id",
+	"scheduled": "cancel"
+};
+/** The rules of the commands that go through the write queue. */
+const QUEUE_RULES = {
+	"status": {
+		order: "user",
+		expiry: "ttl"
+	},
+	"claim": {
+		order: "user",
+		expiry: "ttl"
+	},
+	"claim.end": {
+		order: "user",
+		expiry: "never",
+		removesIf: "id"
+	},
+	"audience": {
+		order: "user",
+		expiry: "never"
+	},
+	"contact": {
+		order: "user",
+		expiry: "never"
+	},
+	"block": {
+		order: "user",
+		expiry: "never",
+		userLists: ["add", "remove"]
+	},
+	"publish": {
+		order: "target",
+		expiry: "never"
+	},
+	"notify_when": {
+		order: "user",
+		expiry: "never"
+	},
+	"device": {
+		order: "user",
+		expiry: "never"
+	},
+	"room.create": {
+		order: "seat",
+		expiry: "game",
+		expiresIf: ["settings.lobby"],
+		undo: [{
+			command: "room.end",
+			fromReply: ["room"]
+		}]
+	},
+	"send": {
+		order: "target",
+		expiry: "never",
+		undo: [{
+			command: "scheduled",
+			onlyIf: "due",
+			fromWrite: ["room", "client_id"],
+			set: "cancel"
+		}, {
+			command: "delete",
+			fromWrite: ["room", "user"],
+			fromReply: ["offset"]
+		}],
+		offsets: ["reply_to"]
+	},
+	"delete_all": {
+		order: "target",
+		expiry: "never"
+	},
+	"report": {
+		order: "target",
+		expiry: "never"
+	},
+	"room.join": {
+		order: "seat",
+		expiry: "game",
+		expiresIf: [
+			"code",
+			"friend",
+			"quick"
+		],
+		undo: [{
+			command: "room.quit",
+			fromReply: ["room"],
+			guard: "newSeat"
+		}]
+	},
+	"room.quit": {
+		order: "seat",
+		expiry: "never"
+	},
+	"room.add": {
+		order: "target",
+		expiry: "never"
+	},
+	"room.remove": {
+		order: "target",
+		expiry: "never"
+	},
+	"read": {
+		order: "read",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"conversation": {
+		order: "target",
+		expiry: "never",
+		readsIf: "marked_from"
+	},
+	"profile.set": {
+		order: "target",
+		expiry: "never"
+	},
+	"notifications.set": {
+		order: "target",
+		expiry: "never"
+	},
+	"room.clear": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"thread.read": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset", "reply_to"]
+	},
+	"room.set": {
+		order: "target",
+		expiry: "never"
+	},
+	"room.end": {
+		order: "seat",
+		expiry: "never"
+	},
+	"upload": {
+		order: "target",
+		expiry: "restart"
+	},
+	"edit": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"delete": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"react": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"append": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"scheduled": {
+		order: "target",
+		expiry: "never",
+		queuedIf: "client_id",
+		idField: "change_id",
+		removesIf: "cancel"
+	},
+	"room.mute": {
+		order: "target",
+		expiry: "never"
+	},
+	"lobby.ready": {
+		order: "target",
+		expiry: "game",
+		expiresIf: ["ready"]
+	},
+	"lobby.start": {
+		order: "target",
+		expiry: "game",
+		expiresUnless: "cancel"
+	},
+	"lobby.owner": {
+		order: "target",
+		expiry: "never"
+	},
+	"lobby.server": {
+		order: "target",
+		expiry: "game",
+		expiresUnless: "end"
+	},
+	"lobby.seat": {
+		order: "target",
+		expiry: "never"
+	},
+	"lobby.reserve": {
+		order: "target",
+		expiry: "game",
+		expiresUnless: "end"
+	},
+	"lobby.invite": {
+		order: "target",
+		expiry: "game",
+		expiresUnless: "end"
+	},
+	"queue.join": {
+		order: "seat",
+		expiry: "game",
+		undo: [{
+			command: "queue.leave",
+			fromWrite: ["pool"],
+			guard: "newTicket"
+		}]
+	},
+	"queue.leave": {
+		order: "seat",
+		expiry: "never"
+	},
+	"pin": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	},
+	"unpin": {
+		order: "target",
+		expiry: "never",
+		offsets: ["offset"]
+	}
+};
+// src/queuerules.ts
+const GAME_MS = 6e5;
+const DAY_MS = 864e5;
+const CLOCK_SLACK_MS = 1e3;
+const DECLARED = QUEUE_RULES;
+const rulesOf = (method) => DECLARED[method] ?? {
+	order: "target",
+	expiry: "never"
+};
+/** Returns the value of a field, or of a path such as `settings.lobby`. */
+const fieldOf = (object, path = "") => path.split(".").reduce((value, name) => value?.[name], object);
+/** @internal Returns whether a command goes through the queue. */
+function isWrite(method, params) {
+	const rules = DECLARED[method];
+	return !!rules && (!rules.queuedIf || !!fieldOf(params, rules.queuedIf));
+}
+/** @internal Returns the name of a command's idempotency key. */
+const idField = (method) => rulesOf(method).idField ?? "client_id";
+/** @internal Returns whether a write refers to a message, and therefore takes an epoch. */
+const namesOffset = (method, params) => !!rulesOf(method).offsets?.some((name) => fieldOf(params, name));
+/** @internal Returns whether the client sends a write before it closes its socket. */
+const precedesClose = ({ method }) => ["user", "read"].includes(rulesOf(method).order);
+/** @internal Returns the subjects for which a write waits, and those for which it makes later writes wait. */
+function subjectsOf({ method, params }) {
+	const { order, readsIf, userLists } = rulesOf(method);
+	const { room, party, user } = params;
+	const position = `read ${room || `@${user}`}`;
+	if (order === "read") return [[
+		"self",
+		"seats",
+		position
+	], [position]];
+	const both = [
+		room && `#${room}`,
+		party && `#${party}`,
+		user && `@${user}`,
+		order === "seat" && "seats"
+	];
+	if (!both.some(Boolean)) both.push(`method ${method}`);
+	if (fieldOf(params, readsIf)) both.push(position);
+	const everyUser = room?.startsWith("direct:") || userLists;
+	return [[
+		...both,
+		"self",
+		(user || everyUser) && "every user",
+		everyUser && "some user"
+	], [
+		...both,
+		order === "user" && "self",
+		everyUser && "every user",
+		user && "some user"
+	]];
+}
+/** @internal Returns whether a write that another page has saved has lost its purpose. */
+function isObsolete({ method, params, local, takesSeat, at, cancelled }, now) {
+	if (local && now - at > DAY_MS) return true;
+	const { expiry, expiresIf, expiresUnless } = rulesOf(method);
+	const applies = takesSeat || local || !expiresIf || expiresIf.some((path) => fieldOf(params, path));
+	if (cancelled || !applies || fieldOf(params, expiresUnless)) return false;
+	const maxAge = {
+		never: 1e400,
+		restart: -1e400,
+		ttl: params.ttl_ms || 1e400,
+		game: GAME_MS
+	};
+	return now - at > maxAge[expiry];
+}
+/** @internal Returns the rule for reversing a write, if there is one. */
+const undoRuleOf = ({ method, params }) => rulesOf(method).undo?.find(({ onlyIf }) => !onlyIf || fieldOf(params, onlyIf));
+/** @internal Returns the command that reverses a cancelled write which the server had already applied, if any. */
+function undoOf(write, reply, client) {
+	const rule = undoRuleOf(write);
+	if (!rule || !hasCreated(write, reply, rule.guard, client)) return void 0;
+	const { command, fromWrite = [], fromReply = [], set } = rule;
+	const params = {};
+	for (const name of fromWrite) params[name] = fieldOf(write.params, name);
+	for (const name of fromReply) params[name] = fieldOf(reply, name);
+	const { user } = write.params;
+	if (user && fromWrite.includes("room") && !fromWrite.includes("user")) params.room = client.directRoom(user);
+	if (set) params[set] = true;
+	return [
+		command,
+		params,
+		fromReply.includes("offset") ? reply.epoch : void 0
+	];
+}
+/** Returns whether a write has created the seat or ticket in its reply, which the user may have had before. */
+function hasCreated(write, reply, guard, client) {
+	if (guard === "newSeat") {
+		const { room, lobby, place, asking } = reply;
+		const hadSeat = write.lobbies?.includes(room) ?? !write.local;
+		return !!(lobby || place || asking) && !hadSeat && !client.lobbyIds().includes(room);
+	}
+	if (guard === "newTicket") {
+		const { id, pool, state, since } = reply;
+		return state !== "ended" && id !== client.lastTicket(pool) && since > (write.sentAt ?? write.at) - CLOCK_SLACK_MS;
+	}
+	return true;
+}
 // src/retry.ts
 const MIN_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 2e4;
@@ -195,15 +555,6 @@ function abortable(promise, signal) {
 	});
 }
 // src/requests.ts
-const WRITES = [
-	...DEDUPLICATED,
-	"read",
-	"thread.read",
-	"scheduled",
-	"delete",
-	"append",
-	"room.end"
-];
 /** @internal Sends a command that only reads, and retries it until there is a final result or the client closes. */
 async function request(session, method, params, signal) {
 	for (let n = 0, unreadable = 0;; n++) try {
@@ -228,8 +579,7 @@ function bindCommands(client) {
 		const name = method.replace(/[._](.)/g, (_, letter) => letter.toUpperCase());
 		methods[name] = async (params = {}, { signal } = {}) => {
 			if (signal?.aborted) throw reasonOf(signal);
-			const onlyLists = method === "scheduled" && !params.client_id;
-			if (among(WRITES, method) && !onlyLists) return client.write(method, params, { signal });
+			if (isWrite(method, params)) return client.write(method, params, { signal });
 			if (among(NOT_RETRIED, method)) return abortable(client.session.call(method, params), signal);
 			return request(client.session, method, params, signal);
 		};
@@ -2689,12 +3039,10 @@ const RATE_LIMITED = 111;
 const WHOLE = ["room.enter", "lobby.list"];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
-const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
-const EXEMPT = /^(ping|ack|activity|client_state|refresh|bye|typing|cast)$/;
 /** What a command sets, so that the last one about it counts; "": nothing. */
 function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
-	return SETTERS.test(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+	return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
 /** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
 var HeldBack = class extends MusterError {};
@@ -2821,7 +3169,7 @@ var Conn = class {
 		});
 	}
 	#queue(id, { background, method, urgent }) {
-		const exempt = EXEMPT.test(method);
+		const exempt = SKIPS_BACKOFF.includes(method);
 		const send = (round) => this.#ask(id, exempt ? void 0 : round);
 		this.#pace.run({
 			send,
@@ -4179,7 +4527,8 @@ var WriteQueue = class {
 	}
 	#fail(write, conn, error) {
 		const { method, params } = write.data;
-		if (error.code === UNKNOWN_TARGET && write.failures && (method === "claim.end" || params.cancel)) return this.finish(write, {});
+		const removes = params[REMOVES_IF[method]];
+		if (error.code === UNKNOWN_TARGET && write.failures && removes) return this.finish(write, {});
 		if (error.name === "UNREADABLE") write.unreadable++;
 		if (!error.retryable || error.code === OUTBOX_FULL || write.unreadable > 2) return this.finish(write, void 0, error);
 		const ms = backoff(write.failures++, error.retryAfterMs);
@@ -4463,42 +4812,6 @@ var Client = class {
 		this.emit("state", connection);
 	}
 };
-// src/ordering.ts
-const CHANGES_USER = /^(status|claim|claim\.end|audience|contact|block|notify_when|device)$/;
-const CHANGES_SEAT = /^(room\.(create|join|quit|end)|queue\.\w+)$/;
-const REPLACES_VALUE = /^(profile|notifications)\.set$/;
-/** @internal Returns whether a write changes the user's own state. All later writes wait for it. */
-const changesUser = ({ method }) => CHANGES_USER.test(method);
-/** @internal Returns the subjects for which a write waits, and those for which it makes later writes wait. */
-function subjectsOf({ method, params }) {
-	const { room, party, user } = params;
-	if (method === "read") return [[
-		"self",
-		"seats",
-		`read ${room}`
-	], [`read ${room}`]];
-	if (REPLACES_VALUE.test(method)) return [["self", method], [method]];
-	const both = [
-		room && `#${room}`,
-		party && `#${party}`,
-		user && `@${user}`,
-		CHANGES_SEAT.test(method) && "seats"
-	];
-	const [direct, block] = [room?.startsWith("direct:"), method === "block"];
-	const earlierRead = params.marked_from && `read ${room}`;
-	return [[
-		...both,
-		"self",
-		earlierRead,
-		(user || block) && "direct",
-		(direct || block) && "users"
-	], [
-		...both,
-		CHANGES_USER.test(method) && "self",
-		direct && "direct",
-		user && "users"
-	]];
-}
 // src/savedwrites.ts
 const LEGACY_KEY = "unsent";
 const keyOf = (user) => `writes.${user}`;
@@ -4565,10 +4878,8 @@ const MAX_REMEMBERED = 500;
 const POLL_MS$1 = 1e3;
 const TAKE_OVER_MS = 2e3;
 const READ_MS = 1e3;
-const LOBBY_MS = 6e5;
 const ID_AGE_MS = 3e5;
 const MINUTE_MS = 6e4;
-const DAY_MS = 864e5;
 const UNDO = ".undo";
 const OUTCOME_UNKNOWN = [
 	0,
@@ -4576,41 +4887,14 @@ const OUTCOME_UNKNOWN = [
 	121,
 	126
 ];
-/** Returns the name of a command's idempotency key. In `scheduled`, `client_id` names a message. */
-const idField = (method) => method === "scheduled" ? "change_id" : "client_id";
 const idOf = ({ method, params }) => params[idField(method)];
 const cancelledError = () => new MusterError({
 	name: "CANCELLED",
 	message: "the request was cancelled"
 });
-/** Returns the command that reverses a cancelled write which the server had already applied, if there is one. */
-function undoOf({ method, params, local, at }, reply) {
-	const { room, user, client_id, pool } = params;
-	const result = reply;
-	if (method === "send" && params.due) return ["scheduled", {
-		room,
-		client_id,
-		cancel: true
-	}];
-	if (method === "send") return ["delete", {
-		room,
-		user,
-		offset: result.offset
-	}];
-	if (method === "room.create") return ["room.end", { room: result.room }];
-	if (method === "room.join" && local) return ["room.quit", { room: result.room }];
-	return method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1e3 ? ["queue.leave", { pool }] : void 0;
-}
 /** Returns whether a write takes back a cancelled message. */
 function retractsMessage({ key, method, cancelled }) {
 	return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
-}
-/** Returns whether a write that another page has saved has lost its purpose. */
-function isObsolete({ method, params, local, at, cancelled }, now) {
-	if (local && now - at > DAY_MS) return true;
-	if (cancelled) return false;
-	if (method === "status" || method === "claim") return now - at > (params.ttl_ms || 1e400);
-	return !!(method === "queue.join" || method.startsWith("lobby.") || local && method.startsWith("room.")) && now - at > LOBBY_MS;
 }
 /**
 * @internal
@@ -4742,7 +5026,7 @@ var DurableQueue = class extends WriteQueue {
 	}
 	flush() {
 		this.#pull();
-		super.flush(this.list.filter(({ data }) => data.method === "read" || changesUser(data)));
+		super.flush(this.list.filter(({ data }) => precedesClose(data)));
 	}
 	prepare(write) {
 		const { data } = write;
@@ -4752,6 +5036,7 @@ var DurableQueue = class extends WriteQueue {
 		if (!data.named && Math.abs(now - messageTime(id)) > ID_AGE_MS) id = messageId(now - now % MINUTE_MS).slice(0, 14) + id.slice(14);
 		data.params[idField(data.method)] = id;
 		data.tried = true;
+		if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
 		this.#save();
 		if (idOf(data) !== before) this.#host.queueChanged(data);
 	}
@@ -4772,10 +5057,10 @@ var DurableQueue = class extends WriteQueue {
 	}
 	finish(write, reply, error) {
 		const { data } = write;
-		const undo = data.cancelled && reply && undoOf(data, reply);
+		const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
 		const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code);
 		if (undo || rejected && (data.cancelled || data.method === "send")) remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
-		if (undo) this.#insertUndo(write, undo, reply.epoch);
+		if (undo) this.#insertUndo(write, undo);
 		if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply);
 		this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : void 0);
 		super.finish(write, reply, error);
@@ -4797,6 +5082,7 @@ var DurableQueue = class extends WriteQueue {
 	cancel(write, reason = cancelledError()) {
 		this.#pull();
 		if (!this.list.includes(write) || write.data.cancelled) return;
+		if (undoRuleOf(write.data)?.guard === "newSeat") write.data.lobbies = this.#host.lobbyIds();
 		this.#markCancelled(write, reason);
 		if (write.data.tried) this.#changed(write);
 		else this.finish(write, void 0, cancelledError());
@@ -4804,12 +5090,12 @@ var DurableQueue = class extends WriteQueue {
 	/** Deletes a message whose reply arrived just before the application cancelled it. */
 	cancelPosted(id = "") {
 		const [data, reply] = this.#posted.get(id) ?? [];
-		const undo = data && reply && undoOf(data, reply);
+		const undo = data && reply && undoOf(data, reply, this.#host);
 		if (!undo) return;
 		for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
 		remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
 		this.#pull();
-		const write = this.#create(undo[0], undo[1], { epoch: reply.epoch });
+		const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
 		write.data.key += UNDO;
 		this.#changed(write);
 	}
@@ -4833,14 +5119,15 @@ var DurableQueue = class extends WriteQueue {
 	}
 	lateReply(write, reply) {
 		const { cancelled, method } = write.data;
-		const undo = cancelled && method === "send" && !this.#host.session.conn?.revision && undoOf(write.data, reply);
+		if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
+		const undo = undoOf(write.data, reply, this.#host);
 		if (undo && this.user) this.addDetached(undo[0], undo[1]);
 	}
 	/** Puts the undo in the place of the write. Its key is the same in all tabs. */
-	#insertUndo(write, [method, params], epoch) {
+	#insertUndo(write, [method, params, epoch]) {
 		const key = write.data.key + UNDO;
 		if (this.list.some((w) => w.data.key === key)) return;
-		const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : void 0 });
+		const undo = this.#create(method, params, { epoch });
 		undo.data.key = key;
 		this.list.pop();
 		this.list.splice(this.list.indexOf(write) + 1, 0, undo);
@@ -4969,6 +5256,7 @@ var DurableQueue = class extends WriteQueue {
 				params: { ...copy.params },
 				tried: copy.tried
 			});
+			if (copy.lobbies) data.lobbies = copy.lobbies;
 			if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
 			return JSON.stringify(data) !== before;
 		}
@@ -5115,7 +5403,8 @@ var Lobbies = class {
 	async create({ signal, ...how }) {
 		return this.#hold(await this.#client.write("room.create", how, {
 			signal,
-			local: true
+			local: true,
+			takesSeat: true
 		}));
 	}
 	/**
@@ -5126,14 +5415,15 @@ var Lobbies = class {
 	async join(to) {
 		const { client_id, signal, onPlace, ...how } = typeof to === "string" ? { room: to } : to;
 		const client = this.#client;
-		const local = !this.get(how.room);
+		const options = {
+			signal,
+			local: !this.get(how.room),
+			takesSeat: true
+		};
 		let state = await client.write("room.join", {
 			...how,
 			client_id
-		}, {
-			signal,
-			local
-		});
+		}, options);
 		const { user } = this.#muster;
 		try {
 			while (state.place || state.asking) {
@@ -5145,10 +5435,7 @@ var Lobbies = class {
 					message: "the user has changed"
 				});
 				if (asking) state = await request(client.session, "room.get", { room }, signal);
-				else state = await client.write("room.join", how, {
-					signal,
-					local
-				});
+				else state = await client.write("room.join", how, options);
 				if (asking && !state.asking && !state.role) throw new MusterError({
 					name: "DECLINED",
 					message: "the host declined the request to join"
@@ -5228,6 +5515,10 @@ var Lobbies = class {
 	/** Returns a lobby that this client is in, or undefined. */
 	get(id = "") {
 		return this.#lobbies.get(id);
+	}
+	/** @internal */
+	ids() {
+		return [...this.#lobbies.keys()];
 	}
 	/** @internal */
 	forget(id) {
@@ -6219,6 +6510,7 @@ var FullClient = class extends Client {
 	#facade;
 	#options;
 	#outbox;
+	#lastTickets = /* @__PURE__ */ new Map();
 	recentRooms = [];
 	chat;
 	profiles = new ProfileCache(this);
@@ -6250,7 +6542,7 @@ var FullClient = class extends Client {
 	write(method, params, options) {
 		const fields = params;
 		const { logs, conversations } = this.chat;
-		const room = (fields.offset || fields.reply_to) && method !== "report" ? this.chat.roomOf(fields) : "";
+		const room = namesOffset(method, fields) ? this.chat.roomOf(fields) : "";
 		const epoch = logs.get(room)?.epoch || conversations.get(room)?.epoch;
 		const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : void 0;
 		const { files, attachments } = splitFiles(fields.files, failed);
@@ -6281,12 +6573,22 @@ var FullClient = class extends Client {
 	queueChanged(write) {
 		this.chat.queueChanged(write);
 	}
+	lobbyIds() {
+		return this.lobbies.ids();
+	}
+	lastTicket(pool) {
+		return this.#lastTickets.get(pool);
+	}
+	directRoom(user) {
+		return this.chat.roomOf({ user });
+	}
 	settled(write, reply, error) {
 		const { data } = write;
 		const { method } = data;
 		if (method === "send") this.chat.sendSettled(data, reply, error);
 		if (data.cancelled || method === "read" && this.chat.conversations.readSettled(data, reply, error)) return;
-		const { room } = reply ?? {};
+		const { room, pool, id } = reply ?? {};
+		if (pool && id) this.#lastTickets.set(pool, id);
 		if (room && method === "thread.read") this.chat.threadRead(room);
 		if (reply && method === "notifications.set") this.chat.invalidate({ what: "notifications" });
 		if (room && (method === "room.create" || method === "room.join")) this.subscriptions.retryRefused(room);

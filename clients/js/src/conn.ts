@@ -1,6 +1,7 @@
 import { MusterError } from "./error.js";
 import { decode, encode, fault } from "./frame.js";
 import type { Pace } from "./pace.js";
+import { LAST_WINS, SKIPS_BACKOFF } from "./rules.js";
 import type * as wire from "./wire.js";
 
 /** The subset of the WebSocket API that the client uses. */
@@ -71,14 +72,10 @@ const WHOLE: Method[] = ["room.enter", "lobby.list"];
 const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // for any answer, once the server is doubted
 
-const SETTERS = /^(status|claim|audience|watch|room.enter|room.leave|contact$|block|notify_when|device|conversation$)/;
-// These never wait for an overload to end, and their answers say nothing about it.
-const EXEMPT = /^(ping|ack|activity|client_state|refresh|bye|typing|cast)$/;
-
 /** What a command sets, so that the last one about it counts; "": nothing. */
 function subjectOf(method: Method, params: object | undefined): string {
   const { user, room, id } = (params ?? {}) as Record<string, unknown>;
-  return SETTERS.test(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
+  return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
 
 /** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
@@ -207,7 +204,7 @@ export class Conn {
     });
   }
   #queue(id: number, { background, method, urgent }: Call): void {
-    const exempt = EXEMPT.test(method);
+    const exempt = SKIPS_BACKOFF.includes(method);
     const send = (round: number) => this.#ask(id, exempt ? undefined : round);
     this.#pace.run({ send, urgent: exempt ? () => true : urgent }, background);
   }

@@ -1,7 +1,8 @@
 import { endsWithSession } from "./claims.js";
 import type { Answer, Method, Params } from "./conn.js";
 import { MusterError } from "./error.js";
-import { changesUser, subjectsOf } from "./ordering.js";
+import type { UndoCommand, UndoContext } from "./queuerules.js";
+import { idField, isObsolete, precedesClose, subjectsOf, undoOf, undoRuleOf } from "./queuerules.js";
 import { reasonOf } from "./retry.js";
 import { type Note, type Saved, SavedWrites } from "./savedwrites.js";
 import type { SafeStore } from "./storage.js";
@@ -15,10 +16,8 @@ const MAX_REMEMBERED = 500; // notes, finished keys and replaced IDs
 const POLL_MS = 1_000; // between two looks at a shared storage
 const TAKE_OVER_MS = 2_000; // after which a tab sends another tab's write
 const READ_MS = 1_000; // between two `read` commands for a room
-const LOBBY_MS = 600_000; // after which a saved write no longer starts a game
 const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
 const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const UNDO = ".undo"; // the suffix of an undo's key
 const OUTCOME_UNKNOWN = [0, 110, 121, 126]; // after these errors, an earlier copy may have been applied
 
@@ -28,7 +27,7 @@ export interface DurableOptions extends WriteOptions {
 }
 
 /** @internal */
-export interface DurableHost extends WriteHost {
+export interface DurableHost extends WriteHost, UndoContext {
   readonly store: SafeStore;
   readonly device: { readonly id: string };
   /** A write has been added or removed, or its ID has changed. */
@@ -46,35 +45,12 @@ interface DurableWrite extends Write {
   unconfirmed?: "closed" | "connecting" | undefined;
 }
 
-/** Returns the name of a command's idempotency key. In `scheduled`, `client_id` names a message. */
-const idField = (method: Method) => (method === "scheduled" ? "change_id" : "client_id");
 const idOf = ({ method, params }: WriteData) => params[idField(method)];
 const cancelledError = () => new MusterError({ name: "CANCELLED", message: "the request was cancelled" });
-
-/** Returns the command that reverses a cancelled write which the server had already applied, if there is one. */
-function undoOf({ method, params, local, at }: WriteData, reply: object): [Method, Fields] | undefined {
-  const { room, user, client_id, pool } = params;
-  const result = reply as Partial<wire.SendReply & wire.RoomState & wire.Ticket>;
-  if (method === "send" && params.due) return ["scheduled", { room, client_id, cancel: true }];
-  if (method === "send") return ["delete", { room, user, offset: result.offset }];
-  if (method === "room.create") return ["room.end", { room: result.room }];
-  if (method === "room.join" && local) return ["room.quit", { room: result.room }];
-  const newTicket = method === "queue.join" && result.state !== "ended" && (result.since ?? 0) > at - 1_000;
-  return newTicket ? ["queue.leave", { pool }] : undefined;
-}
 
 /** Returns whether a write takes back a cancelled message. */
 function retractsMessage({ key, method, cancelled }: WriteData): boolean {
   return method === "send" ? !!cancelled : (method === "delete" || method === "scheduled") && !!key?.endsWith(UNDO);
-}
-
-/** Returns whether a write that another page has saved has lost its purpose. */
-function isObsolete({ method, params, local, at, cancelled }: WriteData, now: number): boolean {
-  if (local && now - at > DAY_MS) return true;
-  if (cancelled) return false;
-  if (method === "status" || method === "claim") return now - at > (params.ttl_ms || Infinity);
-  const startsGame = method === "queue.join" || method.startsWith("lobby.") || (local && method.startsWith("room."));
-  return !!startsGame && now - at > LOBBY_MS;
 }
 
 /**
@@ -198,7 +174,7 @@ export class DurableQueue extends WriteQueue {
   }
   override flush(): void {
     this.#pull();
-    super.flush(this.list.filter(({ data }) => data.method === "read" || changesUser(data)));
+    super.flush(this.list.filter(({ data }) => precedesClose(data)));
   }
   protected override prepare(write: Write): void {
     const { data } = write;
@@ -210,6 +186,7 @@ export class DurableQueue extends WriteQueue {
       id = messageId(now - (now % MINUTE_MS)).slice(0, 14) + id.slice(14);
     data.params[idField(data.method)] = id;
     data.tried = true;
+    if (undoRuleOf(data)?.guard === "newTicket") data.sentAt = now;
     this.#save();
     if (idOf(data) !== before) this.#host.queueChanged(data);
   }
@@ -233,11 +210,11 @@ export class DurableQueue extends WriteQueue {
   }
   protected override finish(write: DurableWrite, reply: object | undefined, error?: MusterError): void {
     const { data } = write;
-    const undo = data.cancelled && reply && undoOf(data, reply);
+    const undo = data.cancelled && reply && undoOf(data, reply, this.#host);
     const rejected = error && !error.retryable && !OUTCOME_UNKNOWN.includes(error.code);
     if (undo || (rejected && (data.cancelled || data.method === "send")))
       remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
-    if (undo) this.#insertUndo(write, undo, (reply as wire.SendReply).epoch);
+    if (undo) this.#insertUndo(write, undo);
     if (reply && data.method === "send" && !data.cancelled) this.#rememberPosted(write, reply as wire.SendReply);
     this.#note(write, data.cancelled ? "cancelled" : reply && !Object.keys(reply).length ? "applied" : undefined);
     super.finish(write, reply, error);
@@ -258,6 +235,7 @@ export class DurableQueue extends WriteQueue {
   cancel(write: Write, reason: MusterError = cancelledError()): void {
     this.#pull();
     if (!this.list.includes(write) || write.data.cancelled) return;
+    if (undoRuleOf(write.data)?.guard === "newSeat") write.data.lobbies = this.#host.lobbyIds();
     this.#markCancelled(write, reason);
     if (write.data.tried) this.#changed(write); // the next attempt asks the server to reject it
     else this.finish(write, undefined, cancelledError());
@@ -265,12 +243,12 @@ export class DurableQueue extends WriteQueue {
   /** Deletes a message whose reply arrived just before the application cancelled it. */
   cancelPosted(id = ""): void {
     const [data, reply] = this.#posted.get(id) ?? [];
-    const undo = data && reply && undoOf(data, reply);
+    const undo = data && reply && undoOf(data, reply, this.#host);
     if (!undo) return;
     for (const [key, [other]] of this.#posted) if (other === data) this.#posted.delete(key);
     remember(this.#replacedIds, idOf(data) ?? "", messageId(this.#host.session.serverTime()));
     this.#pull();
-    const write = this.#create(undo[0], undo[1], { epoch: reply.epoch });
+    const write = this.#create(undo[0], undo[1], { epoch: undo[2] });
     write.data.key += UNDO;
     this.#changed(write);
   }
@@ -286,14 +264,15 @@ export class DurableQueue extends WriteQueue {
   }
   protected override lateReply(write: Write, reply: object): void {
     const { cancelled, method } = write.data;
-    const undo = cancelled && method === "send" && !this.#host.session.conn?.revision && undoOf(write.data, reply);
+    if (!cancelled || method !== "send" || this.#host.session.conn?.revision) return;
+    const undo = undoOf(write.data, reply, this.#host);
     if (undo && this.user) this.addDetached(undo[0], undo[1]);
   }
   /** Puts the undo in the place of the write. Its key is the same in all tabs. */
-  #insertUndo(write: Write, [method, params]: [Method, Fields], epoch: string | undefined): void {
+  #insertUndo(write: Write, [method, params, epoch]: UndoCommand): void {
     const key = write.data.key + UNDO;
     if (this.list.some((w) => w.data.key === key)) return;
-    const undo = this.#create(method, params, { epoch: method === "delete" ? epoch : undefined });
+    const undo = this.#create(method, params, { epoch });
     undo.data.key = key;
     this.list.pop();
     this.list.splice(this.list.indexOf(write) + 1, 0, undo);
@@ -418,6 +397,7 @@ export class DurableQueue extends WriteQueue {
       const before = JSON.stringify(data);
       if (!data.tried && (copy.tried || (copy.params.offset ?? 0) > (data.params.offset ?? 0)))
         Object.assign(data, { params: { ...copy.params }, tried: copy.tried });
+      if (copy.lobbies) data.lobbies = copy.lobbies;
       if (copy.cancelled && !data.cancelled) this.#markCancelled(write, cancelledError());
       return JSON.stringify(data) !== before;
     }

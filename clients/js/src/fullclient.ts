@@ -11,6 +11,7 @@ import { Outbox, type Position, positionIn } from "./outbox.js";
 import { ProfileCache, type ProfileHost } from "./profiles.js";
 import { Push } from "./push.js";
 import { Queries } from "./queries.js";
+import { namesOffset } from "./queuerules.js";
 import { AutoReader } from "./reading.js";
 import type { Room } from "./room.js";
 import type { RoomEvent } from "./subscriptions.js";
@@ -38,6 +39,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   #facade: Facade;
   #options: MusterOptions;
   #outbox: Outbox | undefined;
+  #lastTickets = new Map<string, number>(); // by pool
   recentRooms: string[] = [];
   readonly chat: Chat;
   readonly profiles = new ProfileCache(this);
@@ -75,8 +77,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   write<M extends Method>(method: M, params: Partial<Params<M>>, options?: DurableOptions): Promise<Answer<M>> {
     const fields = params as Fields & Pick<SendOptions, "reply_to" | "files">;
     const { logs, conversations } = this.chat;
-    const namesOffset = (fields.offset || fields.reply_to) && method !== "report"; // only room commands take an epoch
-    const room = namesOffset ? this.chat.roomOf(fields) : "";
+    const room = namesOffset(method, fields) ? this.chat.roomOf(fields) : "";
     const epoch = logs.get(room)?.epoch || conversations.get(room)?.epoch;
     const failed = method === "send" && fields.client_id ? this.chat.dropFailed(fields.client_id) : undefined;
     const { files, attachments } = splitFiles(fields.files, failed);
@@ -94,12 +95,22 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   queueChanged(write: WriteData): void {
     this.chat.queueChanged(write);
   }
+  lobbyIds(): string[] {
+    return this.lobbies.ids();
+  }
+  lastTicket(pool: string): number | undefined {
+    return this.#lastTickets.get(pool);
+  }
+  directRoom(user: string): string {
+    return this.chat.roomOf({ user });
+  }
   override settled(write: Write, reply: object | undefined, error?: MusterError): void {
     const { data } = write;
     const { method } = data;
     if (method === "send") this.chat.sendSettled(data, reply as wire.SendReply | undefined, error);
     if (data.cancelled || (method === "read" && this.chat.conversations.readSettled(data, reply, error))) return;
-    const { room } = (reply ?? {}) as Partial<wire.RoomState>;
+    const { room, pool, id } = (reply ?? {}) as Partial<wire.RoomState & wire.Ticket>;
+    if (pool && id) this.#lastTickets.set(pool, id);
     if (room && method === "thread.read") this.chat.threadRead(room);
     if (reply && method === "notifications.set") this.chat.invalidate({ what: "notifications" });
     if (room && (method === "room.create" || method === "room.join")) this.subscriptions.retryRefused(room);

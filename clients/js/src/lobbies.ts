@@ -31,7 +31,7 @@ export class Lobbies<Body = unknown> {
 
   /** Creates a lobby and takes its first seat. The kind's defaults or `settings.lobby` must define its seats. */
   async create({ signal, ...how }: CreateOptions): Promise<Lobby<Body>> {
-    return this.#hold(await this.#client.write("room.create", how, { signal, local: true }));
+    return this.#hold(await this.#client.write("room.create", how, { signal, local: true, takesSeat: true }));
   }
   /**
    * Takes a seat in a lobby, or returns to the user's existing seat. Select the lobby by ID (also for an invite),
@@ -41,8 +41,8 @@ export class Lobbies<Body = unknown> {
   async join(to: string | JoinOptions): Promise<Lobby<Body>> {
     const { client_id, signal, onPlace, ...how }: JoinOptions = typeof to === "string" ? { room: to } : to;
     const client = this.#client;
-    const local = !this.get(how.room); // cancelling such a join gives up the seat, which must not be an earlier one
-    let state = await client.write("room.join", { ...how, client_id }, { signal, local });
+    const options = { signal, local: !this.get(how.room), takesSeat: true }; // any tab may return to a seat
+    let state = await client.write("room.join", { ...how, client_id }, options);
     const { user } = this.#muster;
     try {
       while (state.place || state.asking) {
@@ -51,7 +51,7 @@ export class Lobbies<Body = unknown> {
         await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
         if (user !== this.#muster.user) throw new MusterError({ name: "CLOSED", message: "the user has changed" });
         if (asking) state = await request(client.session, "room.get", { room }, signal);
-        else state = await client.write("room.join", how, { signal, local });
+        else state = await client.write("room.join", how, options);
         if (asking && !state.asking && !state.role)
           throw new MusterError({ name: "DECLINED", message: "the host declined the request to join" });
       }
@@ -127,6 +127,10 @@ export class Lobbies<Body = unknown> {
     return this.#lobbies.get(id);
   }
 
+  /** @internal */
+  ids(): string[] {
+    return [...this.#lobbies.keys()];
+  }
   /** @internal */
   forget(id: string): void {
     this.#lobbies.delete(id);

@@ -2,12 +2,10 @@ import { type Commands, DEDUPLICATED, IDEMPOTENT, NOT_RETRIED } from "./commands
 import type { Answer, Method, Params } from "./conn.js";
 import type { DurableOptions } from "./durable.js";
 import { asError } from "./error.js";
+import { isWrite } from "./queuerules.js";
 import { abortable, backoff, reasonOf } from "./retry.js";
 import type { Session } from "./session.js";
 import type { Fields } from "./writes.js";
-
-// The commands that the schema marks with `writes`, except `ack`.
-const WRITES = [...DEDUPLICATED, "read", "thread.read", "scheduled", "delete", "append", "room.end"];
 
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */
 export type Repeatable = (typeof DEDUPLICATED | typeof IDEMPOTENT)[number];
@@ -49,8 +47,7 @@ export function bindCommands(client: Writer): Commands {
     const name = method.replace(/[._](.)/g, (_, letter) => letter.toUpperCase());
     methods[name] = async (params: Fields = {}, { signal }: DurableOptions = {}) => {
       if (signal?.aborted) throw reasonOf(signal);
-      const onlyLists = method === "scheduled" && !params.client_id;
-      if (among(WRITES, method) && !onlyLists) return client.write(method, params as never, { signal });
+      if (isWrite(method, params)) return client.write(method, params as never, { signal });
       if (among(NOT_RETRIED, method)) return abortable(client.session.call(method, params as never), signal);
       return request(client.session, method, params as never, signal);
     };

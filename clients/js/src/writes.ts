@@ -1,6 +1,7 @@
 import type { Answer, Conn, Method, Params } from "./conn.js";
 import { MusterError } from "./error.js";
 import { backoff } from "./retry.js";
+import { REMOVES_IF } from "./rules.js";
 import type { Session } from "./session.js";
 import { messageId } from "./tab.js";
 import type * as wire from "./wire.js";
@@ -30,6 +31,8 @@ export interface Fields {
 export interface WriteOptions {
   /** Only this device may send the write, because it affects the session or device that sends it. */
   local?: boolean;
+  /** The write comes from the methods that create or join a lobby. */
+  takesSeat?: boolean;
   /** The epoch of the log that the write's offsets refer to. */
   epoch?: string | undefined;
   /** The files of a message, to display until it is in the log. The command has only their IDs. */
@@ -49,6 +52,10 @@ export interface WriteData extends WriteOptions {
   /** The server may have received the write. */
   tried?: boolean;
   cancelled?: boolean;
+  /** For a write that can create a ticket, the time of its first attempt. */
+  sentAt?: number;
+  /** For a join, the lobbies that the client was in when it was cancelled. */
+  lobbies?: string[];
 }
 
 /** @internal */
@@ -132,8 +139,8 @@ export class WriteQueue {
 
   #fail(write: Write, conn: Conn, error: MusterError): void {
     const { method, params } = write.data;
-    const alreadyRemoved = error.code === UNKNOWN_TARGET && write.failures && (method === "claim.end" || params.cancel);
-    if (alreadyRemoved) return this.finish(write, {});
+    const removes = params[REMOVES_IF[method] as keyof Fields];
+    if (error.code === UNKNOWN_TARGET && write.failures && removes) return this.finish(write, {});
     if (error.name === "UNREADABLE") write.unreadable++; // another command in flight may have caused it
     if (!error.retryable || error.code === OUTBOX_FULL || write.unreadable > 2)
       return this.finish(write, undefined, error);

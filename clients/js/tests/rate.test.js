@@ -140,6 +140,16 @@ test("what has overtaken a limited command about the same thing is said again be
   await all;
 });
 
+test("a lobby list that was rate limited is not watched again after it has ended", async () => {
+  const m = client();
+  const s = await up(m);
+  m.lobbies.watch({ kind: "game" }, () => {})();
+  const [watch, end] = s.of("lobby.list");
+  s.say({ id: watch.id, error: { code: 111, retryable: true, retry_after_ms: 10 } }, { id: end.id, "lobby.list": {} });
+  await steps(3);
+  assert.deepEqual(s.of("lobby.list").map((c) => !!c["lobby.list"].end), [false, true, false, true]);
+});
+
 test("invitations go on with the next socket when the server has closed for their rate", async () => {
   const m = await started();
   let done = 0;

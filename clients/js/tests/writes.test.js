@@ -186,6 +186,61 @@ test("a saved request for a match expires, and a saved message does not", async 
   assert.deepEqual(methods(await up(client({ storage }))), ["send"]);
 });
 
+test("a saved upload is dropped, because its bytes are gone", async () => {
+  const storage = new Store();
+  const before = client({ storage });
+  (await up(before)).break();
+  void outcome(before.commands.upload({ room: ROOM, name: "a", type: "text/plain", size: 1 }));
+  before.close();
+  assert.deepEqual(methods(await up(client({ storage }))), []);
+});
+
+const SEATED = { room: "game:a", head: 1, role: "member", lobby: { seats: [{ user: "alice", number: 1, state: "taken" }] } };
+
+test("cancelling a join by code keeps the seat in a lobby that the client is in", async () => {
+  const m = client();
+  const s = await up(m, NEW);
+  const joined = m.lobbies.join("game:a");
+  await answer(s, SEATED);
+  await joined;
+  const abort = new AbortController();
+  void outcome(m.lobbies.join({ code: "ABCDEF", signal: abort.signal }));
+  abort.abort();
+  assert.equal(methods(s).at(-1), "cancel room.join");
+  await answer(s, SEATED);
+  assert.deepEqual(s.of("room.quit"), []);
+});
+
+for (const [local, want] of [
+  [true, ["cancel room.join", "room.quit"]],
+  [false, ["cancel room.join"]],
+]) {
+  test(`a cancelled join that release 0.3 has saved ${local ? "gives up a new" : "keeps an earlier"} seat`, async () => {
+    const storage = new Store();
+    const params = { room: "game:a", client_id: "id" };
+    const write = { key: "k", method: "room.join", params, at: Date.now(), device: "d", local, tried: true, cancelled: true };
+    storage.setItem("muster.writes.alice", JSON.stringify({ writes: [write], notes: [] }));
+    const s = await up(client({ storage, deviceId: "d" }), NEW);
+    await answer(s, SEATED);
+    assert.deepEqual(methods(s), want);
+  });
+}
+
+test("UNKNOWN_TARGET on a retry means success only for a write that removes its target", async () => {
+  const m = client();
+  const s = await up(m);
+  for (const [call, want] of [
+    [() => m.commands.scheduled({ room: ROOM, client_id: "a message", cancel: true }), "applied"],
+    [() => m.commands.lobbyStart({ room: ROOM, cancel: true }), "UNKNOWN_TARGET"],
+  ]) {
+    const result = outcome(call());
+    await answer(s, MOVING);
+    await pass(200);
+    await answer(s, { code: 102, name: "UNKNOWN_TARGET" });
+    assert.equal(await result, want);
+  }
+});
+
 /** Returns an offline and a connected tab that share a storage, with their sockets. */
 async function twoTabs() {
   const storage = new Store();

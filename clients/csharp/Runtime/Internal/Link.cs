@@ -13,11 +13,6 @@ namespace Muster.Internal {
 
 		// There may be many of these, and they do not hold up what the user does.
 		static readonly string[] bulkMethods = { "watch", "room.leave", "cast" };
-		// These bypass the write queue, and must stay in order for each subject.
-		static readonly string[] setters = { "claim", "claim.end", "watch", "room.enter", "room.leave" };
-		// These never wait for an overload to end, and their answers say nothing about it.
-		static readonly string[] exempt =
-			{ "connect", "ping", "ack", "activity", "client_state", "refresh", "bye", "typing", "cast" };
 
 		/// <summary>A command that is waiting for the rate limit or for its reply.</summary>
 		public sealed class Pending {
@@ -148,7 +143,7 @@ namespace Muster.Internal {
 
 		public void Start(Pending call) {
 			call.Link = this;
-			call.Urgent = exempt.Contains(call.Method);
+			call.Urgent = Rules.SkipsBackoff(call.Method);
 			call.Subject = SubjectOf(call.Method, call.Body);
 			// A command must not overtake an earlier one about its subject, so it waits in the same lane.
 			var earlier = call.Subject == null ? null : calls.Values.LastOrDefault(c => c.Subject == call.Subject);
@@ -162,7 +157,7 @@ namespace Muster.Internal {
 		static string SubjectOf(string method, JsonValue body) {
 			var about = body["user"].AsString + "\n" + body["room"].AsString + "\n" + body["id"].AsString;
 			if (method == "cast" && body["to"].IsNull && !body["key"].IsNull) return about + body["key"].AsString;
-			return setters.Contains(method) ? method.Split('.')[0] + " " + about : null;
+			return Rules.LastWins(method) ? method.Split('.')[0] + " " + about : null;
 		}
 
 		/// <summary>A game may cast in each frame: of those with one key that wait, the latest is left.</summary>

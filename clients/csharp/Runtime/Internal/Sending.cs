@@ -53,7 +53,7 @@ namespace Muster.Internal {
 		public async Task<T> Call<T>(Request<T> request, CancellationToken cancel = default(CancellationToken),
 			Func<T, bool> last = null, bool takesSeat = false) where T : Message {
 			var body = request.Freeze();
-			return await loop.Result(WriteQueue.Accepts(request, body) ?
+			return await loop.Result(Rules.IsWrite(request.Method, body) ?
 				writes.Enqueue(request, body, cancel, takesSeat) : Query(request, body, Now, cancel, last));
 		}
 

@@ -7,21 +7,11 @@ namespace Muster.Internal {
 	/// <summary>A command that changes something, from the call until its outcome is known.</summary>
 	sealed class Write {
 		const long StartWithinMs = 600000; // after this, a restored command no longer starts a game or a search
-		const long ClockSlackMs = 1000; // how far the clocks of two nodes may differ
 
 		// Dependency keys. Rooms and users have a prefix, so that no ID can collide with these.
 		const string Self = "self", Seats = "seats", SomeUser = "some user", EveryUser = "every user";
 
-		static readonly string[] selfMethods = {
-			"status", "claim", "claim.end", "audience", "contact", "block", "notify_when", "device",
-		};
-		static readonly string[] seatMethods = {
-			"room.create", "room.join", "room.quit", "room.end", "queue.join", "queue.leave",
-		};
-		static readonly string[] startMethods = {
-			"queue.join", "lobby.ready", "lobby.start", "lobby.invite", "lobby.reserve",
-		};
-
+		readonly QueueRules rules;
 		string stored; // the cached result of Serialize
 
 		public readonly string Method;
@@ -43,6 +33,8 @@ namespace Muster.Internal {
 		/// <summary>Whether an earlier attempt may have reached the server.</summary>
 		public bool Uncertain;
 		public bool Cancelled;
+		/// <summary>For a join, the lobbies that the client was in when it was cancelled.</summary>
+		public List<string> EarlierLobbies = new List<string>();
 		/// <summary>Whether it comes from MarkRead. Such writes are merged and throttled.</summary>
 		public bool Mergeable;
 
@@ -61,18 +53,25 @@ namespace Muster.Internal {
 		public Write(string method, JsonValue body) {
 			Method = method;
 			Body = body;
-			if (ChangesSelf) Holds.Add(Self);
-			if (seatMethods.Contains(method)) Share(Seats);
+			rules = Rules.OfWrite(method);
+			var position = "read:" + (Room != "" ? Room : "@" + User);
+			if (rules.Order == Order.Read) {
+				Share(position);
+				Needs.Add(Seats);
+				return;
+			}
+			if (rules.Order == Order.User) Holds.Add(Self);
+			if (rules.Order == Order.Seat) Share(Seats);
 			if (Room != "") Share("room:" + Room);
 			if (body["party"].AsString != "") Share("room:" + body["party"].AsString);
-			if (!body["marked_from"].IsNull) Needs.Add("read:" + Room); // a later read would end the mark's effect
+			if (Has(rules.ReadsIf)) Share(position);
 			if (User != "") {
 				Share("user:" + User);
 				Holds.Add(SomeUser);
 				Needs.Add(EveryUser);
 			}
-			// The client can't tell which user a direct room's ID stands for.
-			if (method == "block" || Rooms.IsDirect(Room)) {
+			// The client can't tell which user a direct room's ID stands for. A list of users matches everyone too.
+			if (rules.UserLists.Length > 0 || Rooms.IsDirect(Room)) {
 				Share(EveryUser);
 				Needs.Add(SomeUser);
 			}
@@ -86,15 +85,19 @@ namespace Muster.Internal {
 
 		public string Room => Body["room"].AsString;
 		public string User => Body["user"].AsString;
-		public bool ChangesSelf => selfMethods.Contains(Method);
-		/// <summary>In <c>scheduled</c>, client_id names the message that is changed.</summary>
-		public string IdField => Method == "scheduled" ? "change_id" : "client_id";
-		public bool NeedsId => Method != "read" && Body[IdField].IsNull;
-		/// <summary>Whether it takes an epoch. The server allows none for a report.</summary>
-		public bool NamesOffset =>
-			Method != "report" && (!Body["offset"].IsNull || !Body["reply_to"].IsNull || !Body["read"].IsNull);
+		/// <summary>Whether the client sends it before it closes its socket.</summary>
+		public bool PrecedesClose => rules.Order == Order.User || rules.Order == Order.Read;
+		public string IdField => rules.IdField;
+		public bool NeedsId => rules.Order != Order.Read && Body[IdField].IsNull;
+		/// <summary>Whether it refers to a message, and therefore takes an epoch.</summary>
+		public bool NamesOffset => rules.Offsets.Any(Has);
 		/// <summary>Whether UNKNOWN_TARGET means that an earlier attempt has succeeded.</summary>
-		public bool RemovesTarget => Method == "claim.end" || (Method == "scheduled" && Body["cancel"].AsBool);
+		public bool RemovesTarget => Has(rules.RemovesIf);
+		/// <summary>The rule for reversing it, or null.</summary>
+		public Undo UndoRule => rules.Undo.FirstOrDefault(rule => rule.OnlyIf == "" || Has(rule.OnlyIf));
+
+		/// <summary>Whether a field or a path such as settings.lobby is set. The body has no default values.</summary>
+		bool Has(string path) => !path.Split('.').Aggregate(Body, (value, name) => value[name]).IsNull;
 
 		/// <summary>The fields that go beside the command's ID in the frame.</summary>
 		public string FrameOptions =>
@@ -102,32 +105,30 @@ namespace Muster.Internal {
 
 		/// <summary>Whether a restored write has lost its purpose.</summary>
 		public bool IsObsolete(long now) {
-			if (Cancelled) return false;
-			if (Method == "upload") return true; // nobody is left to send its bytes
-			var ttl = Body["ttl_ms"].AsLong;
-			if (Method == "status" || Method == "claim") return ttl > 0 && now > CalledAt + ttl;
-			return (TakesSeat || startMethods.Contains(Method)) && now > CalledAt + StartWithinMs;
+			var applies = TakesSeat || rules.ExpiresIf.Length == 0 || rules.ExpiresIf.Any(Has);
+			if (Cancelled || !applies || Has(rules.ExpiresUnless)) return false;
+			switch (rules.Expiry) {
+				case Expiry.Restart: return true;
+				case Expiry.Ttl: return Has("ttl_ms") && now > CalledAt + Body["ttl_ms"].AsLong;
+				case Expiry.Game: return now > CalledAt + StartWithinMs;
+				default: return false;
+			}
 		}
 
-		/// <summary>Returns the write that reverses this one, or null if there is none.</summary>
-		public Write Undo(Reply reply) {
-			if (reply.Send != null && Body["due"].IsNull) {
-				var delete = new Delete { Room = Room, User = User, Offset = reply.Send.Offset };
-				return new Write(delete.Method, delete.ToJson()) { Epoch = reply.Send.Epoch };
-			}
-			if (reply.Send != null) {
-				return Of(new Scheduled { Room = Room, ClientId = Body["client_id"].AsString, Cancel = true });
-			}
-			if (reply.RoomCreate != null) return Of(new RoomEnd { Room = reply.RoomCreate.Room });
-			if (reply.RoomJoin?.Lobby != null) return Of(new RoomQuit { Room = reply.RoomJoin.Room });
-			// The command returns the user's existing ticket if they have one, and that must stay.
-			var ticket = reply.QueueJoin;
-			var isNew = ticket != null && ticket.State != TicketStates.Ended &&
-				(long)ticket.Since > SentAt - ClockSlackMs;
-			return isNew ? Of(new QueueLeave { Pool = ticket.Pool }) : null;
+		/// <summary>Returns the write that reverses this one. directRoom is the ID of the room with User.</summary>
+		public Write BuildUndo(JsonValue result, string directRoom) {
+			var rule = UndoRule;
+			var body = new JsonValue();
+			foreach (var name in rule.FromWrite.Where(Has)) body[name] = Body[name];
+			foreach (var name in rule.FromReply) body[name] = result[name];
+			var needsRoom = User != "" && rule.FromWrite.Contains("room") && !rule.FromWrite.Contains("user");
+			if (needsRoom) body["room"] = directRoom;
+			if (rule.Set != "") body[rule.Set] = true;
+			var undo = new Write(rule.Command, body);
+			if (rule.FromReply.Contains("offset")) undo.Epoch = result["epoch"].AsString;
+			undo.Holds.AddRange(Holds);
+			return undo;
 		}
-
-		static Write Of<T>(Request<T> request) where T : Message => new Write(request.Method, request.ToJson());
 
 		/// <summary>Call this after changing anything that Serialize includes.</summary>
 		public void MarkChanged() => stored = null;
@@ -136,7 +137,7 @@ namespace Muster.Internal {
 		public string Serialize() => stored ?? (stored = new JsonValue {
 			["method"] = Method, ["body"] = Body, ["epoch"] = Epoch, ["at"] = CalledAt, ["takes_seat"] = TakesSeat,
 			["deduplicated"] = Deduplicated, ["sent"] = Uncertain || Attempt != null, ["cancelled"] = Cancelled,
-			["sent_at"] = SentAt,
+			["sent_at"] = SentAt, ["earlier_lobbies"] = new JsonValue(EarlierLobbies.Select(id => (JsonValue)id)),
 		}.ToString());
 
 		public static Write Parse(string line) {
@@ -148,6 +149,7 @@ namespace Muster.Internal {
 				Epoch = json["epoch"].AsString, CalledAt = json["at"].AsLong, Cancelled = json["cancelled"].AsBool,
 				Deduplicated = json["deduplicated"].AsBool, Uncertain = json["sent"].AsBool,
 				TakesSeat = json["takes_seat"].AsBool, SentAt = json["sent_at"].AsLong,
+				EarlierLobbies = json["earlier_lobbies"].Items.Select(id => id.AsString).ToList(),
 			};
 		}
 	}

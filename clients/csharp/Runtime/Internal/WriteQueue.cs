@@ -13,9 +13,12 @@ namespace Muster.Internal {
 	sealed class WriteQueue {
 		const int MaxPerTarget = 500, MaxWrites = 10000;
 		const int ReadIntervalMs = 1000;
+		const long ClockSlackMs = 1000; // how far the clocks of two nodes may differ
 
 		readonly MusterClient client;
 		readonly List<Write> writes = new List<Write>();
+		// By pool, the last ticket that a caller has received.
+		readonly Dictionary<string, ulong> lastTickets = new Dictionary<string, ulong>();
 		string owner; // the user whose stored queue has been loaded, or null
 		bool unsaved, storeFailed;
 		long nextReadAt;
@@ -27,16 +30,13 @@ namespace Muster.Internal {
 		/// <summary>The writes that have neither a result nor been cancelled, oldest first.</summary>
 		public IEnumerable<Write> Pending => writes.Where(write => !write.Cancelled);
 
-		/// <summary>Whether a command belongs in the queue. The other writes are not safe to retry.</summary>
-		public static bool Accepts<T>(Request<T> request, JsonValue body) where T : Message => request.Writes &&
-			(request.Repeat != Repeat.Never || request is Read || (request is Scheduled && !body["client_id"].IsNull));
-
 		public Task<T> Enqueue<T>(Request<T> request, JsonValue body, CancellationToken cancel, bool takesSeat)
 			where T : Message {
 			cancel.ThrowIfCancellationRequested();
+			var hasOwnIdField = Rules.OfWrite(request.Method).IdField != "client_id";
 			var result = new TaskCompletionSource<T>();
 			Add(new Write(request.Method, body) {
-				Deduplicated = request.Repeat == Repeat.UnderOneId,
+				Deduplicated = request.Repeat == Repeat.UnderOneId || hasOwnIdField,
 				TakesSeat = takesSeat,
 				Cancellation = cancel,
 				OnReply = reply => result.SetResult(request.AnswerIn(reply) ??
@@ -92,6 +92,7 @@ namespace Muster.Internal {
 				var write = writes[i];
 				if (write.Cancelled || !write.Cancellation.IsCancellationRequested) continue;
 				found = write.Cancelled = true;
+				if (write.UndoRule?.Guard == Guard.NewSeat) write.EarlierLobbies = client.Lobbies.Ids.ToList();
 				MarkChanged(write);
 				write.OnCancel();
 				if (write.Attempt != null && write.Attempt.Withdraw()) write.Attempt = null;
@@ -117,8 +118,7 @@ namespace Muster.Internal {
 				if (idle && due && !write.Needs.Any(held.Contains) && (Session.KnowsTime || !write.NeedsId)) {
 					Send(link, write);
 				}
-				if (!write.Mergeable || write.Attempt != null) held.UnionWith(write.Holds);
-				else held.Add("read:" + write.Room);
+				held.UnionWith(write.Holds);
 			}
 			Save();
 		}
@@ -149,16 +149,35 @@ namespace Muster.Internal {
 			if (write.Removed) return;
 			NoticeCancellations();
 			if (!write.Cancelled) write.OnReply?.Invoke(reply);
-			// A cancelled join must not give up a seat that the client had before.
-			var seated = reply.RoomJoin != null && client.Lobbies.Get(reply.RoomJoin.Room) != null;
-			var undo = write.Cancelled && !seated ? write.Undo(reply) : null;
-			if (undo != null) {
-				undo.Holds.AddRange(write.Holds);
-				writes.Insert(writes.IndexOf(write), undo);
-			}
+			if (!write.Cancelled && reply.QueueJoin != null) lastTickets[reply.QueueJoin.Pool] = reply.QueueJoin.Id;
+			if (write.Cancelled && write.UndoRule != null) InsertUndo(write, reply.ToJson()[write.Method]);
 			Remove(write);
 			client.Applied(write, reply);
 			SendReady();
+		}
+
+		/// <summary>Puts the undo of a cancelled write in its place, if there is something to reverse.</summary>
+		void InsertUndo(Write write, JsonValue result) {
+			if (!HasCreated(write, result)) return;
+			writes.Insert(writes.IndexOf(write), write.BuildUndo(result, client.DirectRoom(write.User)));
+		}
+
+		/// <summary>Whether a write has created the seat or ticket in its result, or the user had it before.</summary>
+		bool HasCreated(Write write, JsonValue result) {
+			if (result.IsNull) return false;
+			switch (write.UndoRule.Guard) {
+				case Guard.NewSeat:
+					var state = RoomState.FromJson(result);
+					var hadSeat = write.EarlierLobbies.Concat(client.Lobbies.Ids).Contains(state.Room);
+					return (state.Lobby != null || state.Place > 0 || state.Asking) && !hadSeat;
+				case Guard.NewTicket:
+					var ticket = Ticket.FromJson(result);
+					var known = lastTickets.TryGetValue(ticket.Pool, out var id) && id == ticket.Id;
+					return ticket.State != TicketStates.Ended && !known &&
+						(long)ticket.Since > write.SentAt - ClockSlackMs;
+				default:
+					return true;
+			}
 		}
 
 		void Failed(Write write, MusterException error, bool withdraws) {
@@ -198,7 +217,7 @@ namespace Muster.Internal {
 		public void Flush() {
 			NoticeCancellations();
 			var link = Session.Link;
-			foreach (var write in Pending.Where(w => link != null && (w.Mergeable || w.ChangesSelf)).ToList()) {
+			foreach (var write in Pending.Where(w => link != null && w.PrecedesClose).ToList()) {
 				if (write.Attempt == null) Send(link, write);
 				write.Attempt.Hurry();
 			}

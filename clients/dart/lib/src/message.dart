@@ -41,6 +41,9 @@ final class RequestSpec<R extends Message> {
     this.writes = false,
     this.inRoom = false,
     this.callable = true,
+    this.skipsBackoff = false,
+    this.lastWins = false,
+    this.queue,
   });
 
   final String method;
@@ -53,6 +56,63 @@ final class RequestSpec<R extends Message> {
 
   /// False if only the backend or the client itself may send the command.
   final bool callable;
+
+  /// Whether the command never waits for an overload to end. Its answer says nothing about one either.
+  final bool skipsBackoff;
+
+  /// Whether the command must stay in order for each subject when it is rate limited.
+  final bool lastWins;
+
+  /// Null unless the command goes through the write queue.
+  final QueueRules? queue;
+}
+
+enum Order { target, user, seat, read }
+
+enum Expiry { never, restart, ttl, game }
+
+enum Guard { always, newSeat, newTicket }
+
+/// How the write queue orders, expires and undoes a command. `QueueRules` in muster.proto documents the fields.
+final class QueueRules {
+  const QueueRules({
+    required this.order,
+    required this.expiry,
+    this.expiresIf = const [],
+    this.expiresUnless = '',
+    this.undo = const [],
+    this.queuedIf = '',
+    this.idField = 'client_id',
+    this.removesIf = '',
+    this.readsIf = '',
+    this.userLists = const [],
+    this.offsets = const [],
+  });
+
+  final Order order;
+  final Expiry expiry;
+  final List<Undo> undo;
+  final String expiresUnless, queuedIf, idField, removesIf, readsIf;
+  final List<String> expiresIf, userLists;
+
+  /// The fields for which the command takes an epoch.
+  final List<String> offsets;
+}
+
+/// A command that reverses a write which was applied before it could be cancelled.
+final class Undo {
+  const Undo({
+    required this.command,
+    this.onlyIf = '',
+    this.fromWrite = const [],
+    this.fromReply = const [],
+    this.set = '',
+    this.guard = Guard.always,
+  });
+
+  final String command, onlyIf, set;
+  final List<String> fromWrite, fromReply;
+  final Guard guard;
 }
 
 // The generated decoders use the functions below. Each throws a FormatException for a value of the wrong type.

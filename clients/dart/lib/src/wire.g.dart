@@ -359,7 +359,7 @@ final class Connect extends Request<ConnectReply> {
   final bool? resends;
 
   @override
-  RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false);
+  RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Connect copyWith({
@@ -613,7 +613,7 @@ final class Refresh extends Request<RefreshReply> {
   final String token;
 
   @override
-  RequestSpec<RefreshReply> get spec => const RequestSpec('refresh', RefreshReply.fromJson, Retry.never, callable: false);
+  RequestSpec<RefreshReply> get spec => const RequestSpec('refresh', RefreshReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Refresh copyWith({
@@ -669,7 +669,7 @@ final class Bye extends Request<Empty> {
   factory Bye.fromJson(Json json) => Bye();
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('bye', Empty.fromJson, Retry.never, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('bye', Empty.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   @override
   Json toJson() => {};
@@ -682,7 +682,7 @@ final class Ping extends Request<PingReply> {
   factory Ping.fromJson(Json json) => Ping();
 
   @override
-  RequestSpec<PingReply> get spec => const RequestSpec('ping', PingReply.fromJson, Retry.never);
+  RequestSpec<PingReply> get spec => const RequestSpec('ping', PingReply.fromJson, Retry.never, skipsBackoff: true);
 
   @override
   Json toJson() => {};
@@ -753,7 +753,7 @@ final class Watch extends Request<WatchReply> {
   final bool? contacts;
 
   @override
-  RequestSpec<WatchReply> get spec => const RequestSpec('watch', WatchReply.fromJson, Retry.never, callable: false);
+  RequestSpec<WatchReply> get spec => const RequestSpec('watch', WatchReply.fromJson, Retry.never, callable: false, lastWins: true);
 
   /// Returns a copy in which the given fields are replaced.
   Watch copyWith({
@@ -975,7 +975,7 @@ final class ProfileSet extends Request<Profile> {
   final String clientId;
 
   @override
-  RequestSpec<Profile> get spec => const RequestSpec('profile.set', Profile.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Profile> get spec => const RequestSpec('profile.set', Profile.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   ProfileSet copyWith({
@@ -1023,7 +1023,7 @@ final class Profiles extends Request<ProfilesReply> {
   final List<String> unwatch;
 
   @override
-  RequestSpec<ProfilesReply> get spec => const RequestSpec('profiles', ProfilesReply.fromJson, Retry.idempotent);
+  RequestSpec<ProfilesReply> get spec => const RequestSpec('profiles', ProfilesReply.fromJson, Retry.idempotent, lastWins: true);
 
   /// Returns a copy in which the given fields are replaced.
   Profiles copyWith({
@@ -1104,7 +1104,7 @@ final class Status extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('status', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('status', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.ttl));
 
   /// Returns a copy in which the given fields are replaced.
   Status copyWith({
@@ -1185,7 +1185,7 @@ final class Claim extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('claim', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('claim', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.ttl));
 
   /// Returns a copy in which the given fields are replaced.
   Claim copyWith({
@@ -1243,7 +1243,7 @@ final class ClaimEnd extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('claim.end', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('claim.end', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never, removesIf: 'id'));
 
   /// Returns a copy in which the given fields are replaced.
   ClaimEnd copyWith({
@@ -1275,7 +1275,7 @@ final class Activity extends Request<Empty> {
   final bool away;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('activity', Empty.fromJson, Retry.never, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('activity', Empty.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Activity copyWith({
@@ -1304,7 +1304,7 @@ final class ClientState extends Request<Empty> {
   final bool inactive;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('client_state', Empty.fromJson, Retry.never, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('client_state', Empty.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   ClientState copyWith({
@@ -1412,7 +1412,7 @@ final class Audience extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('audience', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('audience', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   Audience copyWith({
@@ -1525,7 +1525,7 @@ final class Typing extends Request<Empty> {
   final bool stop;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('typing', Empty.fromJson, Retry.never, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('typing', Empty.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Typing copyWith({
@@ -1578,7 +1578,7 @@ final class RoomEnter extends Request<RoomEnterReply> {
   final Object? info;
 
   @override
-  RequestSpec<RoomEnterReply> get spec => const RequestSpec('room.enter', RoomEnterReply.fromJson, Retry.never, callable: false);
+  RequestSpec<RoomEnterReply> get spec => const RequestSpec('room.enter', RoomEnterReply.fromJson, Retry.never, callable: false, lastWins: true);
 
   /// Returns a copy in which the given fields are replaced.
   RoomEnter copyWith({
@@ -1682,7 +1682,7 @@ final class RoomLeave extends Request<Empty> {
   final String room;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('room.leave', Empty.fromJson, Retry.never, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('room.leave', Empty.fromJson, Retry.never, callable: false, lastWins: true);
 
   /// Returns a copy in which the given fields are replaced.
   RoomLeave copyWith({
@@ -1862,7 +1862,7 @@ final class RoomCreate extends Request<RoomState> {
   final bool switchOver;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.create', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.create', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.seat, expiry: Expiry.game, expiresIf: ['settings.lobby'], undo: [Undo(command: 'room.end', fromReply: ['room'])]));
 
   /// Returns a copy in which the given fields are replaced.
   RoomCreate copyWith({
@@ -1925,7 +1925,7 @@ final class RoomOpen extends Request<RoomState> {
   final String clientId;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.open', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, callable: false);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.open', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, callable: false, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomOpen copyWith({
@@ -1975,7 +1975,7 @@ final class RoomClear extends Request<Conversation> {
   final String clientId;
 
   @override
-  RequestSpec<Conversation> get spec => const RequestSpec('room.clear', Conversation.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Conversation> get spec => const RequestSpec('room.clear', Conversation.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   RoomClear copyWith({
@@ -2276,7 +2276,7 @@ final class RoomSet extends Request<RoomState> {
   final bool isFinal;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.set', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.set', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomSet copyWith({
@@ -2735,7 +2735,7 @@ final class LobbySeat extends Request<Empty> {
   final int term;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('lobby.seat', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('lobby.seat', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   LobbySeat copyWith({
@@ -2835,7 +2835,7 @@ final class LobbyReserve extends Request<RoomState> {
   final String clientId;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('lobby.reserve', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('lobby.reserve', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.game, expiresUnless: 'end'));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyReserve copyWith({
@@ -2909,7 +2909,7 @@ final class LobbyInvite extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('lobby.invite', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('lobby.invite', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.game, expiresUnless: 'end'));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyInvite copyWith({
@@ -3485,7 +3485,7 @@ final class QueueJoin extends Request<Ticket> {
   final String clientId;
 
   @override
-  RequestSpec<Ticket> get spec => const RequestSpec('queue.join', Ticket.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Ticket> get spec => const RequestSpec('queue.join', Ticket.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.seat, expiry: Expiry.game, undo: [Undo(command: 'queue.leave', fromWrite: ['pool'], guard: Guard.newTicket)]));
 
   /// Returns a copy in which the given fields are replaced.
   QueueJoin copyWith({
@@ -3537,7 +3537,7 @@ final class QueueLeave extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('queue.leave', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('queue.leave', Empty.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.seat, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   QueueLeave copyWith({
@@ -3920,7 +3920,7 @@ final class QueueClaim extends Request<QueueClaimReply> {
   final String clientId;
 
   @override
-  RequestSpec<QueueClaimReply> get spec => const RequestSpec('queue.claim', QueueClaimReply.fromJson, Retry.never, writes: true, callable: false);
+  RequestSpec<QueueClaimReply> get spec => const RequestSpec('queue.claim', QueueClaimReply.fromJson, Retry.never, writes: true, callable: false, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   QueueClaim copyWith({
@@ -4030,7 +4030,7 @@ final class QueueCommit extends Request<QueueCommitReply> {
   final String room;
 
   @override
-  RequestSpec<QueueCommitReply> get spec => const RequestSpec('queue.commit', QueueCommitReply.fromJson, Retry.never, writes: true, callable: false);
+  RequestSpec<QueueCommitReply> get spec => const RequestSpec('queue.commit', QueueCommitReply.fromJson, Retry.never, writes: true, callable: false, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   QueueCommit copyWith({
@@ -4152,7 +4152,7 @@ final class QueueRelease extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('queue.release', Empty.fromJson, Retry.never, writes: true, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('queue.release', Empty.fromJson, Retry.never, writes: true, callable: false, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   QueueRelease copyWith({
@@ -4242,7 +4242,7 @@ final class RoomJoin extends Request<RoomState> {
   final LobbyList? others;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.join', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.join', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.seat, expiry: Expiry.game, expiresIf: ['code', 'friend', 'quick'], undo: [Undo(command: 'room.quit', fromReply: ['room'], guard: Guard.newSeat)]));
 
   /// Returns a copy in which the given fields are replaced.
   RoomJoin copyWith({
@@ -4433,7 +4433,7 @@ final class LobbyList extends Request<LobbyPage> {
   final bool end;
 
   @override
-  RequestSpec<LobbyPage> get spec => const RequestSpec('lobby.list', LobbyPage.fromJson, Retry.idempotent);
+  RequestSpec<LobbyPage> get spec => const RequestSpec('lobby.list', LobbyPage.fromJson, Retry.idempotent, lastWins: true);
 
   /// Returns a copy in which the given fields are replaced.
   LobbyList copyWith({
@@ -4750,7 +4750,7 @@ final class RoomQuit extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('room.quit', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('room.quit', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.seat, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomQuit copyWith({
@@ -4797,7 +4797,7 @@ final class RoomAdd extends Request<RoomState> {
   final String clientId;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.add', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.add', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomAdd copyWith({
@@ -4865,7 +4865,7 @@ final class RoomRemove extends Request<RoomState> {
   final bool isFinal;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('room.remove', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('room.remove', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomRemove copyWith({
@@ -4927,7 +4927,7 @@ final class LobbyReady extends Request<RoomState> {
   final int seen;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('lobby.ready', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('lobby.ready', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.game, expiresIf: ['ready']));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyReady copyWith({
@@ -4985,7 +4985,7 @@ final class LobbyStart extends Request<RoomState> {
   final int seen;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('lobby.start', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('lobby.start', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.game, expiresUnless: 'cancel'));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyStart copyWith({
@@ -5046,7 +5046,7 @@ final class LobbyOwner extends Request<RoomState> {
   final List<String> successors;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('lobby.owner', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('lobby.owner', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyOwner copyWith({
@@ -5117,7 +5117,7 @@ final class LobbyServer extends Request<RoomState> {
   final bool end;
 
   @override
-  RequestSpec<RoomState> get spec => const RequestSpec('lobby.server', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<RoomState> get spec => const RequestSpec('lobby.server', RoomState.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.game, expiresUnless: 'end'));
 
   /// Returns a copy in which the given fields are replaced.
   LobbyServer copyWith({
@@ -5295,7 +5295,7 @@ final class RoomMute extends Request<Empty> {
   final bool isFinal;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('room.mute', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('room.mute', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomMute copyWith({
@@ -5341,7 +5341,7 @@ final class RoomEnd extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('room.end', Empty.fromJson, Retry.idempotent, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('room.end', Empty.fromJson, Retry.idempotent, writes: true, inRoom: true, queue: QueueRules(order: Order.seat, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   RoomEnd copyWith({
@@ -5793,7 +5793,7 @@ final class Send extends Request<SendReply> {
   final List<String> files;
 
   @override
-  RequestSpec<SendReply> get spec => const RequestSpec('send', SendReply.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<SendReply> get spec => const RequestSpec('send', SendReply.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, undo: [Undo(command: 'scheduled', onlyIf: 'due', fromWrite: ['room', 'client_id'], set: 'cancel'), Undo(command: 'delete', fromWrite: ['room', 'user'], fromReply: ['offset'])], offsets: ['reply_to']));
 
   /// Returns a copy in which the given fields are replaced.
   Send copyWith({
@@ -5977,7 +5977,7 @@ final class Upload extends Request<UploadReply> {
   final String user;
 
   @override
-  RequestSpec<UploadReply> get spec => const RequestSpec('upload', UploadReply.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<UploadReply> get spec => const RequestSpec('upload', UploadReply.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.restart));
 
   /// Returns a copy in which the given fields are replaced.
   Upload copyWith({
@@ -6243,7 +6243,7 @@ final class Edit extends Request<SendReply> {
   final String preview;
 
   @override
-  RequestSpec<SendReply> get spec => const RequestSpec('edit', SendReply.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<SendReply> get spec => const RequestSpec('edit', SendReply.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Edit copyWith({
@@ -6302,7 +6302,7 @@ final class Delete extends Request<SendReply> {
   final String clientId;
 
   @override
-  RequestSpec<SendReply> get spec => const RequestSpec('delete', SendReply.fromJson, Retry.idempotent, writes: true, inRoom: true);
+  RequestSpec<SendReply> get spec => const RequestSpec('delete', SendReply.fromJson, Retry.idempotent, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Delete copyWith({
@@ -6350,7 +6350,7 @@ final class DeleteAll extends Request<DeleteAllReply> {
   final String clientId;
 
   @override
-  RequestSpec<DeleteAllReply> get spec => const RequestSpec('delete_all', DeleteAllReply.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<DeleteAllReply> get spec => const RequestSpec('delete_all', DeleteAllReply.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   DeleteAll copyWith({
@@ -6436,7 +6436,7 @@ final class Report extends Request<ReportReply> {
   final String clientId;
 
   @override
-  RequestSpec<ReportReply> get spec => const RequestSpec('report', ReportReply.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<ReportReply> get spec => const RequestSpec('report', ReportReply.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   Report copyWith({
@@ -6616,7 +6616,7 @@ final class ReportResolve extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('report.resolve', Empty.fromJson, Retry.deduplicated, writes: true, callable: false);
+  RequestSpec<Empty> get spec => const RequestSpec('report.resolve', Empty.fromJson, Retry.deduplicated, writes: true, callable: false, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   ReportResolve copyWith({
@@ -6774,7 +6774,7 @@ final class React extends Request<Reacted> {
   final String clientId;
 
   @override
-  RequestSpec<Reacted> get spec => const RequestSpec('react', Reacted.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Reacted> get spec => const RequestSpec('react', Reacted.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   React copyWith({
@@ -7130,7 +7130,7 @@ final class ThreadRead extends Request<RoomThread> {
   final String clientId;
 
   @override
-  RequestSpec<RoomThread> get spec => const RequestSpec('thread.read', RoomThread.fromJson, Retry.idempotent, writes: true, inRoom: true);
+  RequestSpec<RoomThread> get spec => const RequestSpec('thread.read', RoomThread.fromJson, Retry.idempotent, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset', 'reply_to']));
 
   /// Returns a copy in which the given fields are replaced.
   ThreadRead copyWith({
@@ -7260,7 +7260,7 @@ final class Pin extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('pin', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('pin', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Pin copyWith({
@@ -7313,7 +7313,7 @@ final class Unpin extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('unpin', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('unpin', Empty.fromJson, Retry.deduplicated, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Unpin copyWith({
@@ -7581,7 +7581,7 @@ final class Append extends Request<AppendReply> {
   final String clientId;
 
   @override
-  RequestSpec<AppendReply> get spec => const RequestSpec('append', AppendReply.fromJson, Retry.idempotent, writes: true, inRoom: true);
+  RequestSpec<AppendReply> get spec => const RequestSpec('append', AppendReply.fromJson, Retry.idempotent, writes: true, inRoom: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Append copyWith({
@@ -7744,7 +7744,7 @@ final class Scheduled extends Request<ScheduledReply> {
   final String changeId;
 
   @override
-  RequestSpec<ScheduledReply> get spec => const RequestSpec('scheduled', ScheduledReply.fromJson, Retry.never, writes: true);
+  RequestSpec<ScheduledReply> get spec => const RequestSpec('scheduled', ScheduledReply.fromJson, Retry.never, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, queuedIf: 'client_id', idField: 'change_id', removesIf: 'cancel'));
 
   /// Returns a copy in which the given fields are replaced.
   Scheduled copyWith({
@@ -7885,7 +7885,7 @@ final class Cast extends Request<Empty> {
   final String user;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('cast', Empty.fromJson, Retry.never, inRoom: true);
+  RequestSpec<Empty> get spec => const RequestSpec('cast', Empty.fromJson, Retry.never, inRoom: true, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Cast copyWith({
@@ -8276,7 +8276,7 @@ final class Read extends Request<Conversation> {
   final String clientId;
 
   @override
-  RequestSpec<Conversation> get spec => const RequestSpec('read', Conversation.fromJson, Retry.never, writes: true, inRoom: true);
+  RequestSpec<Conversation> get spec => const RequestSpec('read', Conversation.fromJson, Retry.never, writes: true, inRoom: true, queue: QueueRules(order: Order.read, expiry: Expiry.never, offsets: ['offset']));
 
   /// Returns a copy in which the given fields are replaced.
   Read copyWith({
@@ -8661,7 +8661,7 @@ final class ConversationSet extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('conversation', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('conversation', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.target, expiry: Expiry.never, readsIf: 'marked_from'));
 
   /// Returns a copy in which the given fields are replaced.
   ConversationSet copyWith({
@@ -8737,7 +8737,7 @@ final class NotificationsSet extends Request<NotificationSettings> {
   final String clientId;
 
   @override
-  RequestSpec<NotificationSettings> get spec => const RequestSpec('notifications.set', NotificationSettings.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<NotificationSettings> get spec => const RequestSpec('notifications.set', NotificationSettings.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   NotificationsSet copyWith({
@@ -9382,7 +9382,7 @@ final class Contact extends Request<ContactReply> {
   final String clientId;
 
   @override
-  RequestSpec<ContactReply> get spec => const RequestSpec('contact', ContactReply.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<ContactReply> get spec => const RequestSpec('contact', ContactReply.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   Contact copyWith({
@@ -9590,7 +9590,7 @@ final class Block extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('block', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('block', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never, userLists: ['add', 'remove']));
 
   /// Returns a copy in which the given fields are replaced.
   Block copyWith({
@@ -9655,7 +9655,7 @@ final class Publish extends Request<PublishReply> {
   final String ackMode;
 
   @override
-  RequestSpec<PublishReply> get spec => const RequestSpec('publish', PublishReply.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<PublishReply> get spec => const RequestSpec('publish', PublishReply.fromJson, Retry.deduplicated, writes: true, queue: QueueRules(order: Order.target, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   Publish copyWith({
@@ -9751,7 +9751,7 @@ final class Ack extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('ack', Empty.fromJson, Retry.never, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('ack', Empty.fromJson, Retry.never, writes: true, skipsBackoff: true);
 
   /// Returns a copy in which the given fields are replaced.
   Ack copyWith({
@@ -9843,7 +9843,7 @@ final class NotifyWhen extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('notify_when', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('notify_when', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   NotifyWhen copyWith({
@@ -9899,7 +9899,7 @@ final class Device extends Request<Empty> {
   final String clientId;
 
   @override
-  RequestSpec<Empty> get spec => const RequestSpec('device', Empty.fromJson, Retry.deduplicated, writes: true);
+  RequestSpec<Empty> get spec => const RequestSpec('device', Empty.fromJson, Retry.deduplicated, writes: true, lastWins: true, queue: QueueRules(order: Order.user, expiry: Expiry.never));
 
   /// Returns a copy in which the given fields are replaced.
   Device copyWith({

@@ -23,13 +23,13 @@ type command struct {
 	allowedFor   string // the comment of the permission's enum value
 }
 
-// takeCommands returns the declared commands. It removes CommandSpec and Route from the file's messages: they are never
+// takeCommands returns the declared commands. It removes the messages of the options from the file: they are never
 // sent, so they get no codec and no SDK type.
 func takeCommands(f *protogen.File) ([]command, error) {
 	messages, comments := map[string]*protogen.Message{}, map[string]string{}
 	f.Messages = slices.DeleteFunc(f.Messages, func(m *protogen.Message) bool {
 		messages[m.GoIdent.GoName] = m
-		return m.GoIdent.GoName == "CommandSpec" || m.GoIdent.GoName == "Route"
+		return slices.Contains([]string{"CommandSpec", "QueueRules", "Route"}, m.GoIdent.GoName)
 	})
 	for _, e := range messages["CommandSpec"].Enums {
 		for _, v := range e.Values {
@@ -44,6 +44,11 @@ func takeCommands(f *protogen.File) ([]command, error) {
 			return nil, fmt.Errorf("command %s: %w", name, err)
 		}
 		commands = append(commands, c)
+	}
+	for _, c := range commands {
+		if err := c.validateQueue(commands); err != nil {
+			return nil, fmt.Errorf("command %s: %w", c.name, err)
+		}
 	}
 	return commands, nil
 }

@@ -32,6 +32,7 @@ func writeCSharp(p *protogen.Plugin, f *protogen.File, commands []command) {
 	for _, m := range f.Messages {
 		csClass(g, m, byMessage[m])
 	}
+	csRules(g, commands)
 	g.P("}")
 }
 
@@ -68,9 +69,6 @@ func csClass(g *protogen.GeneratedFile, m *protogen.Message, cmd command) {
 	if answer != nil {
 		g.P("\t\tinternal override string Method => \"", jsonName(answer), "\";")
 		g.P("\t\tinternal override Repeat Repeat => Repeat.", csRepeat[cmd.Retry], ";")
-		if *cmd.Writes {
-			g.P("\t\tinternal override bool Writes => true;")
-		}
 		g.P("\t\tinternal override ", csName(answer.Message), " AnswerIn(Reply reply) => reply.",
 			csFieldOf(answer).name, ";")
 	}

@@ -6,9 +6,10 @@
 //	edge/api/messages.json            the JSON schemas of their bodies (schemas.go)
 //	clients/go/commands.gen.go        the Go client's methods (methods.go)
 //	clients/js/src/commands.ts        the JavaScript client's methods (methods.go)
+//	clients/js/src/rules.ts           its table of queue and overload rules (rules.go)
 //	clients/js/src/wire.ts            its types (typescript.go)
-//	clients/csharp/Runtime/Wire.g.cs  the C# client's types and codec (csharp.go)
-//	clients/dart/lib/src/wire.g.dart  the Dart client's types and codec (dart.go)
+//	clients/csharp/Runtime/Wire.g.cs  the C# client's types, codec and rules (csharp.go)
+//	clients/dart/lib/src/wire.g.dart  the Dart client's types, codec and rules (dart.go)
 //	docs/reference/protocol.md        the protocol reference (reference.go)
 package main
 
@@ -37,6 +38,7 @@ func main() {
 			}
 			writeGoMethods(p, commands)
 			writeJSMethods(p, commands)
+			writeJSRules(p, commands)
 			writeTypes(p, f)
 			writeCSharp(p, f, commands)
 			writeDart(p, f, commands)

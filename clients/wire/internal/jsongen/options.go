@@ -28,6 +28,24 @@ type spec struct {
 	Owner, Permission, Retry     string
 	Writes                       *bool
 	Sessionless, IgnoresClientID bool
+
+	Overload string
+	LastWins bool
+	Queue    queueRules
+}
+
+// queueRules mirrors the message QueueRules.
+type queueRules struct {
+	Order, Expiry                                        string
+	ExpiresUnless, QueuedIf, IDField, RemovesIf, ReadsIf string
+	ExpiresIf, UserLists                                 []string
+	Undo                                                 []undo
+}
+
+// undo mirrors the message QueueRules.Undo.
+type undo struct {
+	Command, OnlyIf, Set, Guard string
+	FromWrite, FromReply        []string
 }
 
 // route mirrors the message Route.

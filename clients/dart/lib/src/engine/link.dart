@@ -15,12 +15,6 @@ typedef OnError = void Function(MusterException error);
 final class Call {
   Call._(this._spec, this._body, this._options, this._onReply, this._onError);
 
-  // Commands that bypass the write queue but must stay in order for each subject.
-  static const _ordered = {'claim', 'claim.end', 'watch', 'profiles', 'room.enter', 'room.leave', 'lobby.list'};
-
-  // Commands that never wait for an overload to end, and whose answers say nothing about it.
-  static const _exempt = {'ping', 'ack', 'activity', 'client_state', 'refresh', 'bye', 'typing', 'cast'};
-
   final RequestSpec<Message> _spec;
   final Json _options;
   final void Function(Message reply) _onReply;
@@ -40,7 +34,7 @@ final class Call {
   late final String? _subject = () {
     final method = _spec.method;
     final isKeyedCast = method == 'cast' && _body['to'] == null && _body['key'] != null;
-    if (!isKeyedCast && !_ordered.contains(method)) return null;
+    if (!isKeyedCast && !_spec.lastWins) return null;
     return jsonEncode([method.split('.').first, _body['user'], _body['room'], _body['id'], _body['key']]);
   }();
 }
@@ -140,7 +134,7 @@ final class Link implements SocketListener {
     if (urgent) {
       _transmit(id, null);
     } else {
-      final exempt = Call._exempt.contains(call._spec.method);
+      final exempt = call._spec.skipsBackoff;
       _pacer.add((round) => _transmit(id, exempt ? null : round), bulk: call._bulk, exempt: exempt);
     }
   }

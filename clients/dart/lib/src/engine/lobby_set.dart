@@ -18,6 +18,8 @@ final class LobbySet {
 
   JoinedLobby? operator [](String id) => _lobbies[id];
 
+  Iterable<String> get ids => _lobbies.keys;
+
   /// Starts tracking the lobby in the reply to a create, a join or a `room.get`.
   JoinedLobby track(RoomState state) {
     final id = state.room;

@@ -17,8 +17,15 @@ final class Write {
       needs.add(key);
     }
 
-    if (changesUser) holds.add(_self);
-    if (_seatMethods.contains(method)) share('seats');
+    final position = 'read ${room.isEmpty ? '@$user' : room}';
+    if (rules.order == Order.read) {
+      share(position);
+      needs.add(_seats);
+      return;
+    }
+    if (rules.order == Order.user) holds.add(_self);
+    if (rules.order == Order.seat) share(_seats);
+    if (_has(rules.readsIf)) share(position);
     if (room.isNotEmpty) share('room $room');
     if (body['party'] case final String party) share('room $party');
     if (user.isNotEmpty) {
@@ -26,8 +33,8 @@ final class Write {
       holds.add(_someUser);
       needs.add(_everyUser);
     }
-    // The client can't tell which user a direct room's ID stands for.
-    if (request is Block || isDirectRoom(room)) {
+    // The client can't tell which user a direct room's ID stands for. A list of users matches everyone too.
+    if (rules.userLists.isNotEmpty || isDirectRoom(room)) {
       share(_everyUser);
       needs.add(_someUser);
     }
@@ -47,16 +54,14 @@ final class Write {
       ..epoch = readString(json['epoch'])
       ..preparedAt = readInt(json['prepared_at'])
       ..earlierTicket = readInt(json['earlier_ticket'])
+      ..earlierLobbies = readList(json['earlier_lobbies'], readString)
       ..isCancelled = readBool(json['cancelled'])
       ..isRestored = true
       ..isStored = readInt(json['prepared_at']) != 0
       ..mayHaveArrived = readInt(json['prepared_at']) != 0;
   }
 
-  static const _self = 'self', _someUser = 'some user', _everyUser = 'every user';
-  static const _userMethods = {'status', 'claim', 'claim.end', 'audience', 'contact', 'block', 'notify_when', 'device'};
-  static const _seatMethods = {'room.create', 'room.join', 'room.quit', 'room.end', 'queue.join', 'queue.leave'};
-  static const _startMethods = {'queue.join', 'lobby.ready', 'lobby.start', 'lobby.invite', 'lobby.reserve'};
+  static const _self = 'self', _seats = 'seats', _someUser = 'some user', _everyUser = 'every user';
   static const _startWithinMs = 600000; // after this, a restored write no longer starts a game or a search
   static const _clockErrorMs = 1000;
   static int _lastKey = 0;
@@ -86,6 +91,9 @@ final class Write {
   /// For `queue.join`, the ID of the last ticket that was known in the pool before the first attempt.
   int earlierTicket = 0;
 
+  /// For a join, the lobbies that the client was in when it was cancelled.
+  List<String> earlierLobbies = const [];
+
   /// Whether the store has the write with its ID. Only then may it be sent.
   bool isStored = false;
   bool mayHaveArrived = false, isCancelled = false, isRestored = false, hasOwnId = false;
@@ -104,37 +112,64 @@ final class Write {
   String get method => request.spec.method;
   String get room => readString(body['room']);
   String get user => readString(body['user']);
-  bool get changesUser => _userMethods.contains(method);
+  QueueRules get rules => request.spec.queue ?? (throw FormatException('$method is not a write'));
 
-  /// In `scheduled`, `client_id` names the message that is changed.
-  String get idField => request is Scheduled ? 'change_id' : 'client_id';
+  /// Whether the client sends the write before it closes its socket.
+  bool get precedesClose => rules.order == Order.user || rules.order == Order.read;
+
+  /// Whether the server records the write's ID, so that it can be withdrawn.
+  bool get isDeduplicated => request.spec.retry == Retry.deduplicated || rules.idField != 'client_id';
+
+  /// Whether the write refers to a message, and therefore takes an epoch.
+  bool get namesOffset => rules.offsets.any(_has);
 
   /// Whether UNKNOWN_TARGET on a retry means that an earlier attempt has succeeded.
-  bool get removesTarget => request is ClaimEnd || (request is Scheduled && body['cancel'] == true);
+  bool get removesTarget => _has(rules.removesIf);
+
+  /// Whether a field is set, or a path such as `settings.lobby`. The body leaves out default values.
+  bool _has(String path) =>
+      path.split('.').fold<Object?>(body, (value, name) => value is Json ? value[name] : null) != null;
 
   /// Whether a restored write has lost its purpose.
   bool isObsolete(int now) {
-    if (!isRestored || isCancelled) return false;
-    return switch (request) {
-      Upload() => true, // the bytes were not stored
-      Status(:final ttlMs) || Claim(:final ttlMs) => ttlMs > 0 && now > calledAt + ttlMs,
-      _ => (takesSeat || _startMethods.contains(method)) && now > calledAt + _startWithinMs,
+    final applies = takesSeat || rules.expiresIf.isEmpty || rules.expiresIf.any(_has);
+    if (!isRestored || isCancelled || !applies || _has(rules.expiresUnless)) return false;
+    return switch (rules.expiry) {
+      Expiry.never => false,
+      Expiry.restart => true,
+      Expiry.ttl => _has('ttl_ms') && now > calledAt + readInt(body['ttl_ms']),
+      Expiry.game => now > calledAt + _startWithinMs,
     };
   }
 
-  /// Returns the command that reverses this write, given its reply, or null if there is nothing to reverse.
-  Request<Message>? undo(Message reply, {required bool Function(String lobby) hadSeat}) => switch ((request, reply)) {
-    (Send(due: 0), SendReply(:final offset)) => Delete(room: room, user: user, offset: offset),
-    (Send(), _) => Scheduled(room: room, clientId: readString(body['client_id']), cancel: true),
-    (RoomCreate(), RoomState(:final room)) => RoomEnd(room: room),
-    (RoomJoin(), RoomState(:final room)) when takesSeat && !hadSeat(room) => RoomQuit(room: room),
-    (QueueJoin(:final pool), final Ticket ticket) when _created(ticket) => QueueLeave(pool: pool),
-    _ => null,
-  };
+  /// The rule for reversing the write, if there is one.
+  Undo? get undoRule => rules.undo.where((rule) => rule.onlyIf.isEmpty || _has(rule.onlyIf)).firstOrNull;
 
-  /// `queue.join` also returns a ticket that the user already had, which a cancellation must leave alone.
-  bool _created(Ticket ticket) =>
-      ticket.state != 'ended' && ticket.id != earlierTicket && ticket.since > preparedAt - _clockErrorMs;
+  /// Returns the write that reverses this one, given its reply, or null if there is nothing to reverse. [lobbies] are
+  /// those that the client is in now, and [directRoom] is the ID of the room with [user].
+  Write? undo(Message reply, {required int now, required Iterable<String> lobbies, required String directRoom}) {
+    final rule = undoRule;
+    if (rule == null || !_hasCreated(reply, rule.guard, lobbies)) return null;
+    final result = reply.toJson();
+    final params = <String, Object?>{
+      for (final name in rule.fromWrite) name: ?body[name],
+      for (final name in rule.fromReply) name: ?result[name],
+      if (user.isNotEmpty && rule.fromWrite.contains('room') && !rule.fromWrite.contains('user')) 'room': directRoom,
+      if (rule.set.isNotEmpty) rule.set: true,
+    };
+    return Write(rule.command, params, calledAt: now)
+      ..holds.addAll(holds)
+      ..epoch = rule.fromReply.contains('offset') ? readString(result['epoch']) : '';
+  }
+
+  /// Whether the write has created the seat or ticket in its reply, which the user may have had before.
+  bool _hasCreated(Message reply, Guard guard, Iterable<String> lobbies) => switch ((guard, reply)) {
+    (Guard.newSeat, RoomState(:final room, :final lobby, :final place, :final asking)) =>
+      (lobby != null || place > 0 || asking) && !earlierLobbies.contains(room) && !lobbies.contains(room),
+    (Guard.newTicket, Ticket(:final id, :final state, :final since)) =>
+      state != 'ended' && id != earlierTicket && since > preparedAt - _clockErrorMs,
+    _ => true,
+  };
 
   /// Adds the command to an error, so that the app can tell which write has failed.
   MusterException blame(MusterException error) => MusterException(error.reply, request: requestFromJson(method, body));
@@ -149,6 +184,7 @@ final class Write {
     if (epoch.isNotEmpty) 'epoch': epoch,
     if (preparedAt != 0) 'prepared_at': preparedAt,
     if (earlierTicket != 0) 'earlier_ticket': earlierTicket,
+    if (earlierLobbies.isNotEmpty) 'earlier_lobbies': earlierLobbies,
     if (isCancelled) 'cancelled': true,
   });
 }

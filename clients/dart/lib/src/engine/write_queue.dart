@@ -39,10 +39,11 @@ final class WriteQueue {
   /// The writes that have neither a result nor been cancelled, oldest first.
   Iterable<Write> get pending => _writes.where((write) => !write.isCancelled);
 
-  /// Whether a command belongs in the queue. `scheduled` without a `client_id` only lists.
-  static bool accepts(Request<Message> request) =>
-      request.spec.writes &&
-      (request.spec.retry != Retry.never || request is Read || (request is Scheduled && request.clientId.isNotEmpty));
+  /// Whether a command belongs in the queue.
+  static bool accepts(Request<Message> request) {
+    final rules = request.spec.queue;
+    return rules != null && (rules.queuedIf.isEmpty || request.toJson().containsKey(rules.queuedIf));
+  }
 
   /// Sends the writes whose turn has come, and saves what has changed, in a microtask.
   void schedule() => _pass.request();
@@ -76,11 +77,9 @@ final class WriteQueue {
   }
 
   Write _create(Request<Message> request, {bool takesSeat = false, List<Attachment> files = const []}) {
-    final RequestSpec(:method, :inRoom) = request.spec;
+    final method = request.spec.method;
     final write = Write(method, freeze(request), calledAt: _session.serverTime, takesSeat: takesSeat, files: files);
-    if (inRoom && const ['offset', 'reply_to', 'read'].any(write.body.containsKey)) {
-      write.epoch = _engine.epochOf(write.room, write.user);
-    }
+    if (write.namesOffset) write.epoch = _engine.epochOf(write.room, write.user);
     return write;
   }
 
@@ -97,6 +96,7 @@ final class WriteQueue {
   void cancel(Write write) {
     if (write.isCancelled || !_writes.contains(write)) return;
     write.isCancelled = true;
+    if (write.undoRule?.guard == Guard.newSeat) write.earlierLobbies = _engine.lobbies.ids.toList();
     write.onError?.call(write.blame(cancelledError()));
     if (write.attempt case final call? when _session.link?.withdraw(call) ?? false) write.attempt = null;
     write.attempt == null && !write.mayHaveArrived ? _remove(write) : _changed(write);
@@ -129,7 +129,7 @@ final class WriteQueue {
           _prepare(write);
           if (write.isStored) _send(link, write);
         }
-        if (!write.isMergeable || write.attempt != null) held.addAll(write.holds);
+        held.addAll(write.holds);
       }
     }
     _save();
@@ -138,7 +138,7 @@ final class WriteQueue {
 
   bool _isPointless(Write write) {
     // The server would apply such a write instead of withdrawing it.
-    final canWithdraw = write.request.spec.retry == Retry.deduplicated && _session.revision >= 1;
+    final canWithdraw = write.isDeduplicated && _session.revision >= 1;
     return write.isCancelled ? !canWithdraw : write.isObsolete(_session.serverTime);
   }
 
@@ -147,9 +147,12 @@ final class WriteQueue {
   void _prepare(Write write) {
     final now = _session.serverTime;
     if (write.preparedAt != 0 && (write.mayHaveArrived || (now - write.preparedAt).abs() < _maxIdAgeMs)) return;
-    write.hasOwnId |= write.request is! Read && write.body[write.idField] == null;
-    if (write.hasOwnId) write.body[write.idField] = _scheduler.newId(now);
-    if (write.request case QueueJoin(:final pool)) write.earlierTicket = _engine.tickets.lastIdIn(pool);
+    final QueueRules(:order, :idField) = write.rules;
+    write.hasOwnId |= order != Order.read && write.body[idField] == null;
+    if (write.hasOwnId) write.body[idField] = _scheduler.newId(now);
+    if (write.undoRule?.guard == Guard.newTicket) {
+      write.earlierTicket = _engine.tickets.lastIdIn(readString(write.body['pool']));
+    }
     write.preparedAt = now;
     write.isStored = false;
     _unsaved = true;
@@ -176,10 +179,10 @@ final class WriteQueue {
     if (index < 0) return;
     if (!write.isCancelled) {
       write.onReply?.call(reply);
-    } else if (write.undo(reply, hadSeat: (lobby) => _engine.lobbies[lobby] != null) case final request?) {
-      final undo = _create(request)..holds.addAll(write.holds);
-      if (request is Delete && reply is SendReply) undo.epoch = reply.epoch;
-      _writes.insert(index, undo);
+    } else {
+      final directRoom = _engine.conversations.directWith(write.user)?.room ?? '';
+      final undo = write.undo(reply, now: _session.serverTime, lobbies: _engine.lobbies.ids, directRoom: directRoom);
+      if (undo != null) _writes.insert(index, undo);
     }
     _remove(write);
     _engine.applied(write, reply);
@@ -248,7 +251,7 @@ final class WriteQueue {
 
   /// Sends the waiting read positions and changes to the user, because the socket is about to close.
   void flush(Link link) {
-    for (final write in pending.where((write) => write.isMergeable || write.changesUser).toList()) {
+    for (final write in pending.where((write) => write.precedesClose).toList()) {
       if (write.attempt case final call? when !link.withdraw(call)) continue;
       _prepare(write);
       _send(link, write, urgent: true);
