@@ -133,7 +133,7 @@ var Kinds = []*Kind{
 	{Name: "holding", Place: durable(seating.SeatsKind, match.OfHold), Value: &seating.Holding{}, Erasure: ByActor,
 		Names: "$owner users", Export: "$owner"},
 	{Name: "ended tickets", Place: durable(seating.SeatsKind, match.OfEnded), Value: &match.Ended{},
-		Erasure: WithOwner | ByActor, Names: "$owner"},
+		Erasure: WithOwner | ByActor, Names: "$owner", Since: release.V04},
 
 	// A persistent room, which may be a lobby.
 	{Name: "room", Place: room(kernel.OfHead), Value: &schema.Head{}, Erasure: ByActor,

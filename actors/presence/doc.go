@@ -52,7 +52,7 @@
 // Start with user.go and shard.go, which have the two Step methods.
 //
 //	types.go, details.go, aliases.go, config.go        views, masks and settings
-//	input.go, durable_input.go, command.go, output.go  the inputs and outputs of a User
+//	input.go, durable_input.go, output.go              the inputs and outputs of a User
 //	user.go, deadline.go                               a User's step and timers
 //	attach.go, session.go, grace.go, handover.go       sessions and grace periods
 //	guest.go, sessionless.go                           guests; requests without a session

@@ -2,8 +2,6 @@ package presence
 
 import (
 	"time"
-
-	"muster/clients/wire"
 )
 
 // Output is the result of User.Step. The caller must commit Records, then send Closes, then send Reply. Publish goes to
@@ -33,8 +31,7 @@ type Reply struct {
 
 	Published *Published
 	Relation  *RelationRow
-	Wire      *wire.Reply // the reply to a Command; nil for an empty one
-	Refused   []string    // the users whose rows exceeded the limit that Message names; other rows were applied
+	Refused   []string // the users whose rows exceeded the limit that Message names; other rows were applied
 
 	// AwaitsTransfers means that the reply must wait for the outcome of this step's transfers, because a recipient may
 	// reject one with Limit.

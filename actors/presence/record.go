@@ -325,3 +325,27 @@ func (TransferOut) Row() RecordRow   { return RecordRow{} }
 func (TransferTaken) Row() RecordRow { return RecordRow{} }
 func (Event) Row() RecordRow         { return RecordRow{} }
 func (Erased) Row() RecordRow        { return RecordRow{Gone: true} }
+
+// storeRecord adds a record to the output, and applies it to the user as Restore would.
+func (u *User) storeRecord(r Record, out *Output) {
+	out.Records = append(out.Records, r)
+	r.restore(u)
+}
+
+// loadRecord implements restore for records that the user keeps in memory unchanged. findRecord reads them.
+func (u *User) loadRecord(r Record) {
+	m := u.ensureOptional()
+	m.records = Fold(m.records, r)
+}
+
+// findRecord returns the loaded record for the same row as none. If there is no such record, it returns none.
+func findRecord[R Record](u *User, none R) R {
+	if to := none.Row(); u.optional != nil {
+		for _, r := range u.optional.records {
+			if replaces(none, &to, r.Row()) {
+				return r.(R)
+			}
+		}
+	}
+	return none
+}

@@ -156,8 +156,6 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		out.Reply = u.erase(now, &in, out)
 	case ForgetSender:
 		u.forgetSender(&in, out)
-	case Command:
-		out.Reply = u.applyCommand(now, &in, out)
 	default:
 		out.Reply = badRequest("unknown input")
 	}

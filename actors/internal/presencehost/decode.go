@@ -98,8 +98,6 @@ func decodeAct(e core.Edge, a *link.Act) presence.Input {
 		return presence.AckOutbox{Device: w.Ack.GetDevice(), Epoch: w.Ack.GetEpoch(), Offset: w.Ack.GetOffset()}
 	case *link.Act_Erase:
 		return presence.Erase{Naming: a.GetNaming(), Messages: a.GetMessages()}
-	case *link.Act_Command:
-		return presence.Command{Session: session, Conn: c, Wire: w.Command}
 	case *link.Act_Purge:
 		return presence.Purge{Epoch: w.Purge}
 	case *link.Act_Import:

@@ -122,7 +122,6 @@ func encodeReply(k core.Key, up *link.Up, r *presence.Reply) *link.Down {
 			out.Contact = &link.ContactRow{}
 			encodeContact(out.Contact, r.Relation)
 		}
-		out.Reply = r.Wire
 		return &link.Down{Body: &link.Down_Result{Result: out}}
 	}
 	return nil
