@@ -93,7 +93,7 @@ func (s setting) items(v typed) (list []string, err error) {
 			list = append(list, splitList(text)...)
 			continue
 		}
-		items := []string{text} // with its blanks: nodes of the first release use them
+		items := []string{text} // with its spaces, which 0.1 treated as part of the value
 		if !v.list {
 			items = secretItems(s.Name, text)
 		}

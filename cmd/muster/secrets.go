@@ -66,9 +66,8 @@ func readSecret(name, item string) ([]string, error) {
 	return list, nil
 }
 
-// commentFirst tells whether the cluster-secret-file begins with a comment that nodes of the first release prove
-// themselves with. It is not believed, not even during an upgrade: whoever guesses it could say that such a node is
-// still there.
+// commentFirst reports whether the cluster-secret-file begins with a comment, which 0.1 used as the secret. A
+// comment is never accepted as one, because it is easy to guess.
 func (c *Config) commentFirst() bool {
 	text, err := os.ReadFile(c.ClusterSecretFile)
 	_, comments := secret.Lines(string(text), partOf["cluster-secret"])

@@ -57,7 +57,7 @@ func DecodeProfile(v []byte) (p Profile, err error) {
 	p.Marker.LastSeen = core.FromMillis(seen)
 	p.Marker.LastConnected = core.FromMillis(seen + r.Varint())
 	p.Marker.Since = core.FromMillis(seen + r.Varint())
-	// The first release stored when the user was last seen before coming online.
+	// Release 0.1 stored when the user was last seen before coming online.
 	if m := &p.Marker; m.Online && flags&bitInput == 0 {
 		m.LastSeen = m.Since
 	}

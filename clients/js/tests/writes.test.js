@@ -195,7 +195,8 @@ test("a saved upload is dropped, because its bytes are gone", async () => {
   assert.deepEqual(methods(await up(client({ storage }))), []);
 });
 
-const SEATED = { room: "game:a", head: 1, role: "member", lobby: { seats: [{ user: "alice", number: 1, state: "taken" }] } };
+const seats = [{ user: "alice", number: 1, state: "taken" }];
+const SEATED = { room: "game:a", head: 1, role: "member", lobby: { seats } };
 
 test("cancelling a join by code keeps the seat in a lobby that the client is in", async () => {
   const m = client();
@@ -215,10 +216,11 @@ for (const [local, want] of [
   [true, ["cancel room.join", "room.quit"]],
   [false, ["cancel room.join"]],
 ]) {
-  test(`a cancelled join that release 0.3 has saved ${local ? "gives up a new" : "keeps an earlier"} seat`, async () => {
+  test(`a cancelled join saved by release 0.3 ${local ? "gives up a new" : "keeps an earlier"} seat`, async () => {
     const storage = new Store();
     const params = { room: "game:a", client_id: "id" };
-    const write = { key: "k", method: "room.join", params, at: Date.now(), device: "d", local, tried: true, cancelled: true };
+    const flags = { local, tried: true, cancelled: true };
+    const write = { key: "k", method: "room.join", params, at: Date.now(), device: "d", ...flags };
     storage.setItem("muster.writes.alice", JSON.stringify({ writes: [write], notes: [] }));
     const s = await up(client({ storage, deviceId: "d" }), NEW);
     await answer(s, SEATED);

@@ -66,18 +66,18 @@ func TestIncompleteDeclarationsFail(t *testing.T) {
 
 func TestInvalidQueueRulesFail(t *testing.T) {
 	for want, spoil := range map[string]func(*wire.CommandSpec){
-		"must set queue.order":     func(s *wire.CommandSpec) { s.Queue = nil },
-		"must set queue.expiry":    func(s *wire.CommandSpec) { s.Queue.Expiry = 0 },
-		"cannot have overload":     func(s *wire.CommandSpec) { s.Overload = wire.CommandSpec_DROPPED },
-		`no field "ttl_ms"`:        func(s *wire.CommandSpec) { s.Queue.Expiry = wire.QueueRules_TTL },
-		`no field "end"`:           func(s *wire.CommandSpec) { s.Queue.ExpiresUnless = "end" },
-		`no field "room.id"`:       func(s *wire.CommandSpec) { s.Queue.ExpiresIf = []string{"room.id"} },
-		`no field "later"`:         func(s *wire.CommandSpec) { s.Queue.Undo[0].OnlyIf = "later" },
-		"not a queued command":     func(s *wire.CommandSpec) { s.Queue.Undo[0].Command = "history" },
-		`no bool field "due"`:      func(s *wire.CommandSpec) { s.Queue.Undo[0].Set = "due" },
-		`copy "room" from SendRep`: func(s *wire.CommandSpec) { s.Queue.Undo[0].FromReply = []string{"room"} },
-		"of the type Ticket":       func(s *wire.CommandSpec) { s.Queue.Undo[0].Guard = wire.QueueRules_Undo_NEW_TICKET },
-		"undo requires retry":      func(s *wire.CommandSpec) { s.Retry = wire.CommandSpec_IDEMPOTENT },
+		"set queue.order":      func(s *wire.CommandSpec) { s.Queue = nil },
+		"set queue.expiry":     func(s *wire.CommandSpec) { s.Queue.Expiry = 0 },
+		"cannot have overload": func(s *wire.CommandSpec) { s.Overload = wire.CommandSpec_DROPPED },
+		`no field "ttl_ms"`:    func(s *wire.CommandSpec) { s.Queue.Expiry = wire.QueueRules_TTL },
+		`no field "end"`:       func(s *wire.CommandSpec) { s.Queue.ExpiresUnless = "end" },
+		`no field "room.id"`:   func(s *wire.CommandSpec) { s.Queue.ExpiresIf = []string{"room.id"} },
+		`no field "later"`:     func(s *wire.CommandSpec) { s.Queue.Undo[0].OnlyIf = "later" },
+		"not a queued command": func(s *wire.CommandSpec) { s.Queue.Undo[0].Command = "history" },
+		`no bool field "due"`:  func(s *wire.CommandSpec) { s.Queue.Undo[0].Set = "due" },
+		`cannot copy "room"`:   func(s *wire.CommandSpec) { s.Queue.Undo[0].FromReply = []string{"room"} },
+		"type Ticket":          func(s *wire.CommandSpec) { s.Queue.Undo[0].Guard = wire.QueueRules_Undo_NEW_TICKET },
+		"undo requires retry":  func(s *wire.CommandSpec) { s.Retry = wire.CommandSpec_IDEMPOTENT },
 	} {
 		spec := proto.CloneOf(wire.SpecOf("send"))
 		spoil(spec)

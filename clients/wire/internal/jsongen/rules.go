@@ -31,7 +31,8 @@ func (c command) validateQueue(all []command) error {
 	case c.isQueued() && c.skipsBackoff():
 		return errors.New("a queued command cannot have overload: " + c.Overload)
 	}
-	fields := []string{q.ExpiresUnless, q.QueuedIf, q.IDField, q.RemovesIf, q.ReadsIf, when(q.Expiry == "TTL", "ttl_ms")}
+	ttl := when(q.Expiry == "TTL", "ttl_ms")
+	fields := []string{q.ExpiresUnless, q.QueuedIf, q.IDField, q.RemovesIf, q.ReadsIf, ttl}
 	err := requireFields(c.field.Message, append(fields, q.UserLists...)...)
 	for _, path := range q.ExpiresIf {
 		err = errors.Join(err, requirePath(c.field.Message, path))
