@@ -19,7 +19,11 @@ func (h *Host) Peek(k core.Key) *Room {
 
 // Retain makes Peek cache a room until Release, or until the shard restarts. A room is cached only while it is
 // inactive, so the cache is never stale.
-func (h *Host) Retain(k core.Key) { h.retained[k] = h.retained[k] }
+func (h *Host) Retain(k core.Key) {
+	if !h.IsCached(k) {
+		h.retained[k] = nil
+	}
+}
 
 // Release undoes Retain.
 func (h *Host) Release(k core.Key) { delete(h.retained, k) }
