@@ -24,12 +24,12 @@ type keyReply struct {
 	App  string `json:"app,omitempty" doc:"The app that the key is bound to. If absent, the key can act in any app and manage the cluster."`
 }
 
-// requestKey finds the request in its context.
+// requestKey is the context key of the *http.Request.
 type requestKey struct{}
 
-func init() { operations = append(operations, (*API).actions) }
+func init() { operations = append(operations, (*API).addActionRoutes) }
 
-func (a *API) actions() {
+func (a *API) addActionRoutes() {
 	tags := []string{"operations"}
 	handle(a, huma.Operation{
 		OperationID: "key", Method: http.MethodGet, Path: "/v1/key", Tags: tags,
@@ -67,13 +67,13 @@ func (a *API) readActions(ctx context.Context, app string, in *actionsRequest) (
 
 func requestOf(ctx context.Context) *http.Request { return ctx.Value(requestKey{}).(*http.Request) }
 
-// keyOf is the key of a request that was admitted.
+// keyOf returns the API key of an authenticated request.
 func (a *API) keyOf(ctx context.Context) Key {
 	key, _ := KeyOf(requestOf(ctx), a.cfg.Keys)
 	return key
 }
 
-// Recorded puts what a call has done, or tried, into the action log, and returns its outcome as it is.
+// Recorded writes an action to the action log, with its caller and its outcome. It returns outcome unchanged.
 func (a *API) Recorded(ctx context.Context, action actions.Action, outcome error) error {
 	action.By, action.Client, action.Outcome = a.keyOf(ctx).Name, requestOf(ctx).RemoteAddr, actions.Done
 	if server := serverOf(ctx); server != nil {

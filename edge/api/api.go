@@ -31,45 +31,45 @@ import (
 	"muster/internal/release"
 )
 
-// Caller carries a message to the shard that up.Shard names and waits for its
-// answer. It fills in call ids and what the link needs; it returns an error if the
-// shard cannot be reached or ctx is done. Safe for concurrent use.
+// Caller sends a message to the shard up.Shard and waits for its response. It fills in the call ID and the other fields
+// that the link needs. Call returns an error if the shard cannot be reached or ctx is done. A Caller must be safe for
+// concurrent use.
 type Caller interface {
 	Call(ctx context.Context, up *link.Up) (*link.Down, error)
 }
 
-// Bounds of a request.
+// Limits of a request.
 const (
 	maxBody        = 1 << 20          // bytes
-	requestTimeout = 10 * time.Second // a whole request
-	callTimeout    = 3 * time.Second  // one shard's answer
+	requestTimeout = 10 * time.Second // for the whole request
+	callTimeout    = 3 * time.Second  // for one shard's response
 )
 
-// Config says what an API stands on.
+// Config configures an [API]. Only Caller is required.
 type Config struct {
 	Caller Caller
-	Keys   []Key           // none: every call of the API is refused
-	Ready  func() []string // why the node is not ready, sorted; empty: it is. nil: always ready
+	Keys   []Key           // if empty, all requests that need a key are rejected
+	Ready  func() []string // returns the sorted reasons why the node is not ready; nil means always ready
 
 	Level        func() release.Level     // as in edge.Config
-	Subscription func(token string) error // likewise
-	GameSecrets  []string                 // likewise
-	Files        request.FileStore        // likewise
+	Subscription func(token string) error // as in edge.Config
+	GameSecrets  []string                 // as in edge.Config
+	Files        request.FileStore        // as in edge.Config
 
-	Gatherer   prometheus.Gatherer   // what /metrics shows; nil: no /metrics
-	Registerer prometheus.Registerer // where the API's own metrics go; nil: nowhere
+	Gatherer   prometheus.Gatherer   // the metrics to serve at /metrics; nil disables that endpoint
+	Registerer prometheus.Registerer // registers the API's own metrics; optional
 
-	Tracer *tracing.Tracer // nil: no traces
+	Tracer *tracing.Tracer // nil disables tracing
 
-	Hooks Replayer // the webhook's dispatcher; nil: there is no webhook
+	Hooks Replayer // the webhook dispatcher; nil if no webhook is configured
 
-	Actions *actions.Log // default: one that drops what it cannot store at once
+	Actions *actions.Log // defaults to a log that drops the entries that it cannot store immediately
 
-	Operators func(*API) // adds the calls of Operator; nil: there are none
+	Operators func(*API) // registers more operations by calling Operator; optional
 
-	Now      func() time.Time // default time.Now
-	NewEpoch func() uint64    // default at random; never 0
-	Log      *slog.Logger     // default slog.Default
+	Now      func() time.Time // defaults to time.Now
+	NewEpoch func() uint64    // returns a nonzero outbox epoch; defaults to a random number
+	Log      *slog.Logger     // defaults to slog.Default
 }
 
 // API is the HTTP API. It is an http.Handler.
@@ -80,26 +80,27 @@ type API struct {
 	metrics *metrics
 	passes  *pass.Office
 
-	operator map[string]bool // routes of Operator
-	uploads  map[string]bool // those with a body of BinaryType
+	operatorRoutes map[string]bool // the routes that Operator registered
+	uploadRoutes   map[string]bool // whether an operator route has a request body of BinaryType
 
-	streaming atomic.Int64
-	streams   chan struct{} // closed: streams end
-	end       sync.Once
+	openStreams atomic.Int64
+	stopStreams chan struct{} // closed by Close, to end the event streams
+	stopOnce    sync.Once
 }
 
-// Close ends the streams, so that the server can shut down. All else goes on.
-func (a *API) Close() { a.end.Do(func() { close(a.streams) }) }
+// Close ends the event streams, so that the HTTP server can shut down. Other requests are not affected.
+func (a *API) Close() { a.stopOnce.Do(func() { close(a.stopStreams) }) }
 
-var humaErrors = sync.OnceFunc(func() { huma.NewError = newHumaError })
+var installHumaErrors = sync.OnceFunc(func() { huma.NewError = newHumaError })
 
-// operations add the calls of one subject each.
+// operations has one function per topic, which registers that topic's operations.
 var operations = []func(*API){
-	(*API).addCommandRoutes, (*API).users, (*API).acts, (*API).lists, (*API).rooms, (*API).contacts, (*API).outboxes,
-	(*API).addLobbyRoutes, (*API).addPoolRoutes, (*API).events, addPushRoutes,
+	(*API).addCommandRoutes, (*API).addUserRoutes, (*API).addSessionRoutes, (*API).addListRoutes,
+	(*API).addExplainRoute, (*API).addContactRoutes, (*API).addOutboxRoutes,
+	(*API).addLobbyRoutes, (*API).addPoolRoutes, (*API).addEventRoutes, addPushRoutes,
 }
 
-// New makes the API.
+// New returns an API with all of its routes registered.
 func New(cfg Config) (*API, error) {
 	if cfg.Caller == nil {
 		return nil, errors.New("api: no Caller")
@@ -117,9 +118,9 @@ func New(cfg Config) (*API, error) {
 	if cfg.Actions == nil {
 		cfg.Actions = actions.New(actions.Config{Call: cfg.Caller.Call, Now: cfg.Now, Log: cfg.Log})
 	}
-	humaErrors()
-	a := &API{cfg: cfg, mux: http.NewServeMux(), operator: map[string]bool{}, streams: make(chan struct{})}
-	a.uploads = map[string]bool{}
+	installHumaErrors()
+	a := &API{cfg: cfg, mux: http.NewServeMux(), operatorRoutes: map[string]bool{}, stopStreams: make(chan struct{})}
+	a.uploadRoutes = map[string]bool{}
 	var err error
 	if a.metrics, err = newMetrics(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("api: %w", err)
@@ -134,7 +135,7 @@ func New(cfg Config) (*API, error) {
 	if err := a.serveOpenAPI(); err != nil {
 		return nil, fmt.Errorf("api: OpenAPI: %w", err)
 	}
-	a.leaveWordsToTable()
+	a.relaxEnums()
 	Health(a.mux, cfg.Ready)
 	a.passes = pass.New(cfg.GameSecrets, cfg.Caller.Call, cfg.Now)
 	a.PublishKeys(a.mux)
@@ -146,18 +147,18 @@ func New(cfg Config) (*API, error) {
 
 func humaConfig() huma.Config {
 	strict := func(data []byte, v any) error {
-		data = inUTF8(data, "")
+		data = toUTF8(data, "")
 		if c, ok := v.(anyCommand); ok && c.UnmarshalJSON(data) == nil {
 			return nil // the checks below ran when the body was decoded for validation
 		}
-		if !utf8.Valid(data) { // the decoder would not say so, and documents pass it as they are
+		if !utf8.Valid(data) { // The decoder accepts invalid UTF-8, and a Document would pass it on unchanged.
 			return errors.New("not valid UTF-8")
 		}
-		if err := decode(data, v); err != nil {
+		if err := decodeJSON(data, v); err != nil {
 			return fmt.Errorf("not valid JSON: %w", err)
 		}
-		// The decoder would put another character there.
-		if half := halfOutsideItems(data); half != nil {
+		// The decoder would silently replace an unpaired surrogate with U+FFFD.
+		if half := findUnpairedSurrogate(data); half != nil {
 			return half
 		}
 		return nil
@@ -187,12 +188,13 @@ func humaConfig() huma.Config {
 
 type body[T any] struct{ Body T }
 
-// empty is the answer of an act: {}.
+// empty is the response body {}, for operations that return nothing.
 type empty struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 }
 
-// handle adds a call that concerns an app.
+// handle registers an operation that acts in one app. It validates the user IDs in the path and query before it calls
+// f.
 func handle[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O, error)) {
 	op.Security = []map[string][]string{{"key": {}}}
 	app := &huma.Schema{Type: huma.TypeString, MinLength: new(1), MaxLength: new(128), Pattern: idPattern}
@@ -206,7 +208,7 @@ func handle[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O,
 				if *user == loneSlash {
 					*user = "/"
 				}
-				if err := a.badUser(*user); err != nil {
+				if err := a.validateUser(*user); err != nil {
 					return out, err
 				}
 			}
@@ -215,8 +217,8 @@ func handle[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O,
 	})
 }
 
-// badUser returns an error if id is not a valid user ID.
-func (a *API) badUser(id string) *Error {
+// validateUser returns an error if id is not a valid user ID.
+func (a *API) validateUser(id string) *Error {
 	if bad := request.User(id); bad != nil {
 		return badRequest("%.64q is not a valid user ID: %s", id, bad.Message)
 	}
@@ -225,7 +227,7 @@ func (a *API) badUser(id string) *Error {
 
 func register[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (O, error)) {
 	op.MaxBodyBytes = maxBody + 1
-	if op.Method != http.MethodGet && op.Path != "/v1/presence" { // that one only reads
+	if op.Method != http.MethodGet && op.Path != "/v1/presence" { // POST /v1/presence only reads
 		op.Middlewares = append(op.Middlewares, a.strictQuery)
 	}
 	huma.Register(a.huma, op, func(ctx context.Context, in *I) (*body[O], error) {
@@ -240,13 +242,13 @@ func register[I, O any](a *API, op huma.Operation, f func(context.Context, *I) (
 const idPattern = "^[A-Za-z0-9._@+=-]{1,128}$"
 
 type (
-	appKey   struct{} // of the request's app
-	boundKey struct{} // of whether its key is bound to that app
+	appKey   struct{} // context key: the request's app
+	boundKey struct{} // context key: whether the API key is bound to that app
 )
 
 func appOf(ctx context.Context) string { app, _ := ctx.Value(appKey{}).(string); return app }
 
-// call asks one shard.
+// call sends a message to one shard and waits up to callTimeout for its response.
 func (a *API) call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -255,7 +257,7 @@ func (a *API) call(ctx context.Context, up *link.Up) (*link.Down, error) {
 		return nil, callError(err)
 	}
 	if down == nil {
-		return nil, wrongAnswer()
+		return nil, unexpectedResponse()
 	}
 	return down, nil
 }
@@ -271,17 +273,17 @@ func userShard(ctx context.Context, user string) uint32 {
 	return link.ShardOf(appOf(ctx), link.KindUser, user)
 }
 
-// act sends a command for a user and waits for its end.
-func (a *API) act(ctx context.Context, act *link.Act) error {
-	acted, err := a.acted(ctx, act)
+// applyUserCommand sends a command to a user's shard and waits for it to finish. It returns a rejection as an error.
+func (a *API) applyUserCommand(ctx context.Context, applyUserCommand *link.Act) error {
+	acted, err := a.callUserShard(ctx, applyUserCommand)
 	if err != nil {
 		return err
 	}
 	return coreError(acted.Code, acted.Message)
 }
 
-// acted is act with what the shard says.
-func (a *API) acted(ctx context.Context, act *link.Act) (*link.Result, error) {
+// callUserShard sends a command to a user's shard and returns the result, which may be a rejection.
+func (a *API) callUserShard(ctx context.Context, act *link.Act) (*link.Result, error) {
 	act.App = appOf(ctx)
 	down, err := a.call(ctx, &link.Up{Shard: userShard(ctx, act.User), Body: &link.Up_Act{Act: act}})
 	if err != nil {
@@ -290,11 +292,11 @@ func (a *API) acted(ctx context.Context, act *link.Act) (*link.Result, error) {
 	if acted := down.GetResult(); acted != nil {
 		return acted, nil
 	}
-	return nil, wrongAnswer()
+	return nil, unexpectedResponse()
 }
 
-// parallel runs f for 0 to n-1, at most as many at a time as there are shards, and
-// waits. A panic of one is raised again here, where the request's is contained.
+// parallel calls f for 0 to n-1, in at most link.Shards goroutines, and waits for all calls. If f panics, parallel
+// panics in the calling goroutine, where ServeHTTP recovers.
 func parallel(n int, f func(i int)) {
 	var next atomic.Int64
 	var all errgroup.Group
@@ -316,7 +318,7 @@ func parallel(n int, f func(i int)) {
 	}
 }
 
-// eachShard runs f for the shards in parallel. f keeps its result, and its failure.
+// eachShard calls f for each shard in parallel. f must store its own result or error.
 func eachShard(shards []uint32, f func(shard uint32)) {
 	parallel(len(shards), func(i int) { f(shards[i]) })
 }
@@ -338,9 +340,9 @@ func (a *API) serveOpenAPI() error {
 	serveYAML := sync.OnceValue(func() http.HandlerFunc {
 		var asYAML bytes.Buffer
 		_ = yaml.Convert(&asYAML, bytes.NewReader(asJSON)) // fails only on invalid JSON
-		return static("application/openapi+yaml", asYAML.Bytes())
+		return staticHandler("application/openapi+yaml", asYAML.Bytes())
 	})
-	a.mux.HandleFunc("GET /v1/openapi.json", static("application/openapi+json", asJSON))
+	a.mux.HandleFunc("GET /v1/openapi.json", staticHandler("application/openapi+json", asJSON))
 	a.mux.HandleFunc("GET /v1/openapi.yaml", func(w http.ResponseWriter, r *http.Request) { serveYAML()(w, r) })
 	return nil
 }
@@ -388,7 +390,7 @@ func marshalOpenAPI(doc *huma.OpenAPI) ([]byte, error) {
 	return json.MarshalIndent(doc, "", "  ")
 }
 
-func static(contentType string, data []byte) http.HandlerFunc {
+func staticHandler(contentType string, data []byte) http.HandlerFunc {
 	tag := fmt.Sprintf("%q", fmt.Sprintf("%x", sha256.Sum256(data))[:16])
 	return func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", contentType)

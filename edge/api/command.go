@@ -14,13 +14,13 @@ import (
 	"muster/edge/request/runner"
 )
 
-// check completes who makes a request, and says what is wrong with it.
-func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) error {
+// checkCommand fills in the app and the node's settings in from, and then authorizes and validates the command.
+func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Command) error {
 	from.App, from.Subscription = appOf(ctx), a.cfg.Subscription
 	from.Level, from.Files = a.cfg.Level, a.cfg.Files
-	from.Backend, from.Invisible = true, true // the user may be
+	from.Backend, from.Invisible = true, true // the user may be invisible
 	line := request.Of(c)
-	if err := asServer(ctx, from, c); err != nil {
+	if err := restrictToServer(ctx, from, c); err != nil {
 		return err
 	}
 	if bad := line.Check(*from, c); bad != nil {
@@ -29,22 +29,22 @@ func (a *API) check(ctx context.Context, from *request.Caller, c *wire.Command) 
 	return nil
 }
 
-// do runs a command for a user and waits for its outcome. It returns the core node's last response.
-func (a *API) do(ctx context.Context, from request.Caller, c *wire.Command) (*link.Down, error) {
-	x := a.run(ctx, from, c)
+// runForResponse runs a command and waits for its outcome. It returns the core node's last response.
+func (a *API) runForResponse(ctx context.Context, from request.Caller, c *wire.Command) (*link.Down, error) {
+	x := a.runCommand(ctx, from, c)
 	return x.last, x.err
 }
 
 // sendCommand runs a command as a user or, if user is empty, as the backend itself, and returns its reply.
 func (a *API) sendCommand(ctx context.Context, user string, c *wire.Command) (*wire.Reply, error) {
-	x := a.run(ctx, request.Caller{User: user}, c)
+	x := a.runCommand(ctx, request.Caller{User: user}, c)
 	return x.reply, x.err
 }
 
-func (a *API) run(ctx context.Context, from request.Caller, c *wire.Command) *httpCommand {
+func (a *API) runCommand(ctx context.Context, from request.Caller, c *wire.Command) *httpCommand {
 	x := &httpCommand{api: a, ctx: ctx, linearizable: from.Linearizable}
 	x.Transport, x.Command = x, c
-	switch x.err = a.check(ctx, &from, c); {
+	switch x.err = a.checkCommand(ctx, &from, c); {
 	case x.err != nil:
 		return x
 	case c.GetRoomList() != nil:
@@ -83,9 +83,9 @@ type httpCommand struct {
 func (x *httpCommand) call(up *link.Up) bool {
 	switch x.last, x.err = x.api.call(x.ctx, up); {
 	case x.err != nil && x.linearizable:
-		x.err = unconfirmed()
+		x.err = unconfirmedError()
 	case x.err == nil && x.last.GetResult() == nil && x.last.GetAnswer() == nil:
-		x.err = wrongAnswer()
+		x.err = unexpectedResponse()
 	}
 	return x.err == nil
 }
@@ -140,7 +140,7 @@ func (x httpSearch) Gather(queries []*link.Up, then func([]*link.Down)) {
 // refusalOf returns the error in a core node's response, or nil if it reports success.
 func refusalOf(d *link.Down) error {
 	if d.GetResult() == nil && d.GetAnswer() == nil {
-		return wrongAnswer()
+		return unexpectedResponse()
 	}
 	if err := request.Refusal(d, coreRefusal); err != nil {
 		return errorOf(err)

@@ -18,7 +18,7 @@ import (
 	"muster/edge/request"
 )
 
-// ContactRow is the relation of a user to another.
+// ContactRow is a user's relationship with another user.
 type ContactRow struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -44,7 +44,7 @@ type contactsReply struct {
 	Cursor   string       `json:"cursor,omitempty" doc:"The cursor for the next page. Absent on the last page."`
 }
 
-// Subscription is a relation to be set.
+// Subscription is a relationship to set.
 type Subscription struct {
 	User         string `json:"user" doc:"The contact's user ID."`
 	Subscription string `json:"subscription" enum:"none,to,from,both" doc:"Who may see whom: to (the user may see the contact), from (the contact may see the user) or both. none ends the relationship."`
@@ -57,7 +57,7 @@ type setContactsRequest struct {
 	}
 }
 
-// ImportRow is a relation to be added or ended, from the user's point of view.
+// ImportRow is a relationship to add or end, from the user's point of view.
 type ImportRow struct {
 	User         string `json:"user" doc:"The user from whose point of view the row is written."`
 	Contact      string `json:"contact" doc:"The contact's user ID."`
@@ -70,7 +70,7 @@ type importRequest struct {
 	}
 }
 
-// ImportResult is how one row ended.
+// ImportResult is the outcome of one ImportRow.
 type ImportResult struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -92,7 +92,7 @@ type contactPath struct {
 
 func (c *contactPath) users() []*string { return []*string{&c.ID, &c.Contact} }
 
-func (a *API) contacts() {
+func (a *API) addContactRoutes() {
 	tag := []string{"contacts"}
 	handle(a, huma.Operation{
 		OperationID: "set-contacts", Method: http.MethodPost, Path: "/v1/users/{id}/contacts", Tags: tag,
@@ -122,12 +122,13 @@ func (a *API) contacts() {
 }
 
 func (a *API) listContacts(ctx context.Context, in *contactsRequest) (contactsReply, error) {
-	after, err := afterOf(in.Cursor)
+	after, err := parseIDCursor(in.Cursor)
 	if err != nil {
 		return contactsReply{}, err
 	}
 	from := request.Caller{User: in.ID, Linearizable: in.Linearizable}
-	down, err := a.do(ctx, from, &wire.Command{Method: &wire.Command_Contacts{Contacts: &wire.Contacts{After: after, Limit: uint32(in.Limit)}}})
+	m := &wire.Contacts{After: after, Limit: uint32(in.Limit)}
+	down, err := a.runForResponse(ctx, from, &wire.Command{Method: &wire.Command_Contacts{Contacts: m}})
 	if err != nil {
 		return contactsReply{}, err
 	}
@@ -135,12 +136,13 @@ func (a *API) listContacts(ctx context.Context, in *contactsRequest) (contactsRe
 	reply := contactsReply{Contacts: make([]ContactRow, 0, len(answer.Contacts))}
 	for _, r := range answer.Contacts {
 		row := contactRow(r)
-		if row != (ContactRow{User: r.User, Subscription: subscriptions[0]}) { // else it is that the other has blocked the user
+		// Skip an empty row: it only records that the other user has blocked this one.
+		if row != (ContactRow{User: r.User, Subscription: subscriptions[0]}) {
 			reply.Contacts = append(reply.Contacts, row)
 		}
 	}
 	if n := len(answer.Contacts); answer.More && n > 0 {
-		reply.Cursor = cursorAfter(answer.Contacts[n-1].User)
+		reply.Cursor = encodeIDCursor(answer.Contacts[n-1].User)
 	}
 	return reply, nil
 }
@@ -161,56 +163,56 @@ func bit(on bool) int {
 	return 0
 }
 
-// A cursor is the last id of the page before.
-const cursorMark = "1:"
+// idCursorPrefix starts a pagination cursor. The rest of the cursor is the last ID of the previous page.
+const idCursorPrefix = "1:"
 
-func cursorAfter(id string) string {
-	return base64.RawURLEncoding.EncodeToString([]byte(cursorMark + id))
+func encodeIDCursor(id string) string {
+	return base64.RawURLEncoding.EncodeToString([]byte(idCursorPrefix + id))
 }
 
-func afterOf(cursor string) (string, error) {
+func parseIDCursor(cursor string) (string, error) {
 	if cursor == "" {
 		return "", nil
 	}
 	data, err := base64.RawURLEncoding.DecodeString(cursor)
-	id, ok := strings.CutPrefix(string(data), cursorMark)
+	id, ok := strings.CutPrefix(string(data), idCursorPrefix)
 	if err != nil || !ok || id == "" || len(id) > wire.MaxID || !utf8.ValidString(id) {
 		return "", badRequest("query.cursor: invalid; use a cursor that this endpoint returned")
 	}
 	return id, nil
 }
 
-// ask reads something of one user.
-func (a *API) ask(ctx context.Context, user string, ask *link.Ask) (*link.Answer, error) {
-	down, err := a.askShard(ctx, userShard(ctx, user), ask)
-	if err != nil && ask.Linearizable {
-		return nil, unconfirmed()
+// askUserShard sends a query to a user's shard and returns the answer.
+func (a *API) askUserShard(ctx context.Context, user string, askUserShard *link.Ask) (*link.Answer, error) {
+	down, err := a.askShard(ctx, userShard(ctx, user), askUserShard)
+	if err != nil && askUserShard.Linearizable {
+		return nil, unconfirmedError()
 	}
 	if err != nil {
 		return nil, err
 	}
 	answer := down.GetAnswer()
 	if answer == nil {
-		return nil, wrongAnswer()
+		return nil, unexpectedResponse()
 	}
 	return answer, coreError(answer.Code, answer.Message)
 }
 
-// setContacts makes relations of one user what the request says.
+// setContacts sets each listed relationship of one user, replacing any existing one with the same contact.
 func (a *API) setContacts(ctx context.Context, in *setContactsRequest) (results, error) {
 	rows := make([]ImportResult, len(in.Body.Contacts))
-	said := make([]string, len(rows))
+	directions := make([]string, len(rows))
 	first := map[string]int{}
 	for i := range rows {
 		row, wrong := readItem(a, &in.Body.Contacts[i])
-		rows[i], said[i] = ImportResult{User: in.ID, Contact: row.User, Error: wrong}, row.Subscription
-		if j, twice := first[row.User]; twice && wrong == nil && said[j] != said[i] {
+		rows[i], directions[i] = ImportResult{User: in.ID, Contact: row.User, Error: wrong}, row.Subscription
+		if j, twice := first[row.User]; twice && wrong == nil && directions[j] != directions[i] {
 			rows[i].Error = badRequest("item %d sets a different subscription for the same user", j)
 		} else if wrong == nil {
 			first[row.User] = i
 		}
 	}
-	a.relate(ctx, rows, said, false)
+	a.applyRelations(ctx, rows, directions, false)
 	out := results{Results: make([]Result, len(rows))}
 	for i, r := range rows {
 		out.Results[i] = Result{User: r.Contact, Error: r.Error}
@@ -220,7 +222,7 @@ func (a *API) setContacts(ctx context.Context, in *setContactsRequest) (results,
 
 func (a *API) removeContact(ctx context.Context, in *contactPath) (empty, error) {
 	row := []ImportResult{{User: in.ID, Contact: in.Contact}}
-	a.relate(ctx, row, []string{"none"}, false)
+	a.applyRelations(ctx, row, []string{"none"}, false)
 	if row[0].Error != nil {
 		return empty{}, row[0].Error
 	}
@@ -229,22 +231,23 @@ func (a *API) removeContact(ctx context.Context, in *contactPath) (empty, error)
 
 func (a *API) importContacts(ctx context.Context, in *importRequest) (importReply, error) {
 	rows := make([]ImportResult, len(in.Body.Rows))
-	said := make([]string, len(rows))
+	directions := make([]string, len(rows))
 	for i := range rows {
 		row, wrong := readItem(a, &in.Body.Rows[i])
-		rows[i], said[i] = ImportResult{User: row.User, Contact: row.Contact, Error: wrong}, row.Subscription
+		rows[i], directions[i] = ImportResult{User: row.User, Contact: row.Contact, Error: wrong}, row.Subscription
 	}
-	a.relate(ctx, rows, said, true)
+	a.applyRelations(ctx, rows, directions, true)
 	return importReply{Results: rows}, nil
 }
 
-// relate sets on both sides the relations that said has for the rows, or adds to them: one act per user who
-// is named, in parallel, once all have been asked whether there is room. A row that has an error already is left out.
-func (a *API) relate(ctx context.Context, rows []ImportResult, said []string, add bool) {
+// applyRelations gives each row's two users the relationship at the same index of directions. If add is set, it adds to
+// an existing relationship instead of replacing it. A dry run first checks every user's limit. Then each user gets one
+// command, in parallel. Rows that already have an error are skipped, and rows that fail get one.
+func (a *API) applyRelations(ctx context.Context, rows []ImportResult, directions []string, add bool) {
 	sides := map[string][]*link.ContactRow{}
 	last := map[[2]string]*link.ContactRow{}
 	var users []string
-	side := func(user, other string, to, from bool) {
+	addSide := func(user, other string, to, from bool) {
 		if r := last[[2]string{user, other}]; r != nil && (r.To || r.From) && (to || from) {
 			r.To, r.From = r.To || to, r.From || from
 			return
@@ -257,59 +260,71 @@ func (a *API) relate(ctx context.Context, rows []ImportResult, said []string, ad
 		sides[user] = append(sides[user], r)
 	}
 	for i := range rows {
-		r, to, from := &rows[i], said[i] == "to" || said[i] == "both", said[i] == "from" || said[i] == "both"
+		r, direction := &rows[i], directions[i]
+		to, from := direction == "to" || direction == "both", direction == "from" || direction == "both"
 		if r.Error == nil {
-			r.Error = cmp.Or(a.badUser(r.User), a.badUser(r.Contact))
+			r.Error = cmp.Or(a.validateUser(r.User), a.validateUser(r.Contact))
 		}
 		switch {
 		case r.Error != nil:
 		case r.User == r.Contact:
 			r.Error = badRequest("a user cannot be their own contact")
 		default:
-			side(r.User, r.Contact, to, from)
-			side(r.Contact, r.User, from, to)
+			addSide(r.User, r.Contact, to, from)
+			addSide(r.Contact, r.User, from, to)
 		}
 	}
-	wrong := a.imports(ctx, users, sides, &link.Import{Add: add, Each: true, Check: true})
+	failures := a.importSides(ctx, users, sides, &link.Import{Add: add, Each: true, Check: true})
 	for user, rows := range sides {
-		sides[user] = slices.DeleteFunc(rows, func(r *link.ContactRow) bool { return wrong[pairOf(user, r.User)] != nil })
+		sides[user] = slices.DeleteFunc(rows, func(r *link.ContactRow) bool {
+			return failures[pairOf(user, r.User)] != nil
+		})
 	}
 	undo := map[string][]*link.ContactRow{}
-	for pair, err := range a.imports(ctx, users, sides, &link.Import{Add: add, Each: true}) {
-		wrong[pair] = err
-		if err.Code == uint32(wire.CodeLimitExceeded) { // reached since it was looked at: the other side has no relation, either
+	for pair, err := range a.importSides(ctx, users, sides, &link.Import{Add: add, Each: true}) {
+		failures[pair] = err
+		// A limit was reached after the dry run. End the relationship for both users, so that they agree.
+		if err.Code == uint32(wire.CodeLimitExceeded) {
 			undo[pair[0]] = append(undo[pair[0]], &link.ContactRow{User: pair[1]})
 			undo[pair[1]] = append(undo[pair[1]], &link.ContactRow{User: pair[0]})
 		}
 	}
-	maps.Copy(wrong, a.imports(ctx, users, undo, &link.Import{Each: true}))
+	maps.Copy(failures, a.importSides(ctx, users, undo, &link.Import{Each: true}))
 	for i := range rows {
 		if r := &rows[i]; r.Error == nil {
-			r.Error = wrong[pairOf(r.User, r.Contact)]
+			r.Error = failures[pairOf(r.User, r.Contact)]
 		}
 	}
 }
 
-// pairOf is two users, whoever is named first.
+// pairOf returns a map key for two users that does not depend on their order.
 func pairOf(a, b string) [2]string { return [2]string{min(a, b), max(a, b)} }
 
-// imports gives each user its side of some relations, in parallel, and returns why some were refused. how says the rest.
-func (a *API) imports(ctx context.Context, users []string, sides map[string][]*link.ContactRow, how *link.Import) map[[2]string]*Error {
+// importSides sends each user their side of the relationships, in parallel and with the flags in mode. It returns the
+// errors by pair of users.
+func (a *API) importSides(
+	ctx context.Context, users []string, sides map[string][]*link.ContactRow, mode *link.Import,
+) map[[2]string]*Error {
 	var mu sync.Mutex
-	wrong := map[[2]string]*Error{}
+	failures := map[[2]string]*Error{}
 	parallel(len(users), func(i int) {
 		user, rows := users[i], sides[users[i]]
-		if len(rows) == 0 || how.Check && !slices.ContainsFunc(rows, func(r *link.ContactRow) bool { return r.To || r.From }) {
-			return // there is always room for an end
+		if len(rows) == 0 ||
+			mode.Check && !slices.ContainsFunc(rows, func(r *link.ContactRow) bool { return r.To || r.From }) {
+			return // ending a relationship cannot exceed a limit
 		}
-		act := &link.Act{User: user, What: &link.Act_Import{Import: &link.Import{Rows: rows, Add: how.Add, Each: how.Each, Check: how.Check}}}
-		acted, err := a.acted(ctx, act)
+		act := &link.Act{User: user, What: &link.Act_Import{Import: &link.Import{
+			Rows: rows, Add: mode.Add, Each: mode.Each, Check: mode.Check,
+		}}}
+		result, err := a.callUserShard(ctx, act)
 		if err == nil {
-			err = coreError(acted.Code, acted.Message)
+			err = coreError(result.Code, result.Message)
 		}
-		refuse := func(other string, e *Error) { // of two errors the one counts that may pass
-			if old := wrong[pairOf(user, other)]; old == nil || e.Retryable && !old.Retryable || e.Retryable == old.Retryable && e.Message < old.Message {
-				wrong[pairOf(user, other)] = e
+		// If both sides fail, the retryable error wins.
+		refuse := func(other string, e *Error) {
+			if old := failures[pairOf(user, other)]; old == nil || e.Retryable && !old.Retryable ||
+				e.Retryable == old.Retryable && e.Message < old.Message {
+				failures[pairOf(user, other)] = e
 			}
 		}
 		mu.Lock()
@@ -319,16 +334,16 @@ func (a *API) imports(ctx context.Context, users []string, sides map[string][]*l
 				refuse(r.User, callError(err))
 			}
 		}
-		for _, other := range acted.GetRefused() {
-			refuse(other, Fail(wire.CodeLimitExceeded, 0, "%s has too many %s", user, acted.Message))
+		for _, other := range result.GetRefused() {
+			refuse(other, Fail(wire.CodeLimitExceeded, 0, "%s has too many %s", user, result.Message))
 		}
 	})
-	return wrong
+	return failures
 }
 
-// setBlocks is one change of the user who blocks; its shard tells the others.
+// setBlocks sends one command to the blocking user's shard, which notifies the other users.
 func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, error) {
-	out, err := a.names(in)
+	out, err := a.readBlockUsers(in)
 	if err != nil {
 		return results{}, err
 	}
@@ -343,7 +358,8 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 		}
 	}
 	if len(change.Add)+len(change.Remove) > 0 {
-		down, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_Block{Block: change}})
+		down, err := a.runForResponse(ctx, request.Caller{User: in.ID},
+			&wire.Command{Method: &wire.Command_Block{Block: change}})
 		if err != nil {
 			return results{}, err
 		}
@@ -352,7 +368,7 @@ func (a *API) setBlocks(ctx context.Context, in *relationRequest) (results, erro
 	return results{Results: out}, nil
 }
 
-// markRefused gives an error to the rows that have met a limit.
+// markRefused sets an error on the rows that the shard rejected because of a limit.
 func markRefused(rows []Result, acted *link.Result) {
 	for i := range rows {
 		if slices.Contains(acted.GetRefused(), rows[i].User) {
@@ -362,5 +378,5 @@ func markRefused(rows []Result, acted *link.Result) {
 }
 
 func (a *API) invalidateGraph(ctx context.Context, in *UserPath) (empty, error) {
-	return empty{}, a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Regraph{Regraph: true}})
+	return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Regraph{Regraph: true}})
 }

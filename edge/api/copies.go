@@ -7,6 +7,12 @@ import (
 	"muster/clients/wire"
 )
 
+func copyPresenceOf(to *Presence, from *link.View) {
+	to.Text = from.GetText()
+	to.Emoji = from.GetEmoji()
+	to.Joinable = from.GetJoinable()
+}
+
 func copyStatusIn(to *wire.Status, from *statusRequestBody) {
 	to.State = from.State
 	to.Text = from.Text
@@ -21,10 +27,4 @@ func copyClaimIn(to *wire.Claim, from *claimRequestBody) {
 	to.Text = from.Text
 	to.Emoji = from.Emoji
 	to.ClientId = from.ClientID
-}
-
-func copyPresent(to *Presence, from *link.View) {
-	to.Text = from.GetText()
-	to.Emoji = from.GetEmoji()
-	to.Joinable = from.GetJoinable()
 }

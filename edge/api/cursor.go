@@ -7,30 +7,30 @@ import (
 	"muster/actors/link"
 )
 
-// place is how far a reader has got in the events of one shard. era is the shard's generation and 1; 0: it has read
-// nothing yet.
-type place struct{ era, seq uint64 }
+// position is how far a reader has read the events of one shard. era is the shard's generation plus 1, or 0 if the
+// reader has read nothing yet.
+type position struct{ era, seq uint64 }
 
-// places is a cursor over all shards; to clients it is an opaque word.
-type places [link.Shards]place
+// eventCursor holds a reader's position in every shard. Clients see it as an opaque string.
+type eventCursor [link.Shards]position
 
-// placesMark is the first byte of a cursor, and its version.
-const placesMark = 2
+// eventCursorVersion is the first byte of an encoded cursor.
+const eventCursorVersion = 2
 
-func (p *places) String() string {
-	b := []byte{placesMark}
+func (p *eventCursor) String() string {
+	b := []byte{eventCursorVersion}
 	for _, at := range p {
 		b = binary.AppendUvarint(binary.AppendUvarint(b, at.era), at.seq)
 	}
 	return base64.RawURLEncoding.EncodeToString(b)
 }
 
-// maxCursor is the most characters of a cursor over all shards.
+// maxCursor is the maximum length of an encoded eventCursor.
 const maxCursor = (1+2*link.Shards*binary.MaxVarintLen64)*4/3 + 1
 
-func parsePlaces(cursor string) (p places, err error) {
+func parseEventCursor(cursor string) (p eventCursor, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(cursor)
-	if err != nil || len(b) == 0 || b[0] != placesMark {
+	if err != nil || len(b) == 0 || b[0] != eventCursorVersion {
 		return p, badCursor()
 	}
 	b = b[1:]
@@ -38,13 +38,13 @@ func parsePlaces(cursor string) (p places, err error) {
 		for _, to := range []*uint64{&p[i].era, &p[i].seq} {
 			v, n := binary.Uvarint(b)
 			if n <= 0 {
-				return places{}, badCursor()
+				return eventCursor{}, badCursor()
 			}
 			*to, b = v, b[n:]
 		}
 	}
 	if len(b) > 0 {
-		return places{}, badCursor()
+		return eventCursor{}, badCursor()
 	}
 	return p, nil
 }

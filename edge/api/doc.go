@@ -21,7 +21,8 @@
 //	chat.go, members.go                            persistent rooms and their members
 //	lobbies.go, servers.go                         lobbies; what a game server may call
 //	pools.go                                       the list of matchmaking pools
-//	acts.go, owned.go, relations.go, contacts.go   changes to a user
+//	status.go, sessions.go, usercommands.go        status and claims; disconnects and revocations; other commands
+//	relations.go, contacts.go                      privacy rules, blocks and contacts
 //	publish.go, outbox.go, push.go                 the outbox; test push notifications
 //	events.go, stream.go, cursor.go                the event feed
 //	archives.go                                    the calls of muster export and muster import

@@ -61,7 +61,7 @@ func TestGuide(t *testing.T) {
 				t.Errorf("not in the form of this guide: %s", line)
 				continue
 			}
-			method, path, auth, body := c[2], c[3], c[4], strings.NewReplacer("'$CURSOR'", (&places{}).String(), "'$ID'", "0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55",
+			method, path, auth, body := c[2], c[3], c[4], strings.NewReplacer("'$CURSOR'", (&eventCursor{}).String(), "'$ID'", "0198f3c2-5a10-7d3e-9c41-6b1f0a2d4e55",
 				"'$ALICE'", "1800000000000", "'$BOB'", "1800000000001", "'$CLAIM'", "1800000000002").Replace(c[6])
 			if method == "" {
 				method = "GET"

@@ -44,7 +44,7 @@ func TestEraseAsksWhoNames(t *testing.T) {
 
 func TestEraseTellsManyInParts(t *testing.T) {
 	core := newFake(t)
-	many := make([]*link.ContactRow, 2*namingAtOnce+1)
+	many := make([]*link.ContactRow, 2*maxReferrers+1)
 	for i := range many {
 		many[i] = &link.ContactRow{User: fmt.Sprint("u", i)}
 	}
@@ -60,7 +60,7 @@ func TestEraseTellsManyInParts(t *testing.T) {
 			parts = append(parts, len(up.GetAct().Naming))
 		}
 	}
-	if w.Code != http.StatusOK || !slices.Equal(parts, []int{namingAtOnce, namingAtOnce, 1}) {
+	if w.Code != http.StatusOK || !slices.Equal(parts, []int{maxReferrers, maxReferrers, 1}) {
 		t.Error(w.Code, w.Body, parts)
 	}
 }

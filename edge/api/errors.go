@@ -17,8 +17,8 @@ import (
 	"muster/edge/publish"
 )
 
-// Error is the body of every answer that is not a success, and of an item of a
-// batch that failed. docs/reference/errors.md lists the codes.
+// Error is the body of every error response. It also reports a failed item of a batch. docs/reference/errors.md lists
+// the codes.
 type Error struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -42,7 +42,7 @@ func (*Error) TransformSchema(r huma.Registry, s *huma.Schema) *huma.Schema {
 func (e *Error) Error() string  { return e.Name + ": " + e.Message }
 func (e *Error) GetStatus() int { return e.status }
 
-// GetHeaders tells HTTP clients that know no body when to come again.
+// GetHeaders returns the Retry-After header, for HTTP clients that do not read the body.
 func (e *Error) GetHeaders() http.Header {
 	h := http.Header{}
 	if e.RetryAfterMs > 0 {
@@ -51,7 +51,7 @@ func (e *Error) GetHeaders() http.Header {
 	return h
 }
 
-// Fail makes the error of a code, with its HTTP status.
+// Fail returns an error with the given code and that code's HTTP status.
 func Fail(code wire.Code, retryAfter time.Duration, format string, args ...any) *Error {
 	return errorOf(code.Error(fmt.Sprintf(format, args...), retryAfter))
 }
@@ -74,7 +74,7 @@ func badRequest(format string, args ...any) *Error {
 	return Fail(wire.CodeBadRequest, 0, format, args...)
 }
 
-// httpError is an error that HTTP itself defines; it keeps HTTP's status.
+// httpError returns an error for an HTTP status. The response keeps that status instead of the error code's usual one.
 func httpError(status int, message string) *Error {
 	code := wire.CodeBadRequest
 	switch {
@@ -86,14 +86,14 @@ func httpError(status int, message string) *Error {
 		code = wire.CodeInternal
 	}
 	e := Fail(code, 0, "%s", message)
-	if status != http.StatusUnprocessableEntity { // huma's for a body that does not fit the schema
+	if status != http.StatusUnprocessableEntity { // huma's status for a schema violation, which becomes 400
 		e.status = status
 	}
 	return e
 }
 
-// newHumaError makes huma speak our errors. Details name the field; the value that
-// was sent is not echoed.
+// newHumaError replaces huma.NewError, so that huma's errors have Muster's format. The message names the invalid
+// fields, but does not echo their values.
 func newHumaError(status int, message string, errs ...error) huma.StatusError {
 	var details []string
 	for _, err := range errs {
@@ -114,7 +114,7 @@ func newHumaError(status int, message string, errs ...error) huma.StatusError {
 	return httpError(status, message)
 }
 
-// coreError is the refusal of a shard.
+// coreError converts a shard's result code to an error, or to nil for OK.
 func coreError(code link.Code, message string) error {
 	if code == link.Code_OK {
 		return nil
@@ -133,7 +133,8 @@ func coreRefusal(code link.Code, message string) *wire.Error {
 	return publish.Refusal(code).Error(message, wait)
 }
 
-// callError is a shard that did not answer. A command may have reached it all the same.
+// callError returns the *Error in err, if there is one. Any other error means that a shard did not respond, although
+// the command may have reached it.
 func callError(err error) *Error {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e
@@ -141,13 +142,13 @@ func callError(err error) *Error {
 	return Fail(wire.CodeNotReady, time.Second, "the shard did not respond; the change may or may not have been applied")
 }
 
-// unconfirmed is a linearizable read that the shard did not answer.
-func unconfirmed() *Error {
+// unconfirmedError returns the error for a linearizable read that the shard did not answer.
+func unconfirmedError() *Error {
 	return Fail(wire.CodeNotReady, 200*time.Millisecond, "the shard could not confirm in time that its data is current")
 }
 
-// wrongAnswer is an answer of a kind that the request does not have.
-func wrongAnswer() *Error {
+// unexpectedResponse returns the error for a shard's response whose type does not match the request.
+func unexpectedResponse() *Error {
 	return Fail(wire.CodeInternal, 0, "the shard returned an unexpected response")
 }
 

@@ -14,13 +14,13 @@ import (
 	"muster/clients/wire"
 )
 
-// Replayer is the webhook's dispatcher.
+// Replayer is the part of the webhook dispatcher that the API uses.
 type Replayer interface {
-	// Replay sends the events of a shard after seq again. It is an error if who leads the shard cannot be asked.
+	// Replay delivers a shard's events after seq again. It fails if the shard's leader cannot be reached.
 	Replay(ctx context.Context, shard uint32, seq uint64) error
 }
 
-// Event is one thing that happened to a user.
+// Event is an entry of the event feed.
 type Event struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -76,7 +76,7 @@ type replayReply struct {
 	Complete bool `json:"complete" doc:"False if some shards could not start the replay. Repeat the request in that case."`
 }
 
-func (a *API) events() {
+func (a *API) addEventRoutes() {
 	tag := []string{"events"}
 	handle(a, huma.Operation{
 		OperationID: "events", Method: http.MethodGet, Path: "/v1/events", Tags: tag,
@@ -98,16 +98,16 @@ func (a *API) events() {
 		Description: "Delivers all events after a cursor again, with their original event_id. A shard whose " +
 			"deliveries have not reached the cursor is not affected. The replay covers all apps, so it requires a " +
 			"key that is not bound to an app.",
-	}, a.replay)
+	}, a.replayEvents)
 }
 
-// fetched is what one shard has to give.
-type fetched struct {
-	place  place
-	events []*link.Event
-	more   bool
-	missed bool
-	ok     bool
+// shardEvents is the result of reading the events of one shard.
+type shardEvents struct {
+	position position
+	events   []*link.Event
+	more     bool
+	missed   bool
+	ok       bool
 }
 
 // askEvents asks one shard for up to limit events after a sequence number.
@@ -117,9 +117,9 @@ func (a *API) askEvents(ctx context.Context, shard uint32, after uint64, limit i
 	return down.GetAnswer(), err
 }
 
-// eventsAfter asks one shard for events after a place.
-func (a *API) eventsAfter(ctx context.Context, shard uint32, from place, limit int) (f fetched) {
-	f = fetched{place: from}
+// fetchEvents is the fetchFunc of the event feed. It detects whether the reader has missed events.
+func (a *API) fetchEvents(ctx context.Context, shard uint32, from position, limit int) (f shardEvents) {
+	f = shardEvents{position: from}
 	ask := func(after uint64) *link.Answer {
 		if answer, err := a.askEvents(ctx, shard, after, limit); err == nil && answer.GetCode() == link.Code_OK {
 			return answer
@@ -132,7 +132,7 @@ func (a *API) eventsAfter(ctx context.Context, shard uint32, from place, limit i
 	}
 	was := from
 	if known, lost := was.era != 0, was.era != answer.Generation+1; known && (lost || answer.Last != 0 && was.seq > answer.Last) {
-		// The shard has lost history: its numbers began again somewhere before.
+		// The shard has lost history and reuses sequence numbers, so restart at its oldest event.
 		f.missed = true
 		if answer = ask(0); answer == nil {
 			return f
@@ -141,50 +141,52 @@ func (a *API) eventsAfter(ctx context.Context, shard uint32, from place, limit i
 	} else if known && was.seq < answer.Last && (answer.First == 0 || answer.First > was.seq+1) {
 		f.missed = true
 	}
-	was.seq = max(was.seq+1, answer.First) - 1 // there is nothing before, and that is said
-	f.place = place{answer.Generation + 1, was.seq}
+	was.seq = max(was.seq+1, answer.First) - 1 // skip events that are no longer retained; f.missed reports the gap
+	f.position = position{answer.Generation + 1, was.seq}
 	for _, e := range answer.Events {
-		if e.Seq > was.seq { // in order, whatever is answered
+		if e.Seq > was.seq { // drop any event that is out of order
 			was.seq = e.Seq
 			f.events = append(f.events, e)
 		}
 	}
 	f.ok, f.more = true, len(f.events) > 0 && (was.seq < answer.Last || len(f.events) >= limit)
 	if len(f.events) == 0 {
-		f.place.seq = max(f.place.seq, answer.Last) // what is between is no longer kept
+		f.position.seq = max(f.position.seq, answer.Last) // the events up to Last are no longer retained
 	}
 	return f
 }
 
-// page is a part of the events of all shards.
-type page struct {
+// eventPage is a page of events, merged from all shards.
+type eventPage struct {
 	events []Event
-	at     places
-	before places // just before the first event of each shard; of the others nothing
+	at     eventCursor
+	before eventCursor // just before each shard's first event on this page; zero for shards without one
 	more   bool
 	missed bool
 	failed bool
 }
 
-// most is how often a page asks again when all it was given is of other apps or types.
-const most = 8
+// maxFetchRounds limits how often readPage queries the shards while all their events are of other apps or types.
+const maxFetchRounds = 8
 
-// fetchFunc reads up to limit events of one shard after a place.
-type fetchFunc func(ctx context.Context, shard uint32, from place, limit int) fetched
+// fetchFunc reads up to limit events of one shard after a position.
+type fetchFunc func(ctx context.Context, shard uint32, from position, limit int) shardEvents
 
-// readPage merges the shards' events by time, which keeps the order of each.
-func readPage(ctx context.Context, at places, limit int, wanted func(*link.Event) bool, fetch fetchFunc) page {
-	p := page{at: at, events: []Event{}}
+// readPage reads the events after a cursor and merges them by time. Each shard's events keep their order.
+func readPage(
+	ctx context.Context, at eventCursor, limit int, wanted func(*link.Event) bool, fetch fetchFunc,
+) eventPage {
+	p := eventPage{at: at, events: []Event{}}
 	share := min(limit, max(16, limit/8))
-	for range most {
-		var list [link.Shards]fetched
+	for range maxFetchRounds {
+		var list [link.Shards]shardEvents
 		p.more = false
 		eachShard(allShards, func(shard uint32) { list[shard] = fetch(ctx, shard, p.at[shard], share) })
 		for i := range list {
 			p.missed = p.missed || list[i].missed
 			p.failed = p.failed || !list[i].ok
 			p.more = p.more || list[i].more
-			p.at[i] = list[i].place
+			p.at[i] = list[i].position
 		}
 		for {
 			first := -1
@@ -205,7 +207,7 @@ func readPage(ctx context.Context, at places, limit int, wanted func(*link.Event
 			p.at[first].seq = e.Seq
 			if wanted(e) {
 				if p.before[first].era == 0 {
-					p.before[first] = place{e.Generation + 1, e.Seq - 1}
+					p.before[first] = position{e.Generation + 1, e.Seq - 1}
 				}
 				p.events = append(p.events, eventOf(uint32(first), e))
 			}
@@ -223,8 +225,8 @@ func eventOf(shard uint32, e *link.Event) Event {
 	}
 }
 
-// wanted picks the events of the caller's app, and of some types if any are named.
-func (in *eventsRequest) wanted(app string) func(*link.Event) bool {
+// filter returns a function that accepts the events of app, and only the requested types if there are any.
+func (in *eventsRequest) filter(app string) func(*link.Event) bool {
 	types := map[string]bool{}
 	for _, t := range in.Types {
 		for _, one := range strings.Split(t, ",") {
@@ -234,33 +236,34 @@ func (in *eventsRequest) wanted(app string) func(*link.Event) bool {
 	return func(e *link.Event) bool { return e.App == app && (len(types) == 0 || types[e.Type]) }
 }
 
-// from is where the reader goes on.
-func (in *eventsRequest) from(ctx context.Context, a *API) (places, error) {
-	if err := a.kept(ctx); err != nil {
-		return places{}, err
+// startCursor returns the cursor at which to start reading.
+func (in *eventsRequest) startCursor(ctx context.Context, a *API) (eventCursor, error) {
+	if err := a.requireEvents(ctx); err != nil {
+		return eventCursor{}, err
 	}
 	switch in.Cursor {
 	case "":
-		return places{}, nil
+		return eventCursor{}, nil
 	case "now":
-		return a.newest(ctx)
+		return a.newestCursor(ctx)
 	}
-	return parsePlaces(in.Cursor)
+	return parseEventCursor(in.Cursor)
 }
 
 var errEventsOff = Fail(wire.CodeNotAvailable, 0, "events are not enabled: start the core nodes with --events or --webhook")
 
-// kept asks one core whether there are events at all: what this node is set to says nothing if it is only an edge.
-// What does not answer now is left out of the page later.
-func (a *API) kept(ctx context.Context) error {
+// requireEvents returns an error if events are disabled. It asks a core node, because an edge node's own settings do
+// not show that. If the shard does not respond, it returns nil: the page reports such shards as incomplete.
+func (a *API) requireEvents(ctx context.Context) error {
 	if answer, _ := a.askEvents(ctx, 0, math.MaxInt64, 1); answer.GetCode() == link.Code_NOT_FOUND {
 		return errEventsOff
 	}
 	return nil
 }
 
-// newest is a cursor after all that there is. It needs every shard: one that was left out would begin at its oldest.
-func (a *API) newest(ctx context.Context) (at places, err error) {
+// newestCursor returns the cursor after the newest event. It fails unless every shard responds, because a missing shard
+// would be read from its oldest event.
+func (a *API) newestCursor(ctx context.Context) (at eventCursor, err error) {
 	var mu sync.Mutex
 	eachShard(allShards, func(shard uint32) {
 		answer, callErr := a.askEvents(ctx, shard, math.MaxInt64, 1)
@@ -273,42 +276,42 @@ func (a *API) newest(ctx context.Context) (at places, err error) {
 			err = callErr
 			return
 		}
-		at[shard] = place{answer.GetGeneration() + 1, answer.GetLast()}
+		at[shard] = position{answer.GetGeneration() + 1, answer.GetLast()}
 	})
 	return at, err
 }
 
 func (a *API) listEvents(ctx context.Context, in *eventsRequest) (eventsReply, error) {
-	at, err := in.from(ctx, a)
+	at, err := in.startCursor(ctx, a)
 	if err != nil {
 		return eventsReply{}, err
 	}
-	p := readPage(ctx, at, in.Limit, in.wanted(appOf(ctx)), a.eventsAfter)
+	p := readPage(ctx, at, in.Limit, in.filter(appOf(ctx)), a.fetchEvents)
 	return eventsReply{Events: p.events, Cursor: p.at.String(), More: p.more, Missed: p.missed, Complete: !p.failed}, nil
 }
 
-// deadEvents reads the letters. They are kept by seq like events, but not all seqs are there.
+// deadEvents lists the events that webhook delivery gave up on. They keep their sequence numbers, so gaps are normal.
 func (a *API) deadEvents(ctx context.Context, in *deadRequest) (deadReply, error) {
-	at := places{}
-	if err := a.kept(ctx); err != nil {
+	at := eventCursor{}
+	if err := a.requireEvents(ctx); err != nil {
 		return deadReply{}, err
 	}
 	if in.Cursor != "" {
 		var err error
-		if at, err = parsePlaces(in.Cursor); err != nil {
+		if at, err = parseEventCursor(in.Cursor); err != nil {
 			return deadReply{}, err
 		}
 	}
-	p := readPage(ctx, at, in.Limit, (&eventsRequest{}).wanted(appOf(ctx)), a.lettersAfter)
+	p := readPage(ctx, at, in.Limit, (&eventsRequest{}).filter(appOf(ctx)), a.fetchDeadEvents)
 	reply := deadReply{Events: p.events, Cursor: p.at.String(), More: p.more, Complete: !p.failed}
-	if p.before != (places{}) {
+	if p.before != (eventCursor{}) {
 		reply.Replay = p.before.String()
 	}
 	return reply, nil
 }
 
-func (a *API) lettersAfter(ctx context.Context, shard uint32, from place, limit int) (f fetched) {
-	f = fetched{place: from}
+func (a *API) fetchDeadEvents(ctx context.Context, shard uint32, from position, limit int) (f shardEvents) {
+	f = shardEvents{position: from}
 	letters := &link.DeadLettersPage{After: from.seq, Limit: uint32(limit)}
 	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_DeadLetters{DeadLetters: letters}})
 	answer := down.GetAnswer()
@@ -318,21 +321,21 @@ func (a *API) lettersAfter(ctx context.Context, shard uint32, from place, limit 
 	f.ok, f.more = true, answer.More && len(answer.Events) > 0
 	for _, e := range answer.Events {
 		if e.Seq > from.seq {
-			from.seq, f.place.era = e.Seq, e.Generation+1
+			from.seq, f.position.era = e.Seq, e.Generation+1
 			f.events = append(f.events, e)
 		}
 	}
 	return f
 }
 
-func (a *API) replay(ctx context.Context, in *replayRequest) (replayReply, error) {
+func (a *API) replayEvents(ctx context.Context, in *replayRequest) (replayReply, error) {
 	if a.cfg.Hooks == nil {
 		return replayReply{}, Fail(wire.CodeNotAvailable, 0, "no webhook is configured (--webhook)")
 	}
 	if bound, _ := ctx.Value(boundKey{}).(bool); bound {
 		return replayReply{}, Fail(wire.CodePermissionDenied, 0, "replay affects all apps, so it requires an API key that is not bound to an app")
 	}
-	at, err := parsePlaces(in.Body.Cursor)
+	at, err := parseEventCursor(in.Body.Cursor)
 	if err != nil {
 		return replayReply{}, err
 	}

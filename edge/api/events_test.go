@@ -264,15 +264,15 @@ func TestDeadAndReplay(t *testing.T) {
 
 func TestBadCursors(t *testing.T) {
 	a := newAPI(t, newFake(t))
-	good := (&places{}).String()
+	good := (&eventCursor{}).String()
 	for _, c := range []string{"x", "%20", "AA", "Ag", good + "AA", good[:len(good)-2], "MTpib2I", strings.Repeat("A", 1801)} {
 		for _, path := range []string{"/v1/events", "/v1/events/dead"} {
 			wantError(t, do(a, newRequest("GET", path+"?cursor="+c, "")), 400, wire.CodeBadRequest)
 		}
 	}
-	var far places
+	var far eventCursor
 	for i := range far {
-		far[i] = place{math.MaxUint64, math.MaxUint64}
+		far[i] = position{math.MaxUint64, math.MaxUint64}
 	}
 	if n := len(far.String()); n > 1800 || n > maxCursor {
 		t.Fatalf("a cursor of %d characters", n)
@@ -280,14 +280,14 @@ func TestBadCursors(t *testing.T) {
 }
 
 func FuzzPlaces(f *testing.F) {
-	f.Add((&places{3: {1, 2}, 9: {1, math.MaxUint64}}).String())
+	f.Add((&eventCursor{3: {1, 2}, 9: {1, math.MaxUint64}}).String())
 	f.Add("Ag")
 	f.Fuzz(func(t *testing.T, s string) {
-		p, err := parsePlaces(s)
+		p, err := parseEventCursor(s)
 		if err != nil {
 			return
 		}
-		if again, err := parsePlaces(p.String()); err != nil || again != p {
+		if again, err := parseEventCursor(p.String()); err != nil || again != p {
 			t.Fatalf("%q: %v %v", s, again, err)
 		}
 	})
@@ -405,7 +405,7 @@ func TestStreamLives(t *testing.T) {
 		if n := strings.Count(w.Body.String(), "id: "); n < 4 || n > 5 {
 			t.Fatalf("%d cursors in a minute", n)
 		}
-		a.streaming.Store(maxStreams)
+		a.openStreams.Store(maxStreams)
 		r = r.WithContext(t.Context())
 		wantError(t, do(a, r), 503, wire.CodeBusy)
 	})

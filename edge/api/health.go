@@ -5,8 +5,8 @@ import (
 	"net/http"
 )
 
-// Health adds /healthz (the process answers) and /readyz (it may get traffic; if
-// not, 503 and why) to a mux: the API's, and the one of the clients' listener.
+// Health adds the health checks to a mux. /healthz succeeds while the process runs. /readyz succeeds if the node can
+// take traffic, and otherwise returns 503 with the reasons. Both the API's listener and the clients' listener use it.
 func Health(mux *http.ServeMux, ready func() []string) {
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		writeHealth(w, http.StatusOK, map[string]any{"status": "ok"})

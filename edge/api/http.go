@@ -21,9 +21,9 @@ import (
 	"unicode/utf8"
 )
 
-// PlainPath takes a request whose path has one slash too many, as when a base address that ends with one was put
-// before it. Slashes in the middle stay: between them an id is missing. So does the last one of a DELETE, behind
-// which a name may be missing: without it more would be deleted.
+// PlainPath returns r without extra slashes at the start and end of its path, such as a base URL that ends in a slash
+// produces. Repeated slashes in the middle stay, because they mean that an ID is missing. So does the trailing slash of
+// a DELETE: if an ID is missing there, the shorter path would delete more than the caller intended.
 func PlainPath(r *http.Request) *http.Request {
 	path := r.URL.EscapedPath()
 	plain := "/" + strings.TrimLeft(path, "/")
@@ -44,26 +44,26 @@ func PlainPath(r *http.Request) *http.Request {
 	return &with
 }
 
-// plainRequest takes from a request what HTTP leaves to its sender, so that handlers need not know it.
-func plainRequest(w http.ResponseWriter, r *http.Request, route string) *Error {
+// normalizeRequest handles preconditions, content codings and charsets, so that handlers see only plain JSON.
+func normalizeRequest(w http.ResponseWriter, r *http.Request, route string) *Error {
 	if static := strings.HasPrefix(route, "GET /v1/openapi."); static || !strings.Contains(route, " /v1/") {
 		return nil
 	}
-	// What is answered here has no versions that HTTP knows, so it cannot be the one that is asked for.
+	// API resources have no ETag, so no If-Match value other than * can match.
 	if match := r.Header.Get("If-Match"); match != "" && match != "*" {
 		return httpError(http.StatusPreconditionFailed, "If-Match: not supported, because API resources have no ETag")
 	}
-	return plainBody(w, r)
+	return normalizeBody(w, r)
 }
 
-// The content codings of requests, with their names of old.
-var codings = map[string]func(io.Reader) (io.ReadCloser, error){
+// decompressors has the content codings that a request may use. Old aliases such as x-gzip are looked up without "x-".
+var decompressors = map[string]func(io.Reader) (io.ReadCloser, error){
 	"gzip": func(r io.Reader) (io.ReadCloser, error) { return gzip.NewReader(r) }, "deflate": zlib.NewReader,
 }
 
-// plainBody makes a request's body one of JSON, in UTF-8 and not compressed, if it says that it is another one.
-// Programs that do not say what they send, such as curl -d and fetch, call it a form or plain text.
-func plainBody(w http.ResponseWriter, r *http.Request) *Error {
+// normalizeBody converts a request's body to uncompressed JSON in UTF-8, if the headers declare anything else. It
+// accepts JSON under any Content-Type, because curl -d and fetch label it as a form or plain text by default.
+func normalizeBody(w http.ResponseWriter, r *http.Request) *Error {
 	if r.Body == nil || r.Body == http.NoBody || r.ContentLength == 0 {
 		return nil
 	}
@@ -76,12 +76,13 @@ func plainBody(w http.ResponseWriter, r *http.Request) *Error {
 		return nil
 	}
 	from := bufio.NewReader(http.MaxBytesReader(w, r.Body, maxBody+1))
-	for _, name := range backwards(coded) {
-		// Some name UTF-8 there, and some undo gzip without a word.
+	for _, name := range reversedCodings(coded) {
+		// Ignore the coding if the body already looks like JSON. Some clients send "UTF-8" as the coding, and some
+		// proxies decompress a body without removing the header.
 		if first, _ := from.Peek(1); bytes.ContainsAny(first, "{ \t\r\n") {
 			break
 		}
-		open := codings[strings.TrimPrefix(name, "x-")]
+		open := decompressors[strings.TrimPrefix(name, "x-")]
 		if open == nil {
 			w.Header().Set("Accept-Encoding", "gzip, deflate")
 			return httpError(http.StatusUnsupportedMediaType,
@@ -89,15 +90,15 @@ func plainBody(w http.ResponseWriter, r *http.Request) *Error {
 		}
 		plain, err := open(from)
 		if err != nil {
-			return unread(err)
+			return bodyReadError(err)
 		}
 		from = bufio.NewReader(io.LimitReader(plain, maxBody+2))
 	}
 	text, err := io.ReadAll(from)
 	if err != nil {
-		return unread(err)
+		return bodyReadError(err)
 	}
-	text = inUTF8(text, charset)
+	text = toUTF8(text, charset)
 	if start := bytes.TrimLeft(text, " \t\r\n"); !isJSON && len(start) > 0 && start[0] != '{' {
 		w.Header().Set("Accept", "application/json")
 		return httpError(http.StatusUnsupportedMediaType,
@@ -109,8 +110,8 @@ func plainBody(w http.ResponseWriter, r *http.Request) *Error {
 	return nil
 }
 
-// backwards are the codings to undo, the last one first.
-func backwards(coded string) (list []string) {
+// reversedCodings returns the codings in a Content-Encoding header in the order in which to undo them.
+func reversedCodings(coded string) (list []string) {
 	for _, name := range strings.Split(coded, ",") {
 		if name = strings.ToLower(strings.TrimSpace(name)); name != "" && name != "identity" {
 			list = append([]string{name}, list...)
@@ -119,7 +120,7 @@ func backwards(coded string) (list []string) {
 	return list
 }
 
-func unread(err error) *Error {
+func bodyReadError(err error) *Error {
 	var late net.Error
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
@@ -130,15 +131,15 @@ func unread(err error) *Error {
 	return badRequest("body: %v", err)
 }
 
-// windows are the characters by which Windows-1252 differs from ISO 8859-1: 80 to 9F, where that has none.
-var windows = []rune("€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ")
+// windows1252 has the characters for the bytes 0x80 to 0x9F, the only range in which it differs from ISO 8859-1.
+var windows1252 = []rune("€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ")
 
-// inUTF8 reads JSON text as it was written: in UTF-8, whatever charset says, as JSON has none; in UTF-16, which shows
-// in the first character; or in the one byte for each character that charset names. Other text is returned as it is.
-func inUTF8(text []byte, charset string) []byte {
+// toUTF8 converts JSON text to UTF-8 without a byte order mark. It detects UTF-16 from the first character. It decodes
+// Latin-1 and Windows-1252 if charset names them and the text is not valid UTF-8. Other text is returned unchanged.
+func toUTF8(text []byte, charset string) []byte {
 	text = bytes.TrimPrefix(text, []byte("\xef\xbb\xbf"))
 	if len(text) >= 2 {
-		high := -1 // of a unit, the byte that is 0 in ASCII
+		high := -1 // the index of the high byte in a UTF-16 code unit, which is 0 for ASCII
 		switch mark := string(text[:2]); {
 		case mark == "\xfe\xff", text[0] == 0 && text[1] != 0:
 			high = 0
@@ -160,7 +161,7 @@ func inUTF8(text []byte, charset string) []byte {
 			for i, b := range text {
 				letters[i] = rune(b)
 				if b >= 0x80 && b < 0xa0 {
-					letters[i] = windows[b-0x80]
+					letters[i] = windows1252[b-0x80]
 				}
 			}
 			return []byte(string(letters))
@@ -169,7 +170,7 @@ func inUTF8(text []byte, charset string) []byte {
 	return text
 }
 
-// fromUTF16 leaves half a character in JSON text what it is, by an escape.
+// fromUTF16 converts JSON text to UTF-8. It writes an unpaired surrogate as an escape, so that validation finds it.
 func fromUTF16(units []uint16) (text []byte) {
 	for _, r := range utf16.Decode(units) {
 		if r == utf8.RuneError {
@@ -182,8 +183,8 @@ func fromUTF16(units []uint16) (text []byte) {
 	return text
 }
 
-// decode reads JSON into v. A whole number may be written as 60000.0 or 6e4, as by programs that count in floats.
-func decode(data []byte, v any) error {
+// decodeJSON is json.Unmarshal, except that an integer may be written as 60000.0 or 6e4, as some languages do.
+func decodeJSON(data []byte, v any) error {
 	for {
 		err := json.Unmarshal(data, v)
 		wrong := (*json.UnmarshalTypeError)(nil)
@@ -201,30 +202,31 @@ func decode(data []byte, v any) error {
 	}
 }
 
-// wantsStream reports whether a reader names streams of events, and likes them no less than JSON.
+// wantsStream reports whether the Accept header lists event streams, with at least the quality value of JSON.
 func wantsStream(r *http.Request) bool {
 	accept := strings.Join(r.Header.Values("Accept"), ",")
-	stream, named := quality(accept, "text", "event-stream")
-	other, _ := quality(accept, "application", "json")
+	stream, named := acceptQuality(accept, "text", "event-stream")
+	other, _ := acceptQuality(accept, "application", "json")
 	return named && stream > 0 && stream >= other
 }
 
-// quality is how much Accept likes a type; named: it says so of this type or its group.
-func quality(accept, group, kind string) (most float64, named bool) {
-	closest := 0
+// acceptQuality returns the quality value that an Accept header gives to the media type group/kind. named reports
+// whether the header lists that type or group/*, rather than only */*.
+func acceptQuality(accept, group, kind string) (quality float64, named bool) {
+	best := 0
 	for _, part := range strings.Split(accept, ",") {
 		name, params, err := mime.ParseMediaType(part)
 		if err != nil && !errors.Is(err, mime.ErrInvalidMediaParameter) {
 			continue
 		}
-		near := slices.Index([]string{"*/*", group + "/*", group + "/" + kind}, name) + 1
-		if near == 0 || near < closest {
+		specificity := slices.Index([]string{"*/*", group + "/*", group + "/" + kind}, name) + 1
+		if specificity == 0 || specificity < best {
 			continue
 		}
-		closest, most = near, 1
+		best, quality = specificity, 1
 		if q, err := strconv.ParseFloat(params["q"], 64); err == nil {
-			most = q
+			quality = q
 		}
 	}
-	return most, closest > 1
+	return quality, best > 1
 }

@@ -237,7 +237,7 @@ func TestHeadAndOptions(t *testing.T) {
 			t.Fatalf("HEAD of the stream: %s %v", resp.Status, resp.Header)
 		}
 	}
-	if n := a.streaming.Load(); n != 0 {
+	if n := a.openStreams.Load(); n != 0 {
 		t.Errorf("%d streams are open", n)
 	}
 	document := ask(http.MethodGet, "/v1/openapi.json", "")
@@ -296,7 +296,7 @@ func FuzzPlainBody(f *testing.F) {
 		r.Header.Set("Content-Type", kind)
 		r.Header.Set("Content-Encoding", coding)
 		w := httptest.NewRecorder()
-		if refused := plainBody(w, r); refused != nil && (refused.status < 400 || refused.status > 499 ||
+		if refused := normalizeBody(w, r); refused != nil && (refused.status < 400 || refused.status > 499 ||
 			refused.Code != uint32(wire.CodeBadRequest) && refused.Code != uint32(wire.CodeTooLarge)) {
 			t.Error(fmt.Sprint(refused.status, refused))
 		}

@@ -13,7 +13,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Item is one of a batch: it is checked by itself, so that a bad one is answered as such and the others are done.
+// Item is an element of a batch, kept as raw JSON. Each item is validated separately, so an invalid one gets its own
+// error and the others are still processed.
 type Item[T any] struct{ raw []byte }
 
 func (i *Item[T]) UnmarshalJSON(b []byte) error {
@@ -29,8 +30,9 @@ func (Item[T]) Schema(r huma.Registry) *huma.Schema {
 
 const invalidItem = "An invalid item gets an error in its own result and does not fail the request."
 
-// halfOutsideItems finds half a character in a body, but not in the lists whose items are checked one by one.
-func halfOutsideItems(body []byte) *wire.FieldError {
+// findUnpairedSurrogate returns an error if a body has an unpaired UTF-16 surrogate. It skips the lists of Items, which
+// are validated one by one.
+func findUnpairedSurrogate(body []byte) *wire.FieldError {
 	half := wire.HalfCharacter(body)
 	var fields map[string]json.RawMessage
 	if half == nil || !strings.Contains(half.Path, "[") || json.Unmarshal(body, &fields) != nil {
@@ -41,7 +43,7 @@ func halfOutsideItems(body []byte) *wire.FieldError {
 			delete(fields, list)
 		}
 	}
-	rest, _ := json.Marshal(fields) // they were just read
+	rest, _ := json.Marshal(fields) // cannot fail: the fields were just decoded
 	return wire.HalfCharacter(rest)
 }
 
@@ -50,19 +52,20 @@ func userItem(id string) Item[string] {
 	return Item[string]{raw}
 }
 
-// readUser returns the id in a list of users, "" if it is no string, and why it can be no user's.
+// readUser decodes an item of a list of users, and returns an error if it is not a valid user ID. id is empty if the
+// item is not a string.
 func (a *API) readUser(i Item[string]) (id string, wrong *Error) {
 	if !bytes.HasPrefix(i.raw, []byte(`"`)) || json.Unmarshal(i.raw, &id) != nil {
 		return "", badRequest("%.64s is not a valid user ID: must be a string", i.raw)
 	}
-	return id, a.badUser(id) // half a character has become U+FFFD, which no id has
+	return id, a.validateUser(id) // an unpaired surrogate has become U+FFFD, which is invalid in an ID
 }
 
-// readItem returns the item, or as much as can be read of it with what is wrong.
+// readItem decodes and validates an item. With an error, it also returns the fields that it could decode.
 func readItem[T any](a *API, i *Item[T]) (item T, wrong *Error) {
 	var v any
-	_ = json.Unmarshal(i.raw, &v) // it was part of a whole document
-	_ = decode(i.raw, &item)
+	_ = json.Unmarshal(i.raw, &v) // cannot fail: the whole body is valid JSON
+	_ = decodeJSON(i.raw, &item)
 	if half := wire.HalfCharacter(i.raw); half != nil {
 		return item, badRequest("item: %v", half)
 	}

@@ -13,17 +13,17 @@ import (
 	"muster/edge/secret"
 )
 
-const minKey = 16 // bytes of an API key
+const minKey = 16 // the minimum length of an API key, in bytes
 
-// Key is a bearer key of the API. One bound to an app acts in that app only.
+// Key is an API key, which callers send as a bearer token. A key that is bound to an app can act only in that app.
 type Key struct {
-	Name string // in the action log
-	App  string // empty: any app, chosen by each request
+	Name string // identifies the key in the action log
+	App  string // if empty, each request chooses its app
 	sum  [sha256.Size]byte
 }
 
-// ParseKey reads "key", "app:key", "name/app:key" or "name/*:key"; a key by itself holds no colon. short
-// allows less than 16 bytes, for development. The key itself is not kept.
+// ParseKey parses "key", "app:key", "name/app:key" or "name/*:key". In the first form, the key cannot contain a colon.
+// If short is set, keys of less than 16 bytes are allowed, for development. Only the key's hash is kept.
 func ParseKey(setting string, short bool) (Key, error) {
 	var k Key
 	text, written := secret.Clean(setting), strings.TrimSpace(setting)
@@ -47,7 +47,7 @@ func ParseKey(setting string, short bool) (Key, error) {
 	return k, nil
 }
 
-// ParseLabel reads what stands before the colon of a key's setting.
+// ParseLabel parses the part of a key's setting before the colon: "app", "name/app" or "name/*".
 func ParseLabel(label string) (name, app string, ok bool) {
 	name, app, named := strings.Cut(label, "/")
 	switch {
@@ -59,7 +59,7 @@ func ParseLabel(label string) (name, app string, ok bool) {
 	return name, app, wire.ValidID(name) && wire.ValidID(app)
 }
 
-// KeyOf returns which of keys a request has.
+// KeyOf returns the key in keys that matches the request's bearer token.
 func KeyOf(r *http.Request, keys []Key) (Key, *Error) {
 	scheme, given, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !strings.EqualFold(scheme, "Bearer") || given == "" {
@@ -67,7 +67,7 @@ func KeyOf(r *http.Request, keys []Key) (Key, *Error) {
 	}
 	sum := sha256.Sum256([]byte(secret.Clean(given)))
 	found := -1
-	for i := range keys { // all of them, so that the time tells nothing
+	for i := range keys { // compare all keys, so that timing does not reveal which one matched
 		if subtle.ConstantTimeCompare(sum[:], keys[i].sum[:]) == 1 {
 			found = i
 		}
@@ -78,8 +78,9 @@ func KeyOf(r *http.Request, keys []Key) (Key, *Error) {
 	return keys[found], nil
 }
 
-// app checks the request's key and says for which app it asks, and whether the key is bound to it. A call of Operator is for none.
-func (a *API) app(r *http.Request, operator bool) (app string, bound bool, refused *Error) {
+// authenticate checks the request's key. It returns the app to act in, and whether the key is bound to that app. An
+// operator request has no app.
+func (a *API) authenticate(r *http.Request, operator bool) (authenticate string, bound bool, refused *Error) {
 	if server := serverOf(r.Context()); server != nil {
 		return server.App, true, nil
 	}
@@ -93,7 +94,7 @@ func (a *API) app(r *http.Request, operator bool) (app string, bound bool, refus
 		}
 		return "", false, nil
 	}
-	asked, err := askedApp(r)
+	asked, err := requestedApp(r)
 	if err != nil {
 		return "", false, err
 	}
@@ -109,7 +110,7 @@ func (a *API) app(r *http.Request, operator bool) (app string, bound bool, refus
 
 const defaultApp = "default"
 
-func askedApp(r *http.Request) (app string, _ *Error) {
+func requestedApp(r *http.Request) (app string, _ *Error) {
 	for _, name := range append(r.Header.Values("X-Muster-App"), r.URL.Query().Get("app")) {
 		if app != "" && name != "" && name != app {
 			return "", badRequest("X-Muster-App and ?app= name different apps")

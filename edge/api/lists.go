@@ -34,37 +34,37 @@ type countsReply struct {
 	Complete bool                         `json:"complete" doc:"False if some shards did not respond, so their users are not counted."`
 }
 
-func (a *API) lists() {
+func (a *API) addListRoutes() {
 	handle(a, huma.Operation{
 		OperationID: "online", Method: http.MethodGet, Path: "/v1/online", Tags: []string{"presence"},
 		Summary: "List online users",
 		Description: "A user who stays online while you page through the list appears on exactly one page. A user " +
 			"who connects or disconnects in the meantime can be missing.",
-	}, a.online)
+	}, a.listOnline)
 	handle(a, huma.Operation{
 		OperationID: "counts", Method: http.MethodGet, Path: "/v1/counts", Tags: []string{"presence"},
 		Summary: "Count users by state and by node",
-	}, a.counts)
+	}, a.countUsers)
 }
 
-func (a *API) online(ctx context.Context, in *onlineRequest) (onlineReply, error) {
-	after, err := afterOf(in.Cursor)
+func (a *API) listOnline(ctx context.Context, in *onlineRequest) (onlineReply, error) {
+	after, err := parseIDCursor(in.Cursor)
 	if err != nil {
 		return onlineReply{}, err
 	}
-	m := merge{ask: func(shard uint32, after string, limit int) ([]Presence, bool) {
-		return a.onlineOf(ctx, shard, in.Prefix, after, limit)
+	m := onlineMerger{fetch: func(shard uint32, after string, limit int) ([]Presence, bool) {
+		return a.fetchOnline(ctx, shard, in.Prefix, after, limit)
 	}}
-	users, more := m.page(after, in.Limit)
+	users, more := m.buildPage(after, in.Limit)
 	reply := onlineReply{Presences: users, Complete: !m.failed}
 	if more {
-		reply.Cursor = cursorAfter(users[len(users)-1].User)
+		reply.Cursor = encodeIDCursor(users[len(users)-1].User)
 	}
 	return reply, nil
 }
 
-// onlineOf asks one shard for its users after an id.
-func (a *API) onlineOf(ctx context.Context, shard uint32, prefix, after string, limit int) ([]Presence, bool) {
+// fetchOnline asks one shard for its online users whose IDs sort after the given one.
+func (a *API) fetchOnline(ctx context.Context, shard uint32, prefix, after string, limit int) ([]Presence, bool) {
 	page := &link.OnlinePage{Prefix: prefix, After: after, Limit: uint32(limit)}
 	down, err := a.askShard(ctx, shard, &link.Ask{What: &link.Ask_Online{Online: page}})
 	answer := down.GetAnswer()
@@ -73,42 +73,41 @@ func (a *API) onlineOf(ctx context.Context, shard uint32, prefix, after string, 
 	}
 	users := make([]Presence, len(answer.Rows))
 	for i, row := range answer.Rows {
-		users[i] = present(down.Term, row)
+		users[i] = presenceOf(down.Term, row)
 	}
-	return users, answer.Code == link.Code_OK // a settling shard gives those it knows
+	return users, answer.Code == link.Code_OK // a settling shard returns the users that it knows so far
 }
 
-// merge makes one page of all shards' lists, which are sorted by id. A page of n
-// takes about n/64 of each shard, so each is asked for little more than that, and
-// asked again when it has more to give than its share.
-type merge struct {
-	// ask returns at most limit users of a shard after an id; false: it cannot answer.
-	ask    func(shard uint32, after string, limit int) ([]Presence, bool)
-	failed bool // some shard could not answer
+// onlineMerger builds one page from the shards' lists of online users, which are sorted by ID. A page of n users has
+// about n/64 from each shard, so it fetches small batches, and fetches another when a shard's batch runs out.
+type onlineMerger struct {
+	// fetch returns up to limit users of a shard after an ID, and false if the shard could not answer completely.
+	fetch  func(shard uint32, after string, limit int) ([]Presence, bool)
+	failed bool // at least one fetch returned false
 
 	lists [link.Shards]sortedList
 }
 
 type sortedList struct {
-	users []Presence // not yet taken
-	after string     // the last id that was fetched
-	more  bool       // the shard may have users after it
+	users []Presence // fetched, but not yet on the page
+	after string     // the last ID that was fetched
+	more  bool       // the shard may have more users
 }
 
-// page returns up to limit users after an id, and whether there are more.
-func (m *merge) page(after string, limit int) (users []Presence, more bool) {
+// buildPage returns up to limit users after an ID, and whether there are more.
+func (m *onlineMerger) buildPage(after string, limit int) (users []Presence, more bool) {
 	users = make([]Presence, 0, limit)
 	share := min(limit+1, limit/(link.Shards/2)+8)
 	for i := range m.lists {
 		m.lists[i] = sortedList{after: after, more: true}
 	}
-	m.fill(allShards, share)
+	m.fetchNext(allShards, share)
 	for {
 		least := -1
 		for i := range m.lists {
 			l := &m.lists[i]
 			if len(l.users) == 0 && l.more {
-				m.fill([]uint32{uint32(i)}, share)
+				m.fetchNext([]uint32{uint32(i)}, share)
 			}
 			if len(l.users) > 0 && (least < 0 || l.users[0].User < m.lists[least].users[0].User) {
 				least = i
@@ -126,14 +125,14 @@ func (m *merge) page(after string, limit int) (users []Presence, more bool) {
 	}
 }
 
-// fill fetches the next users of the shards, in parallel.
-func (m *merge) fill(shards []uint32, limit int) {
+// fetchNext fetches the next batch of each given shard, in parallel.
+func (m *onlineMerger) fetchNext(shards []uint32, limit int) {
 	var mu sync.Mutex
 	eachShard(shards, func(shard uint32) {
 		l := &m.lists[shard]
-		users, ok := m.ask(shard, l.after, limit)
-		// A shard that repeats itself would hold the page for ever: what is not
-		// after the last id is dropped, and a fetch without news is its end.
+		users, ok := m.fetch(shard, l.after, limit)
+		// Drop users that do not sort after the last ID, which also ends that shard's list. Otherwise a shard that
+		// repeats a batch would keep buildPage from finishing.
 		users = slices.DeleteFunc(users, func(p Presence) bool { return p.User <= l.after })
 		l.users, l.more = users, ok && len(users) >= limit
 		if len(users) > 0 {
@@ -147,7 +146,7 @@ func (m *merge) fill(shards []uint32, limit int) {
 	})
 }
 
-func (a *API) counts(ctx context.Context, _ *struct{}) (countsReply, error) {
+func (a *API) countUsers(ctx context.Context, _ *struct{}) (countsReply, error) {
 	reply := countsReply{Totals: map[string]uint64{}, Nodes: map[string]map[string]uint64{}, Complete: true}
 	bound, _ := ctx.Value(boundKey{}).(bool)
 	if !bound {

@@ -165,10 +165,10 @@ func TestCountsAreIncompleteIfAShardIsBusy(t *testing.T) {
 
 // A shard that breaks its promise of order cannot hold a page for ever.
 func TestOnlineAgainstAnEndlessShard(t *testing.T) {
-	m := merge{ask: func(_ uint32, _ string, limit int) ([]Presence, bool) {
+	m := onlineMerger{fetch: func(_ uint32, _ string, limit int) ([]Presence, bool) {
 		return slices.Repeat([]Presence{{User: "same"}}, limit), true
 	}}
-	users, more := m.page("", 1000)
+	users, more := m.buildPage("", 1000)
 	if len(users) > 1000 || more && len(users) < 1000 {
 		t.Fatalf("%d users, more %v", len(users), more)
 	}

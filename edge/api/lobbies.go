@@ -72,7 +72,7 @@ func (a *API) listLobbies(
 	ctx context.Context, in *lobbyListRequest,
 ) (out reply[wire.LobbyPage, *wire.LobbyPage], _ error) {
 	from, m := request.Caller{}, in.Body.of
-	if err := a.check(ctx, &from, &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}); err != nil {
+	if err := a.checkCommand(ctx, &from, &wire.Command{Method: &wire.Command_LobbyList{LobbyList: m}}); err != nil {
 		return out, err
 	}
 	d := a.directory(ctx).List(from.App, m)

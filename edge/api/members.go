@@ -14,7 +14,8 @@ import (
 	"muster/edge/request"
 )
 
-// Changes of the members of a room that lasts. Their users are a batch: a bad id spoils its row only.
+// This file has the operations on the members of a persistent room. The users in a request are a batch: an invalid ID
+// fails only its own result.
 
 type (
 	addRequest struct {
@@ -31,7 +32,8 @@ type (
 	}
 )
 
-// ofUsers is a command about some users in the room in the path. They are kept apart until each is checked.
+// ofUsers is the body of a command about a list of users, in the room that the path names. The users are kept outside
+// the command until each has been validated.
 type ofUsers[T any, M wireMessage[T]] struct {
 	inRoom[T, M]
 	users []Item[string]
@@ -48,7 +50,7 @@ func (c *ofUsers[T, M]) UnmarshalJSON(b []byte) error {
 	}
 	c.users = list.Users
 	maps.DeleteFunc(rest, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "users") })
-	b, _ = json.Marshal(rest) // it was just read
+	b, _ = json.Marshal(rest) // cannot fail: the fields were just decoded
 	return c.inRoom.UnmarshalJSON(b)
 }
 
@@ -59,7 +61,7 @@ func (c ofUsers[T, M]) Schema(r huma.Registry) *huma.Schema {
 	return s
 }
 
-// changed is how a room stands after such a command, and how it ended for each user.
+// changed is the response to a change of members: the room's new state, and a result for each user.
 type changed struct {
 	room *wire.RoomState
 	results
@@ -67,7 +69,7 @@ type changed struct {
 
 // MarshalJSON implements json.Marshaler.
 func (c changed) MarshalJSON() ([]byte, error) {
-	room := c.room.AppendJSON(nil) // which has an id
+	room := c.room.AppendJSON(nil) // never {}, because a room has an ID
 	rows, err := json.Marshal(c.results)
 	return slices.Concat(room[:len(room)-1], []byte(","), rows[1:]), err
 }
@@ -79,8 +81,8 @@ func (changed) Schema(r huma.Registry) *huma.Schema {
 	return s
 }
 
-// sift returns the users that there can be, and a result for each item. It fails if none of them is good.
-func (a *API) sift(items []Item[string]) (users []string, out results, _ error) {
+// readUsers returns the valid user IDs, and a result for each item. It fails if there are items but none is valid.
+func (a *API) readUsers(items []Item[string]) (users []string, out results, _ error) {
 	for _, item := range items {
 		user, wrong := a.readUser(item)
 		out.Results = append(out.Results, Result{User: user, Error: wrong})
@@ -97,12 +99,12 @@ func (a *API) sift(items []Item[string]) (users []string, out results, _ error) 
 func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err error) {
 	m := in.Body.of
 	m.Room = in.Room
-	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
+	if m.Users, out.results, err = a.readUsers(in.Body.users); err != nil {
 		return out, err
 	}
 	c := &wire.Command{Method: &wire.Command_RoomAdd{RoomAdd: m}}
-	down, err := a.do(ctx, request.Caller{User: in.User}, c)
-	if err != nil && len(down.GetResult().GetRefused()) == 0 { // otherwise it has failed only for those users
+	down, err := a.runForResponse(ctx, request.Caller{User: in.User}, c)
+	if err != nil && len(down.GetResult().GetRefused()) == 0 { // otherwise only the refused users have failed
 		return out, err
 	}
 	markRefused(out.Results, down.GetResult())
@@ -113,7 +115,7 @@ func (a *API) addMembers(ctx context.Context, in *addRequest) (out changed, err 
 func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out changed, err error) {
 	m := in.Body.of
 	m.Room = in.Room
-	if m.Users, out.results, err = a.sift(in.Body.users); err != nil {
+	if m.Users, out.results, err = a.readUsers(in.Body.users); err != nil {
 		return out, err
 	}
 	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomRemove{RoomRemove: m}})
@@ -124,7 +126,7 @@ func (a *API) removeMembers(ctx context.Context, in *removeRequest) (out changed
 func (a *API) muteMembers(ctx context.Context, in *muteRequest) (out results, err error) {
 	m := in.Body.of
 	m.Room = in.Room
-	if m.Users, out, err = a.sift(in.Body.users); err == nil {
+	if m.Users, out, err = a.readUsers(in.Body.users); err == nil {
 		_, err = a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomMute{RoomMute: m}})
 	}
 	return out, err

@@ -131,7 +131,7 @@ var messagesJSON []byte
 
 var messageSchemas = sync.OnceValue(func() (all map[string]*messageSchema) {
 	if err := json.Unmarshal(messagesJSON, &all); err != nil {
-		panic(err) // it is generated
+		panic(err) // messages.json is generated, so this is a bug
 	}
 	return all
 })

@@ -17,14 +17,15 @@ import (
 // the body itself.
 const BinaryType = "application/octet-stream"
 
-// uploadTimeout is how long such a body may take to arrive.
+// uploadTimeout is how long a request body of BinaryType may take to arrive.
 const uploadTimeout = 10 * time.Minute
 
-// Operator adds a call for those who run the cluster. It concerns no app, wants a key that is bound to none, and bounds its time itself:
-// a backup takes as long as it takes. refusals are the errors that it may answer, and when.
+// Operator registers an operation for cluster operators. It acts in no app, and requires a key that is not bound to
+// one. The request timeout does not apply, because a backup can take long, so f must limit its own time. refusals lists
+// the errors that f can return and their causes, for the OpenAPI document.
 func Operator[I, O any](a *API, op huma.Operation, refusals map[wire.Code]string, f func(context.Context, *I) (O, error)) {
-	a.operator[op.Method+" "+op.Path] = true
-	a.uploads[op.Method+" "+op.Path] = op.RequestBody != nil && op.RequestBody.Content[BinaryType] != nil
+	a.operatorRoutes[op.Method+" "+op.Path] = true
+	a.uploadRoutes[op.Method+" "+op.Path] = op.RequestBody != nil && op.RequestBody.Content[BinaryType] != nil
 	op.Tags = []string{"operator"}
 	op.Security = []map[string][]string{{"operator": {}}}
 	if op.Responses == nil {

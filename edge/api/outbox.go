@@ -18,19 +18,19 @@ type purgeReply struct {
 	Epoch string `json:"epoch" doc:"The outbox's new epoch."`
 }
 
-func (a *API) outboxes() {
+func (a *API) addOutboxRoutes() {
 	handle(a, huma.Operation{
 		OperationID: "outbox", Method: http.MethodGet, Path: "/v1/users/{id}/outbox", Tags: []string{"outbox"},
 		Summary: "Inspect a user's outbox",
 		Description: "Returns the epoch, the newest and oldest offsets, the waiting entries and the position of each " +
 			"registered device. The response is for debugging, and its fields can change.",
-	}, a.outbox)
+	}, a.inspectOutbox)
 	handle(a, huma.Operation{
 		OperationID: "purge-outbox", Method: http.MethodPost, Path: "/v1/users/{id}/outbox/purge", Tags: []string{"outbox"},
 		Summary: "Purge a user's outbox",
 		Description: "Deletes all entries and starts a new epoch. The user's devices receive a reset, which tells " +
 			"them that their position is invalid.",
-	}, a.purge)
+	}, a.purgeOutbox)
 	handle(a, huma.Operation{
 		OperationID: "erase-user", Method: http.MethodDelete, Path: "/v1/users/{id}", Tags: []string{"user"},
 		Summary: "Erase a user's data",
@@ -38,23 +38,25 @@ func (a *API) outboxes() {
 			"claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens " +
 			"cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either " +
 			"kept without an author or erased. The operation is idempotent.",
-	}, a.erase)
+	}, a.eraseUser)
 }
 
-func (a *API) outbox(ctx context.Context, in *userRequest) (Document, error) {
-	answer, err := a.ask(ctx, in.ID, &link.Ask{Linearizable: in.Linearizable, What: &link.Ask_Outbox{Outbox: in.ID}})
+func (a *API) inspectOutbox(ctx context.Context, in *userRequest) (Document, error) {
+	ask := &link.Ask{Linearizable: in.Linearizable, What: &link.Ask_Outbox{Outbox: in.ID}}
+	answer, err := a.askUserShard(ctx, in.ID, ask)
 	if err != nil {
 		return nil, err
 	}
 	return Document(answer.Json), nil
 }
 
-func (a *API) purge(ctx context.Context, in *UserPath) (purgeReply, error) {
+func (a *API) purgeOutbox(ctx context.Context, in *UserPath) (purgeReply, error) {
 	epoch := a.cfg.NewEpoch()
-	return purgeReply{Epoch: wire.EpochWord(epoch)}, a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Purge{Purge: epoch}})
+	purge := &link.Act{User: in.ID, What: &link.Act_Purge{Purge: epoch}}
+	return purgeReply{Epoch: wire.EpochWord(epoch)}, a.applyUserCommand(ctx, purge)
 }
 
-// newEpoch is at random, and never 0, which means none.
+// newEpoch returns a random epoch. It is never 0, which means no epoch.
 func newEpoch() uint64 {
 	var b [8]byte
 	rand.Read(b[:])
@@ -66,18 +68,19 @@ type eraseRequest struct {
 	Messages string `query:"messages" enum:"keep,erase" default:"keep" doc:"What to do with the user's messages and unacknowledged publishes: keep them without the author's ID, or erase them."`
 }
 
-// namingAtOnce is how many others one erasure tells, so that it fits a proposal. It is repeated for the rest.
-const namingAtOnce = 10_000
+// maxReferrers is how many other users one erase command notifies, so that the command fits in a Raft proposal. The
+// command is repeated for the rest.
+const maxReferrers = 10_000
 
-func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
-	naming, err := a.naming(ctx, in.ID)
+func (a *API) eraseUser(ctx context.Context, in *eraseRequest) (empty, error) {
+	naming, err := a.findReferrers(ctx, in.ID)
 	if err != nil {
 		return empty{}, err
 	}
 	for first := true; err == nil && (first || len(naming) > 0); first = false {
-		part := naming[:min(len(naming), namingAtOnce)]
+		part := naming[:min(len(naming), maxReferrers)]
 		naming = naming[len(part):]
-		err = a.act(ctx, &link.Act{
+		err = a.applyUserCommand(ctx, &link.Act{
 			User: in.ID, What: &link.Act_Erase{Erase: true}, Naming: part, Messages: in.Messages == "erase",
 		})
 	}
@@ -87,10 +90,10 @@ func (a *API) erase(ctx context.Context, in *eraseRequest) (empty, error) {
 	return empty{}, err
 }
 
-// naming returns the users who refer to a user without that user's actor knowing it. It runs before the erasure, so
-// that a later reference is kept. It queries one shard at a time, because a shard that 0.1 created searches all of its
-// users, and many such searches at once would occupy a core node's processors.
-func (a *API) naming(ctx context.Context, user string) (all []string, err error) {
+// findReferrers returns the users who refer to a user without that user's actor knowing it. It runs before the erasure,
+// so that a later reference is kept. It queries one shard at a time, because a shard that 0.1 created searches all of
+// its users, and many such searches at once would occupy a core node's processors.
+func (a *API) findReferrers(ctx context.Context, user string) (all []string, err error) {
 	for _, shard := range allShards {
 		ask := &link.Naming{User: user}
 		for more := true; more; {

@@ -14,8 +14,8 @@ type AsUser struct {
 	User string `query:"user" maxLength:"128" doc:"The user to act as. If absent, the request acts as your backend."`
 }
 
-// Resolve implements huma.Resolver. It rejects an empty user, such as an unset variable leaves, because the request
-// would otherwise have the backend's permissions.
+// Resolve implements huma.Resolver. It rejects an empty user parameter, which an unset variable can cause, because the
+// request would otherwise run with the backend's permissions.
 func (c *AsUser) Resolve(ctx huma.Context) []error {
 	if u := ctx.URL(); slices.Contains(u.Query()["user"], "") {
 		return []error{&huma.ErrorDetail{Location: "query.user", Message: "is empty; give a user ID or omit it"}}

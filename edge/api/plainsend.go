@@ -15,8 +15,8 @@ import (
 )
 
 // Sending a message is by far the most frequent request, and huma's reflection and its two passes over the body are a
-// third of its cost on an edge node. A request that is plainly valid therefore takes a shortcut. All others are left to
-// the operation in routes.go, so that only huma reports invalid input.
+// third of its cost on an edge node. A simple, valid request therefore bypasses huma. All others are left to the
+// operation in routes.go, so that only huma reports invalid input.
 
 const (
 	sendPath        = "/v1/rooms/{room}/messages"
@@ -25,12 +25,12 @@ const (
 	bodyReadTimeout = 5 * time.Second // as in huma
 )
 
-// servePlainSend answers a request for sendRoute, or returns false and leaves it readable.
+// servePlainSend serves a simple request for sendRoute. For any other, it returns false and leaves the body readable.
 func servePlainSend(a *API, w http.ResponseWriter, r *http.Request) bool {
 	before, after, _ := strings.Cut(sendPath, "{room}")
 	room := strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, before), after)
 	user, named := strings.CutPrefix(r.URL.RawQuery, "user=")
-	plainQuery := r.URL.RawQuery == "" || named && !strings.ContainsAny(user, "&;%+") && a.badUser(user) == nil
+	plainQuery := r.URL.RawQuery == "" || named && !strings.ContainsAny(user, "&;%+") && a.validateUser(user) == nil
 	if !plainQuery || !wire.ValidRoom(room) || r.ContentLength <= 0 || r.ContentLength > maxPlainSend {
 		return false
 	}

@@ -34,7 +34,7 @@ func (a *API) listPools(ctx context.Context, _ *struct{}) (poolList, error) {
 	}
 	var names []string
 	if json.Unmarshal([]byte(down.GetAnswer().GetJson()), &names) != nil {
-		return poolList{}, wrongAnswer()
+		return poolList{}, unexpectedResponse()
 	}
 	return poolList{Pools: append([]string{}, names...)}, nil
 }

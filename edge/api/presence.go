@@ -12,7 +12,7 @@ import (
 	"muster/clients/wire"
 )
 
-// Presence is what a user shows, in the field names of the client protocol.
+// Presence is a user's presence, with the field names of the client protocol.
 type Presence struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -48,20 +48,20 @@ var (
 
 const unknown = "unknown"
 
-// word is the name of an enum's value; what a newer core sends is "".
-func word(names []string, i uint32) string {
+// enumName returns the name of an enum value, or "" for a value that only a newer core node knows.
+func enumName(names []string, i uint32) string {
 	if int(i) < len(names) {
 		return names[i]
 	}
 	return ""
 }
 
-// present turns a row of a shard in its term into what the API answers.
+// presenceOf converts a row that a shard returned in the given Raft term to a Presence.
 //
 //copy:fields Presence from link.View
-//copy:without Mask: the application sees everything
+//copy:without Mask: the backend sees everything
 //copy:without Error: an item without an answer has no view
-func present(term uint64, row *link.Row) Presence {
+func presenceOf(term uint64, row *link.Row) Presence {
 	p := Presence{User: row.User, State: states[presence.Offline]}
 	if row.Pending {
 		p.State = unknown
@@ -74,23 +74,24 @@ func present(term uint64, row *link.Row) Presence {
 	if v == nil {
 		return p
 	}
-	if p.State = word(states[:], v.State); p.State == "" {
+	if p.State = enumName(states[:], v.State); p.State == "" {
 		p.State = unknown
 	}
-	p.SinceAt, p.LastSeenAt, p.LastSeen = v.Since, v.LastSeen, word(buckets[:], v.Bucket)
-	p.Reason, p.Activity = word(reasons[:], v.Reason), Document(v.Activity)
-	copyPresent(&p, v)
+	p.SinceAt, p.LastSeenAt, p.LastSeen = v.Since, v.LastSeen, enumName(buckets[:], v.Bucket)
+	p.Reason, p.Activity = enumName(reasons[:], v.Reason), Document(v.Activity)
+	copyPresenceOf(&p, v)
 	for _, d := range v.Devices {
-		p.Devices = append(p.Devices, DeviceState{Class: word(classes[:], d.Class), State: word(states[:], d.State)})
+		p.Devices = append(p.Devices,
+			DeviceState{Class: enumName(classes[:], d.Class), State: enumName(states[:], d.State)})
 	}
 	return p
 }
 
-// DeviceState is the best state of the devices of one class.
+// DeviceState is the most available state among a user's devices of one class.
 type DeviceState struct{ Class, State string }
 
-// Devices is written as an object, {"mobile":"online","web":"away"}, the class
-// that was last active first.
+// Devices is encoded as a JSON object such as {"mobile":"online","web":"away"}. The most recently active class comes
+// first.
 type Devices []DeviceState
 
 func (d Devices) MarshalJSON() ([]byte, error) {
@@ -139,7 +140,7 @@ func (d *Document) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// Resolve refuses, in a request, what could not be put into a frame for clients.
+// Resolve implements huma.ResolverWithPath. It rejects a value that could not be sent to clients in a frame.
 func (d *Document) Resolve(_ huma.Context, at *huma.PathBuffer) []error {
 	if why := wire.BadValue(*d); why != "" && len(*d) > 0 {
 		return []error{&huma.ErrorDetail{Location: at.String(), Message: why}}

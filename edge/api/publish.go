@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// publishFor is how long a publish is tried again, with the same client id, while its outcome is not known.
-	publishFor = 10 * time.Second
-	// publishSoon is how long a request begins new entries. Those that are left over then are answered BUSY, so that a
-	// backend hears soon that it sends more than is stored, and the cores are not given work for seconds ahead.
-	publishSoon = 150 * time.Millisecond
+	// publishRetryFor is how long a publish with an unknown outcome is retried, with the same client ID.
+	publishRetryFor = 10 * time.Second
+	// publishStartWindow is how long a request may start new entries. The remaining recipients get BUSY. A backend that
+	// publishes too fast thus finds out quickly, and core nodes do not queue seconds of work.
+	publishStartWindow = 150 * time.Millisecond
 )
 
 type publishRequest struct {
@@ -32,7 +32,7 @@ type publishRequestBody struct {
 	AckMode     string         `json:"ack_mode,omitempty" enum:"each_device,any_device" default:"each_device" doc:"When the entry leaves the outbox: each_device waits until all registered devices have acknowledged it, and any_device waits only for the first."`
 }
 
-// Published is what became of an entry for one user.
+// Published is the outcome of a publish for one recipient.
 type Published struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -55,7 +55,7 @@ func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, er
 	from, entry := request.Caller{}, &wire.Publish{
 		ClientId: b.ClientID, Body: string(b.Body), Class: b.Class, TtlMs: b.TTLMs, CollapseKey: b.CollapseKey, AckMode: b.AckMode,
 	}
-	if err := a.check(ctx, &from, &wire.Command{Method: &wire.Command_Publish{Publish: entry}}); err != nil {
+	if err := a.checkCommand(ctx, &from, &wire.Command{Method: &wire.Command_Publish{Publish: entry}}); err != nil {
 		return publishReply{}, err
 	}
 	p := request.Entry(from, entry)
@@ -68,11 +68,11 @@ func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, er
 			first[user] = i
 		}
 	}
-	soon, cancel := context.WithTimeout(ctx, publishSoon)
+	window, cancel := context.WithTimeout(ctx, publishStartWindow)
 	defer cancel()
 	parallel(len(reply.Results), func(i int) {
 		if r := &reply.Results[i]; r.Error == nil && first[r.User] == i {
-			a.publishTo(ctx, soon, r, p)
+			a.publishTo(ctx, window, r, p)
 		}
 	})
 	for i := range reply.Results {
@@ -84,12 +84,12 @@ func (a *API) publish(ctx context.Context, in *publishRequest) (publishReply, er
 	return reply, nil
 }
 
-// publishTo puts an entry into one outbox. Who is busy is asked again while it is soon; who may have stored the entry,
-// for longer.
-func (a *API) publishTo(ctx, soon context.Context, r *Published, p *link.Publish) {
-	until, room := time.Now().Add(publishFor), soon
+// publishTo adds an entry to one user's outbox, and stores the outcome in r. It retries BUSY until window is done. Once
+// the entry may have been stored, it retries for up to publishRetryFor.
+func (a *API) publishTo(ctx, window context.Context, r *Published, p *link.Publish) {
+	until, sendWindow := time.Now().Add(publishRetryFor), window
 	for try := 1; ; try++ {
-		v, err := a.put(ctx, room, r.User, p)
+		v, err := a.tryPublish(ctx, sendWindow, r.User, p)
 		if err == nil && v.Code == link.Code_OK {
 			r.Epoch, r.Offset = wire.EpochWord(v.GetPublished().GetEpoch()), v.GetPublished().GetOffset()
 			r.At, r.Duplicate = v.GetPublished().GetAt(), v.GetPublished().GetDuplicate()
@@ -100,10 +100,11 @@ func (a *API) publishTo(ctx, soon context.Context, r *Published, p *link.Publish
 		}
 		r.Error = callError(err)
 		switch busy := r.Error.Code == uint32(wire.CodeBusy); {
-		case !r.Error.Retryable || v != nil && !publish.Unsettled(v.Code), busy && room == soon && soon.Err() != nil:
+		case !r.Error.Retryable || v != nil && !publish.Unsettled(v.Code),
+			busy && sendWindow == window && window.Err() != nil:
 			return
 		case !busy:
-			room = ctx
+			sendWindow = ctx
 		}
 		pause := publish.Pause(try)
 		if ctx.Err() != nil || time.Now().Add(pause).After(until) {
@@ -118,10 +119,10 @@ func (a *API) publishTo(ctx, soon context.Context, r *Published, p *link.Publish
 	}
 }
 
-// put asks a user's shard once, while there is time.
-func (a *API) put(ctx, room context.Context, user string, p *link.Publish) (*link.Result, error) {
-	if room.Err() != nil {
+// tryPublish sends the entry to the user's shard once. If window is done, it returns BUSY without sending.
+func (a *API) tryPublish(ctx, window context.Context, user string, p *link.Publish) (*link.Result, error) {
+	if window.Err() != nil {
 		return &link.Result{Code: link.Code_BUSY, Message: "entries are being published faster than they can be stored; nothing was stored for this user"}, nil
 	}
-	return a.acted(ctx, &link.Act{User: user, What: &link.Act_Publish{Publish: p}})
+	return a.callUserShard(ctx, &link.Act{User: user, What: &link.Act_Publish{Publish: p}})
 }

@@ -65,7 +65,7 @@ func TestPublishBusy(t *testing.T) {
 		if r[0].Error != nil || r[1].Error == nil || r[1].Error.Name != "BUSY" || r[2].Error != nil {
 			t.Fatalf("%+v", r)
 		}
-		if took := time.Since(began); took < publishSoon || took > time.Second || len(core.sent) < 4 {
+		if took := time.Since(began); took < publishStartWindow || took > time.Second || len(core.sent) < 4 {
 			t.Fatalf("%v, %d tries", took, len(core.sent))
 		}
 	})

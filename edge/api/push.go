@@ -27,7 +27,7 @@ func addPushRoutes(a *API) {
 func testPush(ctx context.Context, a *API, user string) (Document, error) {
 	test := &link.Ask_PushTest{PushTest: &link.PushTest{User: user, Id: rand.Uint64()}}
 	for {
-		answer, err := a.ask(ctx, user, &link.Ask{What: test})
+		answer, err := a.askUserShard(ctx, user, &link.Ask{What: test})
 		if err != nil || !answer.More {
 			return Document(answer.GetJson()), err
 		}

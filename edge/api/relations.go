@@ -8,13 +8,13 @@ import (
 	"muster/edge/request"
 )
 
-// Rule says who may see a field.
+// Rule is a privacy rule: who may see a field.
 type Rule struct {
 	Rule  string   `json:"rule" enum:"everyone,contacts,contacts_except,only,nobody" doc:"Who is allowed."`
 	Users []string `json:"users,omitempty" maxItems:"1000" doc:"The user IDs for the rules contacts_except and only." nullable:"false"`
 }
 
-// Grant shows fields to one user for a while, whatever the rules say.
+// Grant lets one user see some fields for a limited time, regardless of the rules.
 type Grant struct {
 	To     string   `json:"to" minLength:"1" maxLength:"128" doc:"The user who may see the fields."`
 	Fields []string `json:"fields,omitempty" maxItems:"7" enum:"state,last_seen,status,devices,activity,typing,receipts" doc:"The fields to show. Required unless ttl_ms is 0." nullable:"false"`
@@ -46,7 +46,7 @@ type relationRequest struct {
 	}
 }
 
-// Result is how one item of a batch ended.
+// Result is the outcome of one item of a batch.
 type Result struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -63,27 +63,28 @@ type results struct {
 func (a *API) setAudience(ctx context.Context, in *audienceRequest) (empty, error) {
 	b := &in.Body
 	m := &wire.Audience{
-		State: b.State.in(), LastSeen: b.LastSeen.in(), Status: b.Status.in(), Devices: b.Devices.in(),
-		Activity: b.Activity.in(), Typing: b.Typing.in(), Receipts: b.Receipts.in(), Add: b.Add.in(),
+		State: b.State.toWire(), LastSeen: b.LastSeen.toWire(), Status: b.Status.toWire(), Devices: b.Devices.toWire(),
+		Activity: b.Activity.toWire(), Typing: b.Typing.toWire(), Receipts: b.Receipts.toWire(), Add: b.Add.toWire(),
 		ClientId: b.ClientID,
 	}
 	for _, g := range b.Grant {
 		m.Grant = append(m.Grant, &wire.Grant{To: g.To, Fields: g.Fields, TtlMs: new(uint64(g.TTLMs))})
 	}
-	_, err := a.do(ctx, request.Caller{User: in.ID}, &wire.Command{Method: &wire.Command_Audience{Audience: m}})
+	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
+		&wire.Command{Method: &wire.Command_Audience{Audience: m}})
 	return empty{}, err
 }
 
-// in is the rule as clients send it.
-func (r *Rule) in() *wire.Rule {
+// toWire converts the rule to its protocol message.
+func (r *Rule) toWire() *wire.Rule {
 	if r == nil {
 		return nil
 	}
 	return &wire.Rule{Rule: r.Rule, Users: r.Users}
 }
 
-// names returns a result for each user in the request, with an error if it cannot be done.
-func (a *API) names(in *relationRequest) ([]Result, error) {
+// readBlockUsers returns a result for each user to block or unblock, with an error for each invalid one.
+func (a *API) readBlockUsers(in *relationRequest) ([]Result, error) {
 	out := make([]Result, 0, len(in.Body.Add)+len(in.Body.Remove))
 	added := map[string]bool{}
 	for i, item := range slices.Concat(in.Body.Add, in.Body.Remove) {

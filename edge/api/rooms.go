@@ -50,14 +50,14 @@ func (in *explainRequest) users() []*string {
 	return []*string{&in.User, &in.Watcher}
 }
 
-func (a *API) rooms() {
+func (a *API) addExplainRoute() {
 	handle(a, huma.Operation{
 		OperationID: "explain", Method: http.MethodGet, Path: "/v1/explain/{user}", Tags: []string{"operations"},
 		Summary: "Explain a user's presence",
 		Description: "Returns the node and term that serve the user, their devices, timers and claims, and their " +
 			"recent state changes with the cause of each. With watcher, it also reports which privacy rules hide " +
 			"which fields. The response is for debugging, and its fields can change.",
-	}, a.explain)
+	}, a.explainUser)
 }
 
 func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsReply, error) {
@@ -73,10 +73,10 @@ func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsRep
 	}
 	room := down.GetRoom()
 	if room == nil {
-		return occupantsReply{}, wrongAnswer()
+		return occupantsReply{}, unexpectedResponse()
 	}
 	reply := occupantsReply{Room: in.ID, Count: room.Count, Occupants: make([]Occupant, 0, len(room.Occupants))}
-	if room.Code == link.Code_NOT_FOUND { // a room is there as soon as someone enters
+	if room.Code == link.Code_NOT_FOUND { // a room without occupants is empty, not missing
 		return reply, nil
 	}
 	if err := coreError(room.Code, room.Message); err != nil {
@@ -87,12 +87,12 @@ func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsRep
 	}
 	page, more := link.Page(room.Occupants, in.After, in.Limit)
 	reply.Mode, reply.More = room.Mode, more || room.More
-	exact := a.exactly(ctx, page)
+	exact := a.lookUpStates(ctx, page)
 	for _, o := range page {
 		if o.Hidden {
 			continue
 		}
-		state := cmp.Or(exact[o.User], word(states[:], o.State), states[presence.Offline])
+		state := cmp.Or(exact[o.User], enumName(states[:], o.State), states[presence.Offline])
 		reply.Occupants = append(reply.Occupants, Occupant{
 			User: o.User, State: state, Info: Document(o.Info), EnteredAt: o.EnteredAt,
 		})
@@ -100,8 +100,9 @@ func (a *API) occupants(ctx context.Context, in *occupantsRequest) (occupantsRep
 	return reply, nil
 }
 
-// exactly is the state of the occupants who do not show it to everyone: a backend sees all.
-func (a *API) exactly(ctx context.Context, list []*link.Occupant) map[string]string {
+// lookUpStates returns the real states of the occupants who hide theirs from some users, because the backend may see
+// everything.
+func (a *API) lookUpStates(ctx context.Context, list []*link.Occupant) map[string]string {
 	ask := &presenceRequest{}
 	for _, o := range list {
 		if o.Sight != 0 && !o.Hidden {
@@ -112,7 +113,7 @@ func (a *API) exactly(ctx context.Context, list []*link.Occupant) map[string]str
 	if len(ask.Body.Users) == 0 {
 		return found
 	}
-	reply, _ := a.presences(ctx, ask) // who cannot be asked about is shown as to everyone
+	reply, _ := a.presences(ctx, ask) // if a lookup fails, the caller uses the state that everyone sees
 	for _, p := range reply.Presences {
 		if p.State != unknown {
 			found[p.User] = p.State
@@ -121,8 +122,8 @@ func (a *API) exactly(ctx context.Context, list []*link.Occupant) map[string]str
 	return found
 }
 
-func (a *API) explain(ctx context.Context, in *explainRequest) (Document, error) {
+func (a *API) explainUser(ctx context.Context, in *explainRequest) (Document, error) {
 	explain := &link.Explain{User: in.User, Watcher: in.Watcher}
-	answer, err := a.ask(ctx, in.User, &link.Ask{What: &link.Ask_Explain{Explain: explain}})
+	answer, err := a.askUserShard(ctx, in.User, &link.Ask{What: &link.Ask_Explain{Explain: explain}})
 	return Document(answer.GetJson()), err
 }

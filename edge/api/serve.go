@@ -58,11 +58,11 @@ func newMetrics(r prometheus.Registerer) (*metrics, error) {
 	return m, nil
 }
 
-// recorder remembers the status of an answer.
+// recorder is a ResponseWriter that records the response's status.
 type recorder struct {
 	http.ResponseWriter
-	status int
-	broken error // of the last write
+	status   int
+	writeErr error // from the last Write
 }
 
 func (w *recorder) WriteHeader(status int) {
@@ -72,23 +72,23 @@ func (w *recorder) WriteHeader(status int) {
 
 func (w *recorder) Write(b []byte) (n int, err error) {
 	w.status = cmp.Or(w.status, http.StatusOK)
-	n, w.broken = w.ResponseWriter.Write(b)
-	return n, w.broken
+	n, w.writeErr = w.ResponseWriter.Write(b)
+	return n, w.writeErr
 }
 
-// hungUp reports that a panic is the library's word for an answer that its caller has not waited for.
-func (w *recorder) hungUp(p any) bool {
+// isDisconnect reports whether p is huma's panic for a failed write, which means that the caller has disconnected.
+func (w *recorder) isDisconnect(p any) bool {
 	err, ok := p.(error)
-	return ok && errors.Is(err, w.broken)
+	return ok && errors.Is(err, w.writeErr)
 }
 
 func (w *recorder) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// ServeHTTP answers one request, counts it and logs it.
+// ServeHTTP serves one request, records its metrics and logs it.
 func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	start := time.Now()
 	asked := r
-	r = markSlash(r)
+	r = escapeLoneSlash(r)
 	a.metrics.inFlight.Inc()
 	defer a.metrics.inFlight.Dec()
 	rec := &recorder{ResponseWriter: w}
@@ -101,30 +101,30 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			if p == http.ErrAbortHandler {
 				panic(p)
 			}
-			if !rec.hungUp(p) {
+			if !rec.isDisconnect(p) {
 				a.metrics.panics.Inc()
 				a.cfg.Log.Error("api: panic", "route", route, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			}
 			if rec.status == 0 {
 				writeError(rec, Fail(wire.CodeInternal, 0, ""))
 			} else {
-				defer panic(http.ErrAbortHandler) // what was sent is not to be taken for the whole answer
+				defer panic(http.ErrAbortHandler) // a partial response must not look complete
 			}
 		}
-		a.finish(asked, route, app, rec.status, time.Since(start))
+		a.observeRequest(asked, route, app, rec.status, time.Since(start))
 	}()
 	rec.Header().Set("Cache-Control", "no-store")
 	rec.Header().Set("X-Content-Type-Options", "nosniff")
-	if r.Method == http.MethodOptions && route == "" && a.options(rec, r) {
+	if r.Method == http.MethodOptions && route == "" && a.serveOptions(rec, r) {
 		return
 	}
 	if r, refused = a.withServer(r, route); refused == nil {
-		app, bound, refused = a.admit(rec, r, route)
+		app, bound, refused = a.admitRequest(rec, r, route)
 	}
-	if refused == nil && a.uploads[route] {
+	if refused == nil && a.uploadRoutes[route] {
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(uploadTimeout))
 	} else if refused == nil {
-		refused = plainRequest(rec, r, route)
+		refused = normalizeRequest(rec, r, route)
 	}
 	if refused != nil {
 		writeError(rec, refused)
@@ -133,16 +133,17 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx := context.WithValue(context.WithValue(r.Context(), appKey{}, app), boundKey{}, bound)
 	ctx = context.WithValue(ctx, requestKey{}, r)
 	if route == "GET /v1/events" && wantsStream(r) {
-		a.stream(rec, r.WithContext(ctx))
+		a.streamEvents(rec, r.WithContext(ctx))
 		return
 	}
-	if strings.Contains(route, " /v1/") { // whatever the reader would like better: there is nothing else
+	if strings.Contains(route, " /v1/") { // JSON is the only format, so ignore the caller's preference
 		r.Header.Set("Accept", "application/json")
 	}
-	if a.operator[route] { // it bounds its time itself
+	if a.operatorRoutes[route] { // operator requests limit their own time
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{})
 	} else {
-		// Who has closed its half of the connection may still read, and an act of several steps is not left half done.
+		// Don't cancel when the connection closes. A caller that has closed only its sending side may still read the
+		// response, and an operation with several steps must not stop halfway.
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 		defer cancel()
@@ -150,7 +151,8 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.serveTraced(rec, r.WithContext(ctx), route)
 }
 
-// serveTraced answers a call, as a part of its caller's trace if it has one. Only who has shown a key makes spans.
+// serveTraced serves a request, as part of the caller's trace if there is one. Only authenticated requests create
+// spans.
 func (a *API) serveTraced(w *recorder, r *http.Request, route string) {
 	if span := a.cfg.Tracer.Request(route, r.Header); span != nil && needsKey(r, route) {
 		r = r.WithContext(span.Into(r.Context()))
@@ -167,7 +169,8 @@ func (a *API) serveTraced(w *recorder, r *http.Request, route string) {
 	}
 }
 
-// needsKey goes by the route, not by the path, which a client may write in many ways.
+// needsKey reports whether a request needs an API key. It decides by the route if there is one, because a client can
+// spell the same path in many ways.
 func needsKey(r *http.Request, route string) bool {
 	if route == "" {
 		return strings.HasPrefix(r.URL.Path, "/v1/")
@@ -182,46 +185,49 @@ func lacksID(path string) bool {
 	return strings.Contains(path, "//") || strings.Contains(closed, "/./") || strings.Contains(closed, "/../")
 }
 
-// admit checks the key of what needs one, then whether the route exists.
-func (a *API) admit(w http.ResponseWriter, r *http.Request, route string) (app string, bound bool, refused *Error) {
+// admitRequest authenticates a request if its route needs a key, and then checks that the route exists.
+func (a *API) admitRequest(
+	w http.ResponseWriter, r *http.Request, route string,
+) (app string, bound bool, refused *Error) {
 	if needsKey(r, route) {
-		if app, bound, refused = a.app(r, a.operator[route]); refused != nil {
+		if app, bound, refused = a.authenticate(r, a.operatorRoutes[route]); refused != nil {
 			if refused.status == http.StatusUnauthorized {
 				w.Header().Set("WWW-Authenticate", `Bearer realm="muster"`)
 			}
 			return "", false, refused
 		}
 	}
-	if !isText(r.URL) {
+	if !isValidUTF8(r.URL) {
 		return "", false, badRequest("path and query: must be valid UTF-8")
 	}
-	// The router would send the client to the path without it: from a contact called .. to the erasure of its user.
+	// The router would redirect to the cleaned path. Deleting a contact named ".." would then erase the user.
 	if lacksID(r.URL.EscapedPath()) {
 		return "", false, httpError(http.StatusNotFound, "no such path: an ID in the path is empty or invalid")
 	}
 	if route != "" {
 		return app, bound, nil
 	}
-	if allow := a.allowed(r); allow != "" {
+	if allow := a.allowedMethods(r); allow != "" {
 		w.Header().Set("Allow", allow)
 		return "", false, httpError(http.StatusMethodNotAllowed, fmt.Sprintf("method %s is not allowed for this path; use %s", r.Method, allow))
 	}
 	return "", false, httpError(http.StatusNotFound, "no such path: see /v1/openapi.json for the available paths")
 }
 
-// allowed are the methods of a path, of a request with another one; "": there is no such path. The router knows.
-func (a *API) allowed(r *http.Request) string {
-	said := &recorder{ResponseWriter: discard{http.Header{}}}
-	a.mux.ServeHTTP(said, r)
-	if said.status != http.StatusMethodNotAllowed {
+// allowedMethods returns the Allow header for a request that matches no route, or "" if its path does not exist. It
+// gets the methods from the router's 405 response.
+func (a *API) allowedMethods(r *http.Request) string {
+	probe := &recorder{ResponseWriter: discardWriter{http.Header{}}}
+	a.mux.ServeHTTP(probe, r)
+	if probe.status != http.StatusMethodNotAllowed {
 		return ""
 	}
-	return said.Header().Get("Allow") + ", OPTIONS"
+	return probe.Header().Get("Allow") + ", OPTIONS"
 }
 
-// options answers with the methods of a path; false: there is no such path.
-func (a *API) options(w http.ResponseWriter, r *http.Request) bool {
-	allow := a.allowed(r)
+// serveOptions responds with the methods of the request's path. It returns false if the path does not exist.
+func (a *API) serveOptions(w http.ResponseWriter, r *http.Request) bool {
+	allow := a.allowedMethods(r)
 	if allow != "" {
 		w.Header().Set("Allow", allow)
 		w.WriteHeader(http.StatusNoContent)
@@ -229,8 +235,8 @@ func (a *API) options(w http.ResponseWriter, r *http.Request) bool {
 	return allow != ""
 }
 
-// isText reports whether path and query are UTF-8. Other text cannot be sent to the node that leads a shard.
-func isText(u *url.URL) bool {
+// isValidUTF8 reports whether the path and query are UTF-8. Other text cannot be encoded in a message to a core node.
+func isValidUTF8(u *url.URL) bool {
 	for _, values := range u.Query() {
 		if slices.ContainsFunc(values, func(v string) bool { return !utf8.ValidString(v) }) {
 			return false
@@ -239,10 +245,11 @@ func isText(u *url.URL) bool {
 	return utf8.ValidString(u.Path)
 }
 
-// ServeMux takes a segment %2F for the slash at the end of a path, which is no id. So the user "/" has another name on the way through it.
+// loneSlash stands for the user ID "/" during routing. ServeMux treats the segment %2F as a trailing slash, which does
+// not match a wildcard.
 const loneSlash = "\x00"
 
-func markSlash(r *http.Request) *http.Request {
+func escapeLoneSlash(r *http.Request) *http.Request {
 	escaped := r.URL.EscapedPath()
 	if !strings.Contains(escaped, "%") {
 		return r
@@ -269,8 +276,9 @@ func markSlash(r *http.Request) *http.Request {
 	return r
 }
 
-// strictQuery refuses an act whose query is not understood as a whole: ?tenant=shop would act in the app "default". So it is with
-// fields for an act that reads none: a purge with "before" would drop all.
+// strictQuery is middleware for operations that change something. It rejects unknown query parameters, because
+// ?tenant=shop would otherwise act in the app "default". It also rejects body fields if the operation takes no body,
+// because a purge with "before" would otherwise delete everything.
 func (a *API) strictQuery(ctx huma.Context, next func(huma.Context)) {
 	u := ctx.URL()
 	if u.RawQuery == "" && ctx.Operation().RequestBody != nil {
@@ -311,22 +319,22 @@ func (a *API) strictQuery(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-type discard struct{ header http.Header }
+type discardWriter struct{ header http.Header }
 
-func (d discard) Header() http.Header         { return d.header }
-func (d discard) Write(b []byte) (int, error) { return len(b), nil }
-func (d discard) WriteHeader(int)             {}
+func (d discardWriter) Header() http.Header         { return d.header }
+func (d discardWriter) Write(b []byte) (int, error) { return len(b), nil }
+func (d discardWriter) WriteHeader(int)             {}
 
-// finish counts and logs. Acts are logged as they change something; reads only
-// when they fail.
-func (a *API) finish(r *http.Request, route, app string, status int, took time.Duration) {
+// observeRequest records a finished request in the metrics and the log. Writes are logged at the info level. Reads are
+// logged at the debug level, unless they fail authentication or cause a server error.
+func (a *API) observeRequest(r *http.Request, route, app string, status int, took time.Duration) {
 	status = cmp.Or(status, http.StatusOK)
-	route = cmp.Or(route, "none") // not the path: it is the caller's choice and would make labels without end
+	route = cmp.Or(route, "none") // not the path, with which callers could create unlimited labels
 	a.metrics.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
 	a.metrics.seconds.WithLabelValues(route).Observe(took.Seconds())
 	level := slog.LevelDebug
 	switch {
-	case status == http.StatusNotImplemented: // a setting says so: nothing failed
+	case status == http.StatusNotImplemented: // the feature is disabled by a setting; nothing failed
 		level = slog.LevelInfo
 	case status >= 500 && route != "GET /readyz":
 		level = slog.LevelError

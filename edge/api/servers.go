@@ -15,9 +15,10 @@ import (
 	"muster/edge/request"
 )
 
-// A game server calls the API with its credential in the place of a key.
+// A game server calls the API with its credential instead of an API key.
 
-// serverRoutes are where it may. Each is a command for a room, which decides whether its server may give that.
+// serverRoutes are the routes that a game server may call. Each sends a command to a room, and the room decides whether
+// its game server may send that command.
 var serverRoutes = []string{
 	"GET /v1/rooms/{room}", "POST /v1/rooms/{room}", "DELETE /v1/rooms/{room}",
 	"GET /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/messages", "POST /v1/rooms/{room}/casts",
@@ -28,7 +29,7 @@ var serverRoutes = []string{
 
 type serverKey struct{}
 
-// withServer notes in a request that a game server makes it, if so.
+// withServer verifies a game server's credential, if the request has one, and adds its claims to the context.
 func (a *API) withServer(r *http.Request, route string) (*http.Request, *Error) {
 	_, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	if !pass.IsCredential(token) {
@@ -46,14 +47,15 @@ func (a *API) withServer(r *http.Request, route string) (*http.Request, *Error) 
 	return r.WithContext(context.WithValue(r.Context(), serverKey{}, &claims)), nil
 }
 
-// serverOf is the game server that makes a request; nil: the application does.
+// serverOf returns the claims of the game server that sent a request, or nil if the backend sent it.
 func serverOf(ctx context.Context) *auth.Claims {
 	claims, _ := ctx.Value(serverKey{}).(*auth.Claims)
 	return claims
 }
 
-// asServer has a game server ask in its own name, and nobody but its lobby.
-func asServer(ctx context.Context, from *request.Caller, c *wire.Command) error {
+// restrictToServer makes a game server's command run under the server's own user ID. It rejects a command that acts as
+// another user, schedules a message or addresses a room other than the server's lobby.
+func restrictToServer(ctx context.Context, from *request.Caller, c *wire.Command) error {
 	server := serverOf(ctx)
 	if server == nil {
 		return nil
@@ -67,7 +69,8 @@ func asServer(ctx context.Context, from *request.Caller, c *wire.Command) error 
 	return nil
 }
 
-// PublishKeys adds the key of join tokens to a mux: the API's, and that of clients. It needs no API key.
+// PublishKeys adds the endpoint with the public keys of join tokens to a mux. Both the API's listener and the clients'
+// listener serve it. It needs no API key.
 func (a *API) PublishKeys(mux *http.ServeMux) {
 	mux.HandleFunc("GET /.well-known/jwks.json", func(w http.ResponseWriter, r *http.Request) {
 		keys, err := a.passes.Keys(r.Context())
@@ -76,7 +79,7 @@ func (a *API) PublishKeys(mux *http.ServeMux) {
 			return
 		}
 		w.Header().Set("Content-Type", "application/jwk-set+json")
-		w.Header().Set("Access-Control-Allow-Origin", "*") // the owner's browser may be the server
+		w.Header().Set("Access-Control-Allow-Origin", "*") // the game server may run in the lobby owner's browser
 		_ = json.NewEncoder(w).Encode(keys)
 	})
 }

@@ -14,51 +14,51 @@ import (
 	"muster/clients/wire"
 )
 
-// Times of a stream of events.
+// Timing and limits of event streams.
 const (
-	streamPoll  = 500 * time.Millisecond // between two looks at what is new
-	streamAlive = 15 * time.Second       // of silence until the cursor goes, to keep proxies from closing
-	streamWrite = 30 * time.Second       // for the reader to take a batch
-	streamBatch = 100                    // events at once
-	maxStreams  = 100
+	streamPoll         = 500 * time.Millisecond // between two polls for new events
+	streamKeepAlive    = 15 * time.Second       // idle time before a cursor is sent, so that proxies don't disconnect
+	streamWriteTimeout = 30 * time.Second       // how long writing one batch may take
+	streamBatch        = 100                    // events per batch
+	maxStreams         = 100
 )
 
-// streamRequest reads the parameters of a stream, which huma does not see.
+// streamRequest parses the parameters of a stream, which bypasses huma.
 func streamRequest(r *http.Request) *eventsRequest {
 	q := r.URL.Query()
-	cursor := cmp.Or(r.Header.Get("Last-Event-ID"), q.Get("cursor")) // the browser's own memory is the newer
+	cursor := cmp.Or(r.Header.Get("Last-Event-ID"), q.Get("cursor")) // after a reconnect, the header is the newer one
 	return &eventsRequest{Cursor: cursor, Types: q["types"], Limit: streamBatch}
 }
 
-// stream answers with events as they come, until the reader goes or the server does.
-func (a *API) stream(w http.ResponseWriter, r *http.Request) {
+// streamEvents sends events as they happen, until the reader disconnects or the API is closed.
+func (a *API) streamEvents(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
-	if a.streaming.Add(1) > maxStreams {
-		a.streaming.Add(-1)
+	if a.openStreams.Add(1) > maxStreams {
+		a.openStreams.Add(-1)
 		writeError(w, Fail(wire.CodeBusy, 5*time.Second, "this node already has the maximum of %d event streams", maxStreams))
 		return
 	}
-	defer a.streaming.Add(-1)
+	defer a.openStreams.Add(-1)
 	in := streamRequest(r)
-	at, err := in.from(ctx, a)
+	at, err := in.startCursor(ctx, a)
 	if err != nil {
 		writeError(w, callError(err))
 		return
 	}
 	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("Cache-Control", "no-store, no-transform") // or a proxy may wait for enough to compress
-	w.Header().Set("X-Accel-Buffering", "no")                 // or nginx waits for some KiB
+	w.Header().Set("Cache-Control", "no-store, no-transform") // otherwise a proxy may buffer to compress
+	w.Header().Set("X-Accel-Buffering", "no")                 // otherwise nginx buffers a few KiB
 	w.WriteHeader(http.StatusOK)
 	if r.Method == http.MethodHead {
 		return
 	}
-	out := &sink{w: w, control: http.NewResponseController(w)}
-	_ = out.control.SetReadDeadline(time.Time{}) // of the request, which would end the stream; where there is none, none is set
-	if !out.send(bookmark(&at)) {
+	out := &streamWriter{w: w, control: http.NewResponseController(w)}
+	_ = out.control.SetReadDeadline(time.Time{}) // the request's read deadline would end the stream
+	if !out.send(cursorEvent(&at)) {
 		return
 	}
-	wanted := in.wanted(appOf(ctx))
+	wanted := in.filter(appOf(ctx))
 	alive := time.Now()
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -67,14 +67,14 @@ func (a *API) stream(w http.ResponseWriter, r *http.Request) {
 		case <-timer.C:
 		case <-ctx.Done():
 			return
-		case <-a.streams:
+		case <-a.stopStreams:
 			return
 		}
-		p := readPage(ctx, at, in.Limit, wanted, a.eventsAfter)
+		p := readPage(ctx, at, in.Limit, wanted, a.fetchEvents)
 		at = p.at
-		b := streamed(&p)
-		if len(b) == 0 && time.Since(alive) >= streamAlive {
-			b = bookmark(&at)
+		b := encodeEvents(&p)
+		if len(b) == 0 && time.Since(alive) >= streamKeepAlive {
+			b = cursorEvent(&at)
 		}
 		if len(b) > 0 {
 			alive = time.Now()
@@ -90,13 +90,15 @@ func (a *API) stream(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// bookmark returns an event that only carries the cursor, so that a reader can resume before any other event arrives.
-// It has data because some libraries ignore an id without any.
-func bookmark(at *places) []byte { return fmt.Appendf(nil, "id: %s\nevent: cursor\ndata: {}\n\n", at) }
+// cursorEvent returns an event that only carries the cursor, so that a reader can resume before any other event
+// arrives. It has data because some libraries ignore an id without any.
+func cursorEvent(at *eventCursor) []byte {
+	return fmt.Appendf(nil, "id: %s\nevent: cursor\ndata: {}\n\n", at)
+}
 
-// streamed is a page as server-sent events. Only the last carries the cursor: who comes back after a broken batch
-// gets all of it again.
-func streamed(p *page) []byte {
+// encodeEvents encodes a page as server-sent events. Only the last event carries the cursor, so a reader that
+// reconnects in the middle of a batch gets the whole batch again.
+func encodeEvents(p *eventPage) []byte {
 	var b bytes.Buffer
 	if p.missed {
 		b.WriteString("event: missed\ndata: {}\n\n")
@@ -104,7 +106,7 @@ func streamed(p *page) []byte {
 	for i := range p.events {
 		data, err := json.Marshal(&p.events[i])
 		if err != nil {
-			continue // its data is no JSON: a bug of the shard's, told by the other readers
+			continue // invalid JSON is a bug in the shard; requests without a stream report it
 		}
 		if i == len(p.events)-1 {
 			fmt.Fprintf(&b, "id: %s\n", p.at.String())
@@ -116,14 +118,15 @@ func streamed(p *page) []byte {
 
 var oneLine = strings.NewReplacer("\n", "", "\r", "").Replace
 
-// sink writes to a reader that may be slow, but not for ever.
-type sink struct {
+// streamWriter writes with a deadline, so that a stalled reader cannot hold a stream forever.
+type streamWriter struct {
 	w       http.ResponseWriter
 	control *http.ResponseController
 }
 
-func (s *sink) send(b []byte) bool {
-	if err := s.control.SetWriteDeadline(time.Now().Add(streamWrite)); err != nil && !errors.Is(err, http.ErrNotSupported) {
+func (s *streamWriter) send(b []byte) bool {
+	err := s.control.SetWriteDeadline(time.Now().Add(streamWriteTimeout))
+	if err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return false
 	}
 	if _, err := s.w.Write(b); err != nil {

@@ -12,15 +12,15 @@ import (
 	"muster/actors/link"
 )
 
-// UserPath is the path of a call about one user.
+// UserPath is the path parameter of an operation on one user.
 type UserPath struct {
 	ID string `path:"id" doc:"The user ID: printable text of up to 128 bytes. Escape / as %2F." maxLength:"128" example:"alice"`
 }
 
-// users are those whom a request names in path and query.
+// users returns the user IDs in the path and query, which handle validates.
 func (u *UserPath) users() []*string { return []*string{&u.ID} }
 
-// Freshness is how new the answer of a read must be.
+// Freshness is the query parameter that requests a linearizable read.
 type Freshness struct {
 	Linearizable bool `query:"linearizable" doc:"If true, the shard's leader confirms its leadership before it responds, so the response includes every acknowledged write. This costs a round trip between core nodes. If the leader cannot confirm, the request fails with a retryable error."`
 }
@@ -43,7 +43,7 @@ type presenceReply struct {
 	Presences []Presence `json:"presences" doc:"One presence for each user, in the order of the request." nullable:"false"`
 }
 
-// User is what is known of one user.
+// User is a user's presence and sessions.
 type User struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -69,7 +69,7 @@ type Session struct {
 	ResumableTill int64  `json:"resumable_until_at,omitempty" doc:"The latest time at which the session can be resumed, in Unix milliseconds."`
 }
 
-// coreSession is a session in the words of the core, which writes for explain.
+// coreSession is a session in the JSON that the core node writes, which is the format of explain.
 type coreSession struct {
 	Session    string    `json:"session"`
 	Device     string    `json:"device"`
@@ -85,13 +85,13 @@ type coreSession struct {
 	ResumeEnd  time.Time `json:"resume_end"`
 }
 
-func sessions(doc string) ([]Session, error) {
+func parseSessions(doc string) ([]Session, error) {
 	var list []coreSession
 	if doc == "" {
 		return nil, nil
 	}
 	if err := json.Unmarshal([]byte(doc), &list); err != nil {
-		return nil, wrongAnswer()
+		return nil, unexpectedResponse()
 	}
 	out := make([]Session, len(list))
 	for i, s := range list {
@@ -114,11 +114,11 @@ func millis(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-func (a *API) users() {
+func (a *API) addUserRoutes() {
 	handle(a, huma.Operation{
 		OperationID: "user", Method: http.MethodGet, Path: "/v1/users/{id}", Tags: []string{"presence"},
 		Summary: "Get a user's presence and sessions",
-	}, a.user)
+	}, a.getUser)
 }
 
 func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply, error) {
@@ -151,64 +151,65 @@ func (a *API) presences(ctx context.Context, in *presenceRequest) (presenceReply
 		})
 		if in.Linearizable {
 			for _, user := range byShard[shard] {
-				reply.Presences[at[user]].Error = unconfirmed()
+				reply.Presences[at[user]].Error = unconfirmedError()
 			}
 		}
 		if err != nil || down.GetViews() == nil {
 			return // these users stay unknown
 		}
 		for _, row := range down.GetViews().Rows {
-			// Only what was asked: rows of two shards never meet in one place.
+			// Accept only requested users of this shard, so that no two goroutines write the same element.
 			i, ok := at[row.User]
 			if !ok || link.ShardOf(app, link.KindUser, row.User) != shard || row.Pending {
 				continue
 			}
-			reply.Presences[i] = present(down.Term, row)
+			reply.Presences[i] = presenceOf(down.Term, row)
 		}
 	})
 	return reply, nil
 }
 
-func (a *API) user(ctx context.Context, in *userRequest) (User, error) {
+func (a *API) getUser(ctx context.Context, in *userRequest) (User, error) {
 	ask := &link.Ask{Linearizable: in.Linearizable, What: &link.Ask_User{User: in.ID}}
 	down, err := a.askShard(ctx, userShard(ctx, in.ID), ask)
 	if err != nil {
-		return unsaid(in)
+		return unknownUser(in)
 	}
 	answer := down.GetAnswer()
 	if answer == nil {
-		return User{}, wrongAnswer()
+		return User{}, unexpectedResponse()
 	}
-	if settling(answer.Code) {
-		return unsaid(in)
+	if isUnavailable(answer.Code) {
+		return unknownUser(in)
 	}
 	if err := coreError(answer.Code, answer.Message); err != nil {
 		return User{}, err
 	}
 	out := User{Presence: Presence{User: in.ID, State: unknown}}
-	if out.Sessions, err = sessions(answer.Json); err != nil {
+	if out.Sessions, err = parseSessions(answer.Json); err != nil {
 		return User{}, err
 	}
 	for _, row := range answer.Rows {
 		if row.User == in.ID && row.Pending && in.Linearizable {
-			return User{}, unconfirmed()
+			return User{}, unconfirmedError()
 		}
 		if row.User == in.ID {
-			out.Presence = present(down.Term, row)
+			out.Presence = presenceOf(down.Term, row)
 		}
 	}
 	return out, nil
 }
 
-// unsaid is a user of whom the shard cannot say anything now: unknown, but an error if it had to be certain.
-func unsaid(in *userRequest) (User, error) {
+// unknownUser returns the response for a user whose shard cannot answer now: the state unknown, or an error if the read
+// is linearizable.
+func unknownUser(in *userRequest) (User, error) {
 	if in.Linearizable {
-		return User{}, unconfirmed()
+		return User{}, unconfirmedError()
 	}
 	return User{Presence: Presence{User: in.ID, State: unknown}}, nil
 }
 
-// settling reports whether a shard says that it cannot say.
-func settling(code link.Code) bool {
+// isUnavailable reports whether code means that a shard cannot answer at the moment.
+func isUnavailable(code link.Code) bool {
 	return code == link.Code_MOVING || code == link.Code_UNAVAILABLE || code == link.Code_BUSY
 }

@@ -8,7 +8,7 @@ import (
 	"muster/edge/request"
 )
 
-// What a client does for its user over the socket, and a backend for any user.
+// This file has commands that a client sends over its socket for its own user. A backend can send them for any user.
 
 type handshakeRequest struct {
 	UserPath
@@ -56,7 +56,7 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 	if in.Contact == in.ID {
 		return handshakeReply{}, badRequest("path.contact: a user cannot be their own contact")
 	}
-	down, err := a.do(ctx, request.Caller{User: in.ID},
+	down, err := a.runForResponse(ctx, request.Caller{User: in.ID},
 		&wire.Command{Method: &wire.Command_Contact{Contact: &wire.Contact{
 			User: in.Contact, Action: in.Body.Action, ClientId: in.Body.ClientID,
 		}}})
@@ -72,7 +72,7 @@ func (a *API) handshake(ctx context.Context, in *handshakeRequest) (handshakeRep
 
 func (a *API) notifyWhen(ctx context.Context, in *notifyWhenRequest) (empty, error) {
 	b := &in.Body
-	_, err := a.do(ctx, request.Caller{User: in.ID},
+	_, err := a.runForResponse(ctx, request.Caller{User: in.ID},
 		&wire.Command{Method: &wire.Command_NotifyWhen{NotifyWhen: &wire.NotifyWhen{
 			User: b.User, State: b.State, TtlMs: b.TTLMs, End: b.End, ClientId: b.ClientID,
 		}}})
@@ -86,10 +86,10 @@ func (a *API) device(ctx context.Context, in *deviceRequest) (empty, error) {
 			return empty{}, badRequest("body.dead: cannot be combined with other fields")
 		}
 		dead := &link.DeviceSet{Dead: b.Dead}
-		return empty{}, a.act(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
+		return empty{}, a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Device{Device: dead}})
 	}
 	from := request.Caller{User: in.ID, Device: in.Device}
-	_, err := a.do(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
+	_, err := a.runForResponse(ctx, from, &wire.Command{Method: &wire.Command_Device{Device: &wire.Device{
 		Provider: b.Provider, Token: b.Token, Forget: b.Forget, ClientId: b.ClientID,
 	}}})
 	return empty{}, err
