@@ -1,12 +1,12 @@
-// Package actions keeps the action log, an audit log of what was done to nodes, sessions and rooms by HTTP: who, when,
-// what, and how it ended.
+// Package actions keeps the action log, an audit trail of HTTP operations on nodes, sessions and rooms. Each entry
+// records who did what, when, and with which outcome.
 //
-// Each app has a log, and the cluster has one, so that no app can push the entries of another out. A log is a room
-// that lasts, under an id that no client or call can name. So it is replicated, bounded and in backups as rooms are,
-// and a write that is repeated counts once.
+// Each app has its own log, and so does the cluster, so that one app cannot evict another's entries. A log is a
+// persistent room whose ID no client or API request can address. Like any such room, it is replicated, limited in size
+// and included in backups, and its writes are idempotent.
 //
-// An action never depends on its log: a session must end even while the log's shard has no leader or no room. What
-// cannot be stored at once waits in the process, and stands in the process's own log in any case.
+// An action never depends on its log: ending a session must work even while the log's shard has no leader or is full.
+// An entry that cannot be stored immediately is queued in memory. Every entry is also written to the process's log.
 package actions
 
 import (
@@ -26,10 +26,10 @@ import (
 	"muster/edge/request"
 )
 
-// Cluster stands for the app in what concerns none. No app can be called so.
+// Cluster is the app name under which actions on the cluster are logged. It is not a valid name for a real app.
 const Cluster = "$cluster"
 
-// Done is the outcome of an action that was not refused.
+// Done is the outcome of an action that succeeded.
 const Done = "OK"
 
 const (
@@ -55,8 +55,8 @@ type Action struct {
 	Outcome string `json:"outcome" doc:"OK, or the name of the error. After NOT_READY or MOVING, the action may still have taken effect."`
 }
 
-// OfCommand returns the entry for a moderation command that the backend sends, as a user unless that is empty. logged
-// is false for all other commands.
+// OfCommand returns the entry for a moderation command from the backend. user is the user that the backend acts as, if
+// any. logged is false for all other commands.
 func OfCommand(user string, c *wire.Command) (_ Action, logged bool) {
 	switch m := c.Method.(type) {
 	case *wire.Command_DeleteAll:
@@ -72,7 +72,7 @@ func OfCommand(user string, c *wire.Command) (_ Action, logged bool) {
 	return Action{}, false
 }
 
-// ActionPage is a part of a log.
+// ActionPage is a page of a log.
 type ActionPage struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -80,7 +80,7 @@ type ActionPage struct {
 	Before  uint64   `json:"before,omitempty" doc:"The value to pass as before for the next page. Absent on the last page."`
 }
 
-// Config says what a Log stands on.
+// Config configures a [Log].
 type Config struct {
 	Call func(context.Context, *link.Up) (*link.Down, error)
 	Node string
@@ -88,28 +88,29 @@ type Config struct {
 	Log  *slog.Logger
 }
 
-// Log writes and reads the logs of a cluster. Safe for concurrent use.
+// Log writes and reads the action logs of a cluster. It is safe for concurrent use.
 type Log struct {
 	cfg     Config
 	waiting chan *entry
 }
 
-// entry is an action on its way to the log of an app.
+// entry is an encoded action that has yet to be stored in an app's log.
 type entry struct {
 	app, body string
-	id        string // made when it is first sent, as ids grow too old
+	id        string // the client ID; created at the first attempt, because client IDs expire
 }
 
-// New makes one. What has to wait is stored by Run.
+// New returns a Log. Call Run to store the entries that Record queues.
 func New(cfg Config) *Log { return &Log{cfg: cfg, waiting: make(chan *entry, maxWaiting)} }
 
-// Record adds what was just done, with this node and the time. It returns when that is stored, or has to wait.
+// Record adds an action to an app's log, with this node's name and the current time. It returns when the entry is
+// stored or, if the first attempt fails, queued.
 func (l *Log) Record(ctx context.Context, app string, a Action) {
 	a.At, a.Node = l.cfg.Now().UnixMilli(), l.cfg.Node
-	a.Target = fmt.Sprintf("%.*s", wire.MaxID, a.Target) // what names nothing may be of any length
+	a.Target = fmt.Sprintf("%.*s", wire.MaxID, a.Target) // an invalid target can have any length
 	l.cfg.Log.Info("action", "app", app, "by", a.By, "client", a.Client, "what", a.What, "target", a.Target,
 		"detail", a.Detail, "outcome", a.Outcome)
-	body, _ := json.Marshal(a) // no type in it can fail
+	body, _ := json.Marshal(a) // cannot fail for these field types
 	e := &entry{app: app, body: string(body)}
 	if l.store(context.WithoutCancel(ctx), e) == nil {
 		return
@@ -117,29 +118,29 @@ func (l *Log) Record(ctx context.Context, app string, a Action) {
 	select {
 	case l.waiting <- e:
 	default:
-		l.lose(e, "the queue is full")
+		l.reportLost(e, "the queue is full")
 	}
 }
 
-// Run stores what waits, until ctx ends.
+// Run stores queued entries until ctx is done. It then logs the remaining ones as lost.
 func (l *Log) Run(ctx context.Context) {
 	for ctx.Err() == nil || len(l.waiting) > 0 {
 		select {
 		case e := <-l.waiting:
-			l.insist(ctx, e)
+			l.storeWithRetries(ctx, e)
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (l *Log) insist(ctx context.Context, e *entry) {
+func (l *Log) storeWithRetries(ctx context.Context, e *entry) {
 	for ctx.Err() == nil {
 		bad := l.store(ctx, e)
 		if bad == nil {
 			return
 		}
 		if info, _ := bad.Code.Info(); !info.Retryable {
-			l.lose(e, bad.Message)
+			l.reportLost(e, bad.Message)
 			return
 		}
 		select {
@@ -147,10 +148,10 @@ func (l *Log) insist(ctx context.Context, e *entry) {
 		case <-ctx.Done():
 		}
 	}
-	l.lose(e, "the node is shutting down")
+	l.reportLost(e, "the node is shutting down")
 }
 
-func (l *Log) lose(e *entry, why string) {
+func (l *Log) reportLost(e *entry, why string) {
 	l.cfg.Log.Error("an action could not be written to the action log", "why", why, "app", e.app, "action", e.body)
 }
 
@@ -159,7 +160,7 @@ func (l *Log) store(ctx context.Context, e *entry) *request.Fault {
 		e.id = ulid.MustNewDefault(l.cfg.Now()).String()
 	}
 	send := &wire.Command{Method: &wire.Command_Send{Send: &wire.Send{Room: room, ClientId: e.id, Body: e.body}}}
-	_, bad := l.tell(ctx, e.app, send)
+	_, bad := l.sendCommand(ctx, e.app, send)
 	if bad == nil || bad.Code != wire.CodeUnknownTarget {
 		return bad
 	}
@@ -168,18 +169,19 @@ func (l *Log) store(ctx context.Context, e *entry) *request.Fault {
 	create := &wire.RoomCreate{Room: room, Settings: &wire.RoomSettings{
 		KeepMs: new(uint64(keepFor.Milliseconds())), KeepBytes: new(uint64(keepBytes)),
 	}}
-	if _, bad = l.tell(ctx, e.app, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}}); bad == nil {
-		_, bad = l.tell(ctx, e.app, send)
+	_, bad = l.sendCommand(ctx, e.app, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: create}})
+	if bad == nil {
+		_, bad = l.sendCommand(ctx, e.app, send)
 	}
 	return bad
 }
 
-// Read returns up to limit actions before an offset; 0: the last ones.
+// Read returns up to limit actions before an offset, or the newest ones if before is 0.
 func (l *Log) Read(ctx context.Context, app string, before uint64, limit uint32) (ActionPage, *request.Fault) {
 	page := ActionPage{Actions: []Action{}}
 	ask := &wire.History{Room: room, Before: before, Limit: limit}
-	reply, bad := l.tell(ctx, app, &wire.Command{Method: &wire.Command_History{History: ask}})
-	if bad != nil && bad.Code != wire.CodeUnknownTarget { // else nothing was done yet
+	reply, bad := l.sendCommand(ctx, app, &wire.Command{Method: &wire.Command_History{History: ask}})
+	if bad != nil && bad.Code != wire.CodeUnknownTarget { // without a room, the log is empty
 		return page, bad
 	}
 	history := reply.GetHistory()
@@ -188,14 +190,14 @@ func (l *Log) Read(ctx context.Context, app string, before uint64, limit uint32)
 			page.Actions = append(page.Actions, a)
 		}
 	}
-	if history.GetMore() && history.From > 2 { // the first entry is the room's making
+	if history.GetMore() && history.From > 2 { // offset 1 records the room's creation
 		page.Before = history.From
 	}
 	return page, nil
 }
 
-// tell gives a command to the room of a log.
-func (l *Log) tell(ctx context.Context, app string, c *wire.Command) (*wire.Reply, *request.Fault) {
+// sendCommand sends a command to the room that holds an app's log.
+func (l *Log) sendCommand(ctx context.Context, app string, c *wire.Command) (*wire.Reply, *request.Fault) {
 	line := request.Of(c)
 	down, err := l.cfg.Call(ctx, line.Messages(request.Caller{App: app, Backend: true}, c)[0])
 	switch acted := down.GetResult(); {
