@@ -1,3 +1,4 @@
-// Package publish has the words of the wire for the numbers of the core that are about outboxes and contacts. It also says what the refusals of a
-// shard are to clients and the HTTP API, and which of these leave it open whether an entry was stored, so that the same id is sent again.
+// Package publish converts between the core's numeric enums for outboxes and contacts and their names in the protocol.
+// It also maps a shard's result codes to the error codes of the protocol and the HTTP API, and defines when a publish
+// is retried with the same client ID.
 package publish

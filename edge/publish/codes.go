@@ -5,8 +5,8 @@ import (
 	"muster/clients/wire"
 )
 
-// Refusal is what a shard's verdict is to a client or a backend; a code that is not known
-// is an internal error.
+// Refusal converts a shard's result code to the error code for clients and backends. An unknown code becomes an
+// internal error.
 func Refusal(c link.Code) wire.Code {
 	if w, ok := refusals[c]; ok {
 		return w

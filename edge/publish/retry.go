@@ -7,8 +7,8 @@ import (
 	"muster/actors/link"
 )
 
-// Unsettled reports whether after such an answer nobody knows yet if the entry is stored, or it is not but may be
-// soon: then the same client id is sent again.
+// Unsettled reports whether a publish with this result code should be retried with the same client ID. Either its
+// outcome is unknown, or it failed for a temporary reason.
 func Unsettled(c link.Code) bool {
 	switch c {
 	case link.Code_MOVING, link.Code_UNKNOWN_OUTCOME, link.Code_BUSY, link.Code_UNAVAILABLE:
@@ -17,8 +17,8 @@ func Unsettled(c link.Code) bool {
 	return false
 }
 
-// Pause is how long to wait before the n-th try, n from 1: at random up to 100 ms, then to twice as much each time,
-// 1.6 s at most, and 20 ms at least.
+// Pause returns how long to wait before retry n, counted from 1. That is 20 ms plus a random time, whose limit starts
+// at 100 ms and doubles with each retry up to 1.6 s.
 func Pause(n int) time.Duration {
 	most := 100 * time.Millisecond << min(max(n-1, 0), 4)
 	return 20*time.Millisecond + rand.N(most)
