@@ -30,7 +30,7 @@ func contentSecurityPolicy(fileOrigin string) string {
 		"require-trusted-types-for 'script'; trusted-types default"
 }
 
-// mediaTypes are those of the assets that are served under their own names.
+// mediaTypes maps file extensions to media types. Only assets with these extensions are served under their file names.
 var mediaTypes = map[string]string{
 	".css": "text/css; charset=utf-8",
 	".js":  "text/javascript; charset=utf-8",
@@ -39,14 +39,14 @@ var mediaTypes = map[string]string{
 
 const maxTokenRequest = 4 << 10
 
-// Caps are the capabilities that the page needs in its tokens: all that a client may ask for.
+// Caps are the capabilities in the demo's tokens: all that a client can have.
 var Caps = auth.All()
 
-// Options is what the page needs of the server it is part of.
+// Options connects the demo to the server that hosts it.
 type Options struct {
-	// Token makes a client token for a user, with Caps. It must be set.
+	// Token creates a client token for a user, with Caps. It is required.
 	Token func(user string) (token string, err error)
-	// FileOrigin is the origin of the URLs of attachments, unless that is the page's own.
+	// FileOrigin is the origin of attachment URLs, if it differs from the page's.
 	FileOrigin string
 	// ConsoleURL returns the URL of the admin console, which has a listener of its own. It is optional.
 	ConsoleURL func() string
@@ -58,16 +58,16 @@ type Options struct {
 // {"code", "name", "message"}.
 func Handler(o Options) http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET /{$}", page("chat.html"))
-	mux.Handle("GET /presence", page("presence.html"))
-	mux.Handle("GET /game", page("game.html"))
-	mux.Handle("GET /desk", page("desk.html"))
-	for _, name := range names() {
+	mux.Handle("GET /{$}", pageHandler("chat.html"))
+	mux.Handle("GET /presence", pageHandler("presence.html"))
+	mux.Handle("GET /game", pageHandler("game.html"))
+	mux.Handle("GET /desk", pageHandler("desk.html"))
+	for _, name := range assetNames() {
 		if mediaType := mediaTypes[path.Ext(name)]; mediaType != "" {
-			mux.Handle("GET /"+name, static(mediaType, file(name)))
+			mux.Handle("GET /"+name, staticHandler(mediaType, readAsset(name)))
 		}
 	}
-	mux.Handle("GET /muster.js", shared(static(mediaTypes[".js"], js.Source)))
+	mux.Handle("GET /muster.js", allowAnyOrigin(staticHandler(mediaTypes[".js"], js.Source)))
 	if o.ConsoleURL != nil {
 		mux.HandleFunc("GET /demo/reports", func(w http.ResponseWriter, r *http.Request) {
 			http.Redirect(w, r, o.ConsoleURL()+"#reports", http.StatusFound)
@@ -75,21 +75,21 @@ func Handler(o Options) http.Handler {
 	}
 
 	refused := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		refuse(w, http.StatusForbidden, wire.CodePermissionDenied, "cross-origin token requests are not allowed")
+		writeError(w, http.StatusForbidden, wire.CodePermissionDenied, "cross-origin token requests are not allowed")
 	})
 	sameOrigin := http.NewCrossOriginProtection()
 	sameOrigin.SetDenyHandler(refused)
-	mux.Handle("POST /demo/token", sameOrigin.Handler(token(o.Token)))
-	return secure(mux, contentSecurityPolicy(o.FileOrigin))
+	mux.Handle("POST /demo/token", sameOrigin.Handler(tokenHandler(o.Token)))
+	return withSecurityHeaders(mux, contentSecurityPolicy(o.FileOrigin))
 }
 
-// page serves a page to who has signed in by ?as=name, and the welcome to others.
-func page(name string) http.Handler {
+// pageHandler serves the named page if the URL names a user with ?as=name, and otherwise the welcome page.
+func pageHandler(name string) http.Handler {
 	const html = "text/html; charset=utf-8"
-	welcome, signedIn := static(html, file("welcome.html")), static(html, file(name))
+	welcome, signedIn := staticHandler(html, readAsset("welcome.html")), staticHandler(html, readAsset(name))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch query := r.URL.Query(); {
-		case query.Has("watch") && r.URL.Path == "/": // links of the time when presence was the only page
+		case query.Has("watch") && r.URL.Path == "/": // old links, from when the presence demo was at /
 			http.Redirect(w, r, "/presence?"+r.URL.RawQuery, http.StatusFound)
 		case query.Get("as") == "":
 			welcome.ServeHTTP(w, r)
@@ -99,8 +99,8 @@ func page(name string) http.Handler {
 	})
 }
 
-// names lists the assets.
-func names() []string {
+// assetNames lists the embedded assets.
+func assetNames() []string {
 	top, _ := fs.Glob(assets, "assets/*.*") // the patterns are well formed
 	below, _ := fs.Glob(assets, "assets/*/*.*")
 	all := append(top, below...)
@@ -110,7 +110,7 @@ func names() []string {
 	return all
 }
 
-func file(name string) []byte {
+func readAsset(name string) []byte {
 	text, err := assets.ReadFile("assets/" + name)
 	if err != nil {
 		panic("demo: asset missing from the build: " + err.Error())
@@ -118,8 +118,8 @@ func file(name string) []byte {
 	return text
 }
 
-// secure sets the headers that keep the page to itself.
-func secure(h http.Handler, policy string) http.Handler {
+// withSecurityHeaders sets the content security policy and the headers that isolate a page from other origins.
+func withSecurityHeaders(h http.Handler, policy string) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		head := w.Header()
 		head.Set("Content-Security-Policy", policy)
@@ -131,8 +131,8 @@ func secure(h http.Handler, policy string) http.Handler {
 	})
 }
 
-// shared lets pages of other origins import a script, such as one that is being written on a port of its own.
-func shared(h http.Handler) http.Handler {
+// allowAnyOrigin lets pages of other origins import a script, for example a page on a developer's own local server.
+func allowAnyOrigin(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Allow-Origin", "*")
 		w.Header().Set("Cross-Origin-Resource-Policy", "cross-origin")
@@ -140,8 +140,8 @@ func shared(h http.Handler) http.Handler {
 	})
 }
 
-// static serves one asset; a browser asks each time and gets 304 while it is the same.
-func static(mediaType string, text []byte) http.Handler {
+// staticHandler serves one asset. Browsers revalidate it on each use, and get 304 if it is unchanged.
+func staticHandler(mediaType string, text []byte) http.Handler {
 	sum := sha256.Sum256(text)
 	tag := `"` + hex.EncodeToString(sum[:8]) + `"`
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -158,12 +158,13 @@ func static(mediaType string, text []byte) http.Handler {
 	})
 }
 
-// token answers POST /demo/token. It wants application/json, which a foreign page
-// cannot send without asking first.
-func token(mint func(user string) (string, error)) http.Handler {
+// tokenHandler serves POST /demo/token. It requires application/json, which a page of another origin cannot send
+// without a CORS preflight.
+func tokenHandler(mint func(user string) (string, error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-			refuse(w, http.StatusUnsupportedMediaType, wire.CodeBadRequest, "the Content-Type must be application/json")
+			writeError(w, http.StatusUnsupportedMediaType, wire.CodeBadRequest,
+				"the Content-Type must be application/json")
 			return
 		}
 		var in struct {
@@ -174,28 +175,28 @@ func token(mint func(user string) (string, error)) http.Handler {
 			err = json.Unmarshal(body, &in)
 		}
 		if err != nil {
-			refuse(w, http.StatusBadRequest, wire.CodeBadRequest, `the body must be JSON of the form {"user": "name"}`)
+			writeError(w, http.StatusBadRequest, wire.CodeBadRequest, `the body must be JSON of the form {"user": "name"}`)
 			return
 		}
 		if !wire.ValidUser(in.User) {
-			refuse(w, http.StatusBadRequest, wire.CodeBadRequest, "user: "+wire.WantUser)
+			writeError(w, http.StatusBadRequest, wire.CodeBadRequest, "user: "+wire.WantUser)
 			return
 		}
 		signed, err := mint(in.User)
 		if err != nil {
-			refuse(w, http.StatusInternalServerError, wire.CodeInternal, "could not create a token: "+err.Error())
+			writeError(w, http.StatusInternalServerError, wire.CodeInternal, "could not create a token: "+err.Error())
 			return
 		}
 		w.Header().Set("Cache-Control", "no-store")
-		answer(w, http.StatusOK, map[string]string{"token": signed})
+		writeJSON(w, http.StatusOK, map[string]string{"token": signed})
 	})
 }
 
-func refuse(w http.ResponseWriter, status int, code wire.Code, message string) {
-	answer(w, status, map[string]any{"code": code, "name": code.String(), "message": message})
+func writeError(w http.ResponseWriter, status int, code wire.Code, message string) {
+	writeJSON(w, status, map[string]any{"code": code, "name": code.String(), "message": message})
 }
 
-func answer(w http.ResponseWriter, status int, body any) {
+func writeJSON(w http.ResponseWriter, status int, body any) {
 	text, err := json.Marshal(body)
 	if err != nil {
 		panic("demo: answer does not encode: " + err.Error())

@@ -67,7 +67,7 @@ func TestPages(t *testing.T) {
 		"/game?as=ann":     "game.html",
 		"/desk?as=ann":     "desk.html",
 	} {
-		if w := serve(httptest.NewRequest("GET", path, nil), nil); !bytes.Equal(w.Body.Bytes(), file(want)) {
+		if w := serve(httptest.NewRequest("GET", path, nil), nil); !bytes.Equal(w.Body.Bytes(), readAsset(want)) {
 			t.Errorf("GET %s: %d, and not %s", path, w.Code, want)
 		}
 	}
@@ -86,9 +86,9 @@ func TestPagesKeepToTheirPolicy(t *testing.T) {
 		".css":  `url\(|@import`,
 		".js":   asHTML,
 	}
-	for _, name := range names() {
+	for _, name := range assetNames() {
 		if bad := forbidden[path.Ext(name)]; bad != "" {
-			if found := regexp.MustCompile(bad).Find(file(name)); found != nil {
+			if found := regexp.MustCompile(bad).Find(readAsset(name)); found != nil {
 				t.Errorf("%s has %q", name, found)
 			}
 		}
@@ -106,9 +106,9 @@ func TestScriptsAndPagesAgree(t *testing.T) {
 		"welcome.html": "welcome.js", "chat.html": "chat/main.js", "presence.html": "demo.js",
 		"game.html": "game/main.js", "desk.html": "desk/main.js",
 	} {
-		all := string(file(page))
+		all := string(readAsset(page))
 		for modules, i := []string{script}, 0; i < len(modules); i++ {
-			source := string(file(modules[i]))
+			source := string(readAsset(modules[i]))
 			all += source
 			for _, m := range imports.FindAllStringSubmatch(source, -1) {
 				name := path.Join(path.Dir(modules[i]), m[1])

@@ -6,9 +6,10 @@ import (
 	"muster/clients/js"
 )
 
-// Worker serves the service worker of the JavaScript client, which pages in production may use, too.
+// Worker serves the JavaScript client's service worker. Unlike the rest of this package, it is also for production.
 func Worker() http.Handler {
-	script := static("text/javascript; charset=utf-8", js.Worker)
-	// A worker has the policy of its script, and the page says where it gets tokens and sends commands.
-	return secure(script, "default-src 'none'; connect-src *")
+	script := staticHandler("text/javascript; charset=utf-8", js.Worker)
+	// A worker runs under its script's content security policy. The page chooses the URLs for tokens and commands, so
+	// the policy must allow connections to any origin.
+	return withSecurityHeaders(script, "default-src 'none'; connect-src *")
 }
