@@ -13,14 +13,14 @@ import (
 )
 
 const (
-	edgeTriggered = 1 << 31 // EPOLLET, which package syscall has as a negative number
+	edgeTriggered = 1 << 31 // EPOLLET, which package syscall defines as a negative number
 	interest      = syscall.EPOLLIN | syscall.EPOLLRDHUP | edgeTriggered
 	hangup        = syscall.EPOLLRDHUP | syscall.EPOLLHUP | syscall.EPOLLERR
 	batch         = 256
 )
 
-// Handler is told that its socket may have something to read, and that the peer has ended;
-// then it must call Conn.End before it reads. It must not block. A call may be spurious.
+// Handler is notified when its socket may be readable. If ended is true, the peer has closed its side or the socket has
+// failed, and the handler must call Conn.End before it reads. Readable must not block. A call may be spurious.
 type Handler interface{ Readable(ended bool) }
 
 // Poller waits for many sockets in one goroutine.
@@ -52,15 +52,15 @@ func New() (*Poller, error) {
 	return p, nil
 }
 
-// Close stops the poller; sockets still in it are told nothing more.
+// Close stops the poller. The handlers of registered sockets get no more calls.
 func (p *Poller) Close() error {
 	err := p.epoll.Close()
 	<-p.done
 	return err
 }
 
-// Add registers c. ok is false, and nothing is registered, if c has no descriptor that
-// tells of its data. Closing c removes it; call Remove before, so that its handler is let go.
+// Add registers c. If c has no descriptor to poll, Add registers nothing and returns false. Call Remove before closing
+// c, so that its handler is released.
 func (p *Poller) Add(c net.Conn, h Handler) (ok bool, err error) {
 	raw := rawConn(c)
 	if raw == nil {
@@ -68,32 +68,32 @@ func (p *Poller) Add(c net.Conn, h Handler) (ok bool, err error) {
 	}
 	var failed error
 	err = raw.Control(func(fd uintptr) {
-		p.set(int(fd), h)
+		p.setHandler(int(fd), h)
 		ev := syscall.EpollEvent{Events: interest, Fd: int32(fd)}
 		if failed = p.control(syscall.EPOLL_CTL_ADD, int(fd), &ev); failed != nil {
-			p.set(int(fd), nil)
+			p.setHandler(int(fd), nil)
 		}
 	})
 	return err == nil && failed == nil, errors.Join(err, failed)
 }
 
-// Remove forgets c. It must be called before c is closed.
+// Remove releases c's handler. It must be called before c is closed.
 func (p *Poller) Remove(c net.Conn) {
 	raw := rawConn(c)
 	if raw == nil {
 		return
 	}
-	raw.Control(func(fd uintptr) { p.set(int(fd), nil) }) // closing the descriptor removes it from the epoll set
+	raw.Control(func(fd uintptr) { p.setHandler(int(fd), nil) }) // closing the descriptor removes it from the epoll set
 }
 
-// control changes the set while the epoll descriptor is known to be open.
+// control calls epoll_ctl, and keeps the epoll descriptor open during the call.
 func (p *Poller) control(op, fd int, ev *syscall.EpollEvent) error {
 	var failed error
 	err := p.raw.Control(func(epoll uintptr) { failed = syscall.EpollCtl(int(epoll), op, fd, ev) })
 	return errors.Join(err, os.NewSyscallError("epoll_ctl", failed))
 }
 
-func (p *Poller) set(fd int, h Handler) {
+func (p *Poller) setHandler(fd int, h Handler) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if fd >= len(p.handlers) {
@@ -107,9 +107,9 @@ func (p *Poller) set(fd int, h Handler) {
 func (p *Poller) loop() {
 	defer close(p.done)
 	var events [batch]syscall.EpollEvent
-	// Returning false waits for the next event. A batch that is not full has left none behind.
+	// When poll returns false, Read waits for the next event. A partial batch means that no events are left.
 	poll := func(fd uintptr) (more bool) {
-		// It does not wait, so the scheduler need not know: see package nonblock.
+		// This call does not block, so it can bypass the scheduler; see package nonblock.
 		n, _, errno := syscall.RawSyscall6(syscall.SYS_EPOLL_PWAIT, fd,
 			uintptr(unsafe.Pointer(&events)), batch, 0, 0, 0)
 		if errno != 0 {
@@ -132,7 +132,7 @@ func (p *Poller) dispatch(events []syscall.EpollEvent) {
 	}
 }
 
-// rawConn is nil if no descriptor reports c's data.
+// rawConn returns c's underlying descriptor, or nil if it has none that can be polled.
 func rawConn(c net.Conn) syscall.RawConn {
 	if w, ok := c.(*Conn); ok {
 		c = w.Conn
@@ -143,7 +143,7 @@ func rawConn(c net.Conn) syscall.RawConn {
 	return nonblock.Of(c)
 }
 
-// peek reports whether a read of the descriptor would return at once: with data, the end or an error.
+// peek reports whether a read of the descriptor would return immediately, with data, EOF or an error.
 func (c *Conn) peek() bool {
 	raw := rawConn(c)
 	if raw == nil {

@@ -15,7 +15,7 @@ type Conn struct {
 	ended atomic.Bool
 }
 
-// Read reads as the wrapped conn does.
+// Read implements net.Conn. It records whether the read filled b.
 func (c *Conn) Read(b []byte) (n int, err error) {
 	if raw := nonblock.Of(c.Conn); raw != nil {
 		n, err = nonblock.Read(raw, b)
@@ -26,10 +26,9 @@ func (c *Conn) Read(b []byte) (n int, err error) {
 	return n, err
 }
 
-// Drained reports whether nothing is left to read: whatever comes later raises a new event.
-// It has to ask the kernel only after a read that got all it asked for, or when the peer
-// has ended: the end may have come in one event with the data before it, and raises no other. It
-// belongs to the goroutine that reads.
+// Drained reports whether nothing is left to read, so that any later data raises a new event. It needs a system call
+// only after a read that filled its buffer, or after End: EOF may share one event with the data before it, and then
+// raises no event of its own. Only the reading goroutine may call Drained.
 func (c *Conn) Drained() bool {
 	if t := c.TLS(); t != nil {
 		return !t.Ready(c.ended.Load())
@@ -37,14 +36,15 @@ func (c *Conn) Drained() bool {
 	return !c.full && !c.ended.Load() || !c.peek()
 }
 
-// TLS returns the wrapped conn if its TLS ends here, and otherwise nil.
+// TLS returns the wrapped connection if it is a tlsconn.Conn, and otherwise nil.
 func (c *Conn) TLS() *tlsconn.Conn {
 	t, _ := c.Conn.(*tlsconn.Conn)
 	return t
 }
 
-// readable reports whether to read after an event. The first event of a plain conn is trusted, which saves a system
-// call. With TLS the bytes may hold no plaintext, and finding out is the read that was due anyway.
+// readable reports whether to read after an event. On a plain connection it trusts the first event, which saves a
+// system call. With TLS, the new bytes may hold no plaintext, so it always checks. That check costs nothing extra,
+// because it does the read that was needed anyway.
 func (c *Conn) readable(first bool) bool {
 	if t := c.TLS(); t != nil {
 		return t.Ready(true)
@@ -52,21 +52,21 @@ func (c *Conn) readable(first bool) bool {
 	return first || c.peek()
 }
 
-// End notes that the peer sends no more after what there is.
+// End records that the peer will send nothing after the data that has already arrived.
 func (c *Conn) End() { c.ended.Store(true) }
 
-// Source runs one socket's reads: at most one goroutine at a time, and again when an
-// event came while it ran. The zero Source is ready.
+// Source serializes the reads of one socket. At most one goroutine reads at a time, and it reads again if an event
+// arrived in the meantime. The zero value is ready to use.
 type Source struct {
 	events atomic.Int32
 }
 
-// Note notes an event. If it reports true, the caller must have Run called.
+// Note records an event. If it returns true, the caller must arrange for Run to be called.
 func (s *Source) Note() bool { return s.events.Add(1) == 1 }
 
-// Run reads, and again if events came meanwhile. Those may tell of what has been read
-// already, so it looks first. read is called when c has something to read, and returns when nothing is left. It may
-// find nothing if an earlier read was quicker than the event; then it waits in the read.
+// Run calls read when c is readable, and repeats while new events arrive. Such an event may be for data that was
+// already read, so Run checks before each repeat. read must return when nothing is left. If an earlier read consumed
+// the data of the first event, read finds nothing and blocks until more arrives.
 func (s *Source) Run(c *Conn, read func()) {
 	for first := true; ; first = false {
 		seen := s.events.Load()
