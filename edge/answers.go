@@ -13,7 +13,7 @@ var AnswerBounds = [...]int64{1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000}
 var answersDesc = prometheus.NewDesc("muster_edge_answer_seconds",
 	"Time until a core node answers a client or HTTP API request, or the request is abandoned.", nil, nil)
 
-// answerTimes counts questions to cores by how long they took; the last count is of those beyond all bounds.
+// answerTimes is a histogram of how long core nodes take to answer. The last bucket is for times above all bounds.
 type answerTimes struct {
 	in  [len(AnswerBounds) + 1]atomic.Uint64
 	sum atomic.Int64 // ms

@@ -26,7 +26,7 @@ type Authenticator interface {
 
 // Config configures an [Edge]. A zero field takes the default in brackets.
 type Config struct {
-	Node string // the node's name, which clients are told
+	Node string // the node's name, which is sent to clients
 	Auth Authenticator
 
 	Origins  []string // web origins that may connect besides the node's own host; see ParseOrigins
@@ -37,10 +37,10 @@ type Config struct {
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
 	Check       runner.Moderation
 
-	TokenProfiles bool // the claim info of a session's token sets its user's profile
+	TokenProfiles bool // a token's info claim sets its user's profile
 
 	Subscription func(token string) error // validates a browser's Web Push subscription; nil disables Web Push
-	GameSecrets  []string                 // from which the keys of join tokens are derived; see package pass
+	GameSecrets  []string                 // the secrets for the keys of join tokens; see package pass
 	Files        request.FileStore        // nil disables attachments
 
 	Hubs       int  // a power of two up to 16 [Processors rounded down]
@@ -59,7 +59,7 @@ type Config struct {
 	Burst float64 // [2] how many seconds' worth of a rate may arrive at once; ConnBurst is separate
 
 	Processors func() int       // [GOMAXPROCS] returns how many processors the process may use
-	Clock      func() time.Time // [time.Now] the time that clients are told
+	Clock      func() time.Time // [time.Now] the time that is sent to clients
 	Log        *slog.Logger     // [discards]
 	Tracer     *tracing.Tracer  // [no traces]
 }

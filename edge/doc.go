@@ -10,7 +10,7 @@
 //	chat      entries of persistent rooms, conversations, casts and typing indicators
 //	profiles  users' names and pictures, and who watches them
 //	lobby     joins and lobby lists
-//	listing   pages of rooms, merged from all shards
+//	catalog   pages of rooms, merged from all shards
 //	session   tokens, connect, the dispatch of commands, claims and the outbox
 //
 // conn and hub know no feature. A feature has one Service per hub, which attaches through a hub.Feature. Package pusher

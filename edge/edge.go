@@ -30,9 +30,9 @@ type Edge struct {
 	sessions *session.Dispatcher
 	passes   *pass.Office
 
-	foreign *repeats.Filter // log lines about rejected origins
-	answers answerTimes
-	closed  sync.Once
+	rejectedOrigins *repeats.Filter // log lines about rejected origins
+	answers         answerTimes
+	closed          sync.Once
 }
 
 // New starts an edge node. It cannot serve clients until a link to a core node is up.
@@ -50,7 +50,7 @@ func New(cfg Config) (*Edge, error) {
 	if err != nil {
 		return nil, fmt.Errorf("edge: %w", err)
 	}
-	e := &Edge{foreign: newOriginFilter(), cfg: cfg, conns: conns}
+	e := &Edge{rejectedOrigins: newOriginFilter(), cfg: cfg, conns: conns}
 	e.passes = pass.New(cfg.GameSecrets, e.Call, cfg.Clock)
 	e.hubs = hub.NewGroup(hub.Config{
 		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
@@ -82,7 +82,7 @@ func New(cfg Config) (*Edge, error) {
 // Close drops all connections and stops the node. Their sessions end as if the process had died, so call Drain first.
 func (e *Edge) Close() error {
 	e.closed.Do(func() {
-		e.hubs.Close() // first, so that core nodes are not told that the sockets have closed
+		e.hubs.Close() // first, so that core nodes are not notified of the closing sockets
 		e.conns.Close()
 	})
 	return nil
@@ -118,14 +118,14 @@ func (e *Edge) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 	return e.hubs.Call(ctx, up)
 }
 
-// Passes returns what signs and verifies the tokens of game servers and their players.
+// Passes returns the signer and verifier of the tokens for game servers and their players.
 func (e *Edge) Passes() *pass.Office { return e.passes }
 
 // Hubs returns the node's hubs, so that further features can attach to them before it has a link.
 func (e *Edge) Hubs() hub.PerHub[*hub.Hub] { return e.hubs.Hubs }
 
-// Connect starts a session on a socket that speaks a dialect, as the command connect does for a token with these
-// claims. Call it at most once, within [conn.Speaker.Read].
+// Connect starts a session on a socket that uses another protocol, such as Pusher's. It acts like the command connect
+// with a token that has these claims. Call it at most once, within [conn.Speaker.Read].
 func (e *Edge) Connect(s *conn.Socket, claims *auth.Claims, m *wire.Connect) {
 	e.sessions.Connect(s, &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: m}}, claims)
 }

@@ -14,17 +14,17 @@ import (
 	"muster/edge/session"
 )
 
-// The ghost audit compares what a shard shows with the sockets of all edges. It changes nothing.
+// The ghost audit compares the presence that a shard reports with the sockets on all edge nodes. It changes nothing.
 //
-// A difference counts if it is there twice, and neither side has changed: the shard is asked, then the edges, and after
-// a pause both again. So each side stood still while the other was asked. The edges answer by the shard's own link, and
-// so behind all that they have told it.
+// The audit queries the shard, then the edge nodes, and after a pause both again. It reports a difference only if both
+// rounds find it and neither side has changed, which proves that each side was stable while the other was queried. The
+// edge nodes answer over their link to that shard, so their answers arrive after all updates that they have sent to it.
 
 const (
-	auditPart   = 2000 // users who are asked for at once, about
-	auditAtOnce = 8    // shards
-	auditPause  = 500 * time.Millisecond
-	maxFindings = 100
+	auditPartSize    = 2000 // the approximate number of users per query
+	auditConcurrency = 8    // how many shards are audited in parallel
+	auditPause       = 500 * time.Millisecond
+	maxFindings      = 100
 )
 
 // Kinds of findings.
@@ -33,7 +33,7 @@ const (
 	Unshown = "unshown"
 )
 
-// Finding is a user of whom core and edges say different things.
+// Finding is a user about whom the shard and the edge nodes disagree.
 type Finding struct {
 	Kind     string `json:"kind" enum:"ghost,unshown" doc:"ghost: the user counts as connected but has no socket. unshown: the user has a socket but does not count as connected."`
 	App      string `json:"app"`
@@ -43,10 +43,10 @@ type Finding struct {
 	Sessions uint32 `json:"sessions" doc:"The number of sessions that the core node considers connected."`
 	Sockets  uint32 `json:"sockets" doc:"The number of the user's sockets on edge nodes."`
 
-	stamps [2]uint64
+	stamps [2]uint64 // of the shard and of the edge nodes; they reveal a change between the two rounds
 }
 
-// GhostAudit is what an audit has found.
+// GhostAudit is the result of an audit.
 type GhostAudit struct {
 	Checked   int       `json:"checked" doc:"The number of users checked."`
 	Ghosts    int       `json:"ghosts" doc:"The number of findings of the kind ghost."`
@@ -55,12 +55,13 @@ type GhostAudit struct {
 	Unchecked []uint32  `json:"unchecked" doc:"The shards that were skipped because they are still recovering or a node did not respond."`
 }
 
-// Audit looks for ghosts in the shards that are wanted. Those that it does not get to before ctx ends are unchecked.
+// Audit runs the ghost audit on the shards for which wanted returns true. Shards that it has not finished when ctx is
+// done are reported as unchecked.
 func (e *Edge) Audit(ctx context.Context, wanted func(shard uint32) bool) GhostAudit {
 	all := GhostAudit{Findings: []Finding{}, Unchecked: []uint32{}}
 	var mu sync.Mutex
 	var audits errgroup.Group
-	audits.SetLimit(auditAtOnce)
+	audits.SetLimit(auditConcurrency)
 	for shard := range uint32(link.Shards) {
 		if !wanted(shard) {
 			continue
@@ -102,11 +103,11 @@ func (e *Edge) auditShard(ctx context.Context, shard uint32) (found []Finding, c
 	if size == nil {
 		return nil, 0, false
 	}
-	parts := uint32(min(size.Counts["entries"]/auditPart+1, link.Shards))
+	parts := uint32(min(size.Counts["entries"]/auditPartSize+1, link.Shards))
 	suspects, doubted := map[Finding]bool{}, []*link.Census{}
 	for part := range parts {
 		c := &link.Census{Part: part, Parts: parts}
-		first, n, ok := e.compare(ctx, shard, c)
+		first, n, ok := e.compareCensus(ctx, shard, c)
 		checked += n
 		if !ok {
 			return nil, checked, false
@@ -125,7 +126,7 @@ func (e *Edge) auditShard(ctx context.Context, shard uint32) (found []Finding, c
 		}
 	}
 	for _, c := range doubted {
-		second, _, ok := e.compare(ctx, shard, c)
+		second, _, ok := e.compareCensus(ctx, shard, c)
 		if !ok {
 			return found, checked, false
 		}
@@ -134,7 +135,7 @@ func (e *Edge) auditShard(ctx context.Context, shard uint32) (found []Finding, c
 	return found, checked, true
 }
 
-// askShard is nil unless the answer is whole.
+// askShard sends a query to a shard. It returns nil unless the answer is successful and complete.
 func (e *Edge) askShard(ctx context.Context, shard uint32, ask *link.Ask) *link.Answer {
 	d, _ := e.Call(ctx, &link.Up{Shard: shard, Body: &link.Up_Ask{Ask: ask}})
 	if a := d.GetAnswer(); a.GetCode() == link.Code_OK && !a.GetMore() {
@@ -143,8 +144,10 @@ func (e *Edge) askShard(ctx context.Context, shard uint32, ask *link.Ask) *link.
 	return nil
 }
 
-// compare looks once at a part of a shard's users.
-func (e *Edge) compare(ctx context.Context, shard uint32, c *link.Census) (differ []Finding, checked int, ok bool) {
+// compareCensus runs one round of the audit on the part of a shard's users that c selects.
+func (e *Edge) compareCensus(
+	ctx context.Context, shard uint32, c *link.Census,
+) (differ []Finding, checked int, ok bool) {
 	core := e.askShard(ctx, shard, &link.Ask{What: &link.Ask_Census{Census: c}})
 	if core == nil {
 		return nil, 0, false
@@ -157,18 +160,18 @@ func (e *Edge) compare(ctx context.Context, shard uint32, c *link.Census) (diffe
 		}
 		sockets = append(sockets, a.Counted...)
 	}
-	differ, checked = differences(shard, core.Counted, sockets)
+	differ, checked = findDifferences(shard, core.Counted, sockets)
 	return differ, checked, true
 }
 
-// tally is what one side says of a user.
+// tally is what one side, the shard or the edge nodes, reports about a user.
 type tally struct {
 	live                   uint32
 	shown, inGrace, unsure bool
 	stamp                  uint64
 }
 
-func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding, checked int) {
+func findDifferences(shard uint32, core, sockets []*link.Counted) (differ []Finding, checked int) {
 	users := make(map[conn.UserKey][2]tally, len(core))
 	for side, rows := range [2][]*link.Counted{core, sockets} {
 		for _, r := range rows {
@@ -198,8 +201,8 @@ func differences(shard uint32, core, sockets []*link.Counted) (differ []Finding,
 	return differ, checked
 }
 
-// census counts this edge node's sockets for a part of a shard's users. It runs in a turn of the shard's hub.
-func (e *Edge) census(shard uint32, c *link.Census) *link.Answer {
+// countSockets counts this edge node's sockets for the users that c selects. It runs in a turn of the shard's hub.
+func (e *Edge) countSockets(shard uint32, c *link.Census) *link.Answer {
 	a := new(link.Answer)
 	for _, u := range e.conns.Users.InShard(shard) {
 		if !c.Has(u.Key.App, u.Key.ID) {

@@ -28,7 +28,7 @@ func TestWhatIsADifference(t *testing.T) {
 		"shown offline":        {rows{{Live: 1}}, rows{one()}, Unshown},
 	} {
 		got := ""
-		if differ, _ := differences(0, c.core, c.edges); differ != nil {
+		if differ, _ := findDifferences(0, c.core, c.edges); differ != nil {
 			got = differ[0].Kind
 		}
 		if got != c.want {

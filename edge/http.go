@@ -20,7 +20,7 @@ func (e *Edge) Handler() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { e.Accept(w, r, nil) })
 }
 
-// Accept is Handler for a WebSocket that speaks a dialect, or Muster's own protocol if speaker is nil.
+// Accept is like Handler, but speaker implements the WebSocket's protocol. If it is nil, Muster's own protocol is used.
 func (e *Edge) Accept(w http.ResponseWriter, r *http.Request, speaker conn.Speaker) {
 	if e.checkOrigin(w, r) {
 		e.conns.Accept(w, r, speaker)
@@ -32,7 +32,7 @@ func (e *Edge) checkOrigin(w http.ResponseWriter, r *http.Request) bool {
 	if e.originAllowed(r) {
 		return true
 	}
-	e.logForeign(r)
+	e.logRejectedOrigin(r)
 	e.conns.RejectHandshake(w, http.StatusForbidden, wire.CodePermissionDenied.Error(fmt.Sprintf(
 		"the page's origin %s does not match the request's host %s and is not listed in --origin",
 		r.Header.Get("Origin"), r.Host), 0))
@@ -51,7 +51,8 @@ func (e *Edge) HandleHTTP(mux *http.ServeMux) {
 // handler either answers a request or returns an error.
 type handler func(http.ResponseWriter, *http.Request) *wire.Error
 
-// withCORS admits the web pages that may open sockets. Cookies are never used, so credentials are not allowed.
+// withCORS allows requests from the origins that may open sockets. Cookies are never used, so credentials are not
+// allowed.
 func (e *Edge) withCORS(serve handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Vary", "Origin")
@@ -80,7 +81,7 @@ func answerPreflight(w http.ResponseWriter, _ *http.Request) *wire.Error {
 	return nil
 }
 
-// post is a request with a valid token.
+// post is a POST request whose token has been verified.
 type post struct {
 	*http.Request
 	claims auth.Claims
@@ -108,7 +109,7 @@ func (e *Edge) withToken(serve func(http.ResponseWriter, *post) *wire.Error) han
 	}
 }
 
-// postFrame passes a frame to its stream, on whichever node that is. The replies to its commands arrive as events.
+// postFrame passes a frame to its stream, which may be on another node. The replies to its commands arrive as events.
 func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
 	user := conn.UserKey{App: p.claims.App, ID: p.claims.User}
 	m, node, bad := conn.ParsePost(p.Header, user, p.body)
@@ -118,7 +119,8 @@ func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
 	var d *link.Down
 	if node == e.cfg.Node {
 		d = &link.Down{Body: &link.Down_Answer{Answer: e.conns.ReceivePost(m)}}
-	} else if bad = e.conns.ChargeRequest(user); bad != nil { // relaying is work for a core node, stream or no stream
+	} else if bad = e.conns.ChargeRequest(user); bad != nil {
+		// Relaying is rate limited, because it loads a core node even if the stream does not exist.
 		return bad
 	} else {
 		d = e.askEdge(p.Context(), user.Shard(), &link.Relay{Edge: node, What: &link.Relay_Post{Post: m}})

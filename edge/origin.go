@@ -17,26 +17,28 @@ import (
 	"muster/internal/repeats"
 )
 
-// opaque is the origin that browsers send for a page from a file, and for sandboxed frames.
-const opaque = "null"
+// opaqueOrigin is the origin that browsers send for a local file and for a sandboxed frame.
+const opaqueOrigin = "null"
 
-// What regular expressions, variables and quotes leave in a setting, and no page has.
+// These patterns match text that no origin contains, but that a regular expression, an unexpanded variable or quotes
+// leave in a setting.
 var (
-	noScheme = regexp.MustCompile(`[^a-z0-9+.*?[\]-]`)
-	noHost   = regexp.MustCompile("^\\^|[$+`“”‘’]|\\.\\.")
+	invalidScheme = regexp.MustCompile(`[^a-z0-9+.*?[\]-]`)
+	invalidHost   = regexp.MustCompile("^\\^|[$+`“”‘’]|\\.\\.")
 )
 
-// Slips of the hand. Apps have schemes of their own, so only what is nearly http or https is one; and ? stands for a
-// character, but not behind the whole last word of a host.
+// These patterns match typing errors. Native apps have their own schemes, so a scheme counts as misspelled only if it
+// is close to http or https. A ? is a wildcard for one character, except after a host's complete last label or its
+// port, where it starts a query.
 var (
 	nearHTTP = regexp.MustCompile(`^([htps]{3,}|\w?https?\w?|(\wttp|h\wtp|ht\wp|htt\w)s?)$`)
 	hasQuery = regexp.MustCompile(`(\.[a-z]{3,}|^localhost)\?([a-z][^.]*)?$|[.:]\d+\?[a-z][^.]*$`)
 )
 
-// ofPage is the address of a page, as it is copied from a browser: its origin, then a path, a query or a fragment.
-var ofPage = regexp.MustCompile(`^(https?://[^/?#*]+)([/#]|\?\w+=)`)
+// pageURL matches a page's URL as copied from a browser: its origin, followed by a path, a query or a fragment.
+var pageURL = regexp.MustCompile(`^(https?://[^/?#*]+)([/#]|\?\w+=)`)
 
-// ParseOrigins reads a list of origins. Those that can never match are left out, and an error if there are no others.
+// ParseOrigins parses a list of origins with ParseOrigin. It skips invalid ones, and fails only if all are invalid.
 func ParseOrigins(texts []string) (patterns []string, skipped []error, err error) {
 	for _, text := range texts {
 		if pattern, err := ParseOrigin(text); err != nil {
@@ -51,22 +53,22 @@ func ParseOrigins(texts []string) (patterns []string, skipped []error, err error
 	return patterns, skipped, nil
 }
 
-// ParseOrigin reads a setting: an origin such as https://app.example, or a host; * and the rest of path.Match allowed
-// within a name. It returns the pattern that matches what browsers send, which is lower case, in ASCII and without
-// default port. What no page can have is an error.
+// ParseOrigin parses an origin such as https://app.example, or a host. Both may contain the wildcards of path.Match. It
+// returns a pattern in the form that browsers send: lower case, ASCII and without the default port. It fails if the
+// text can never match a page's origin.
 func ParseOrigin(text string) (string, error) {
 	text = strings.ToLower(strings.TrimSpace(text))
-	if text == opaque || strings.HasPrefix(text, "file:") {
-		return opaque, nil
+	if text == opaqueOrigin || strings.HasPrefix(text, "file:") {
+		return opaqueOrigin, nil
 	}
-	if page := ofPage.FindStringSubmatch(text); page != nil {
+	if page := pageURL.FindStringSubmatch(text); page != nil {
 		text = page[1]
 	}
 	scheme, host, found := strings.Cut(text, "://")
 	if !found {
 		scheme, host = "", text
 	}
-	if noScheme.MatchString(scheme) || noHost.MatchString(host) {
+	if invalidScheme.MatchString(scheme) || invalidHost.MatchString(host) {
 		return "", errors.New("not an origin; use * as the wildcard, as in https://*.app.example")
 	}
 	switch scheme {
@@ -86,7 +88,7 @@ func ParseOrigin(text string) (string, error) {
 		return "", errors.New("an origin cannot have a path or user name; use the form https://app.example")
 	}
 	name, port := host, ""
-	if _, err := netip.ParseAddr(host); err != nil { // not ::1
+	if _, err := netip.ParseAddr(host); err != nil { // a bare IPv6 address such as ::1 has no port
 		if i := strings.LastIndexByte(host, ':'); i > strings.LastIndexByte(host, ']') {
 			name, port = host[:i], host[i+1:]
 		}
@@ -105,7 +107,7 @@ func ParseOrigin(text string) (string, error) {
 	case port == "80" && scheme == "":
 		scheme = "http"
 	}
-	pattern := withoutDefault(scheme, strings.TrimSuffix(name+":"+port, ":"))
+	pattern := trimDefaultPort(scheme, strings.TrimSuffix(name+":"+port, ":"))
 	if scheme != "" {
 		pattern = scheme + "://" + pattern
 	}
@@ -115,10 +117,10 @@ func ParseOrigin(text string) (string, error) {
 	return pattern, nil
 }
 
-// hostPattern is a host name or address without port.
+// hostPattern returns the pattern for a host name or an IP address without a port.
 func hostPattern(name string) (string, error) {
 	if addr, err := netip.ParseAddr(strings.Trim(name, "[]")); err == nil && addr.Is6() {
-		return `\[` + addr.String() + `\]`, nil // or else a class of characters
+		return `\[` + addr.String() + `\]`, nil // unescaped brackets would be a character class
 	}
 	switch {
 	case name == "":
@@ -126,15 +128,15 @@ func hostPattern(name string) (string, error) {
 	case name[0] == '.' && name != ".":
 		return "", errors.New("a host cannot start with a dot; use *" + name)
 	}
-	ascii, err := idna.New(idna.MapForLookup(), idna.StrictDomainName(false)).ToASCII(name) // lets a * pass
+	ascii, err := idna.New(idna.MapForLookup(), idna.StrictDomainName(false)).ToASCII(name) // allows *
 	if err != nil {
 		return "", errors.New("invalid host name; use the form https://app.example")
 	}
 	return ascii, nil
 }
 
-// withoutDefault is a host without the port that browsers leave out.
-func withoutDefault(scheme, host string) string {
+// trimDefaultPort removes the scheme's default port from host, as browsers do.
+func trimDefaultPort(scheme, host string) string {
 	switch scheme {
 	case "https":
 		return strings.TrimSuffix(host, ":443")
@@ -144,7 +146,8 @@ func withoutDefault(scheme, host string) string {
 	return host
 }
 
-// originAllowed lets in requests without an origin (no browser), from the host itself, and from those configured.
+// originAllowed reports whether a request's origin is the node's own host or is allowed by the configuration. A request
+// without an origin is not from a browser, and is allowed too.
 func (e *Edge) originAllowed(r *http.Request) bool {
 	origin := strings.ToLower(r.Header.Get("Origin"))
 	if origin == "" {
@@ -154,13 +157,13 @@ func (e *Edge) originAllowed(r *http.Request) bool {
 	if err != nil {
 		return false
 	}
-	host := withoutDefault(u.Scheme, u.Host)
+	host := trimDefaultPort(u.Scheme, u.Host)
 	switch {
-	case origin == opaque || u.Scheme == "file":
-		u.Scheme, host = "", opaque
+	case origin == opaqueOrigin || u.Scheme == "file":
+		u.Scheme, host = "", opaqueOrigin
 	case host == "":
 		return false
-	case host == withoutDefault(u.Scheme, strings.ToLower(r.Host)), e.cfg.Loopback && loopback(u.Hostname()):
+	case host == trimDefaultPort(u.Scheme, strings.ToLower(r.Host)), e.cfg.Loopback && isLoopback(u.Hostname()):
 		return true
 	}
 	for _, p := range e.cfg.Origins {
@@ -175,8 +178,8 @@ func (e *Edge) originAllowed(r *http.Request) bool {
 	return false
 }
 
-// loopback tells whether browsers reach a host on their own machine, whatever the network says.
-func loopback(host string) bool {
+// isLoopback reports whether browsers resolve a host to their own machine, regardless of DNS.
+func isLoopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	if err == nil {
 		return ip.IsLoopback() || ip.IsUnspecified()
@@ -184,24 +187,25 @@ func loopback(host string) bool {
 	return host == "localhost" || strings.HasSuffix(host, ".localhost")
 }
 
-// Bounds of what strangers can have logged of their origins.
+// Limits on logging rejected origins, which unauthenticated clients choose.
 const (
-	originsLogged = 16 // in originsAgain
-	originsAgain  = time.Minute
-	originShown   = 200 // bytes
+	maxLoggedOrigins  = 16 // distinct origins per originLogInterval
+	originLogInterval = time.Minute
+	maxLoggedLength   = 200 // bytes
 )
 
 // newOriginFilter returns the filter for the log lines about rejected origins.
 func newOriginFilter() *repeats.Filter {
-	return &repeats.Filter{Interval: originsAgain, MaxKeys: originsLogged, Strict: true}
+	return &repeats.Filter{Interval: originLogInterval, MaxKeys: maxLoggedOrigins, Strict: true}
 }
 
-// logForeign says once a minute which pages are refused and what would let them in: a browser tells its user nothing.
-func (e *Edge) logForeign(r *http.Request) {
+// logRejectedOrigin logs a rejected origin and how to allow it, at most once a minute per origin. The log is the only
+// hint, because browsers don't show why a handshake failed.
+func (e *Edge) logRejectedOrigin(r *http.Request) {
 	origin := r.Header.Get("Origin")
-	origin = origin[:min(len(origin), originShown)]
-	if _, ok := e.foreign.Allow(origin); ok {
+	origin = origin[:min(len(origin), maxLoggedLength)]
+	if _, ok := e.rejectedOrigins.Allow(origin); ok {
 		e.cfg.Log.Warn("rejected a page because of its origin; to allow it, add it to --origin",
-			"origin", origin, "host", r.Host[:min(len(r.Host), originShown)], "client", r.RemoteAddr)
+			"origin", origin, "host", r.Host[:min(len(r.Host), maxLoggedLength)], "client", r.RemoteAddr)
 	}
 }

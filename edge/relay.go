@@ -9,7 +9,7 @@ import (
 
 // Edge nodes have no links to each other, so a core node relays their requests.
 
-// relayTries is through how many shards a request is tried. Any shard will do, so losing a core node delays nothing.
+// relayTries is how many shards askEdge tries. Any shard can relay a request, so losing a core node delays nothing.
 const relayTries = 16
 
 // askEdge sends an idempotent request to another edge node, through the given shard first. It returns nil if no answer
@@ -45,7 +45,7 @@ func (e *Edge) receiveRelay(d *link.Down) bool {
 	return d.GetRelay() != nil
 }
 
-// answerEdge answers another edge node through the shard that its request came by. It may block.
+// answerEdge answers another edge node through the shard that relayed its request. It may block.
 func (e *Edge) answerEdge(shard uint32, m *link.Relay) {
 	answer := &link.Answer{Code: link.Code_BAD_REQUEST}
 	if post := m.GetPost(); post != nil {
@@ -54,7 +54,7 @@ func (e *Edge) answerEdge(shard uint32, m *link.Relay) {
 	h := e.Hubs().Of(shard)
 	h.Send(func() {
 		if c := m.GetCensus(); c != nil {
-			answer = e.census(shard, c)
+			answer = e.countSockets(shard, c)
 		}
 		answer.Call = m.Call
 		h.Notify(shard, relayMessage(&link.Relay{Edge: m.Edge, What: &link.Relay_Answer{Answer: answer}}))

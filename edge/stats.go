@@ -8,40 +8,40 @@ import (
 	"muster/clients/wire"
 )
 
-// Stats is a snapshot of an edge. Conns, Sessions, Watches and Waiting are present counts, the
-// others have grown since the start.
+// Stats is a snapshot of an edge node's metrics. Conns, Sessions, Watches, Waiting, Routed, Terms and LobbyLists are
+// current values. The others are totals since the start.
 type Stats struct {
 	Conns, Sessions, Watches int64
-	Waiting                  int64  // connects that have not begun
+	Waiting                  int64  // connects that are still queued
 	Routed                   int64  // shards whose leader is known
-	Terms                    uint64 // sum of their terms: equal on all edges that know the same leaders
+	Terms                    uint64 // the sum of those shards' terms; equal on edge nodes that know the same leaders
 
 	Accepted, Rejected int64 // handshakes
-	Opened, Resumed    int64 // connects answered; of these, sessions that went on
+	Opened, Resumed    int64 // connects answered; those of them that resumed a session
 	BadTokens          int64
-	Commands, Refused  int64 // commands; error replies
+	Commands, Refused  int64 // commands received; error replies sent
 	RateLimited        int64
 	Shed               int64 // commands and connects that the admission gates have rejected
 	Pings              int64
-	Changes            int64 // of watched users, as cores told them
-	Deliveries         int64 // presences sent
-	Frames             int64 // frames they were sent in
-	Merged             int64 // changes that took the place of one not yet sent
-	Withheld           int64 // views that showed what had been sent
-	Stale              int64 // messages of an old term or version
-	Slow               int64 // sockets closed because they did not read
-	Announced          int64 // shards announced
+	Changes            int64 // presence changes received from core nodes
+	Deliveries         int64 // presence updates sent to clients
+	Frames             int64 // frames that carried those updates
+	Merged             int64 // changes that replaced one that was not sent yet
+	Withheld           int64 // updates skipped because the client already had them
+	Stale              int64 // messages dropped for an outdated term or version
+	Slow               int64 // sockets closed because the client read too slowly
+	Announced          int64 // announcements of a shard's sessions and watches
 	Entries            int64 // outbox entries sent
-	Redelivered        int64 // outbox entries not sent again, as the socket had yet to read them
-	Retried            int64 // publishes tried again
+	Redelivered        int64 // outbox entries not resent, because the client had yet to read the first copy
+	Retried            int64 // publishes resent to a shard
 	Lapsed             int64 // views marked stale or unknown
-	Unknown            int64 // messages of cores that only a newer build knows
-	LobbyLists         int64 // watched at present
-	LobbyPages         int64 // of those, pushed
+	Unknown            int64 // messages from a newer core node that this build does not understand
+	LobbyLists         int64 // lobby lists that sessions are watching
+	LobbyPages         int64 // pages of those lists sent to clients
 	Panics             int64
 	Closes             map[wire.CloseCode]int64
 
-	Answers [len(AnswerBounds) + 1]uint64 // questions to cores, by how long they took
+	Answers [len(AnswerBounds) + 1]uint64 // requests to core nodes, by response time
 }
 
 // Stats returns the edge node's current counts.
@@ -137,7 +137,7 @@ var metrics = []metric{
 var closesDesc = prometheus.NewDesc("muster_edge_closes_total",
 	"Connections closed by the server, by close code.", []string{"code"}, nil)
 
-// Describe sends the metrics' descriptions.
+// Describe implements prometheus.Collector.
 func (e *Edge) Describe(to chan<- *prometheus.Desc) {
 	for _, m := range metrics {
 		to <- m.desc
@@ -146,7 +146,7 @@ func (e *Edge) Describe(to chan<- *prometheus.Desc) {
 	to <- answersDesc
 }
 
-// Collect sends the metrics.
+// Collect implements prometheus.Collector.
 func (e *Edge) Collect(to chan<- prometheus.Metric) {
 	s := e.Stats()
 	for _, m := range metrics {
