@@ -1,6 +1,6 @@
-// Package nonblock reads and writes sockets without telling Go's scheduler of each system call.
+// Package nonblock reads and writes sockets with raw system calls, which bypass Go's scheduler.
 //
-// The runtime takes any call for one that may block: it wakes its monitor thread, which then looks every 20 µs whether
-// the processor should go to another thread. On a socket that never blocks this gains nothing, and an edge that is
-// often idle for a moment spends some 6 % of its CPU on it.
+// The runtime assumes that an ordinary system call may block. It wakes its monitor thread (sysmon), which then checks
+// every 20 µs whether to hand the processor to another thread. That gains nothing on a non-blocking socket, and costs
+// about 6 % of the CPU time of an edge node that is often idle for a moment.
 package nonblock

@@ -10,29 +10,31 @@ import (
 	"syscall"
 )
 
-// Of is the descriptor of a connection; nil if its bytes do not go straight to one.
+// Of returns the raw connection of a TCP or Unix socket. It returns nil for other connections, such as TLS, whose bytes
+// don't go straight to a file descriptor.
 func Of(c net.Conn) syscall.RawConn {
 	switch c.(type) {
 	case *net.TCPConn, *net.UnixConn:
-		raw, _ := c.(syscall.Conn).SyscallConn() // it fails for a nil conn only
+		raw, _ := c.(syscall.Conn).SyscallConn() // fails only for a nil connection
 		return raw
 	}
 	return nil
 }
 
-// Read waits for bytes, as a net.Conn does.
+// Read blocks until some bytes are available, like net.Conn.Read.
 func Read(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, false, true) }
 
-// ReadNow reads what the kernel has, which may be nothing. At the end of the stream it returns io.EOF.
+// ReadNow reads the bytes that are available without blocking, which may be none. It returns io.EOF at the end of the
+// stream.
 func ReadNow(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, false, false) }
 
-// Write waits until all is written, as a net.Conn does.
+// Write blocks until all of b is written, like net.Conn.Write.
 func Write(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, true, true) }
 
-// WriteNow writes what the kernel takes at once, which may be nothing.
+// WriteNow writes as much of b as fits without blocking, which may be nothing.
 func WriteNow(raw syscall.RawConn, b []byte) (int, error) { return transfer(raw, b, true, false) }
 
-// call is one read or write. It is pooled, since a closure for each costs more than the rest.
+// call is one read or write. Calls are pooled, because allocating a closure for each would be most of the overhead.
 type call struct {
 	b             []byte
 	writes, waits bool
@@ -43,7 +45,7 @@ type call struct {
 
 var calls = sync.Pool{New: func() any {
 	c := new(call)
-	c.run = c.try
+	c.run = c.attempt
 	return c
 }}
 
@@ -68,9 +70,9 @@ func transfer(raw syscall.RawConn, b []byte, writes, waits bool) (n int, err err
 	return c.n, err
 }
 
-func (c *call) try(fd uintptr) (done bool) {
+func (c *call) attempt(fd uintptr) (done bool) {
 	for {
-		switch n, err := system(fd, c.b[c.n:], c.writes); {
+		switch n, err := readOrWrite(fd, c.b[c.n:], c.writes); {
 		case err == syscall.EINTR:
 		case err == syscall.EAGAIN:
 			return !c.waits

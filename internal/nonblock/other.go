@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// Of is nil on this system, so nothing else is called.
+// Of always returns nil on this system, so the functions below are never called.
 func Of(net.Conn) syscall.RawConn { return nil }
 
 // Read is not supported.

@@ -7,7 +7,8 @@ import (
 	"unsafe"
 )
 
-func system(fd uintptr, b []byte, writes bool) (int, error) {
+// readOrWrite makes one raw system call.
+func readOrWrite(fd uintptr, b []byte, writes bool) (int, error) {
 	trap := uintptr(syscall.SYS_READ)
 	if writes {
 		trap = syscall.SYS_WRITE

@@ -4,8 +4,9 @@ package nonblock
 
 import "syscall"
 
-// system takes the usual way, by which the race detector learns that a read follows a write.
-func system(fd uintptr, b []byte, writes bool) (int, error) {
+// readOrWrite uses package syscall's ordinary functions, which also tell the race detector that a write happens before
+// the read of its data.
+func readOrWrite(fd uintptr, b []byte, writes bool) (int, error) {
 	if writes {
 		return syscall.Write(int(fd), b)
 	}
