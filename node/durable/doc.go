@@ -1,4 +1,4 @@
-// Package durable joins the actors of a node to the store that keeps their rows and
-// to the Raft engine that replicates them. It has no rule of its own: the server, the
-// benchmark and the crash tests all put the three together in this one way.
+// Package durable connects a node's actors to the store that holds their rows, and to the Raft engine that replicates
+// them. It adds no logic of its own. It exists so that the server, the benchmark and the crash tests all assemble these
+// three in the same way.
 package durable

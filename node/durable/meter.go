@@ -9,21 +9,21 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Meter counts what a store does to its disk. It only rises.
+// Meter counts a store's disk writes and syncs. Its counters only increase.
 type Meter struct {
 	LogBytes  atomic.Uint64 // written to the write-ahead log
 	AllBytes  atomic.Uint64 // written to all files
 	Syncs     atomic.Uint64 // of the write-ahead log
 	SyncNanos atomic.Uint64
-	SyncedIn  [len(SyncBuckets) + 1]atomic.Uint64 // syncs by how long they took; the last one: longer than all
+	SyncedIn  [len(SyncBuckets) + 1]atomic.Uint64 // syncs per bucket; the last bucket has no upper bound
 
 	delay func() time.Duration
 }
 
-// SyncBuckets are the upper bounds of Meter.SyncedIn, seconds.
+// SyncBuckets are the upper bounds of Meter.SyncedIn, in seconds.
 var SyncBuckets = [...]float64{.0001, .0002, .0005, .001, .002, .005, .01, .02, .05, .1, .5, 2}
 
-func (m *Meter) synced(took time.Duration) {
+func (m *Meter) recordSync(took time.Duration) {
 	m.Syncs.Add(1)
 	m.SyncNanos.Add(uint64(took))
 	i := 0
@@ -33,32 +33,32 @@ func (m *Meter) synced(took time.Duration) {
 	m.SyncedIn[i].Add(1)
 }
 
-// metered is a file system whose writes are counted.
-type metered struct {
+// meteredFS is a file system that counts its writes and syncs in a Meter.
+type meteredFS struct {
 	vfs.FS
 	meter *Meter
 }
 
-func (m metered) Unwrap() vfs.FS { return m.FS }
+func (m meteredFS) Unwrap() vfs.FS { return m.FS }
 
-func (m metered) wrap(name string, f vfs.File, err error) (vfs.File, error) {
+func (m meteredFS) wrap(name string, f vfs.File, err error) (vfs.File, error) {
 	if err != nil {
 		return nil, err
 	}
 	return &meteredFile{File: f, meter: m.meter, log: strings.HasSuffix(name, ".log")}, nil
 }
 
-func (m metered) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+func (m meteredFS) Create(name string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := m.FS.Create(name, c)
 	return m.wrap(name, f, err)
 }
 
-func (m metered) OpenReadWrite(name string, c vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
+func (m meteredFS) OpenReadWrite(name string, c vfs.DiskWriteCategory, opts ...vfs.OpenOption) (vfs.File, error) {
 	f, err := m.FS.OpenReadWrite(name, c, opts...)
 	return m.wrap(name, f, err)
 }
 
-func (m metered) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategory) (vfs.File, error) {
+func (m meteredFS) ReuseForWrite(oldname, newname string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	f, err := m.FS.ReuseForWrite(oldname, newname, c)
 	return m.wrap(newname, f, err)
 }
@@ -88,7 +88,7 @@ func (f *meteredFile) WriteAt(b []byte, at int64) (int, error) {
 	return n, err
 }
 
-func (f *meteredFile) timed(sync func() error) error {
+func (f *meteredFile) timeSync(sync func() error) error {
 	begin := time.Now()
 	if f.meter.delay != nil {
 		time.Sleep(f.meter.delay())
@@ -97,10 +97,10 @@ func (f *meteredFile) timed(sync func() error) error {
 		return sync()
 	}
 	err := sync()
-	f.meter.synced(time.Since(begin))
+	f.meter.recordSync(time.Since(begin))
 	return err
 }
 
-func (f *meteredFile) Sync() error { return f.timed(f.File.Sync) }
+func (f *meteredFile) Sync() error { return f.timeSync(f.File.Sync) }
 
-func (f *meteredFile) SyncData() error { return f.timed(f.File.SyncData) }
+func (f *meteredFile) SyncData() error { return f.timeSync(f.File.SyncData) }

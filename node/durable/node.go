@@ -20,40 +20,40 @@ import (
 	"muster/persistence"
 )
 
-// Config of a Node. Dir is required.
+// Config configures a Node. Dir is required.
 type Config struct {
 	Dir       string
 	Store     persistence.Options
-	Members   []persistence.Member // of a cluster that is born now; none: this node alone
-	BornAt    time.Time            // of that cluster, the same on all members; default: now
-	Transport cluster.Transport    // nil: this node alone
-	Clock     *cluster.Clock       // default: one that hears of no others
+	Members   []persistence.Member // the founders of a new cluster; default: only this node
+	BornAt    time.Time            // that cluster's creation time, equal on all founders; default: now
+	Transport cluster.Transport    // nil on a standalone node
+	Clock     *cluster.Clock       // default: a clock without peers
 	Logger    *slog.Logger         // default: discards
-	Fatal     func(error)          // what is stored cannot be trusted any more: end the process
+	Fatal     func(error)          // called after a permanent storage failure; it should end the process
 
-	BatchWindow time.Duration // the least time between two syncs
+	BatchWindow time.Duration // the minimum time between two syncs
 
-	Failpoint func(cluster.Failpoint) bool // tests: see cluster.EngineConfig
-	SyncDelay func() time.Duration         // tests: by which each sync takes longer
+	Failpoint func(cluster.Failpoint) bool // for tests; see cluster.EngineConfig
+	SyncDelay func() time.Duration         // for tests: extra time that each sync takes
 }
 
-// Node is a store and the engine over it. It implements shard.Store.
+// Node combines a store and its Raft engine. It implements shard.Store.
 type Node struct {
-	Store   *persistence.Store
-	Meter   *Meter
-	cfg     Config
-	engine  *cluster.Engine
-	meta    cluster.Leading
-	leaving func(shard uint32, to uint64, ready func())
-	started chan struct{} // closed when engine is set
-	open    [link.Shards]atomic.Bool
-	asking  sync.Mutex // held while the engine is asked for Lag
+	Store    *persistence.Store
+	Meter    *Meter
+	cfg      Config
+	engine   *cluster.Engine
+	meta     cluster.Leading
+	leaving  func(shard uint32, to uint64, ready func())
+	started  chan struct{} // closed when engine is set
+	open     [link.Shards]atomic.Bool
+	lagQuery sync.Mutex // held while Lag's query to the engine is pending
 }
 
 var _ shard.Store = (*Node)(nil)
 
-// Open opens the store. In an empty directory it also makes the groups of a
-// cluster; a directory that was used before only goes on with what it holds.
+// Open opens the store. In a new directory, it also creates the Raft groups of a new cluster, unless the node has
+// joined an existing one.
 func Open(cfg Config) (*Node, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
@@ -62,27 +62,27 @@ func Open(cfg Config) (*Node, error) {
 	if cfg.Store.FS == nil {
 		cfg.Store.FS = vfs.Default
 	}
-	cfg.Store.FS = metered{cfg.Store.FS, meter}
+	cfg.Store.FS = meteredFS{cfg.Store.FS, meter}
 	store, err := persistence.Open(cfg.Dir, cfg.Store)
 	if err != nil {
 		return nil, err
 	}
 	n := &Node{Store: store, Meter: meter, cfg: cfg, started: make(chan struct{})}
-	if err := n.born(); err != nil {
+	if err := n.bootstrapGroups(); err != nil {
 		_ = store.Close()
 		return nil, err
 	}
 	return n, nil
 }
 
-// born creates the groups unless there are some. A node that joined a cluster gets its
-// replicas from the others, all its life; so does one that has given all of its own away.
-func (n *Node) born() error {
+// bootstrapGroups creates the Raft groups if the store has never had any. A node that joined a cluster always gets its
+// replicas from other nodes, and so does a founder whose replicas have all moved away.
+func (n *Node) bootstrapGroups() error {
 	groups, err := n.Store.Groups()
 	if err != nil || len(groups) > 0 || n.Store.Identity().Joined {
 		return err
 	}
-	if given, err := n.Store.Tombstones(); err != nil || len(given) > 0 {
+	if tombstones, err := n.Store.Tombstones(); err != nil || len(tombstones) > 0 {
 		return err
 	}
 	members := n.cfg.Members
@@ -96,11 +96,11 @@ func (n *Node) born() error {
 	return cluster.Bootstrap(n.Store, link.Shards, members, at)
 }
 
-// Start runs the engine; it tells leading what this node leads.
+// Start starts the Raft engine, which notifies leading when this node gains or loses the leadership of a shard.
 func (n *Node) Start(leading cluster.Leading) error {
 	engine, err := cluster.Start(cluster.EngineConfig{
-		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.watch(leading), Meta: n.meta,
-		Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
+		Node: n.Store.Identity().Node, Store: n.Store, Transport: n.cfg.Transport, Leading: n.wrapLeading(leading),
+		Meta: n.meta, Clock: n.cfg.Clock, Logger: n.cfg.Logger, Fatal: n.cfg.Fatal, Failpoint: n.cfg.Failpoint,
 		Window: n.cfg.BatchWindow,
 	})
 	if err != nil {
@@ -112,13 +112,14 @@ func (n *Node) Start(leading cluster.Leading) error {
 	return nil
 }
 
-// Join says who carries what the engine sends, who is told of the meta group, and what is to be done before a
-// leadership is given to another node. It comes before Start.
+// Join configures the node for a cluster, and must be called before Start. t carries the Raft messages, and meta
+// receives the leadership changes of the meta group. leaving is called before a shard's leadership is transferred to
+// another node, and calls ready when the transfer may proceed.
 func (n *Node) Join(t cluster.Transport, meta cluster.Leading, leaving func(shard uint32, to uint64, ready func())) {
 	n.cfg.Transport, n.meta, n.leaving = t, meta, leaving
 }
 
-// Engine is nil before Start.
+// Engine returns the Raft engine, or nil before Start.
 func (n *Node) Engine() *cluster.Engine { return n.engine }
 
 // Propose implements shard.Store.
@@ -128,20 +129,20 @@ func (n *Node) Propose(shard uint32, term, seq uint64, at int64, writes []row.Wr
 		ops[i] = persistence.Op(w)
 	}
 	<-n.started // the engine may open shards before Start has returned
-	return refusal(n.engine.Propose(shard, term, seq, at, ops))
+	return translateError(n.engine.Propose(shard, term, seq, at, ops))
 }
 
-// refusal says in the actors' words why a proposal was not taken.
-func refusal(err error) error {
-	for theirs, ours := range refusals {
-		if errors.Is(err, theirs) {
-			return fmt.Errorf("%w: %w", ours, err)
+// translateError wraps an error of the Raft engine in the corresponding error of package shard, if there is one.
+func translateError(err error) error {
+	for clusterErr, shardErr := range shardErrors {
+		if errors.Is(err, clusterErr) {
+			return fmt.Errorf("%w: %w", shardErr, err)
 		}
 	}
 	return err
 }
 
-var refusals = map[error]error{
+var shardErrors = map[error]error{
 	cluster.ErrNotLeader: shard.ErrNotLeader,
 	cluster.ErrBusy:      shard.ErrBusy,
 	cluster.ErrNoRoom:    shard.ErrNoRoom,
@@ -155,14 +156,14 @@ func (n *Node) Scan(shard uint32, from, to []byte, visit func(key, value []byte)
 	return n.Store.Scan(shard, from, to, visit)
 }
 
-// Confirm implements shard.Store by a round of heartbeats to a quorum, which all reads of the moment share. A sole voter
-// needs none.
+// Confirm implements shard.Store. It confirms the leadership with one round of heartbeats to a quorum, which concurrent
+// reads share. A sole voter needs no heartbeats.
 func (n *Node) Confirm(shard uint32, done func(error)) {
 	<-n.started
-	n.engine.ReadIndex(shard, func(err error) { done(refusal(err)) })
+	n.engine.ReadIndex(shard, func(err error) { done(translateError(err)) })
 }
 
-// NotReady says why not all shards are served; empty: they are.
+// NotReady returns the reasons why some shards are not served, if any.
 func (n *Node) NotReady() []string {
 	select {
 	case <-n.started:
@@ -172,7 +173,7 @@ func (n *Node) NotReady() []string {
 	}
 }
 
-// Leads is the number of shards that this node leads.
+// Leads returns the number of shards that this node leads.
 func (n *Node) Leads() (sum int) {
 	if n.engine == nil {
 		return 0
@@ -185,7 +186,7 @@ func (n *Node) Leads() (sum int) {
 	return sum
 }
 
-// Behind says that the disk does not keep up with what is written.
+// Behind reports whether the disk cannot keep up with the writes.
 func (n *Node) Behind() bool {
 	select {
 	case <-n.started:
@@ -201,7 +202,7 @@ func (n *Node) LowOnSpace(shard uint32) bool {
 	return n.engine.LowOnSpace(shard)
 }
 
-// Failovers is how often a shard came to this node because its leader had ended or was not heard.
+// Failovers returns how often this node became a shard's leader other than by a transfer.
 func (n *Node) Failovers() uint64 {
 	if n.engine == nil {
 		return 0
@@ -209,7 +210,7 @@ func (n *Node) Failovers() uint64 {
 	return n.engine.Failovers()
 }
 
-// Leaderless is the number of shards held here that nobody can write to, the meta group among them.
+// Leaderless returns the number of local replicas, including that of the meta group, whose group cannot accept writes.
 func (n *Node) Leaderless() int {
 	if n.engine == nil {
 		return 0
@@ -217,34 +218,35 @@ func (n *Node) Leaderless() int {
 	return len(n.engine.Leaderless())
 }
 
-// Lag is the most entries that a voter lacks of a group that this node leads. The engine's loop tells it, which stands still
-// while the disk does: whoever asks then waits a second and gets NaN, as does whoever asks meanwhile.
+// Lag returns the largest number of log entries by which a voter is behind, among the groups that this node leads. It
+// queries the engine's loop, which blocks while the disk hangs. Lag then returns NaN after a second, or immediately if
+// an earlier query is still pending.
 func (n *Node) Lag() float64 {
 	if n.engine == nil {
 		return 0
 	}
-	if !n.asking.TryLock() {
+	if !n.lagQuery.TryLock() {
 		return math.NaN()
 	}
-	told := make(chan float64, 1)
+	result := make(chan float64, 1)
 	go func() {
-		defer n.asking.Unlock()
+		defer n.lagQuery.Unlock()
 		all, err := n.engine.Statuses()
 		if err != nil {
-			told <- math.NaN()
+			result <- math.NaN()
 			return
 		}
-		told <- float64(lag(all))
+		result <- float64(maxLag(all))
 	}()
 	select {
-	case most := <-told:
+	case most := <-result:
 		return most
 	case <-time.After(time.Second):
 		return math.NaN()
 	}
 }
 
-func lag(all map[uint32]cluster.Status) (most uint64) {
+func maxLag(all map[uint32]cluster.Status) (most uint64) {
 	for _, s := range all {
 		for _, voter := range s.State.Conf.GetVoters() {
 			most = max(most, s.Behind[voter])
@@ -253,7 +255,7 @@ func lag(all map[uint32]cluster.Status) (most uint64) {
 	return most
 }
 
-// Latest is the latest time that any group has committed; zero if none has.
+// Latest returns the newest timestamp that any group has committed, or the zero time if there is none.
 func (n *Node) Latest() (time.Time, error) {
 	groups, err := n.Store.Groups()
 	if err != nil {
@@ -273,66 +275,65 @@ func (n *Node) Latest() (time.Time, error) {
 	return time.UnixMilli(at), nil
 }
 
-// Settle comes before a Stop in good order: see cluster.Engine.Settle.
+// Settle applies the remaining log entries before a graceful Stop; see cluster.Engine.Settle.
 func (n *Node) Settle() {
 	if n.engine != nil {
 		n.engine.Settle()
 	}
 }
 
-// Stop ends the engine: all shards close, and nothing that is proposed from now on is
-// taken. The rows can still be read.
+// Stop stops the Raft engine. All shards close and later proposals fail, but the rows can still be read.
 func (n *Node) Stop() {
 	if n.engine != nil {
 		n.engine.Stop()
 	}
 }
 
-// Close stops the engine and closes the store. The actors must be stopped, between Stop
-// and Close.
+// Close stops the Raft engine and closes the store. Call Stop first, then stop the actors, and then call Close.
 func (n *Node) Close() error {
 	n.Stop()
 	return n.Store.Close()
 }
 
-// watched notes which shards are open here on their way to who is told.
-type watched struct {
+// openTracker forwards leadership changes, and records in Node.open which shards are open.
+type openTracker struct {
 	cluster.Leading
 	n *Node
 }
 
-func (n *Node) watch(l cluster.Leading) cluster.Leading {
+func (n *Node) wrapLeading(l cluster.Leading) cluster.Leading {
 	if n.leaving == nil {
-		return watched{l, n}
+		return openTracker{l, n}
 	}
-	return leaver{watched{l, n}}
+	return handoverTracker{openTracker{l, n}}
 }
 
-// leaver is told before a leadership goes.
-type leaver struct{ watched }
+// handoverTracker is an openTracker that also calls Node.leaving before a leadership transfer.
+type handoverTracker struct{ openTracker }
 
-func (l leaver) Leaving(shard uint32, _, to uint64, ready func()) { l.n.leaving(shard, to, ready) }
+func (l handoverTracker) Leaving(shard uint32, _, to uint64, ready func()) {
+	l.n.leaving(shard, to, ready)
+}
 
-func (w watched) Opened(shard uint32, term, generation uint64, at int64) {
+func (w openTracker) Opened(shard uint32, term, generation uint64, at int64) {
 	w.Leading.Opened(shard, term, generation, at)
 	if shard < link.Shards {
 		w.n.open[shard].Store(true)
 	}
 }
 
-func (w watched) Closed(shard uint32, term uint64) {
+func (w openTracker) Closed(shard uint32, term uint64) {
 	if shard < link.Shards {
 		w.n.open[shard].Store(false)
 	}
 	w.Leading.Closed(shard, term)
 }
 
-// Open reports that this node leads the shard and its actors have been told.
+// Open reports whether this node leads the shard and has notified its actors of that.
 func (n *Node) Open(shard uint32) bool { return n.open[shard].Load() }
 
-// closed is the number of shards that are open neither here nor, as far as this node
-// knows, elsewhere.
-func (n *Node) closed() (sum int) {
+// countClosed returns the number of shards that have no known leader, or that this node leads but has not opened yet.
+func (n *Node) countClosed() (sum int) {
 	select {
 	case <-n.started:
 	default:
@@ -347,13 +348,12 @@ func (n *Node) closed() (sum int) {
 	return sum
 }
 
-// Ready waits until all shards are open. A node that is short of room or time may be
-// not ready even so: see NotReady.
+// Ready waits until all shards are open. NotReady can still report low disk space or a wrong clock afterward.
 func (n *Node) Ready(ctx context.Context) error {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		closed := n.closed()
+		closed := n.countClosed()
 		if closed == 0 {
 			return nil
 		}

@@ -53,7 +53,7 @@ func TestLag(t *testing.T) {
 	group := func(behind map[uint64]uint64) cluster.Status {
 		return cluster.Status{State: persistence.State{Conf: &raftpb.ConfState{Voters: []uint64{1, 2}, Learners: []uint64{3}}}, Behind: behind}
 	}
-	if n := lag(map[uint32]cluster.Status{0: group(map[uint64]uint64{1: 0, 2: 7, 3: 900}), 1: group(map[uint64]uint64{1: 0, 2: 5}), 2: group(nil)}); n != 7 {
+	if n := maxLag(map[uint32]cluster.Status{0: group(map[uint64]uint64{1: 0, 2: 7, 3: 900}), 1: group(map[uint64]uint64{1: 0, 2: 5}), 2: group(nil)}); n != 7 {
 		t.Error(n)
 	}
 }

@@ -13,9 +13,8 @@ import (
 // ErrNoLink is returned by Call when the link ended before the answer came.
 var ErrNoLink = errors.New("durable: the link is down")
 
-// Port is an edge without sockets: it sends what it is told to and hands answers to
-// those who asked. It announces nothing, so its sessions end with the link. Safe for
-// concurrent use.
+// Port is a minimal edge without sockets, for tests and benchmarks. It sends messages to a core, and matches the
+// responses to their calls. It announces no sessions, so they end with the link. It is safe for concurrent use.
 type Port struct {
 	pipe *link.Pipe
 	push func(*link.Down)
@@ -23,23 +22,25 @@ type Port struct {
 	loop sync.WaitGroup
 	call atomic.Uint64
 
-	mu    sync.Mutex
-	up    link.Uplink
-	terms [link.Shards]uint64 // of the shards that the core leads, as announced
-	wait  map[uint64]chan *link.Down
+	mu      sync.Mutex
+	up      link.Uplink
+	terms   [link.Shards]uint64 // the term of each shard that the port has announced to
+	pending map[uint64]chan *link.Down
 
-	changed chan struct{} // closed when terms have changed
+	changed chan struct{} // closed and replaced after each beat, which may change terms
 }
 
-// NewPort links a port with a core. push gets all that answers no call; it must not block.
+// NewPort links a port to a core. push receives every message that is not a response to a call, and must not block.
 func NewPort(name string, incarnation uint64, core link.Core, push func(*link.Down)) *Port {
 	if push == nil {
 		push = func(*link.Down) {}
 	}
-	p := &Port{push: push, stop: make(chan struct{}), changed: make(chan struct{}), wait: map[uint64]chan *link.Down{}}
+	p := &Port{
+		push: push, stop: make(chan struct{}), changed: make(chan struct{}), pending: map[uint64]chan *link.Down{},
+	}
 	p.pipe = link.NewPipe(name, incarnation, p, core)
 	p.pipe.Dial()
-	p.loop.Go(p.beats)
+	p.loop.Go(p.sendBeats)
 	return p
 }
 
@@ -50,14 +51,14 @@ func (p *Port) Close() {
 	p.pipe.Close(true)
 }
 
-// Term is the term in which the core leads a shard, 0 if it has not said so.
+// Term returns the term in which the core leads a shard, or 0 if the core has not reported one.
 func (p *Port) Term(shard uint32) uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.terms[shard]
 }
 
-// Send sends a message that has no answer.
+// Send sends a message without waiting for a response.
 func (p *Port) Send(m *link.Up) error {
 	p.mu.Lock()
 	up := p.up
@@ -68,22 +69,22 @@ func (p *Port) Send(m *link.Up) error {
 	return up.Up(m)
 }
 
-// NextCall is a number for a call.
+// NextCall returns a new call number.
 func (p *Port) NextCall() uint64 { return p.call.Add(1) }
 
-// Call sends a message whose body carries the call number given, as soon as the core leads
-// the message's shard, and waits for its answer.
+// Call waits until the core leads the message's shard, sends the message, and returns the response. call must be the
+// call number in the message's body.
 func (p *Port) Call(ctx context.Context, call uint64, m *link.Up) (*link.Down, error) {
 	answer := make(chan *link.Down, 1)
 	p.mu.Lock()
-	p.wait[call] = answer
+	p.pending[call] = answer
 	p.mu.Unlock()
 	defer func() {
 		p.mu.Lock()
-		delete(p.wait, call)
+		delete(p.pending, call)
 		p.mu.Unlock()
 	}()
-	if err := p.announced(ctx, m.GetShard()); err != nil {
+	if err := p.awaitAnnounced(ctx, m.GetShard()); err != nil {
 		return nil, err
 	}
 	if err := p.Send(m); err != nil {
@@ -100,9 +101,9 @@ func (p *Port) Call(ctx context.Context, call uint64, m *link.Up) (*link.Down, e
 	}
 }
 
-// announced waits until the port has announced the shard: what it sent before would be
-// taken back by the announcement.
-func (p *Port) announced(ctx context.Context, shard uint32) error {
+// awaitAnnounced waits until the port has sent its announcement to the shard. That announcement is empty, so it would
+// undo sessions and watches that were sent before it.
+func (p *Port) awaitAnnounced(ctx context.Context, shard uint32) error {
 	for shard < link.Shards {
 		p.mu.Lock()
 		known, changed := p.terms[shard] != 0, p.changed
@@ -133,9 +134,9 @@ func (p *Port) LinkDown(uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.up = nil
-	for call, answer := range p.wait {
+	for call, answer := range p.pending {
 		close(answer)
-		delete(p.wait, call)
+		delete(p.pending, call)
 	}
 }
 
@@ -153,10 +154,12 @@ func (p *Port) Beat(b *link.Beat) {
 	p.changed = make(chan struct{})
 }
 
-// announce says that the port holds nothing.
+// announce tells a shard that the port has no sessions or watches.
 func announce(up link.Uplink, shard uint32, term uint64) {
 	if up != nil {
-		_ = up.Up(&link.Up{Shard: shard, Body: &link.Up_Announce{Announce: &link.Announce{Id: term, Term: term, SessionsDone: true, Done: true}}})
+		_ = up.Up(&link.Up{Shard: shard, Body: &link.Up_Announce{
+			Announce: &link.Announce{Id: term, Term: term, SessionsDone: true, Done: true},
+		}})
 	}
 }
 
@@ -180,8 +183,8 @@ func (p *Port) Down(d *link.Down) {
 		return
 	}
 	p.mu.Lock()
-	answer := p.wait[call]
-	delete(p.wait, call)
+	answer := p.pending[call]
+	delete(p.pending, call)
 	p.mu.Unlock()
 	if answer != nil {
 		answer <- d
@@ -190,8 +193,8 @@ func (p *Port) Down(d *link.Down) {
 	p.push(d)
 }
 
-// beats keeps the edge's lease.
-func (p *Port) beats() {
+// sendBeats renews the port's lease every second.
+func (p *Port) sendBeats() {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
