@@ -1,15 +1,17 @@
-// Package config reads the tags with which structs declare settings, so that a setting is written down once: flags,
-// files, variables, documentation, defaults and bounds follow from its field.
+// Package config reads the struct tags that declare settings. Each setting is declared once, as a field. Its flag, key
+// in the configuration file, environment variable, documentation, default and bounds all derive from that field.
 //
 //	type Limits struct {
 //		MaxWatches int `name:"max-watches" topic:"limits" default:"5000" min:"1" max:"50000" help:"Maximum number of ..."`
 //	}
 //
-// A field can be a bool, a string, an int, a float64, a duration or a list of strings. A list is written with commas.
-// topic names the group under which --help and the documentation list the setting.
-// secret:"true" masks the value when settings are printed, path:"true" lets ~ and variables stand in it, hidden:"true"
-// keeps it out of --help and the documentation. since:"4" means that a value other than the default needs release 0.4
-// on every node of the cluster. A field without a name that is a struct holds more settings; any other one is none.
+// A field can be a bool, a string, an int, a float64, a duration or a list of strings, whose default is separated by
+// commas. A struct field without a name tag holds more settings, and other fields without one are ignored.
+//
+// The tag topic names the section in which --help and the documentation list the setting. secret:"true" masks the value
+// when settings are printed. path:"true" expands ~ and environment variables in it. hidden:"true" omits the setting
+// from --help and the documentation. since:"4" means that a value other than the default needs release 0.4 on every
+// node of the cluster.
 package config
 
 import (
@@ -22,12 +24,12 @@ import (
 	"muster/internal/release"
 )
 
-// Setting is one field.
+// Setting describes one tagged field.
 type Setting struct {
 	Name, Default, Help  string
 	Topic                string
 	Secret, Path, Hidden bool
-	Kind                 reflect.Kind  // Int64: a duration
+	Kind                 reflect.Kind  // Int64 means time.Duration
 	Since                release.Level // 0 if it is not declared
 
 	typ      reflect.Type
@@ -35,16 +37,16 @@ type Setting struct {
 	index    []int
 }
 
-// Settings of a struct, or of what points to one, in order.
+// Settings returns the settings of a struct or of a pointer to one, in the order of its fields.
 func Settings(of any) []Setting {
 	t := reflect.TypeOf(of)
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	return within(t, nil)
+	return collectSettings(t, nil)
 }
 
-func within(t reflect.Type, at []int) (list []Setting) {
+func collectSettings(t reflect.Type, at []int) (list []Setting) {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		index := append(at[:len(at):len(at)], i)
@@ -59,13 +61,13 @@ func within(t reflect.Type, at []int) (list []Setting) {
 				Since: release.Level(since),
 			})
 		case f.IsExported() && f.Type.Kind() == reflect.Struct:
-			list = append(list, within(f.Type, index)...)
+			list = append(list, collectSettings(f.Type, index)...)
 		}
 	}
 	return list
 }
 
-// In is the setting's field. It can be set if config is a pointer.
+// In returns the setting's field in config. The field is settable if config is a pointer.
 func (s Setting) In(config any) reflect.Value {
 	return reflect.Indirect(reflect.ValueOf(config)).FieldByIndex(s.index)
 }
@@ -74,15 +76,16 @@ func (s Setting) In(config any) reflect.Value {
 func Fill(config any) {
 	for _, s := range Settings(config) {
 		if field := s.In(config); field.IsZero() {
-			field.Set(parse(s.Default, s.typ))
+			field.Set(parseTag(s.Default, s.typ))
 		}
 	}
 }
 
-// Since returns the highest level that a setting with a value other than its default declares, and its name.
+// Since returns the highest cluster level that a setting needs, and the name of that setting. Settings that are zero or
+// have their default need none.
 func Since(config any) (need release.Level, name string) {
 	for _, s := range Settings(config) {
-		value, byDefault := s.In(config), parse(s.Default, s.typ)
+		value, byDefault := s.In(config), parseTag(s.Default, s.typ)
 		if s.Since > need && !value.IsZero() && !reflect.DeepEqual(value.Interface(), byDefault.Interface()) {
 			need, name = s.Since, s.Name
 		}
@@ -90,13 +93,13 @@ func Since(config any) (need release.Level, name string) {
 	return need, name
 }
 
-// Check refuses what is not within the bounds of its setting.
+// Check returns an error for the first setting that is outside its bounds.
 func Check(config any) error {
 	for _, s := range Settings(config) {
 		if s.min == "" {
 			continue
 		}
-		value, least, most := number(s.In(config)), number(parse(s.min, s.typ)), number(parse(s.max, s.typ))
+		value, least, most := toFloat(s.In(config)), toFloat(parseTag(s.min, s.typ)), toFloat(parseTag(s.max, s.typ))
 		switch {
 		case value >= least && value <= most:
 		case s.Kind == reflect.Int64:
@@ -118,7 +121,7 @@ func (s Setting) Range() string {
 	switch {
 	case s.min == "":
 		return ""
-	case s.Kind != reflect.Int64 && number(parse(s.max, s.typ)) >= unbounded:
+	case s.Kind != reflect.Int64 && toFloat(parseTag(s.max, s.typ)) >= unbounded:
 		return s.min + " or more"
 	}
 	return s.min + " to " + s.max
@@ -126,10 +129,11 @@ func (s Setting) Range() string {
 
 func formatNumber(n float64) string { return strconv.FormatFloat(n, 'f', -1, 64) }
 
-func number(v reflect.Value) float64 { return v.Convert(reflect.TypeFor[float64]()).Float() }
+func toFloat(v reflect.Value) float64 { return v.Convert(reflect.TypeFor[float64]()).Float() }
 
-// parse reads what a tag says. A wrong one is a mistake in the program, which the first start would show.
-func parse(text string, t reflect.Type) reflect.Value {
+// parseTag parses the text of a tag as a value of type t. It panics if the text is invalid, which is a bug that shows
+// on the first start.
+func parseTag(text string, t reflect.Type) reflect.Value {
 	v := reflect.New(t).Elem()
 	if text == "" {
 		return v

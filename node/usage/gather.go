@@ -55,7 +55,7 @@ func (m *Meter) Serve(ctx context.Context, encoded []byte) ([]byte, error) {
 type source struct {
 	Core
 	inventory *inventory    // nil if the node did not report
-	slots     chan struct{} // limits the requests in flight to what the node works on
+	slots     chan struct{} // limits the requests in flight to the node's maxScans
 
 	mu  sync.Mutex
 	err error // the first failure
