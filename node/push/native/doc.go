@@ -1,8 +1,8 @@
 // Package native sends push events to phones, through Apple's APNs and Google's FCM. docs/guides/native-push.md is
 // the guide.
 //
-// It provides one service of package pushqueue for each key that the operator has set. That package does the queueing
-// and retrying. Package providertest imitates both providers for tests.
+// It provides one service of package queue for each key that the operator has set. That package does the queueing and
+// retrying. Package providertest imitates both providers for tests.
 //
 //	settings.go  the settings apns and fcm
 //	keys.go      reading key files, and naming the mistakes in them

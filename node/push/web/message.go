@@ -12,10 +12,10 @@ import (
 )
 
 const (
-	maxBody  = 4096 // what every service must take
+	maxBody  = 4096 // the size that every service must accept
 	overhead = 103  // of a body: header, delimiter, tag
 	maxText  = maxBody - overhead
-	padTo    = 256 // the length of a body says little of that of the preview
+	padTo    = 256 // padding hides the length of the preview
 )
 
 // push is one event for one subscription.
@@ -24,7 +24,8 @@ type push struct {
 	to *subscription
 }
 
-// topic lets a push take the place of one that still waits at the service, which cannot guess the room from it.
+// topic returns the Topic header, with which a push replaces one that is still waiting at the service. It is a keyed
+// hash, so the service cannot guess the room.
 func (p *push) topic() string {
 	h := hmac.New(sha256.New, p.to.Keys.Auth[:])
 	h.Write([]byte(p.CollapseKey))
@@ -66,7 +67,8 @@ type about struct {
 	Unread  uint64 `json:"unread"`
 }
 
-// text is the payload with as much of the preview as fits into most bytes; it is longer if none does.
+// text encodes the payload with as much of the preview as fits in most bytes. The result exceeds that limit if the
+// payload is too large even without a preview.
 func (p *push) text(most int) []byte {
 	icon := p.FromPicture
 	with := func(preview string) []byte {
@@ -84,7 +86,7 @@ func (p *push) text(most int) []byte {
 	return with(queue.Truncate(p.Text(), func(preview string) bool { return len(with(preview)) <= most }))
 }
 
-// body is the encrypted payload; short: for a service that has found it too large.
+// body returns the encrypted payload. Set short if the service has rejected the full one as too large.
 func (p *push) body(short bool) ([]byte, error) {
 	text := p.text(maxText)
 	size := min((len(text)+overhead+padTo-1)/padTo*padTo, maxBody)

@@ -16,11 +16,11 @@ import (
 	"muster/node/push/queue"
 )
 
-// service is a push service. An endpoint is a URL that a client chose, so nothing is sent but to these.
+// service is a push service. Clients choose their endpoint URLs, so Muster sends only to the hosts of known services.
 type service struct {
-	name  string   // of its cursor and in metrics
-	hosts []string // as in a URL; "*." stands for any names before the rest
-	named bool     // by the operator: it may have any address
+	name  string   // in the key of its cursor, and in metrics
+	hosts []string // as in a URL; a leading "*." matches any subdomain
+	named bool     // added by the operator, so it may have a private address
 }
 
 var makers = []service{
@@ -30,10 +30,10 @@ var makers = []service{
 	{name: "microsoft", hosts: []string{"*.notify.windows.com"}},
 }
 
-// Services are those of the browsers' makers, and those that the operator has named.
+// Services lists the push services of the browser vendors, and those that the operator has added.
 type Services struct{ all []service }
 
-// NewServices adds hosts to those of the makers.
+// NewServices returns the vendors' services, and one more for each of hosts.
 func NewServices(hosts []string) (Services, error) {
 	var all []service
 	for _, text := range hosts {
@@ -50,7 +50,7 @@ func NewServices(hosts []string) (Services, error) {
 	return Services{append(all, makers...)}, nil
 }
 
-// of is the name of the first service that has a host; "": none.
+// of returns the name of the first service that matches host, or "".
 func (ss Services) of(host string) string {
 	if i := slices.IndexFunc(ss.all, func(s service) bool { return s.has(host) }); i >= 0 {
 		return ss.all[i].name
@@ -65,10 +65,10 @@ func (s service) has(host string) bool {
 	})
 }
 
-// hostOf is the host of an https URL as it is in the origin.
+// hostOf returns the host of an https URL in the form that its origin has.
 func hostOf(u *url.URL) string { return strings.TrimSuffix(strings.ToLower(u.Host), ":443") }
 
-// client makes what talks to a service. roots nil: those of the system.
+// client returns the HTTP client for a service. If roots is nil, it trusts the system's certificates.
 func (s service) client(roots *x509.CertPool) *http.Client {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.MaxIdleConnsPerHost, transport.MaxConnsPerHost = queue.Parallel, queue.Parallel
@@ -78,7 +78,7 @@ func (s service) client(roots *x509.CertPool) *http.Client {
 	}
 	transport.DialContext = func(ctx context.Context, network, address string) (net.Conn, error) {
 		dialer := net.Dialer{Timeout: queue.Timeout}
-		if !s.named && s.has(hostOf(&url.URL{Host: address})) { // else it is the operator's proxy
+		if !s.named && s.has(hostOf(&url.URL{Host: address})) { // otherwise the address is the operator's proxy
 			dialer.Control = onlyPublic
 		}
 		return dialer.DialContext(ctx, network, address)
@@ -86,7 +86,8 @@ func (s service) client(roots *x509.CertPool) *http.Client {
 	return queue.NewClient(transport)
 }
 
-// onlyPublic sees the address that is really connected to, whatever a name was resolved to before.
+// onlyPublic rejects connections to addresses that are not public. It runs after DNS resolution, on the address that is
+// actually dialed.
 func onlyPublic(_, address string, _ syscall.RawConn) error {
 	if to, err := netip.ParseAddrPort(address); err != nil || !public(to.Addr()) {
 		return fmt.Errorf("%s is not a public address; list the host in --webpush-hosts to allow it", address)
@@ -96,7 +97,7 @@ func onlyPublic(_, address string, _ syscall.RawConn) error {
 
 var (
 	nat64 = netip.MustParsePrefix("64:ff9b::/96")
-	// Of IANA's registries of special addresses: what package netip takes for global and is not.
+	// These are the ranges in IANA's special-purpose registries that package netip wrongly considers global.
 	special = []netip.Prefix{
 		netip.MustParsePrefix("0.0.0.0/8"), netip.MustParsePrefix("100.64.0.0/10"),
 		netip.MustParsePrefix("192.0.0.0/24"), netip.MustParsePrefix("198.18.0.0/15"),

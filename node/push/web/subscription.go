@@ -23,10 +23,10 @@ type subscription struct {
 	host, service string
 }
 
-// errNotOurs is of a token that names no key: the application sends to it by itself.
+// errNotOurs means that a token has no VAPID key, so the backend sends to that device itself.
 var errNotOurs = errors.New("not a subscription for this server")
 
-// Check says what is wrong with the token of a device whose provider is wire.WebPush.
+// Check validates the token of a device whose provider is wire.WebPush.
 func (ss Services) Check(token string) error {
 	if _, err := ss.parse(token); !errors.Is(err, errNotOurs) {
 		return err
@@ -60,7 +60,7 @@ func (ss Services) parse(token string) (*subscription, error) {
 	return s, nil
 }
 
-// page is what a notification about a room opens.
+// page returns the URL that a notification about a room opens.
 func (s *subscription) page(room string) string {
 	return strings.Replace(s.URL, "{room}", strings.ReplaceAll(url.QueryEscape(room), "+", "%20"), 1)
 }

@@ -16,12 +16,12 @@ import (
 )
 
 const (
-	tokenLasts = 12 * time.Hour // half of what is allowed, for clocks that are wrong either way
-	tokenUsed  = time.Hour      // Apple wants no new one more often
-	maxTokens  = 1000           // some services have many hosts, of which clients can make up more
+	tokenLasts = 12 * time.Hour // half of the maximum, to tolerate clock skew in both directions
+	tokenUsed  = time.Hour      // Apple allows no more than one new token an hour
+	maxTokens  = 1000           // some services have many hosts, and clients can invent more
 )
 
-// CheckSubject reports what is wrong with the contact that push services are given.
+// CheckSubject validates the contact address that is sent to push services.
 func CheckSubject(subject string) error {
 	u, err := url.Parse(subject)
 	if err == nil && !strings.Contains(subject, " ") {
@@ -45,7 +45,7 @@ func isLocalSubject(subject string) bool {
 	return !strings.Contains(host, ".") || strings.HasSuffix(host, ".localhost") || strings.HasSuffix(host, ".local")
 }
 
-// vapid says to push services who sends. Safe for concurrent use.
+// vapid signs the tokens that identify the sender to push services. It is safe for concurrent use.
 type vapid struct {
 	subject string
 	fetch   func(context.Context) (*ecdsa.PrivateKey, error)
@@ -62,7 +62,7 @@ type token struct {
 	signed time.Time
 }
 
-// publicKey is what subscriptions are made with. The cluster is asked until it has answered once.
+// publicKey returns the key that browsers subscribe with. It fetches the key from the cluster until that succeeds once.
 func (v *vapid) publicKey(ctx context.Context) (string, error) {
 	public, err, _ := v.asking.Do("", func() (any, error) {
 		if v.public != "" {
@@ -79,11 +79,11 @@ func (v *vapid) publicKey(ctx context.Context) (string, error) {
 	return public.(string), err
 }
 
-// authorization is the header for a host, once publicKey has answered.
+// authorization returns the Authorization header for a host. publicKey must have succeeded first.
 func (v *vapid) authorization(host string, now time.Time) (string, error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	now = now.Round(0) // exp goes by the wall clock, which may be set
+	now = now.Round(0) // exp is wall-clock time, which can jump
 	if t, ok := v.tokens[host]; ok && now.Sub(t.signed).Abs() < tokenUsed {
 		return t.header, nil
 	}

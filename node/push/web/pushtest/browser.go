@@ -49,7 +49,7 @@ func (b *Browser) Unsubscribe() {
 	b.gone = true
 }
 
-// Messages are all that came so far.
+// Messages returns all messages that have arrived so far.
 func (b *Browser) Messages() []Message {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -90,8 +90,8 @@ func (b *Browser) add(m Message) bool {
 //go:embed page.js
 var page string
 
-// Script is JavaScript that, run before a page, has it subscribe here and not with the service of the browser's maker.
-// The subscription is in localStorage, under "pushtest".
+// Script returns JavaScript to run before a page loads. It makes the page subscribe to this service instead of the
+// browser vendor's. The subscription is stored in localStorage, under "pushtest".
 func (s *Service) Script() string {
 	keys, _ := json.Marshal(s.pages.public())
 	return fmt.Sprintf("{ const host = %q, keys = %s;\n%s}", s.Host, keys, page)

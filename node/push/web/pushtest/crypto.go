@@ -121,7 +121,7 @@ func verify(authorization, key, origin string, now time.Time) (subject string, e
 	return claims.Sub, nil
 }
 
-// decode gives no more than the good beginning of bad base64url, which then fails where it is used.
+// decode returns only the valid prefix of invalid base64url, which then fails where it is used.
 func decode(text string) []byte {
 	b, _ := b64.DecodeString(text)
 	return b

@@ -59,31 +59,32 @@ func Start(dir string) (*Service, error) {
 // Close ends a service that was started.
 func (s *Service) Close() { s.server.Close() }
 
-// Flags let `muster serve --dev` send here.
+// Flags returns the flags that let `muster serve --dev` send to this service.
 func (s *Service) Flags() []string {
 	return []string{"--push", "--webpush-hosts", s.Host, "--webpush-ca", s.CAFile}
 }
 
-// Refuse has f asked about each request: a status other than 0 is the answer. nil ends that.
+// Refuse sets a function that is called for each request. If it returns a status other than 0, the service responds
+// with that. nil removes the function.
 func (s *Service) Refuse(f func(*http.Request) (status int, retryAfter string)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.refuse = f
 }
 
-// Faults says what was wrong with the requests so far; nil: nothing.
+// Faults returns what was wrong with the requests so far, or nil.
 func (s *Service) Faults() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return errors.Join(s.faults...)
 }
 
-// Subscribe makes a browser that takes messages from whoever has the private half of a VAPID key, in base64url.
+// Subscribe creates a browser that accepts messages signed for a public VAPID key, which is given in base64url.
 func (s *Service) Subscribe(key string) *Browser {
 	return s.browser("https://"+s.Host+"/"+rand.Text()+"/"+key, newKeys())
 }
 
-// Browser is the one with an endpoint, which Subscribe or a page with Script has made.
+// Browser returns the browser with an endpoint, which Subscribe or a page with Script has created.
 func (s *Service) Browser(endpoint string) *Browser { return s.browser(endpoint, s.pages) }
 
 func (s *Service) browser(endpoint string, k keys) *Browser {
@@ -146,7 +147,7 @@ func (s *Service) take(r *http.Request) (status int, err error) {
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1))
 	if err != nil {
-		return http.StatusBadRequest, nil // the sender has gone, which it may
+		return http.StatusBadRequest, nil // the sender has disconnected, which is not a fault
 	}
 	if len(body) > maxBody {
 		return http.StatusRequestEntityTooLarge, fmt.Errorf("more than %d bytes", maxBody)
