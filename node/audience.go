@@ -17,8 +17,8 @@ var audienceRules = map[string]presence.Rule{
 	"everyone": presence.Everyone, "contacts": presence.Contacts, "nobody": presence.Nobody,
 }
 
-// reciprocal reads the fields that are shown only to those who show their own.
-func reciprocal(fields []string) (m presence.Mask, err error) {
+// parseReciprocal parses Config.Reciprocal: the fields that users see only if they share their own.
+func parseReciprocal(fields []string) (m presence.Mask, err error) {
 	for _, name := range fields {
 		if name != "last_seen" && name != "state" {
 			return 0, fmt.Errorf("reciprocal: %q is not supported; the list can contain last_seen and state", name)
@@ -28,8 +28,8 @@ func reciprocal(fields []string) (m presence.Mask, err error) {
 	return m, nil
 }
 
-// defaultAudience reads field=rule pairs; fields that are not named are for everyone.
-func defaultAudience(pairs []string) (*presence.Audience, error) {
+// parseDefaultAudience parses FIELD=RULE pairs. Fields that are not listed are visible to everyone.
+func parseDefaultAudience(pairs []string) (*presence.Audience, error) {
 	var rules []presence.FieldRule
 	for _, pair := range pairs {
 		name, rule, ok := strings.Cut(pair, "=")

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// acknowledged is one line of the file of --audit.
-type acknowledged struct {
+// auditRecord is one line of the --audit file.
+type auditRecord struct {
 	Shard    uint32 `json:"shard"`
 	Term     uint64 `json:"term"`
 	Index    uint64 `json:"index"`
@@ -17,8 +17,8 @@ type acknowledged struct {
 	At       int64  `json:"at"` // Unix ns
 }
 
-// openAudit opens the file of --audit, and returns what writes to it; nil without one.
-// A line is in the kernel before the sender is told, so that it outlives a kill.
+// openAudit opens the --audit file, and returns the function that appends a record, or nil if no file is set. Each
+// record is written without buffering before the sender gets a reply, so it survives if the process is killed.
 func (n *Node) openAudit() (func(shard uint32, term, index uint64, clientID string), error) {
 	if n.cfg.Audit == "" {
 		return nil, nil
@@ -29,7 +29,7 @@ func (n *Node) openAudit() (func(shard uint32, term, index uint64, clientID stri
 	}
 	var mu sync.Mutex
 	return func(shard uint32, term, index uint64, clientID string) {
-		line, _ := json.Marshal(acknowledged{shard, term, index, clientID, n.cfg.NodeName, time.Now().UnixNano()})
+		line, _ := json.Marshal(auditRecord{shard, term, index, clientID, n.cfg.NodeName, time.Now().UnixNano()})
 		mu.Lock()
 		defer mu.Unlock()
 		if _, err := f.Write(append(line, '\n')); err != nil {

@@ -24,8 +24,7 @@ const BackupPath = "/v1/backup"
 // maxManifestBytes limits the body of POST /v1/backup. It is enough for about 1 TB of rows.
 const maxManifestBytes = 1 << 30
 
-// backupCalls adds the backup routes.
-func (n *Node) backupCalls(a *api.API) {
+func (n *Node) addBackupRoutes(a *api.API) {
 	binary := func() map[string]*huma.MediaType {
 		return map[string]*huma.MediaType{
 			api.BinaryType: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
@@ -160,7 +159,7 @@ func (n *Node) chooseBackupSources(ctx context.Context) (sources backupSources, 
 		sources.local, err = n.durable.Store.Groups()
 		return sources, err
 	}
-	view, err := n.view(ctx)
+	view, err := n.fetchView(ctx)
 	if err != nil {
 		return sources, err
 	}
@@ -181,7 +180,7 @@ func (n *Node) chooseBackupSources(ctx context.Context) (sources backupSources, 
 		case current[group] || shard.Leader == self:
 			sources.local = append(sources.local, group)
 		case shard.Leader == 0:
-			return sources, n.noLeader(fmt.Sprintf("shard %d", shard.Shard))
+			return sources, n.noLeaderError(fmt.Sprintf("shard %d", shard.Shard))
 		default:
 			sources.remote[shard.Leader] = append(sources.remote[shard.Leader], group)
 		}

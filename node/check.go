@@ -21,9 +21,10 @@ import (
 	"muster/node/config"
 )
 
-// Check completes the settings, such as with the host's name, and refuses what cannot work; each error says what to do.
+// Check fills in defaults, such as the host name for NodeName, and validates the settings. Its error explains how to
+// fix the first problem. Start calls it.
 func (c *Config) Check() error {
-	c.complete()
+	c.applyDefaults()
 	if c.NodeName == "" {
 		c.NodeName, _ = os.Hostname()
 	}
@@ -57,7 +58,7 @@ func (c *Config) Check() error {
 	if c.Data == "" && c.Exact {
 		return fmt.Errorf("data: no directory is set; use a path such as /var/lib/muster")
 	}
-	if !c.verifies() {
+	if !c.hasTokenKey() {
 		return fmt.Errorf("no key for client tokens: set --jwt-key, --jwt-key-file or --jwks-url, run `muster " +
 			"init` to create one, or use --dev to try Muster out")
 	}
@@ -67,8 +68,10 @@ func (c *Config) Check() error {
 	return c.checkValues()
 }
 
-// verifies tells whether there is a key for client tokens.
-func (c *Config) verifies() bool { return c.JWTKey != "" || c.JWTKeyFile != "" || len(c.JWKSURL) > 0 }
+// hasTokenKey reports whether a key for client tokens is configured.
+func (c *Config) hasTokenKey() bool {
+	return c.JWTKey != "" || c.JWTKeyFile != "" || len(c.JWKSURL) > 0
+}
 
 type namedAddress struct{ name, addr string }
 
@@ -129,11 +132,11 @@ func (c *Config) checkValues() error {
 	if err := c.checkHooks(); err != nil {
 		return err
 	}
-	_, err := c.presence()
+	_, err := c.presenceConfig()
 	return err
 }
 
-// MinCache is the least that Config.Cache may be, in bytes.
+// MinCache is the minimum of Config.Cache, in bytes.
 const MinCache = 8 << 20
 
 func (c *Config) checkCache() error {
@@ -145,7 +148,7 @@ func (c *Config) checkCache() error {
 }
 
 func (c *Config) checkHooks() error {
-	switch { // else nothing would be checked, and nobody told
+	switch { // either mistake would silently turn moderation off
 	case c.CheckHook != "" && len(c.CheckRooms) == 0:
 		return fmt.Errorf("check-rooms: the list is empty; name room kinds such as team, or use * for all")
 	case c.CheckHook == "" && slices.ContainsFunc(c.CheckRooms, func(kind string) bool { return kind != "*" }):
@@ -174,7 +177,8 @@ func (c *Config) checkHooks() error {
 	return nil
 }
 
-// checkedKinds says of each whether its messages are stored while the check fails.
+// checkedKinds returns the room kinds that the moderation hook checks. A kind's value is true if its messages are
+// stored unchecked while the hook is failing.
 func (c *Config) checkedKinds() map[string]bool {
 	kinds := map[string]bool{}
 	for _, line := range c.CheckRooms {
@@ -184,7 +188,7 @@ func (c *Config) checkedKinds() map[string]bool {
 	return kinds
 }
 
-// ParseBytes reads a size such as 2GiB of the setting named; "" is 0.
+// ParseBytes parses a size such as 2GiB, and returns 0 for "". name is the setting to mention in an error.
 func ParseBytes(name, text string) (int64, error) {
 	if text == "" {
 		return 0, nil

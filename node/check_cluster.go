@@ -10,24 +10,24 @@ import (
 	"muster/edge/secret"
 )
 
-// Bounds of what names a node and its cluster.
+// Limits of the cluster settings.
 const (
 	minSecret = stream.MinSecret
 	maxZone   = 64 // bytes
 	maxExpect = 15
 )
 
-// clustered tells whether the node meets others. One without any setting that says so is
-// alone and opens no ports for it.
+// clustered reports whether the node is configured for a cluster. Otherwise it is standalone, and opens no cluster
+// ports. checkCluster sets Bind if another setting implies a cluster.
 func (c *Config) clustered() bool { return c.Bind != "" }
 
-// core tells whether the node holds data.
-func (c *Config) core() bool { return c.Role != "edge" }
+// isCore reports whether the node stores data.
+func (c *Config) isCore() bool { return c.Role != "edge" }
 
-// edge tells whether the node takes clients.
-func (c *Config) edge() bool { return c.Role != "core" }
+// isEdge reports whether the node accepts clients.
+func (c *Config) isEdge() bool { return c.Role != "core" }
 
-// checkCluster completes and checks what concerns other nodes.
+// checkCluster fills in and validates the cluster settings.
 func (c *Config) checkCluster() error {
 	switch c.Role {
 	case "core", "edge", "both":
@@ -41,7 +41,7 @@ func (c *Config) checkCluster() error {
 	if !c.clustered() {
 		return nil
 	}
-	if err := c.checkBirth(); err != nil {
+	if err := c.checkJoin(); err != nil {
 		return err
 	}
 	if err := c.checkBind(); err != nil {
@@ -61,8 +61,8 @@ func (c *Config) checkCluster() error {
 	return nil
 }
 
-// checkBirth checks who is to be met and what for.
-func (c *Config) checkBirth() error {
+// checkJoin validates Join and Expect.
+func (c *Config) checkJoin() error {
 	for _, a := range c.Join {
 		if _, _, err := net.SplitHostPort(a); err != nil {
 			return fmt.Errorf("join: %q is not an address; use host:port with the gossip port, such as 10.0.0.1:7946",
@@ -78,16 +78,16 @@ func (c *Config) checkBirth() error {
 	case c.Expect > 0 && c.Expect <= len(c.Join)/2:
 		return fmt.Errorf("expect: %d is not a majority of the %d addresses in --join, so two separate clusters "+
 			"could form; use at least %d", c.Expect, len(c.Join), len(c.Join)/2+1)
-	case c.Expect > 0 && !c.core():
+	case c.Expect > 0 && !c.isCore():
 		return fmt.Errorf("expect: an edge node cannot create a cluster; remove --expect when you use --role edge")
-	case len(c.Join) == 0 && !c.core():
+	case len(c.Join) == 0 && !c.isCore():
 		return fmt.Errorf("join: an edge node needs a core node to connect to; set --join")
 	}
 	return nil
 }
 
-// ca is what cluster-ca holds; nil: it is not set.
-func (c *Config) ca() ([]byte, error) {
+// readCA returns the validated PEM data of ClusterCA, or nil if that is not set.
+func (c *Config) readCA() ([]byte, error) {
 	if c.ClusterCA == "" {
 		return nil, nil
 	}
@@ -102,7 +102,8 @@ func (c *Config) ca() ([]byte, error) {
 	return file, nil
 }
 
-// checkBind refuses to be reachable without a secret.
+// checkBind validates the secrets and the bind address, and fills in Advertise. An address that other machines can
+// reach requires a secret.
 func (c *Config) checkBind() error {
 	if len(c.ClusterSecret) > 0 && c.ClusterSecretFile != "" {
 		return fmt.Errorf("cluster-secret and cluster-secret-file are both set; remove one of them")
@@ -111,7 +112,7 @@ func (c *Config) checkBind() error {
 	if err != nil {
 		return err
 	}
-	if _, err := c.ca(); err != nil {
+	if _, err := c.readCA(); err != nil {
 		return err
 	}
 	if c.ClusterCA != "" && len(secrets) == 0 {

@@ -6,26 +6,26 @@ import (
 	"time"
 )
 
-// machineTime reads the machine's clock. Tests set it wrong for one process, by the file of --clock-file, which is
-// read each time.
-func (c *Config) machineTime() func() time.Time {
+// systemClock returns a function that reads the system clock. Tests skew the clock of one process with the duration in
+// --clock-file, which is read on every call.
+func (c *Config) systemClock() func() time.Time {
 	if c.ClockFile == "" {
 		return time.Now
 	}
-	return func() time.Time { return time.Now().Add(told(c.ClockFile)) }
+	return func() time.Time { return time.Now().Add(readDuration(c.ClockFile)) }
 }
 
-// syncDelay is how much longer each sync of the disk takes. Tests make the disk of one process slow, by the file of
-// --sync-file.
+// syncDelay returns a function that reads the duration in --sync-file, or nil if that is not set. Tests use it to slow
+// down each disk sync of one process.
 func (c *Config) syncDelay() func() time.Duration {
 	if c.SyncFile == "" {
 		return nil
 	}
-	return func() time.Duration { return told(c.SyncFile) }
+	return func() time.Duration { return readDuration(c.SyncFile) }
 }
 
-// told is the duration in a file; 0 if there is none.
-func told(file string) time.Duration {
+// readDuration returns the duration in a file, or 0 if the file is missing or invalid.
+func readDuration(file string) time.Duration {
 	text, _ := os.ReadFile(file)
 	d, _ := time.ParseDuration(strings.TrimSpace(string(text)))
 	return d

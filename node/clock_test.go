@@ -11,7 +11,7 @@ import (
 func TestClockFile(t *testing.T) {
 	t.Parallel()
 	cfg := Config{ClockFile: filepath.Join(t.TempDir(), "clock")}
-	now := cfg.machineTime()
+	now := cfg.systemClock()
 	for _, step := range []struct {
 		text string
 		off  time.Duration

@@ -13,9 +13,10 @@ import (
 	"strings"
 )
 
+// ClusterPath is where the HTTP API lists the cluster's nodes and shards.
 const ClusterPath = "/v1/cluster"
 
-// ClusterDoc is what GET /v1/cluster answers; with ?counters also what each process counts.
+// ClusterDoc is the response of GET /v1/cluster. With ?counters, it includes each node's counters.
 type ClusterDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -40,6 +41,7 @@ type ProgressDoc struct {
 	RemainingMs int64   `json:"remaining_ms,omitempty" doc:"The estimated remaining time. Absent until the moves have made progress."`
 }
 
+// NodeDoc describes one node in a ClusterDoc.
 type NodeDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -60,6 +62,7 @@ type NodeDoc struct {
 	Counters *CountersDoc `json:"counters,omitempty" doc:"The node's counters, if you passed ?counters and the node responded."`
 }
 
+// ShardDoc describes one shard in a ClusterDoc.
 type ShardDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -74,28 +77,29 @@ type ShardDoc struct {
 	Copied   float64  `json:"copied,omitempty" doc:"While the shard moves, the fraction of its data that has been copied, from 0 to 1."`
 }
 
-func (n *Node) tellCluster(ctx context.Context, in *flags) (doc ClusterDoc, err error) {
+// getCluster answers GET /v1/cluster.
+func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, err error) {
 	switch {
 	case n.durable == nil:
 		return doc, api.Fail(wire.CodeNotAvailable, 0,
 			"this is an edge node, which does not have this information; send the request to a core node")
 	case n.members == nil:
-		doc = n.aloneDoc()
+		doc = n.standaloneDoc()
 	default:
-		view, err := n.view(ctx)
+		view, err := n.fetchView(ctx)
 		if err != nil {
 			return doc, err
 		}
 		doc = viewDoc(view, n.members.Members())
 	}
 	if in.given.Has("counters") {
-		n.count(ctx, &doc)
+		n.addCounters(ctx, &doc)
 	}
 	return doc, nil
 }
 
-// aloneDoc is the cluster of one node.
-func (n *Node) aloneDoc() ClusterDoc {
+// standaloneDoc describes a standalone node as a cluster of one.
+func (n *Node) standaloneDoc() ClusterDoc {
 	id, name := n.durable.Store.Identity(), n.cfg.NodeName
 	doc := ClusterDoc{Cluster: id.Cluster, BornAt: id.BornAt, Meta: name, Records: n.level().Records()}
 	doc.Level = n.level().String()
@@ -117,7 +121,7 @@ func (n *Node) aloneDoc() ClusterDoc {
 
 func nodeID(id uint64) string { return fmt.Sprintf("%016x", id) }
 
-// viewDoc joins what the meta group knows of cores with what gossip sees.
+// viewDoc merges the meta group's view of the core nodes with the members that gossip sees, which include edge nodes.
 func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	doc := ClusterDoc{Cluster: v.Cluster.ID, BornAt: v.Cluster.Born.UnixMilli(), Records: v.Cluster.Writes()}
 	doc.Level = release.OfRecords(doc.Records).String()
@@ -134,7 +138,7 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 			doc.Nodes[i].Role = roleName(m.Role)
 		} else if m.Role == gossip.Edge {
 			doc.Nodes = append(doc.Nodes, NodeDoc{
-				ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: edgeWord(m), Zone: m.Zone, Version: m.Version,
+				ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: edgeState(m), Zone: m.Zone, Version: m.Version,
 				Address: m.Gossip,
 			})
 		}
@@ -173,7 +177,7 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	return doc
 }
 
-func edgeWord(m gossip.Member) string {
+func edgeState(m gossip.Member) string {
 	if m.Draining {
 		return "draining"
 	}

@@ -12,13 +12,14 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Config is every setting of a node, declared as package config reads them, and documented in
-// docs/reference/configuration.md. The zero Config is a good one: a node by itself, on free ports of this machine, with
-// keys of its own.
+// Config holds all settings of a node. The tags of each field give its flag name, default and help text, and
+// docs/reference/configuration.md documents them. The zero Config is valid: it runs a standalone node on free loopback
+// ports, with random keys and a temporary data directory.
 type Config struct {
-	// Exact means that zeros are meant, as whoever has filled in the defaults can say. Otherwise a setting that is
-	// zero has its default, but for these: addresses and ports are free ones of this machine, Data is a directory that
-	// goes with the node, and where no key is set the node makes its own (see Node.Token).
+	// Exact makes zero values count as given. Set it if you have already filled in the defaults.
+	//
+	// Without it, a setting that is zero gets its default, with three exceptions: addresses and ports default to free
+	// loopback ports, Data defaults to a temporary directory, and missing keys are generated (see Node.Token).
 	Exact bool
 
 	Listen    string `name:"listen" topic:"server" default:"127.0.0.1:8000" help:"Address for client connections (WebSocket and server-sent events), /healthz and /readyz."`
@@ -141,10 +142,10 @@ type Config struct {
 	SyncFile  string `name:"sync-file" default:"" path:"true" hidden:"true" help:"File containing a duration that is added to each disk sync."`
 	Newer     int    `name:"claim-newer" default:"0" hidden:"true" help:"Pretend to be this many minor versions newer, or one older with -1. Used by tests of rolling upgrades."`
 
-	// What no setting says.
+	// The remaining fields have no flag, and can be set only from Go.
 	Log        *slog.Logger // nil: nothing is logged
-	Version    string       // of the program, as other nodes and the HTTP API tell it
-	Processors func() int   // that the process may use; nil: GOMAXPROCS
+	Version    string       // the program's version, as reported to other nodes and in the HTTP API
+	Processors func() int   // returns how many CPUs the process may use; nil: GOMAXPROCS
 
-	Metrics []prometheus.Collector // that /metrics shows beside the node's own
+	Metrics []prometheus.Collector // exported at /metrics in addition to the node's own
 }

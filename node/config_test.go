@@ -27,7 +27,7 @@ func TestOddKeysAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	cfg := Config{JWTKeyFile: file}
-	list, skipped, err := cfg.keys()
+	list, skipped, err := cfg.parseKeys()
 	if err != nil || len(list) != 1 || len(skipped) != 1 ||
 		!strings.Contains(skipped[0].Error(), `jwt-key-file: key 0, kid "odd"`) {
 		t.Errorf("%d keys, %v (%v)", len(list), skipped, err)

@@ -11,8 +11,7 @@ import (
 	"muster/node/durable"
 )
 
-// CountersDoc is what a process has done since it started. Nodes tell it each other as JSON: fields that
-// are not known are ignored.
+// CountersDoc holds a node's counters since its process started. Nodes exchange it as JSON, and ignore unknown fields.
 type CountersDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -43,7 +42,7 @@ type CountersDoc struct {
 	Traffic traffic `json:"traffic" doc:"The number of bytes sent to other nodes, by port."`
 }
 
-// traffic is the bytes that a process has put on the network for its cluster, by port.
+// traffic counts the bytes that a process has sent to other nodes, by port.
 type traffic struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -81,30 +80,30 @@ func (n *Node) counters() CountersDoc {
 	return doc
 }
 
-func (n *Node) tellCounters() []byte {
-	text, _ := json.Marshal(n.counters()) // no type in it can fail
+func (n *Node) encodeCounters() []byte {
+	text, _ := json.Marshal(n.counters()) // these types always encode
 	return text
 }
 
-// count adds the counters of the nodes that tell them.
-func (n *Node) count(ctx context.Context, doc *ClusterDoc) {
-	told := map[string][]byte{}
+// addCounters adds to doc the counters of each node that responds.
+func (n *Node) addCounters(ctx context.Context, doc *ClusterDoc) {
+	encoded := map[string][]byte{}
 	if n.members == nil {
-		told[nodeID(n.durable.Store.Identity().Node)] = n.tellCounters()
+		encoded[nodeID(n.durable.Store.Identity().Node)] = n.encodeCounters()
 	} else {
 		for id, text := range n.members.Counters(ctx) {
-			told[nodeID(id)] = text
+			encoded[nodeID(id)] = text
 		}
 	}
 	for i := range doc.Nodes {
 		c := &CountersDoc{}
-		if text, ok := told[doc.Nodes[i].ID]; ok && json.Unmarshal(text, c) == nil {
+		if text, ok := encoded[doc.Nodes[i].ID]; ok && json.Unmarshal(text, c) == nil {
 			doc.Nodes[i].Counters = c
 		}
 	}
 }
 
-// residentBytes is the memory that the process has from the system, where Linux tells.
+// residentBytes returns the resident memory of the process, or 0 if /proc is not available.
 func residentBytes() int64 {
 	self, err := procfs.Self()
 	if err != nil {

@@ -9,11 +9,11 @@ import (
 	"muster/node/config"
 )
 
-// DevSecret is the key of tokens and of the HTTP API with Config.Dev.
+// DevSecret is the default key for client tokens and for the HTTP API when Config.Dev is set.
 const DevSecret = "muster-dev"
 
-// complete gives zeros the meaning that Config.Exact tells.
-func (c *Config) complete() {
+// applyDefaults fills in the settings that are zero, as described at Config.Exact.
+func (c *Config) applyDefaults() {
 	if c.Exact {
 		return
 	}
@@ -32,7 +32,7 @@ func (c *Config) complete() {
 			return !all[slices.IndexFunc(all, func(s config.Setting) bool { return s.Name == name })].In(given).IsZero()
 		})
 	}
-	if !c.verifies() {
+	if !c.hasTokenKey() {
 		c.JWTKey = rand.Text() + rand.Text()
 	}
 	if len(c.APIKey) == 0 {
@@ -40,7 +40,7 @@ func (c *Config) complete() {
 	}
 }
 
-// roomDefaults is that setting; with Config.Dev the kinds of the demo come before it.
+// roomDefaults returns Config.RoomDefaults. With Config.Dev, the demo's room kinds come first.
 func (c *Config) roomDefaults() []string {
 	if c.Dev {
 		return slices.Concat(demo.Kinds, c.RoomDefaults)
@@ -48,7 +48,7 @@ func (c *Config) roomDefaults() []string {
 	return c.RoomDefaults
 }
 
-// pools returns that setting. With Config.Dev, it also has the pool of the demo game.
+// pools returns Config.Pools. With Config.Dev, the pools of the demo game come first.
 func (c *Config) pools() []string {
 	if c.Dev {
 		return slices.Concat(demo.Pools(c.LaunchHook != ""), c.Pools)
@@ -58,9 +58,11 @@ func (c *Config) pools() []string {
 
 const anyPort = "127.0.0.1:0"
 
-// TryOut sets what Config.Dev means for settings that nobody has given, and names them.
+// TryOut applies the defaults of Config.Dev, and returns the names of the settings that it has set. given reports
+// whether a setting was set explicitly, in which case TryOut keeps it. Check calls TryOut if Config.Dev is set and
+// Config.Exact is not.
 func (c *Config) TryOut(given func(setting string) bool) (set []string) {
-	if !c.verifies() {
+	if !c.hasTokenKey() {
 		c.JWTKey, set = DevSecret, append(set, "jwt-key")
 	}
 	if len(c.APIKey) == 0 {

@@ -1,20 +1,27 @@
-// Package node puts a server together: a core, an edge or both, what stores, and what makes the process a member of a
-// cluster. It is the only package that knows edge and core at once. cmd/muster runs one Node; a test or another
-// program can start several in one process.
+// Package node runs a Muster server inside your own program. Start runs one node, as `muster serve` does, and
+// StartCluster runs a whole cluster in one process, which is useful in tests.
 //
-// A node changes nothing that belongs to the process: signals, the runtime's limits and the default logger are up to
-// who starts it.
+// Call Ready to wait until a node serves clients. To shut it down gracefully, call Drain and then Stop. A node changes
+// no process-wide state: signal handling, the runtime's limits and the default logger are left to your program.
 //
-//	config.go, defaults.go, check.go, check_cluster.go  the settings
-//	node.go, stop.go, http.go, hooks.go, push.go        start and stop, the two listeners, webhooks, the push sender
-//	launch.go                                           lobbies ask for game servers
+// # Source files
+//
+// The package assembles the edge, the core, storage and cluster membership. It is the only one that depends on both
+// the edge and the core.
+//
+//	config.go, defaults.go, check.go, check_cluster.go  the settings, their defaults and their validation
+//	presence.go, audience.go, clock.go                  settings for presence, privacy and tests
+//	node.go, stop.go, fault.go, http.go                 start, shutdown, errors and the two listeners
+//	hooks.go, launch.go, push.go                        webhooks, requests for game servers and push notifications
+//	files.go, pusher.go                                 attachments and the Pusher protocol
 //	local.go                                            several nodes in one process
-//	storage.go, membership.go, upgrade.go               the data directory, the way into a cluster, versions
-//	token.go, secrets.go, reread.go                     keys, and those that change meanwhile
-//	operator.go, cluster.go, replicas.go, backup.go     calls of the HTTP API that concern no app
+//	storage.go, membership.go, upgrade.go               the data directory, joining a cluster and the cluster level
+//	token.go, secrets.go, reread.go                     keys and secrets, and reloading them
+//	operator.go, cluster.go, replicas.go, backup.go     the routes of the HTTP API for operators
 //	usage.go, usage                                     disk usage by node, shard, app and room
 //	purge.go                                            removing erased and deleted data from all disks
 //	stopcheck.go                                        whether it is safe to stop a node
-//	metrics.go, counters.go, audit.go                   what it tells of itself
-//	durable, members                                    the store below the actors, and the other nodes
+//	metrics.go, lobby_metrics.go, counters.go           metrics
+//	traces.go, pprof.go, ghosts.go, audit.go            tracing, profiling and audits
+//	durable, members                                    the store and Raft engine; connections to other nodes
 package node

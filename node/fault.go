@@ -9,7 +9,7 @@ type fault struct{ error }
 
 func (f fault) Unwrap() error { return f.error }
 
-// Fault marks an error that no setting is to blame for, such as a port that is taken or a disk that fails; nil stays
+// Fault marks an error as not caused by a wrong setting. Examples are a port in use and a failing disk. Fault(nil) is
 // nil.
 func Fault(err error) error {
 	if err == nil {
@@ -18,7 +18,7 @@ func Fault(err error) error {
 	return fault{err}
 }
 
-// IsFault tells whether an error is marked so.
+// IsFault reports whether err, or an error that it wraps, was marked by Fault.
 func IsFault(err error) bool {
 	var f fault
 	return errors.As(err, &f)
@@ -26,7 +26,7 @@ func IsFault(err error) bool {
 
 func faultf(format string, args ...any) error { return Fault(fmt.Errorf(format, args...)) }
 
-// RootCause is the innermost error, without the words of those who passed it on.
+// RootCause unwraps err repeatedly and returns the innermost error.
 func RootCause(err error) error {
 	for {
 		inner := errors.Unwrap(err)

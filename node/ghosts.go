@@ -16,9 +16,9 @@ import (
 // GhostsPath is where the HTTP API runs the ghost audit.
 const GhostsPath = "/v1/ghosts"
 
-const ghostsTime = 25 * time.Second // for one that is asked for: the HTTP server gives an answer 30 s
+const ghostsTimeout = 25 * time.Second // for an audit on request; the HTTP server allows 30 s
 
-// startGhostAudit has a core audit the shards that it leads, now and then.
+// startGhostAudit makes a core node audit the shards that it leads, at the interval Config.GhostAudit.
 func (n *Node) startGhostAudit(ctx context.Context) {
 	if n.core == nil {
 		return
@@ -52,7 +52,7 @@ func (n *Node) startGhostAudit(ctx context.Context) {
 	})
 }
 
-func (n *Node) ghostsCall(a *api.API) {
+func (n *Node) addGhostsRoute(a *api.API) {
 	running := make(chan struct{}, 1)
 	api.Operator(a, huma.Operation{
 		OperationID: "ghosts", Method: http.MethodGet, Path: GhostsPath,
@@ -69,7 +69,7 @@ func (n *Node) ghostsCall(a *api.API) {
 			return edge.GhostAudit{}, api.Fail(wire.CodeBusy, time.Second,
 				"another request is already running the audit; try again later")
 		}
-		ctx, cancel := context.WithTimeout(ctx, ghostsTime)
+		ctx, cancel := context.WithTimeout(ctx, ghostsTimeout)
 		defer cancel()
 		return n.edge.Audit(ctx, func(uint32) bool { return true }), nil
 	})

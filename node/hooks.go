@@ -13,7 +13,7 @@ import (
 	"muster/edge/secret"
 )
 
-// startAudience makes the client of the webhook that knows the contacts, if there is one.
+// startAudience creates the client of the audience hook, which returns a user's contacts, if a URL is set.
 func (n *Node) startAudience() (err error) {
 	if n.cfg.AudienceHook == "" {
 		return nil
@@ -28,7 +28,7 @@ func (n *Node) startAudience() (err error) {
 	return nil
 }
 
-// startChecker makes what asks the application about messages, if it wants that.
+// startChecker creates the client of the moderation hook, if a URL is set.
 func (n *Node) startChecker() (check runner.Moderation, err error) {
 	c := n.cfg
 	if c.CheckHook == "" {
@@ -42,8 +42,7 @@ func (n *Node) startChecker() (check runner.Moderation, err error) {
 	return runner.Moderation{Kinds: c.checkedKinds(), Ask: n.checker.Ask}, nil
 }
 
-// startWebhook makes what sends the events, if there is a webhook. It begins with the
-// shards that open.
+// startWebhook creates the webhook dispatcher, if a URL is set. It starts on each shard when that opens.
 func (n *Node) startWebhook(core *actors.Node) (err error) {
 	if n.cfg.Webhook == "" {
 		return nil
@@ -60,14 +59,14 @@ func (n *Node) startWebhook(core *actors.Node) (err error) {
 	return nil
 }
 
-// news tells of new events.
-func (n *Node) news(shard uint32) {
+// notifyFeeds wakes the feeds after a shard has committed new events.
+func (n *Node) notifyFeeds(shard uint32) {
 	for _, f := range n.feeds {
 		f.Notify(shard)
 	}
 }
 
-// replayer is the webhook as the API sees it: nil without one.
+// replayer returns what the HTTP API replays webhook events with, or nil if there is no webhook.
 func (n *Node) replayer() api.Replayer {
 	if n.webhook == nil {
 		return nil
@@ -75,13 +74,13 @@ func (n *Node) replayer() api.Replayer {
 	if n.members == nil {
 		return n.webhook
 	}
-	return everywhere{n}
+	return clusterReplayer{n}
 }
 
-// everywhere replays shards that other cores lead too.
-type everywhere struct{ n *Node }
+// clusterReplayer replays a shard's events on whichever core node leads the shard.
+type clusterReplayer struct{ n *Node }
 
-func (e everywhere) Replay(ctx context.Context, shard uint32, seq uint64) error {
+func (e clusterReplayer) Replay(ctx context.Context, shard uint32, seq uint64) error {
 	err := e.n.webhook.Replay(ctx, shard, seq)
 	if errors.Is(err, hooks.ErrNotHere) {
 		err = e.n.members.Replay(ctx, shard, seq)
@@ -89,30 +88,32 @@ func (e everywhere) Replay(ctx context.Context, shard uint32, seq uint64) error 
 	return err
 }
 
-// replayHere is what another core asks for.
-func (n *Node) replayHere(ctx context.Context, shard uint32, seq uint64) error {
+// replayLocal implements members.Config.Replay, which serves the clusterReplayer of another node.
+func (n *Node) replayLocal(ctx context.Context, shard uint32, seq uint64) error {
 	if n.webhook == nil {
 		return errors.New("this core node has no webhook configured")
 	}
 	return n.webhook.Replay(ctx, shard, seq)
 }
 
-// leading is who is told what this node leads: the core, and after it those who read its events.
-func (n *Node) leading() cluster.Leading { return leaders{n.core, n.feeds} }
+// leadershipListener returns the receiver of the Raft engine's leadership changes.
+func (n *Node) leadershipListener() cluster.Leading { return coreAndFeeds{n.core, n.feeds} }
 
-type leaders struct {
+// coreAndFeeds passes leadership changes to the core and to the feeds that read its events. The core opens a shard
+// before the feeds do, and closes it after them.
+type coreAndFeeds struct {
 	*actors.Node
 	feeds []*hooks.Feed
 }
 
-func (l leaders) Opened(shard uint32, term, generation uint64, at int64) {
+func (l coreAndFeeds) Opened(shard uint32, term, generation uint64, at int64) {
 	l.Node.Opened(shard, term, generation, at)
 	for _, f := range l.feeds {
 		f.Opened(shard, term, generation, at)
 	}
 }
 
-func (l leaders) Closed(shard uint32, term uint64) {
+func (l coreAndFeeds) Closed(shard uint32, term uint64) {
 	for _, f := range l.feeds {
 		f.Closed(shard, term)
 	}

@@ -33,7 +33,7 @@ func (n *Node) closePorts() {
 	}
 }
 
-// openPort opens a port; the error says what to do when it is taken.
+// openPort listens on addr. name is the setting to mention in an error.
 func openPort(ctx context.Context, name, addr string) (net.Listener, error) {
 	ln, err := listen.Open(ctx, addr, 0)
 	switch {
@@ -47,13 +47,13 @@ func openPort(ctx context.Context, name, addr string) (net.Listener, error) {
 }
 
 func (n *Node) startHTTP(ctx context.Context) error {
-	apiKeys, err := apiKeys(n.cfg)
+	apiKeys, err := parseAPIKeys(n.cfg)
 	if err != nil {
 		return err
 	}
-	n.register()
+	n.registerMetrics()
 	n.startGhostAudit(ctx)
-	n.calls, err = api.New(api.Config{
+	n.httpAPI, err = api.New(api.Config{
 		Now:    n.clock.Now,
 		Caller: n.edge, Keys: apiKeys, Ready: n.notReady, Level: n.level, Log: n.log,
 		Gatherer: n.registry, Registerer: n.registry, Hooks: n.replayer(), Operators: n.OperatorCalls,
@@ -64,7 +64,7 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		return Fault(err)
 	}
 	front := http.NewServeMux()
-	if n.cfg.edge() {
+	if n.cfg.isEdge() {
 		front.Handle(wire.Path, n.edge.Handler())
 		n.edge.HandleHTTP(front)
 	}
@@ -75,8 +75,8 @@ func (n *Node) startHTTP(ctx context.Context) error {
 		n.pusher.Handle(front)
 	}
 	api.Health(front, n.notReady)
-	n.calls.PublishKeys(front)
-	if n.cfg.Dev { // whoever asks gets a token
+	n.httpAPI.PublishKeys(front)
+	if n.cfg.Dev { // the demo gives a token to anyone
 		front.Handle("/", demo.Handler(demo.Options{
 			Token: n.Token, FileOrigin: n.cfg.fileOrigin(),
 			ConsoleURL: func() string { return "http://" + n.APIAddr().String() + console.Path },
@@ -100,19 +100,20 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { front.ServeHTTP(w, api.PlainPath(r)) })
 	n.serve(ctx, proxies.Handler(n.withFiles(plain)), n.quotas.Clients, clients)
 	n.serving.Go(func() { n.actions.Run(ctx) })
-	calls := n.withFiles(console.Beside(n.calls))
+	apiHandler := n.withFiles(console.Beside(n.httpAPI))
 	if n.cfg.Pprof {
-		calls = withPprof(calls, apiKeys)
+		apiHandler = withPprof(apiHandler, apiKeys)
 	}
 	backends := n.quotas.API.Guard(nonblock.Listener{Listener: n.apiListen})
-	n.serve(ctx, proxies.Handler(calls), n.quotas.API, backends)
+	n.serve(ctx, proxies.Handler(apiHandler), n.quotas.API, backends)
 	return nil
 }
 
-// startFront accepts the connections of clients. It returns the listener of those that are for the HTTP server.
+// startFront starts accepting client connections. It serves WebSockets itself, and returns a listener of all other
+// connections for the HTTP server.
 func (n *Node) startFront(proxies listen.Proxies) (net.Listener, error) {
 	sockets := http.NotFoundHandler()
-	if n.cfg.edge() {
+	if n.cfg.isEdge() {
 		sockets = proxies.Handler(n.edge.Handler())
 	}
 	f := listen.NewFront(n.quotas.Clients.Guard(n.listen), wire.Path, sockets, n.log)
@@ -136,7 +137,7 @@ func (n *Node) loadCertificate(ctx context.Context) (err error) {
 	return nil
 }
 
-// serve answers requests until ctx ends; those under way have a second then.
+// serve handles requests in the background until ctx ends. Requests in flight then have a second to finish.
 func (n *Node) serve(ctx context.Context, h http.Handler, q *listen.Quota, ln net.Listener) {
 	srv := listen.NewServer(h, n.log)
 	srv.ConnState = q.ConnState
@@ -147,7 +148,7 @@ func (n *Node) serve(ctx context.Context, h http.Handler, q *listen.Quota, ln ne
 	})
 }
 
-func apiKeys(cfg Config) (list []api.Key, err error) {
+func parseAPIKeys(cfg Config) (list []api.Key, err error) {
 	for i, text := range cfg.APIKey {
 		key, err := api.ParseKey(text, cfg.Dev)
 		if err != nil {

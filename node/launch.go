@@ -17,23 +17,23 @@ import (
 	"muster/edge/secret"
 )
 
-// DevWebhookSecret signs the requests of launch-hook with Config.Dev.
+// DevWebhookSecret is the default secret that signs requests to Config.LaunchHook when Config.Dev is set.
 const DevWebhookSecret = "whsec_bXVzdGVyLWRldi1tdXN0ZXItZGV2LW11c3Rlcg=="
 
-// launcher carries the questions of lobbies to launch-hook, and its answers back. It tries nothing twice: a lobby
-// asks again until it has heard something, on whichever node.
+// launcher requests game servers from the launch hook, and passes the responses to the lobbies. It never retries,
+// because a lobby repeats its request until it gets a response, even after a failover.
 type launcher struct {
 	n        *Node
 	hook     *hooks.Launcher
 	requests *prometheus.CounterVec
 
-	ctx     context.Context
-	stop    context.CancelFunc
-	asking  sync.Map // launches whose question is on its way
-	running sync.WaitGroup
+	ctx      context.Context
+	stop     context.CancelFunc
+	inFlight sync.Map // the IDs of the launches that are being requested
+	running  sync.WaitGroup
 }
 
-// startLauncher returns what the core calls; nil if there is no launch-hook.
+// startLauncher returns the function for actors.Config.Launch, or nil if there is no launch hook.
 func (n *Node) startLauncher() (func(string, *wire.RoomState), error) {
 	c := n.cfg
 	if c.LaunchHook == "" {
@@ -52,15 +52,15 @@ func (n *Node) startLauncher() (func(string, *wire.RoomState), error) {
 	return l.launch, nil
 }
 
-// launch does not block.
+// launch requests a game server in the background, unless a request for this launch is already in flight.
 func (l *launcher) launch(app string, state *wire.RoomState) {
 	id := state.Lobby.Launch
-	if _, under := l.asking.LoadOrStore(id, true); under {
+	if _, pending := l.inFlight.LoadOrStore(id, true); pending {
 		return
 	}
 	l.running.Go(func() {
-		defer l.asking.Delete(id)
-		result, err := l.ask(app, state.Room, id, state.AppendJSON(nil))
+		defer l.inFlight.Delete(id)
+		result, err := l.requestServer(app, state.Room, id, state.AppendJSON(nil))
 		l.requests.WithLabelValues(result).Inc()
 		if err != nil && l.ctx.Err() == nil {
 			l.n.log.Warn("launch-hook returned no game server",
@@ -69,9 +69,10 @@ func (l *launcher) launch(app string, state *wire.RoomState) {
 	})
 }
 
-// ask puts the question, and tells the lobby the answer as its server would.
-func (l *launcher) ask(app, room, id string, state []byte) (result string, err error) {
-	question, err := l.question(app, room, id, state)
+// requestServer calls the hook, and sends its response to the lobby as a lobby.server command on behalf of the game
+// server. result is the label for the metric.
+func (l *launcher) requestServer(app, room, id string, state []byte) (result string, err error) {
+	question, err := l.encodeRequest(app, room, id, state)
 	if err != nil {
 		return "error", err
 	}
@@ -85,23 +86,24 @@ func (l *launcher) ask(app, room, id string, state []byte) (result string, err e
 		m.Data = data
 	}
 	c := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: m}}
-	if bad := request.Of(c).Check(from, c); bad != nil {
-		err = errors.New(bad.Message)
+	if invalid := request.Of(c).Check(from, c); invalid != nil {
+		err = errors.New(invalid.Message)
 	}
 	result = "answered"
 	if err != nil {
 		result, m.End, m.Address, m.Data = "refused", true, "", ""
 	}
-	d, lost := l.n.edge.Call(l.ctx, request.Of(c).Messages(from, c)[0])
+	d, callErr := l.n.edge.Call(l.ctx, request.Of(c).Messages(from, c)[0])
 	if code := d.GetResult().GetCode(); code != link.Code_OK {
-		lost = errors.New(d.GetResult().GetMessage())
+		callErr = errors.New(d.GetResult().GetMessage())
 	}
-	return result, errors.Join(err, lost)
+	return result, errors.Join(err, callErr)
 }
 
-func (l *launcher) question(app, room, id string, state json.RawMessage) ([]byte, error) {
+// encodeRequest returns the body of a request to the hook. It waits until the edge has started.
+func (l *launcher) encodeRequest(app, room, id string, state json.RawMessage) ([]byte, error) {
 	select {
-	case <-l.n.linked:
+	case <-l.n.edgeStarted:
 	case <-l.ctx.Done():
 		return nil, l.ctx.Err()
 	}
@@ -118,7 +120,7 @@ func (l *launcher) question(app, room, id string, state json.RawMessage) ([]byte
 	})
 }
 
-// close follows the stop of the core.
+// close cancels the requests in flight and waits for them. The core must already be stopped.
 func (l *launcher) close() {
 	l.stop()
 	l.running.Wait()

@@ -8,7 +8,7 @@ import (
 	"muster/clients/wire"
 )
 
-// registerLobbies shows what happens in the lobbies of a core.
+// registerLobbies exports a core node's counters of lobbies and matchmaking tickets.
 func registerLobbies(r prometheus.Registerer, stats *actors.Stats) {
 	counter := func(c lobby.Counter, name, help string, labels prometheus.Labels) {
 		opts := prometheus.CounterOpts{Name: "muster_" + name + "_total", Help: help, ConstLabels: labels}

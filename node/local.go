@@ -12,25 +12,27 @@ import (
 	"muster/cluster/meta"
 )
 
-// Cluster is nodes of one cluster that run in this process.
+// Cluster is a cluster whose nodes all run in this process.
 type Cluster []*Node
 
-// StartCluster starts nodes that are called n1, n2 and so on. They have the same settings but for names, ports and
-// directories, which are below cfg.Data. It returns when they serve and hold all replicas that they should, so that of
-// three any one can be lost.
+// StartCluster starts size nodes, named n1, n2 and so on. They share cfg, except that each has its own subdirectory of
+// cfg.Data. Leave the addresses and ports zero, so that each node picks free ones.
+//
+// StartCluster returns when all nodes are ready and every shard is fully replicated. A cluster of three can then lose
+// any one node.
 func StartCluster(ctx context.Context, size int, cfg Config) (Cluster, error) {
-	cfg.complete() // all have the same keys
+	cfg.applyDefaults() // generates the keys once, so that all nodes share them
 	if cfg.Bind == "" {
 		cfg.Bind = "127.0.0.1"
 	}
 	nodes, errs := make(Cluster, size), make([]error, size)
 	start := func(i int) {
-		own := cfg
-		own.NodeName = fmt.Sprint("n", i+1)
+		nodeCfg := cfg
+		nodeCfg.NodeName = fmt.Sprint("n", i+1)
 		if cfg.Data != "" {
-			own.Data = filepath.Join(cfg.Data, own.NodeName)
+			nodeCfg.Data = filepath.Join(cfg.Data, nodeCfg.NodeName)
 		}
-		nodes[i], errs[i] = Start(ctx, own)
+		nodes[i], errs[i] = Start(ctx, nodeCfg)
 	}
 	start(0)
 	if errs[0] == nil {
@@ -43,7 +45,7 @@ func StartCluster(ctx context.Context, size int, cfg Config) (Cluster, error) {
 	}
 	err := errors.Join(errs...)
 	if err == nil {
-		err = nodes.ready(ctx)
+		err = nodes.awaitReady(ctx)
 	}
 	if err != nil {
 		nodes.Stop()
@@ -52,7 +54,7 @@ func StartCluster(ctx context.Context, size int, cfg Config) (Cluster, error) {
 	return nodes, nil
 }
 
-// Stop stops all nodes that still run.
+// Stop stops all nodes that are still running.
 func (c Cluster) Stop() {
 	var stopping sync.WaitGroup
 	for _, n := range c {
@@ -63,22 +65,22 @@ func (c Cluster) Stop() {
 	stopping.Wait()
 }
 
-// voters is how many replicas of a shard cluster/meta wants.
-const voters = 3
+// wantVoters is the number of voters that cluster/meta assigns to each shard.
+const wantVoters = 3
 
-// ready waits until all nodes serve, and each group has as many voters as it should.
-func (c Cluster) ready(ctx context.Context) error {
+// awaitReady waits until all nodes are ready, and each Raft group has a leader and all of its voters.
+func (c Cluster) awaitReady(ctx context.Context) error {
 	for _, n := range c {
 		if err := n.Ready(ctx); err != nil {
 			return err
 		}
 	}
-	few := func(s meta.ShardView) bool { return s.Leader == 0 || len(s.Voters) < min(len(c), voters) }
+	incomplete := func(s meta.ShardView) bool { return s.Leader == 0 || len(s.Voters) < min(len(c), wantVoters) }
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
 		view, err := c[0].members.Meta().View(ctx)
-		if err == nil && !slices.ContainsFunc(view.Shards, few) {
+		if err == nil && !slices.ContainsFunc(view.Shards, incomplete) {
 			return nil
 		}
 		select {

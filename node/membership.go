@@ -12,13 +12,13 @@ import (
 	"muster/persistence"
 )
 
-// openMember opens the data directory of a node that meets others. With an empty one it first gives birth to a
-// cluster or joins one.
+// openMember opens the data directory of a core node in a cluster. If the directory is empty, the node first creates or
+// joins a cluster.
 func (n *Node) openMember(ctx context.Context) error {
 	err := n.openStorage(nil)
 	var code persistence.Code
 	if errors.As(err, &code) && code == persistence.ErrNotBorn {
-		return n.enter(ctx)
+		return n.bootstrapOrJoin(ctx)
 	}
 	if err != nil {
 		return err
@@ -26,11 +26,11 @@ func (n *Node) openMember(ctx context.Context) error {
 	if err := n.startMembers(n.durable.Store); err != nil {
 		return err
 	}
-	return n.replicate()
+	return n.enableReplication()
 }
 
-// enter makes the data directory of a new node.
-func (n *Node) enter(ctx context.Context) error {
+// bootstrapOrJoin creates or joins a cluster, and then creates the data directory with that cluster's identity.
+func (n *Node) bootstrapOrJoin(ctx context.Context) error {
 	if err := n.startMembers(nil); err != nil {
 		return err
 	}
@@ -41,50 +41,50 @@ func (n *Node) enter(ctx context.Context) error {
 	if err := n.openStorage(&id); err != nil {
 		return err
 	}
-	return n.replicate()
+	return n.enableReplication()
 }
 
-// replicate prepares the store for the others: before its engine starts.
-func (n *Node) replicate() error {
-	agent, err := n.members.Agent(n.durable.Store)
+// enableReplication gives the Raft engine its transport and the meta agent. It must run before the engine starts.
+func (n *Node) enableReplication() error {
+	agent, err := n.members.CreateAgent(n.durable.Store)
 	if err != nil {
 		return err
 	}
-	n.durable.Join(n.members.Transport(), agent, n.leaving)
+	n.durable.Join(n.members.Transport(), agent, n.sendHandover)
 	return nil
 }
 
-// leaving sends the sessions without a socket to the node that is about to lead their shard, and then calls ready.
-func (n *Node) leaving(id uint32, to uint64, ready func()) {
+// sendHandover sends a shard's disconnected sessions to its next leader in the background, and then calls ready.
+func (n *Node) sendHandover(id uint32, to uint64, ready func()) {
 	go func() {
 		defer ready()
-		ctx, cancel := context.WithTimeout(context.Background(), parting)
+		ctx, cancel := context.WithTimeout(context.Background(), handoverTimeout)
 		defer cancel()
-		if err := n.members.Leaving(ctx, id, to); err != nil && !errors.Is(err, shard.ErrNotLeader) {
+		if err := n.members.SendHandover(ctx, id, to); err != nil && !errors.Is(err, shard.ErrNotLeader) {
 			n.log.Warn("cannot send disconnected sessions to the next leader of a shard",
 				"shard", id, "error", err)
 		}
 	}()
 }
 
-// parting is how long a shard may take to tell its next leader what it has in memory alone.
-const parting = 100 * time.Millisecond
+// handoverTimeout limits how long a shard may take to send its in-memory state to its next leader.
+const handoverTimeout = 100 * time.Millisecond
 
 func (n *Node) startMembers(store *persistence.Store) (err error) {
 	c := n.cfg
 	needs, setting := c.neededLevel()
 	n.members, err = members.Start(members.Config{
-		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.core(), Edge: c.edge(), Bind: c.Bind,
+		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.isCore(), Edge: c.isEdge(), Bind: c.Bind,
 		Advertise: c.Advertise, GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join,
-		Expect: c.Expect, Secrets: c.Secrets, CA: c.ca, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
-		Counters: n.tellCounters, Release: c.release(), Level: max(n.storedLevel, release.Previous), Needs: needs,
-		Setting: setting, Fatal: n.cannotBelong, Backups: n.backupStore, Replay: n.replayHere,
+		Expect: c.Expect, Secrets: c.Secrets, CA: c.readCA, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
+		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Previous), Needs: needs,
+		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
 		Quota: n.quotas.Cluster, Files: c.hasBucket(),
 	})
 	return Fault(err)
 }
 
-// serveMembers links this node with the others.
+// serveMembers connects this node to the others. An edge node first waits until it has found a cluster.
 func (n *Node) serveMembers(ctx context.Context) error {
 	if n.members == nil {
 		return nil
@@ -101,7 +101,7 @@ func (n *Node) serveMembers(ctx context.Context) error {
 
 func (n *Node) engine() *cluster.Engine { return n.durable.Engine() }
 
-// incarnation of this process.
+// incarnation returns the number that distinguishes this process from earlier ones of the same node.
 func (n *Node) incarnation() uint64 {
 	if n.members != nil {
 		return n.members.Incarnation()
@@ -109,11 +109,12 @@ func (n *Node) incarnation() uint64 {
 	return uint64(time.Now().UnixNano())
 }
 
-// handingOver is how long a stop may take to give the leaderships away.
-const handingOver = 5 * time.Second
+// transferTimeout limits how long Drain waits for the leadership transfers.
+const transferTimeout = 5 * time.Second
 
-// handOver gives the shards that this node leads to others, before its clients go.
-func (n *Node) handOver(ctx context.Context) {
+// transferLeadership announces the drain, and transfers the shards that this node leads to other nodes. It runs before
+// the clients are disconnected.
+func (n *Node) transferLeadership(ctx context.Context) {
 	if n.members == nil {
 		return
 	}
@@ -121,13 +122,13 @@ func (n *Node) handOver(ctx context.Context) {
 	if n.core == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, handingOver)
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
-	go func() { // a cluster that stops as a whole would pass its shards around
+	go func() { // give up if all other nodes are stopping too, or they would pass the shards around
 		defer cancel()
 		for n.members.HasSuccessor() {
 			select {
-			case <-time.After(heirsPoll):
+			case <-time.After(successorPoll):
 			case <-ctx.Done():
 				return
 			}
@@ -138,5 +139,5 @@ func (n *Node) handOver(ctx context.Context) {
 	}
 }
 
-// heirsPoll is how often a node that gives its shards away looks whether anybody is left to take them.
-const heirsPoll = 100 * time.Millisecond
+// successorPoll is how often transferLeadership checks that a node is left to take the shards.
+const successorPoll = 100 * time.Millisecond

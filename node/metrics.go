@@ -38,7 +38,7 @@ func registerReady(r prometheus.Registerer, notReady func() []string) {
 	}))
 }
 
-// registerCommits returns what is told of each commit.
+// registerCommits registers the histogram of commit latency, and returns the function that records a commit in it.
 func registerCommits(r prometheus.Registerer) func(time.Duration) {
 	h := prometheus.NewHistogram(prometheus.HistogramOpts{
 		Name:    "muster_core_commit_seconds",
@@ -49,7 +49,7 @@ func registerCommits(r prometheus.Registerer) func(time.Duration) {
 	return func(took time.Duration) { h.Observe(took.Seconds()) }
 }
 
-// registerCore shows the counters of the core.
+// registerCore exports the counters of the core.
 func registerCore(r prometheus.Registerer, stats *actors.Stats) {
 	counter := func(name, help string, n *atomic.Uint64) {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: "muster_core_" + name, Help: help},
@@ -96,12 +96,12 @@ func registerCore(r prometheus.Registerer, stats *actors.Stats) {
 		&stats.Durable)
 	registerLobbies(r, stats)
 	registerPools(r, stats)
-	r.MustRegister(newTimed("read_back_seconds", "Time to read a passivated user back and activate it.",
+	r.MustRegister(newHistogram("read_back_seconds", "Time to read a passivated user back and activate it.",
 		stats.ReadBackBuckets(),
 		func(i int) uint64 { return stats.ReadBackIn[i].Load() }, &stats.ReadBackNanos))
 }
 
-// registerStorage shows what the disk and the Raft groups do.
+// registerStorage exports the metrics of the store and the Raft groups.
 func registerStorage(r prometheus.Registerer, d *durable.Node) {
 	m := d.Meter
 	counter := func(name, help string, value func() float64) {
@@ -114,7 +114,7 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 		func() float64 { return float64(m.LogBytes.Load()) })
 	counter("store_written_bytes_total", "Bytes written to all files of the data directory.",
 		func() float64 { return float64(m.AllBytes.Load()) })
-	r.MustRegister(newTimed("store_sync_seconds", "Duration of write-ahead log syncs.", durable.SyncBuckets[:],
+	r.MustRegister(newHistogram("store_sync_seconds", "Duration of write-ahead log syncs.", durable.SyncBuckets[:],
 		func(i int) uint64 { return m.SyncedIn[i].Load() }, &m.SyncNanos))
 	counter("store_held_total", "Number of write stalls caused by a slow disk.", func() float64 {
 		times, _ := d.Store.Held()
@@ -164,21 +164,22 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 		"leads, including the meta group.", d.Lag)
 }
 
-// timed is a histogram of what counts by itself: in holds one count more than there are bounds.
-type timed struct {
+// histogram exports a histogram of durations whose counters are kept elsewhere. in(i) returns the count of bucket i,
+// which is not cumulative. Bucket len(bounds) counts the durations above the last bound, and nanos is the sum of all.
+type histogram struct {
 	desc   *prometheus.Desc
-	bounds []float64 // s
+	bounds []float64 // in seconds
 	in     func(i int) uint64
 	nanos  *atomic.Uint64
 }
 
-func newTimed(name, help string, bounds []float64, in func(int) uint64, nanos *atomic.Uint64) timed {
-	return timed{prometheus.NewDesc("muster_"+name, help, nil, nil), bounds, in, nanos}
+func newHistogram(name, help string, bounds []float64, in func(int) uint64, nanos *atomic.Uint64) histogram {
+	return histogram{prometheus.NewDesc("muster_"+name, help, nil, nil), bounds, in, nanos}
 }
 
-func (t timed) Describe(out chan<- *prometheus.Desc) { out <- t.desc }
+func (t histogram) Describe(out chan<- *prometheus.Desc) { out <- t.desc }
 
-func (t timed) Collect(out chan<- prometheus.Metric) {
+func (t histogram) Collect(out chan<- prometheus.Metric) {
 	buckets := map[float64]uint64{}
 	sum := uint64(0)
 	for i, bound := range t.bounds {

@@ -39,8 +39,8 @@ import (
 	"muster/persistence"
 )
 
-// Node is one node: a core, an edge or both with a link between them, what makes it a member of a cluster, and the
-// two listeners.
+// Node is a running Muster server. Depending on Config.Role, it is a core node, an edge node or both. It listens on one
+// address for clients and on another for the HTTP API.
 type Node struct {
 	cfg   Config
 	log   *slog.Logger
@@ -48,54 +48,56 @@ type Node struct {
 	core  *actors.Node
 	edge  *edge.Edge
 	pipe  *link.Pipe
-	stop  context.CancelFunc // ends what refreshes in the background
+	stop  context.CancelFunc // cancels the background tasks
 
-	linked chan struct{} // closed when the edge is there, and may be asked
+	edgeStarted chan struct{} // closed when edge is set and accepts calls
 
-	members *members.Node // nil: this node is alone
+	members *members.Node // nil on a standalone node
 
-	durable   *durable.Node // nil on an edge, as is core
-	meter     *usage.Meter  // nil on an edge
-	temporary bool          // the data directory goes with the process
+	durable   *durable.Node // nil on an edge node, as is core
+	meter     *usage.Meter  // nil on an edge node
+	temporary bool          // the data directory is deleted when the node stops
 
-	comparing sync.Mutex // held while replicas are read for their hashes
+	hashing sync.Mutex // held by the request that is hashing the replicas
 
 	storedLevel release.Level // of the data directory, when it was opened
 
-	tracer   *tracing.Tracer // nil: no traces, …
-	exporter *exporter       // … and none
+	tracer   *tracing.Tracer // nil if tracing is off, as is exporter
+	exporter *exporter
 
 	registry *prometheus.Registry
 	webhook  *hooks.Dispatcher // nil: none
 	push     *queue.Sender     // nil: push is off
-	feeds    []*hooks.Feed     // of these two, and of pusherWebhook
+	feeds    []*hooks.Feed     // the event feeds of webhook, push and pusherWebhook
 	checker  *hooks.Checker
 	launcher *launcher        // nil: none
-	audience *hooks.Audience  // nil: contacts are kept here
+	audience *hooks.Audience  // nil: Muster stores the contacts
 	files    *filestore.Store // nil: attachments are off
-	calls    *api.API
+	httpAPI  *api.API
 	actions  *actions.Log
 
 	pusher        *pusher.Server  // nil: none
 	pusherWebhook *pusher.Webhook // nil: none
 
 	quotas      listen.Quotas
-	verifier    *auth.Verifier      // of clients' tokens
-	certificate *listen.Certificate // that clients are shown; nil: no TLS
+	verifier    *auth.Verifier      // verifies client tokens
+	certificate *listen.Certificate // for client connections; nil: no TLS
 
 	listen, apiListen net.Listener
 	serving           sync.WaitGroup
 	draining          atomic.Bool
-	closing           sync.Once
+	closeOnce         sync.Once
 
-	failing sync.Once
-	failed  chan struct{} // closed when the node cannot go on
-	failure error         // why, set before
-	broken  bool          // set before: it is the disk
+	failOnce   sync.Once
+	failed     chan struct{} // closed after a fatal error
+	failure    error         // that error; set before failed is closed
+	diskFailed bool          // it is a disk failure; set before failed is closed
 }
 
-// Start starts a node; it takes clients when it returned, and serves them when Ready says so. ctx ends the wait for a
-// cluster to join. An error is a Fault, or says which setting is wrong.
+// Start starts a node. When it returns, the node accepts connections; call Ready to wait until it can serve them.
+// Canceling ctx aborts the wait for a cluster to join, but does not stop a node that has started.
+//
+// If IsFault is false for the error, a setting is wrong, and the message names it.
 func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err := cfg.Check(); err != nil {
 		return nil, err
@@ -104,13 +106,13 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	life, stop := context.WithCancel(context.WithoutCancel(ctx))
+	lifetime, stop := context.WithCancel(context.WithoutCancel(ctx))
 	n := &Node{
-		cfg: cfg, log: log, clock: cluster.NewClock(cfg.machineTime(), log), stop: stop, quotas: listen.NewQuotas(log),
-		failed: make(chan struct{}), linked: make(chan struct{}), registry: prometheus.NewRegistry(),
+		cfg: cfg, log: log, clock: cluster.NewClock(cfg.systemClock(), log), stop: stop, quotas: listen.NewQuotas(log),
+		failed: make(chan struct{}), edgeStarted: make(chan struct{}), registry: prometheus.NewRegistry(),
 	}
-	if err := n.open(ctx, life); err != nil {
-		n.closing.Do(n.shut)
+	if err := n.open(ctx, lifetime); err != nil {
+		n.closeOnce.Do(n.shutDown)
 		return nil, err
 	}
 	return n, nil
@@ -120,13 +122,14 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.openPorts(ctx); err != nil {
 		return err
 	}
-	// Until startHTTP, a client that connected would wait for the store and for other nodes.
+	// Refuse connections until startHTTP. Otherwise clients would hang while the node waits for its store and for other
+	// nodes.
 	listen.Suspend(n.listen)
 	listen.Suspend(n.apiListen)
 	if err := n.startTraces(ctx); err != nil {
 		return err
 	}
-	if err := n.openNode(start); err != nil {
+	if err := n.openDataDir(start); err != nil {
 		return err
 	}
 	if err := n.openFiles(); err != nil {
@@ -145,20 +148,20 @@ func (n *Node) open(start, ctx context.Context) error {
 	if err := n.serveMembers(start); err != nil {
 		return err
 	}
-	close(n.linked)
+	close(n.edgeStarted)
 	return n.startHTTP(ctx)
 }
 
-// Name of the node in its cluster.
+// Name returns the node's name in its cluster.
 func (n *Node) Name() string { return n.cfg.NodeName }
 
-// Addr is where the node takes clients.
+// Addr returns the address on which the node accepts clients.
 func (n *Node) Addr() net.Addr { return n.listen.Addr() }
 
-// APIAddr is where it serves the HTTP API.
+// APIAddr returns the address of the HTTP API.
 func (n *Node) APIAddr() net.Addr { return n.apiListen.Addr() }
 
-// URL is what clients dial.
+// URL returns the WebSocket URL that clients connect to.
 func (n *Node) URL() string {
 	scheme := "ws://"
 	if n.certificate != nil {
@@ -167,12 +170,12 @@ func (n *Node) URL() string {
 	return scheme + n.Addr().String() + wire.Path
 }
 
-// Token lets a client in as a user, who may do everything, for a day.
+// Token returns a client token for a user. It grants all permissions and is valid for 24 hours.
 func (n *Node) Token(user string) (string, error) {
 	return n.cfg.Sign(auth.Claims{User: user, Caps: demo.Caps}, 24*time.Hour)
 }
 
-// Dir is the data directory; "" on an edge. A temporary one is removed with the node.
+// Dir returns the data directory, or "" on an edge node. A temporary directory is deleted when the node stops.
 func (n *Node) Dir() (dir string, temporary bool) {
 	if n.durable == nil {
 		return "", false
@@ -180,7 +183,7 @@ func (n *Node) Dir() (dir string, temporary bool) {
 	return n.cfg.Data, n.temporary
 }
 
-// Gossip is the address that others name in Config.Join to meet this node; "" if it is by itself.
+// Gossip returns the address that other nodes put in Config.Join to join this one, or "" on a standalone node.
 func (n *Node) Gossip() string {
 	if n.members == nil {
 		return ""
@@ -188,33 +191,33 @@ func (n *Node) Gossip() string {
 	return n.members.Gossip()
 }
 
-// Disk is what the node stores with; nil on an edge.
+// Disk returns the node's store and Raft engine, or nil on an edge node.
 func (n *Node) Disk() *durable.Node { return n.durable }
 
-// fail notes the first reason why the node cannot go on; disk: that is at fault.
+// fail records a fatal error, unless there already is one. disk is true if the disk has failed.
 func (n *Node) fail(why error, disk bool) {
-	n.failing.Do(func() {
-		n.failure, n.broken = why, disk
+	n.failOnce.Do(func() {
+		n.failure, n.diskFailed = why, disk
 		close(n.failed)
 	})
 }
 
-// Failed is closed when the node cannot go on; Err says why. Then stop it.
+// Failed returns a channel that is closed after a fatal error. Call Err for the cause, and then Stop.
 func (n *Node) Failed() <-chan struct{} { return n.failed }
 
-// Err is a Fault, or nil while the node can go on.
+// Err returns the node's fatal error as a Fault, or nil if there has been none.
 func (n *Node) Err() error {
 	select {
 	case <-n.failed:
 	default:
 		return nil
 	}
-	if !n.broken {
+	if !n.diskFailed {
 		return faultf("the server stopped: %w", n.failure)
 	}
 	for _, code := range []persistence.Code{persistence.ErrOld, persistence.ErrCopied, persistence.ErrCorrupt,
 		persistence.ErrLost} {
-		if errors.Is(n.failure, code) { // the disk will not get well
+		if errors.Is(n.failure, code) { // a restart cannot fix these
 			return StorageFault(n.cfg.Data, n.failure)
 		}
 	}
@@ -223,10 +226,10 @@ func (n *Node) Err() error {
 }
 
 func (n *Node) startCore() error {
-	if !n.cfg.core() {
+	if !n.cfg.isCore() {
 		return nil
 	}
-	p, err := n.cfg.presence()
+	p, err := n.cfg.presenceConfig()
 	if err != nil {
 		return err
 	}
@@ -237,7 +240,7 @@ func (n *Node) startCore() error {
 		Config: shard.Config{
 			Name: n.cfg.NodeName, Logger: n.log, Tracer: n.tracer, Clock: n.clock.Now,
 			Store: n.durable, Behind: n.durable.Behind, LowOnSpace: n.durable.LowOnSpace,
-			EventsKept: n.cfg.EventsKeep, OnEvents: n.news, OnCommit: registerCommits(n.registry),
+			EventsKept: n.cfg.EventsKeep, OnEvents: n.notifyFeeds, OnCommit: registerCommits(n.registry),
 			Level: n.level,
 		},
 		Presence: p, Quotas: n.cfg.Quotas, Reports: n.cfg.Reports, ListedRooms: n.cfg.ListedRooms,
@@ -288,11 +291,11 @@ func (n *Node) startCore() error {
 		return Fault(err)
 	}
 	n.core = core
-	return Fault(n.durable.Start(n.leading()))
+	return Fault(n.durable.Start(n.leadershipListener()))
 }
 
 func (n *Node) startVerifier(ctx context.Context) error {
-	list, err := n.keys()
+	list, err := n.loadKeys()
 	if err != nil {
 		return err
 	}
@@ -303,7 +306,7 @@ func (n *Node) startVerifier(ctx context.Context) error {
 	return err
 }
 
-// edgeConfig has no zeros where they mean "not set" to the edge.
+// edgeConfig returns the edge's configuration. A drain window of 0 becomes 1 ns, because the edge treats 0 as unset.
 func (n *Node) edgeConfig() edge.Config {
 	return edge.Config{
 		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, Level: n.level,
@@ -333,13 +336,13 @@ func (n *Node) startEdge() (err error) {
 	return nil
 }
 
-// notReady says why the node should get no clients now.
+// notReady returns the reasons why the node should not get clients now, if any.
 func (n *Node) notReady() []string {
 	if n.draining.Load() {
 		return []string{"draining"}
 	}
 	why := n.storageNotReady()
-	if closed, one := n.unreadable(); closed > 0 {
+	if closed, one := n.unreadableShards(); closed > 0 {
 		why = append(why, fmt.Sprintf("%d shards cannot be opened, including shard %d; see the log for the cause",
 			closed, one))
 	}
@@ -349,9 +352,9 @@ func (n *Node) notReady() []string {
 	return why
 }
 
-// unreadable counts the shards that this node leads and whose actors did not begin: their
-// rows cannot be read.
-func (n *Node) unreadable() (closed int, one uint32) {
+// unreadableShards counts the shards that this node leads but cannot serve, because their rows cannot be read. It also
+// returns one of them.
+func (n *Node) unreadableShards() (closed int, one uint32) {
 	for shard := uint32(0); n.core != nil && shard < link.Shards; shard++ {
 		if n.durable.Open(shard) && !n.core.Serves(shard) {
 			closed, one = closed+1, shard
@@ -360,7 +363,7 @@ func (n *Node) unreadable() (closed int, one uint32) {
 	return closed, one
 }
 
-func (n *Node) register() {
+func (n *Node) registerMetrics() {
 	registerProcess(n.registry, n.quotas)
 	registerReady(n.registry, n.notReady)
 	if n.core != nil {

@@ -16,16 +16,17 @@ import (
 	"muster/edge/api"
 )
 
-// OperatorCalls adds what concerns no app to the HTTP API.
+// OperatorCalls adds the routes for operators to the HTTP API. They concern the whole cluster instead of one app. Start
+// already adds them to the node's own API.
 func (n *Node) OperatorCalls(a *api.API) {
 	api.Operator(a, huma.Operation{
 		OperationID: "cluster", Method: http.MethodGet, Path: ClusterPath,
 		Summary:    "Get the cluster's nodes and shards",
-		Parameters: []*huma.Param{bareParam("counters", "Include each node's counters.")},
+		Parameters: []*huma.Param{flagParam("counters", "Include each node's counters.")},
 	}, map[wire.Code]string{
 		wire.CodeNotAvailable: "this is an edge node; send the request to a core node",
 		wire.CodeNotReady:     "the meta group did not respond within 5 seconds",
-	}, n.tellCluster)
+	}, n.getCluster)
 	api.Operator(a, huma.Operation{
 		OperationID: "replicas", Method: http.MethodGet, Path: ReplicasPath,
 		Summary: "List this node's replicas with hashes of their data",
@@ -35,41 +36,42 @@ func (n *Node) OperatorCalls(a *api.API) {
 		wire.CodeBadRequest:   "the shard does not exist",
 		wire.CodeNotAvailable: "this is an edge node; send the request to a core node",
 		wire.CodeBusy:         "another request is already reading the replicas",
-	}, n.tellReplicas)
-	n.backupCalls(a)
-	n.orders(a)
-	registerStopCheck(a, n)
-	n.ghostsCall(a)
+	}, n.listReplicas)
+	n.addBackupRoutes(a)
+	n.addNodeRoutes(a)
+	addStopCheckRoute(a, n)
+	n.addGhostsRoute(a)
 	n.addUsageRoute(a)
 	addPurgeRoute(a, n)
 }
 
 const (
-	orderTime = 10 * time.Second // how long the meta group may take to commit an order
-	viewTime  = 5 * time.Second  // how long it may take to tell what it knows
+	commandTimeout = 10 * time.Second // for the meta group to commit a command
+	viewTimeout    = 5 * time.Second  // for the meta group to return its view
 )
 
-// view is the cluster as the meta group knows it, or a refusal.
-func (n *Node) view(ctx context.Context) (meta.View, error) {
-	ctx, cancel := context.WithTimeout(ctx, viewTime)
+// fetchView returns the meta group's view of the cluster, or an error for the HTTP API.
+func (n *Node) fetchView(ctx context.Context) (meta.View, error) {
+	ctx, cancel := context.WithTimeout(ctx, viewTimeout)
 	defer cancel()
 	view, err := n.members.View(ctx)
 	if err != nil {
-		return view, n.noAnswer(err)
+		return view, n.metaError(err)
 	}
 	return view, nil
 }
 
-// noAnswer is the refusal when the meta group did not answer.
-func (n *Node) noAnswer(err error) error {
+// metaError converts the error of a request to the meta group into an error for the HTTP API.
+func (n *Node) metaError(err error) error {
 	if errors.Is(err, meta.ErrNoLeader) || errors.Is(err, context.DeadlineExceeded) {
-		return n.noLeader("the meta group")
+		return n.noLeaderError("the meta group")
 	}
 	return api.Fail(wire.CodeNotReady, 0, "%v", err)
 }
 
-// noLeader is the refusal when a group has no leader: most often because too few of its nodes are there.
-func (n *Node) noLeader(group string) error {
+// noLeaderError returns the API error for a group without a leader. It lists the missing nodes, which are the usual
+// cause.
+func (n *Node) noLeaderError(group string) error {
 	missing := n.members.Missing()
 	if len(missing) == 0 {
 		return api.Fail(wire.CodeNotReady, 0, "%s has no leader yet; try again", group)
@@ -81,14 +83,14 @@ func (n *Node) noLeader(group string) error {
 
 type nodeRequest struct {
 	Name string `path:"name" doc:"The node's name."`
-	flags
+	queryFlags
 }
 
-type order func(context.Context, *meta.Agent, *nodeRequest) error
+type nodeCommand func(context.Context, *meta.Agent, *nodeRequest) error
 
-// orders adds the calls that order something about a node.
-func (n *Node) orders(a *api.API) {
-	add := func(id, path, summary string, do order, parameters ...*huma.Param) {
+// addNodeRoutes adds the routes that drain, undrain and remove a node.
+func (n *Node) addNodeRoutes(a *api.API) {
+	add := func(id, path, summary string, do nodeCommand, parameters ...*huma.Param) {
 		refusals := map[wire.Code]string{
 			wire.CodeNotAvailable:  "this is a standalone or edge node; send the request to a core node of a cluster",
 			wire.CodeUnknownTarget: "no node has this name",
@@ -103,12 +105,12 @@ func (n *Node) orders(a *api.API) {
 		api.Operator(a, huma.Operation{
 			OperationID: id, Method: http.MethodPost, Path: path, Summary: summary, Parameters: parameters,
 			DefaultStatus: http.StatusNoContent,
-		}, refusals, recorded(a, id, n.orderNode(do)))
+		}, refusals, withActionLog(a, id, n.handleNodeCommand(do)))
 	}
 	add("drain-node", "/v1/nodes/{name}/drain", "Drain a core node by moving its shards to other nodes",
 		func(ctx context.Context, a *meta.Agent, in *nodeRequest) error {
 			return a.Drain(ctx, in.Name, true, in.given.Has("reduce"))
-		}, bareParam("reduce", "Drain the node even if its shards are left with fewer voters."))
+		}, flagParam("reduce", "Drain the node even if its shards are left with fewer voters."))
 	add("undrain-node", "/v1/nodes/{name}/undrain", "Cancel a node's drain",
 		func(ctx context.Context, a *meta.Agent, in *nodeRequest) error {
 			return a.Drain(ctx, in.Name, false, false)
@@ -121,8 +123,8 @@ func (n *Node) orders(a *api.API) {
 
 type nodeHandler = func(context.Context, *nodeRequest) (func(huma.Context), error)
 
-// recorded puts each order into the action log.
-func recorded(a *api.API, what string, handle nodeHandler) nodeHandler {
+// withActionLog wraps a handler, so that each request is recorded in the action log.
+func withActionLog(a *api.API, what string, handle nodeHandler) nodeHandler {
 	return func(ctx context.Context, in *nodeRequest) (func(huma.Context), error) {
 		action := actions.Action{What: what, Target: in.Name}
 		if in.given.Has("reduce") {
@@ -133,14 +135,14 @@ func recorded(a *api.API, what string, handle nodeHandler) nodeHandler {
 	}
 }
 
-// orderNode answers a request about a node, by its name.
-func (n *Node) orderNode(do order) nodeHandler {
+// handleNodeCommand returns a handler that runs a command against the meta group, and converts its errors.
+func (n *Node) handleNodeCommand(do nodeCommand) nodeHandler {
 	return func(ctx context.Context, in *nodeRequest) (func(huma.Context), error) {
 		if n.members == nil || n.members.Meta() == nil {
 			return nil, api.Fail(wire.CodeNotAvailable, 0,
 				"this is a standalone node or an edge node; send the request to a core node of a cluster")
 		}
-		ctx, cancel := context.WithTimeout(ctx, orderTime)
+		ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 		defer cancel()
 		err := do(ctx, n.members.Meta(), in)
 		switch {
@@ -154,23 +156,24 @@ func (n *Node) orderNode(do order) nodeHandler {
 		case errors.Is(err, meta.ErrAlive):
 			return nil, api.Fail(wire.CodeConflict, 0, "%v", err)
 		default:
-			return nil, n.noAnswer(err)
+			return nil, n.metaError(err)
 		}
 	}
 }
 
-// flags are parameters that count by being there, with any value or none, as in ?reduce. huma has none such.
-type flags struct{ given url.Values }
+// queryFlags reads query parameters that are true if they are present, whatever their value, as in ?reduce. huma does
+// not support such parameters.
+type queryFlags struct{ given url.Values }
 
 // Resolve is called by huma.
-func (f *flags) Resolve(ctx huma.Context) []error {
+func (f *queryFlags) Resolve(ctx huma.Context) []error {
 	u := ctx.URL()
 	f.given = u.Query()
 	return nil
 }
 
-// bareParam describes one. Its schema has no false, as that would count, too.
-func bareParam(name, doc string) *huma.Param {
+// flagParam describes a parameter that queryFlags reads. Its schema allows only true, because =false would also set it.
+func flagParam(name, doc string) *huma.Param {
 	return &huma.Param{
 		Name: name, In: "query", Description: doc, AllowEmptyValue: true,
 		Schema: &huma.Schema{Type: huma.TypeBoolean, Enum: []any{true}},

@@ -8,7 +8,7 @@ import (
 	"muster/edge/api"
 )
 
-// withPprof adds /debug/pprof behind the API keys that are bound to no app.
+// withPprof adds /debug/pprof to h. Requests need an API key that is not restricted to one app.
 func withPprof(h http.Handler, keys []api.Key) http.Handler {
 	profiles := http.NewServeMux()
 	profiles.HandleFunc("/debug/pprof/", pprof.Index)

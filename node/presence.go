@@ -6,8 +6,8 @@ import (
 	"muster/actors/presence"
 )
 
-// presence are the rules by which a user's state is made and shown.
-func (c *Config) presence() (*presence.Config, error) {
+// presenceConfig converts the settings into the configuration of the presence state machine.
+func (c *Config) presenceConfig() (*presence.Config, error) {
 	p := presence.DefaultConfig()
 	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain,
 		c.GraceInactive
@@ -20,9 +20,9 @@ func (c *Config) presence() (*presence.Config, error) {
 	p.OutboxTTL, p.Events = c.OutboxTTL, c.Events
 	p.Buckets = c.CoarseLastSeen
 	var err error
-	if p.Reciprocal, err = reciprocal(c.Reciprocal); err != nil {
+	if p.Reciprocal, err = parseReciprocal(c.Reciprocal); err != nil {
 		return nil, err
 	}
-	p.Audience, err = defaultAudience(c.DefaultAudience)
+	p.Audience, err = parseDefaultAudience(c.DefaultAudience)
 	return &p, err
 }

@@ -19,7 +19,7 @@ import (
 	"muster/node/push/web"
 )
 
-// devSubject is the contact that push services are given with Config.Dev. Apple takes none at localhost.
+// devSubject is the default of Config.WebPushSubject with Config.Dev. Apple rejects addresses at localhost.
 const devSubject = "mailto:dev@example.com"
 
 func (c *Config) checkWebPush() error {
@@ -40,11 +40,11 @@ func (c *Config) checkWebPush() error {
 }
 
 func (c *Config) pushServices() web.Services {
-	services, _ := web.NewServices(c.WebPushHosts) // they were checked
+	services, _ := web.NewServices(c.WebPushHosts) // checkWebPush has validated them
 	return services
 }
 
-// subscriptionCheck says what is wrong with a browser's subscription; nil without Web Push.
+// subscriptionCheck returns the function that validates a browser's subscription, or nil if Web Push is off.
 func (c *Config) subscriptionCheck() func(token string) error {
 	if c.WebPushSubject == "" {
 		return nil
@@ -52,7 +52,7 @@ func (c *Config) subscriptionCheck() func(token string) error {
 	return c.pushServices().Check
 }
 
-// pushRoots are the certificates of webpush-ca; nil: there is none.
+// pushRoots returns the certificates in Config.WebPushCA, or nil if that is not set.
 func (c *Config) pushRoots() (*x509.CertPool, error) {
 	if c.WebPushCA == "" {
 		return nil, nil
@@ -71,7 +71,7 @@ func (c *Config) pushRoots() (*x509.CertPool, error) {
 // checkNativePush reads the keys for APNs and FCM. An edge node sends nothing, so it does not need the files.
 func (c *Config) checkNativePush() error {
 	c.Push = c.Push || len(c.APNs)+len(c.FCM) > 0
-	if !c.core() {
+	if !c.isCore() {
 		return c.nativePush().CheckSyntax()
 	}
 	_, err := c.nativePush().Services(time.Now)
@@ -82,7 +82,7 @@ func (c *Config) nativePush() native.Settings {
 	return native.Settings{APNs: c.APNs, FCM: c.FCM}
 }
 
-// startPush creates the sender of push notifications, if they are enabled. It begins with the shards that open.
+// startPush creates the sender of push notifications, if they are enabled. It starts on each shard when that opens.
 func (n *Node) startPush(core *actors.Node) error {
 	if !n.cfg.Push {
 		return nil
@@ -105,7 +105,8 @@ func (n *Node) startPush(core *actors.Node) error {
 		Services: services, Users: core, HidePreviews: n.cfg.PushHidePreviews, Now: n.clock.Now, Log: n.log,
 		Store: func(s queue.Service) queue.Store {
 			events := core.PushEvents(s.Name)
-			events.SkipBacklog = s.Family == native.Family // the backend has sent what came before the key
+			// Events from before the key was configured have already been sent by the backend.
+			events.SkipBacklog = s.Family == native.Family
 			return events
 		},
 	})
@@ -119,10 +120,10 @@ func (n *Node) sendTestPush(app, user string, to []wire.PushDevice, badge uint64
 	n.push.SendTest(app, user, to, badge, done)
 }
 
-// vapidKey asks the shard that keeps it, wherever that is led.
+// vapidKey fetches the cluster's VAPID key from the shard that stores it, which another node may lead.
 func (n *Node) vapidKey(ctx context.Context) (*ecdsa.PrivateKey, error) {
 	select {
-	case <-n.linked:
+	case <-n.edgeStarted:
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}

@@ -13,7 +13,7 @@ import (
 	"muster/edge/pusher"
 )
 
-// minPusherSecret is how long that secret is at least. Pusher's own have 20 characters.
+// minPusherSecret is the minimum length of Config.PusherSecret. The secrets that Pusher issues have 20 characters.
 const minPusherSecret = 16
 
 func (c *Config) checkPusher() error {
@@ -56,9 +56,9 @@ func (c *Config) pusherApp() pusher.Credentials {
 	return app
 }
 
-// startPusher has the edge speak Pusher's protocol, if that is wanted.
+// startPusher creates the server for the Pusher protocol, if it is enabled and this node accepts clients.
 func (n *Node) startPusher() {
-	if !n.cfg.Pusher || !n.cfg.edge() {
+	if !n.cfg.Pusher || !n.cfg.isEdge() {
 		return
 	}
 	n.pusher = pusher.New(pusher.Config{
@@ -69,7 +69,7 @@ func (n *Node) startPusher() {
 	n.registry.MustRegister(n.pusher.Collectors()...)
 }
 
-// startPusherWebhook makes what sends the events of channels, if they are wanted. It begins with the shards that open.
+// startPusherWebhook creates the sender of Pusher webhooks, if a URL is set. It starts on each shard when that opens.
 func (n *Node) startPusherWebhook(core *actors.Node) {
 	if n.cfg.PusherWebhook == "" {
 		return

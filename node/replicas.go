@@ -12,10 +12,11 @@ import (
 	"muster/persistence"
 )
 
+// ReplicasPath is where the HTTP API lists a node's replicas.
 const ReplicasPath = "/v1/cluster/replicas"
 
-// ReplicasDoc is what GET /v1/cluster/replicas answers: the replicas that this node holds. At an equal generation and
-// applied index, the rows of all replicas of a group are equal, and so are their hashes.
+// ReplicasDoc is the response of GET /v1/cluster/replicas: the replicas on this node. Replicas of a group that have the
+// same generation and applied index have the same rows, and therefore the same hash.
 type ReplicasDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -23,6 +24,7 @@ type ReplicasDoc struct {
 	Replicas []ReplicaDoc `json:"replicas" nullable:"false"`
 }
 
+// ReplicaDoc describes one replica in a ReplicasDoc.
 type ReplicaDoc struct {
 	_ struct{} `json:"-" additionalProperties:"true"`
 
@@ -40,26 +42,27 @@ type replicasRequest struct {
 	Shard string `query:"shard" doc:"Return only this shard: 0 to 63, or meta. Defaults to all."`
 }
 
-// tellReplicas answers GET /v1/cluster/replicas. It reads all rows of what is asked for, so one request at a time.
-func (n *Node) tellReplicas(ctx context.Context, in *replicasRequest) (doc ReplicasDoc, err error) {
+// listReplicas answers GET /v1/cluster/replicas. It reads every row of the selected groups, so it serves only one
+// request at a time.
+func (n *Node) listReplicas(ctx context.Context, in *replicasRequest) (doc ReplicasDoc, err error) {
 	if n.durable == nil {
 		return doc, api.Fail(wire.CodeNotAvailable, 0,
 			"this is an edge node, which stores no data; send the request to a core node")
 	}
-	groups, err := n.groupsOf(in.Shard)
+	groups, err := n.selectGroups(in.Shard)
 	if err != nil {
 		return doc, api.Fail(wire.CodeBadRequest, 0, "%v", err)
 	}
-	if !n.comparing.TryLock() {
+	if !n.hashing.TryLock() {
 		return doc, api.Fail(wire.CodeBusy, 0, "another request is already reading the replicas; try again later")
 	}
-	defer n.comparing.Unlock()
+	defer n.hashing.Unlock()
 	doc = ReplicasDoc{Node: n.cfg.NodeName, Replicas: []ReplicaDoc{}}
 	for _, group := range groups {
-		d, err := n.replica(ctx, group)
+		d, err := n.hashReplica(ctx, group)
 		var e *persistence.Error
 		if errors.As(err, &e) && e.Code == persistence.ErrNoGroup {
-			continue // removed meanwhile, or never here
+			continue // this node does not hold the group, or has just removed it
 		}
 		if err != nil {
 			return doc, api.Fail(wire.CodeInternal, 0, "group %d: %v", group, err)
@@ -69,8 +72,9 @@ func (n *Node) tellReplicas(ctx context.Context, in *replicasRequest) (doc Repli
 	return doc, nil
 }
 
-// groupsOf are the groups that ?shard= means: a number, "meta", or all that are here.
-func (n *Node) groupsOf(shard string) ([]uint32, error) {
+// selectGroups returns the Raft groups that ?shard= selects. It is a shard number, "meta", or empty for all local
+// groups.
+func (n *Node) selectGroups(shard string) ([]uint32, error) {
 	switch shard {
 	case "":
 		return n.durable.Store.Groups()
@@ -84,8 +88,8 @@ func (n *Node) groupsOf(shard string) ([]uint32, error) {
 	return []uint32{uint32(number) + 1}, nil
 }
 
-// replica reads one replica as of one moment.
-func (n *Node) replica(ctx context.Context, group uint32) (ReplicaDoc, error) {
+// hashReplica describes and hashes a snapshot of one replica.
+func (n *Node) hashReplica(ctx context.Context, group uint32) (ReplicaDoc, error) {
 	snap, err := n.durable.Store.Snapshot(group)
 	if err != nil {
 		return ReplicaDoc{}, err

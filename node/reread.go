@@ -4,10 +4,11 @@ import (
 	"muster/edge/auth"
 )
 
-// Reread takes up new keys of clients' tokens and a new certificate. Bad ones are logged, and the last good ones stay.
-// Webhooks are asked again, whatever they have answered.
+// Reread reloads the keys for client tokens and the TLS certificate, as `muster serve` does on SIGHUP. If one is
+// invalid, it logs the error and keeps the previous one. It also resumes requests to the webhook, the moderation hook
+// and the audience hook if their responses had paused them.
 func (n *Node) Reread() {
-	list, err := n.keys()
+	list, err := n.loadKeys()
 	if err == nil {
 		err = n.verifier.SetKeys(list)
 	}
@@ -30,9 +31,9 @@ func (n *Node) Reread() {
 	}
 }
 
-// keys reads the configured keys and logs those that are left out.
-func (n *Node) keys() ([]auth.Key, error) {
-	list, skipped, err := n.cfg.keys()
+// loadKeys returns the configured keys for client tokens, and logs those that it skips.
+func (n *Node) loadKeys() ([]auth.Key, error) {
+	list, skipped, err := n.cfg.parseKeys()
 	for _, why := range skipped {
 		n.log.Warn("ignoring a client token key", "error", why)
 	}

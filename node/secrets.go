@@ -6,16 +6,17 @@ import (
 	"os"
 )
 
-// Secrets of the cluster as they are now: a file of them may change while the node runs.
+// Secrets returns the current cluster secrets. It reads ClusterSecretFile on every call, because the file may change
+// while the node runs.
 func (c *Config) Secrets() ([]string, error) {
 	if c.ClusterSecretFile != "" {
-		return secretsIn(c.ClusterSecretFile)
+		return readSecrets(c.ClusterSecretFile)
 	}
 	return c.ClusterSecret, checkSecrets(c.ClusterSecret)
 }
 
-// secretsIn reads a cluster-secret-file.
-func secretsIn(file string) ([]string, error) {
+// readSecrets reads and validates the secrets in Config.ClusterSecretFile.
+func readSecrets(file string) ([]string, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("cluster-secret-file: %w", err)

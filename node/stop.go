@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// Drain turns readiness off and sends the clients away; ctx cuts it short. With --dev
-// there is no other node for them to go to, so nothing waits for them.
+// Drain prepares the node for Stop. It makes /readyz fail, transfers the leadership of its shards to other nodes, and
+// disconnects the clients gradually over Config.DrainWindow. It returns early if ctx ends. With Config.Dev, the clients
+// have no other node to go to, so Drain waits no longer than that window.
 func (n *Node) Drain(ctx context.Context) {
 	n.draining.Store(true)
 	if n.cfg.Dev {
@@ -14,52 +15,52 @@ func (n *Node) Drain(ctx context.Context) {
 		ctx, cancel = context.WithTimeout(ctx, n.cfg.DrainWindow)
 		defer cancel()
 	}
-	n.handOver(ctx)
+	n.transferLeadership(ctx)
 	if err := n.edge.Drain(ctx); err != nil && ctx.Err() == nil {
 		n.log.Warn("the drain did not finish cleanly", "error", err)
 	}
 }
 
-// Stop stops everything at once, in the order of the way of a message. Drain comes before it where clients are to go
-// elsewhere.
+// Stop shuts the node down immediately. Call Drain first if its clients should move to other nodes.
 //
-// After the disk has failed nothing is written any more, and nothing that waits for a write is answered: Stop then
-// leaves all as it is, and the process should end.
+// After a disk failure, pending writes never finish. Stop then only deletes a temporary data directory and leaves
+// everything else running, so the process should exit.
 func (n *Node) Stop() {
-	n.closing.Do(func() {
+	n.closeOnce.Do(func() {
 		select {
 		case <-n.failed:
-			if n.broken {
+			if n.diskFailed {
 				n.removeTemporary()
 				return
 			}
 		default:
 		}
-		n.shut()
+		n.shutDown()
 	})
 }
 
-// Kill ends the node as if its process had been killed: other nodes and clients hear nothing but that their connections
-// are gone, and what was not stored yet is lost. A temporary data directory is lost, too.
+// Kill stops the node as if its process had been killed. Other nodes and clients only see their connections close, and
+// changes that were not stored yet are lost. A temporary data directory is deleted.
 func (n *Node) Kill() {
-	n.closing.Do(func() {
+	n.closeOnce.Do(func() {
 		if n.exporter != nil {
-			n.exporter.cut()
+			n.exporter.abort()
 		}
 		if n.members != nil {
-			n.members.Cut()
+			n.members.Disconnect()
 		}
 		_ = n.edge.Close()
 		if n.durable != nil {
 			n.durable.Stop()
 		}
-		n.shut()
+		n.shutDown()
 	})
 }
 
-func (n *Node) shut() {
-	if n.calls != nil {
-		n.calls.Close()
+// shutDown stops whatever has been started, in the order in which a message passes through the components.
+func (n *Node) shutDown() {
+	if n.httpAPI != nil {
+		n.httpAPI.Close()
 	}
 	n.stop()
 	n.serving.Wait()
@@ -84,7 +85,7 @@ func (n *Node) shut() {
 	}
 	n.flush()
 	if n.members != nil {
-		n.members.Rest()
+		n.members.StopTasks()
 	}
 	if n.durable != nil {
 		n.durable.Settle()
@@ -116,17 +117,17 @@ func (n *Node) shut() {
 	n.removeTemporary()
 }
 
-// flush stores what would be stored within seconds.
+// flush commits the lazy writes, which would otherwise be stored within the next seconds.
 func (n *Node) flush() {
 	if n.core == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), flushing)
+	ctx, cancel := context.WithTimeout(context.Background(), flushTimeout)
 	defer cancel()
 	if err := n.core.Flush(ctx); err != nil {
 		n.log.Warn("some pending changes were not stored before shutdown", "error", err)
 	}
 }
 
-// flushing is how long a stop waits for the disk.
-const flushing = 2 * time.Second
+// flushTimeout limits how long Stop waits for flush.
+const flushTimeout = 2 * time.Second

@@ -31,7 +31,7 @@ type StopCheckDoc struct {
 	Safe bool   `json:"safe" doc:"Always true. If it is not safe to stop the node, the request fails."`
 }
 
-func registerStopCheck(a *api.API, n *Node) {
+func addStopCheckRoute(a *api.API, n *Node) {
 	api.Operator(a, huma.Operation{
 		OperationID: "safe-to-stop", Method: http.MethodGet, Path: "/v1/nodes/{name}/safe-to-stop",
 		Summary: "Check whether it is safe to stop a node",
@@ -80,7 +80,7 @@ func checkStop(ctx context.Context, n *Node, name string) error {
 		return api.Fail(wire.CodeNotAvailable, 0,
 			"it is never safe to stop %s: it is a standalone node, so no other node would serve its data", name)
 	}
-	view, err := n.view(ctx)
+	view, err := n.fetchView(ctx)
 	if err != nil {
 		return err
 	}

@@ -17,12 +17,13 @@ import (
 )
 
 const (
-	clockSlack    = 2 * time.Second // by which the clock may be behind what was committed without a word
-	readyPatience = 5 * time.Second // between two lines that say why the node is not ready
+	clockSlack       = 2 * time.Second // how far the clock may lag the last commit without a warning
+	readyLogInterval = 5 * time.Second // between log lines about why the node is not ready
 )
 
-// storage is how the data directory is to be opened. create is nil to open only one that was used before.
-func (n *Node) storage(create *persistence.Identity) (durable.Config, error) {
+// storageConfig returns the options for opening the data directory. create is the identity for a new directory. If it
+// is nil, only an existing directory is opened.
+func (n *Node) storageConfig(create *persistence.Identity) (durable.Config, error) {
 	cache, err := ParseBytes("cache", n.cfg.Cache)
 	if err != nil {
 		return durable.Config{}, err
@@ -32,18 +33,18 @@ func (n *Node) storage(create *persistence.Identity) (durable.Config, error) {
 		ballast = -1
 	}
 	return durable.Config{
-		Dir: n.cfg.Data, Clock: n.clock, Logger: n.log, Fatal: n.breaks, SyncDelay: n.cfg.syncDelay(),
+		Dir: n.cfg.Data, Clock: n.clock, Logger: n.log, Fatal: n.failDisk, SyncDelay: n.cfg.syncDelay(),
 		BatchWindow: n.cfg.BatchWindow,
 		Store: persistence.Options{
 			Create: create, Cluster: n.cfg.ClusterID, Cache: cache, Files: listen.StoreFiles(), Ballast: ballast,
-			Logger: n.log, Fatal: n.breaks,
+			Logger: n.log, Fatal: n.failDisk,
 		},
 	}, nil
 }
 
 // openStorage opens the data directory.
 func (n *Node) openStorage(create *persistence.Identity) error {
-	cfg, err := n.storage(create)
+	cfg, err := n.storageConfig(create)
 	if err != nil {
 		return err
 	}
@@ -58,10 +59,10 @@ func (n *Node) openStorage(create *persistence.Identity) error {
 	return n.checkClock(n.clock.Now())
 }
 
-// openNode opens the data directory, or makes one: for a node that meets others, with the identity
-// that these give it.
-func (n *Node) openNode(ctx context.Context) (err error) {
-	if !n.cfg.core() {
+// openDataDir opens or creates the data directory. A node of a cluster also starts gossip here, because a new directory
+// gets its identity from the cluster. An edge node has no directory, and only starts gossip.
+func (n *Node) openDataDir(ctx context.Context) (err error) {
+	if !n.cfg.isCore() {
 		return n.startMembers(nil)
 	}
 	if n.cfg.Data == "" {
@@ -83,8 +84,8 @@ func (n *Node) openNode(ctx context.Context) (err error) {
 	return n.openMember(ctx)
 }
 
-// openDurable opens the directory. A disk that fails meanwhile may leave the store's own
-// goroutines waiting for each other: then this one goes on without them.
+// openDurable calls durable.Open in a goroutine. A disk failure can deadlock the store's goroutines, so openDurable
+// then returns without waiting for that call.
 func (n *Node) openDurable(cfg durable.Config) error {
 	type opened struct {
 		node *durable.Node
@@ -104,7 +105,8 @@ func (n *Node) openDurable(cfg durable.Config) error {
 	}
 }
 
-// checkClock compares the clock with what this node has committed: one of the two is wrong if that is later.
+// checkClock passes the time of the last commit to the node's clock. It warns if that time is in the future, which
+// means that the system clock is wrong now or was wrong then.
 func (n *Node) checkClock(now time.Time) error {
 	latest, err := n.durable.Latest()
 	if err != nil {
@@ -119,37 +121,38 @@ func (n *Node) checkClock(now time.Time) error {
 	return nil
 }
 
-// breaks is told that the disk cannot be trusted any more.
-func (n *Node) breaks(err error) { n.fail(err, true) }
+// failDisk records a fatal error of the disk.
+func (n *Node) failDisk(err error) { n.fail(err, true) }
 
-// advice is what to do about what Open refuses.
-var advice = map[persistence.Code]string{
+// storageAdvice tells the operator what to do about each error of the store.
+var storageAdvice = map[persistence.Code]string{
 	persistence.ErrLocked:   "stop the other process, or choose another directory with --data",
 	persistence.ErrNewer:    "run the version of muster that wrote it, or a newer one",
 	persistence.ErrForeign:  "choose the right directory with --data, or remove --cluster-id",
 	persistence.ErrReadOnly: "make it writable for this user, or choose another directory with --data",
 	persistence.ErrDiskFull: "free up disk space and restart; no acknowledged write is lost",
-	persistence.ErrCorrupt:  rebuild,
+	persistence.ErrCorrupt:  rebuildAdvice,
 	persistence.ErrOld: "do not use this copy: put the newest copy back, or start with an empty directory so that " +
 		"the node rejoins its cluster",
 	persistence.ErrCopied: "to add a node, start it with an empty directory and its own --node-name; to move this " +
 		"node, stop it before you copy its directory",
-	persistence.ErrLost: rebuild,
+	persistence.ErrLost: rebuildAdvice,
 	persistence.ErrUnrecognized: "nothing was changed; if this is a copy, copy the whole directory again, and " +
 		"otherwise choose an empty directory with --data",
 }
 
-// rebuild is for a damaged directory. A backup beside the other nodes of a cluster would begin a second one.
-const rebuild = "if this is a copy, copy the whole directory again; in a cluster, empty the directory and restart " +
-	"so that the node gets its data from the other nodes; on a standalone node, restore a backup into an " +
+// rebuildAdvice is for a damaged directory. It recommends a backup only for a standalone node, because restoring one
+// node of a running cluster would create a second cluster.
+const rebuildAdvice = "if this is a copy, copy the whole directory again; in a cluster, empty the directory and " +
+	"restart so that the node gets its data from the other nodes; on a standalone node, restore a backup into an " +
 	"empty directory"
 
-// StorageFault is the one line about a data directory that cannot be used.
+// StorageFault turns an error about the data directory dir into a one-line Fault, with advice if the cause is known.
 func StorageFault(dir string, err error) error {
 	text := strings.TrimPrefix(err.Error(), "persistence: ")
 	var code persistence.Code
-	if errors.As(err, &code) && advice[code] != "" {
-		return faultf("data directory %s: %s; %s", dir, text, advice[code])
+	if errors.As(err, &code) && storageAdvice[code] != "" {
+		return faultf("data directory %s: %s; %s", dir, text, storageAdvice[code])
 	}
 	return Fault(fmt.Errorf("data directory %s: %s", dir, text))
 }
@@ -160,11 +163,11 @@ func (n *Node) removeTemporary() {
 	}
 }
 
-// Ready waits until all shards are open and know who is there, and says now and
-// then why not.
+// Ready waits until every shard is open and answers this node's queries, or until ctx ends. While it waits, it logs the
+// reasons every 5 seconds.
 func (n *Node) Ready(ctx context.Context) error {
 	for {
-		wait, cancel := context.WithTimeout(ctx, readyPatience)
+		wait, cancel := context.WithTimeout(ctx, readyLogInterval)
 		err := n.awaitOpen(wait)
 		if err == nil {
 			err = n.awaitSettled(wait)
@@ -177,8 +180,8 @@ func (n *Node) Ready(ctx context.Context) error {
 	}
 }
 
-// awaitOpen waits until all shards are open. A member of a cluster need not know who leads those it
-// does not hold: awaitSettled finds out.
+// awaitOpen waits until all shards of a standalone node are open. It returns at once in a cluster, where a node may not
+// know the leaders of shards that it does not hold. awaitSettled covers those.
 func (n *Node) awaitOpen(ctx context.Context) error {
 	if n.members != nil {
 		return nil
@@ -186,7 +189,7 @@ func (n *Node) awaitOpen(ctx context.Context) error {
 	return n.durable.Ready(ctx)
 }
 
-// storageNotReady says why not all shards are served.
+// storageNotReady returns the reasons why some shards are not served, if any.
 func (n *Node) storageNotReady() (why []string) {
 	if n.durable != nil {
 		why = n.durable.NotReady()
@@ -200,8 +203,8 @@ func (n *Node) storageNotReady() (why []string) {
 	return why
 }
 
-// awaitSettled waits until each shard has heard from this node's edge: before that it
-// answers for nobody whom it does not know. Without the edge it settles by itself in 3 s.
+// awaitSettled waits until every shard has settled, which requires the announcement of this node's edge. Until then, a
+// shard cannot answer for users that it has no sessions of. Without the announcement, it settles after 3 s.
 func (n *Node) awaitSettled(ctx context.Context) error {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()

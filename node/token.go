@@ -8,8 +8,9 @@ import (
 	"muster/edge/auth"
 )
 
-// keys reads the configured keys, and says which are left out and why. None configured is not an error.
-func (c *Config) keys() (list []auth.Key, skipped []error, err error) {
+// parseKeys returns the configured keys for client tokens, and an error for each key that it skips. It is not an error
+// if none is configured.
+func (c *Config) parseKeys() (list []auth.Key, skipped []error, err error) {
 	settings := []struct{ name, value string }{{"jwt-key", c.JWTKey}}
 	if c.JWTKeyFile != "" {
 		settings = append(settings, struct{ name, value string }{"jwt-key-file", "file:" + c.JWTKeyFile})
@@ -18,21 +19,22 @@ func (c *Config) keys() (list []auth.Key, skipped []error, err error) {
 		if s.value == "" {
 			continue
 		}
-		parsed, odd, err := auth.ParseSome(s.value)
+		parsed, unusable, err := auth.ParseSome(s.value)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", s.name, err)
 		}
 		list = append(list, parsed...)
-		for _, why := range odd {
+		for _, why := range unusable {
 			skipped = append(skipped, fmt.Errorf("%s: %w", s.name, why))
 		}
 	}
 	return list, skipped, nil
 }
 
-// SigningKey is the first configured key that can sign, or the one of --dev.
+// SigningKey returns the first configured key that can sign client tokens. If neither JWTKey nor JWTKeyFile is set, it
+// returns DevSecret.
 func (c *Config) SigningKey() (auth.Key, error) {
-	list, _, err := c.keys()
+	list, _, err := c.parseKeys()
 	if err != nil {
 		return auth.Key{}, err
 	}
@@ -48,7 +50,8 @@ func (c *Config) SigningKey() (auth.Key, error) {
 		fmt.Errorf("the configured key is a public key, which cannot sign; pass the private key with --jwt-key-file")
 }
 
-// Sign makes a token of a user's claims that this configuration lets in for ttl.
+// Sign returns a client token that a node with this configuration accepts for ttl. It sets the issuer, audience and
+// times in claims.
 func (c *Config) Sign(claims auth.Claims, ttl time.Duration) (string, error) {
 	key, err := c.SigningKey()
 	if err != nil {

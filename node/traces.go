@@ -20,17 +20,19 @@ import (
 	"muster/actors/tracing"
 )
 
-// traced says that traces are asked for. The variables of OpenTelemetry alone do not: platforms set them for all.
-func (c *Config) traced() bool {
+// tracingEnabled reports whether the settings turn tracing on. OpenTelemetry's environment variables alone don't,
+// because some platforms set them for every process.
+func (c *Config) tracingEnabled() bool {
 	return (c.TraceEndpoint != "" || c.TraceShare > 0 || len(c.TraceUsers) > 0) &&
 		!strings.EqualFold(os.Getenv("OTEL_SDK_DISABLED"), "true")
 }
 
-// traceOptions say where spans go; none: the exporter's own variables do.
+// traceOptions returns the exporter's options. Without Config.TraceEndpoint it returns none, and the exporter reads its
+// endpoint from the environment.
 func (c *Config) traceOptions() ([]otlptracehttp.Option, error) {
 	if c.TraceEndpoint == "" {
 		named := cmp.Or(os.Getenv("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), os.Getenv("OTEL_EXPORTER_OTLP_ENDPOINT"))
-		if c.traced() && named == "" {
+		if c.tracingEnabled() && named == "" {
 			return nil, errors.New("trace-share, trace-users: no collector is configured; set --trace-endpoint")
 		}
 		return nil, nil
@@ -46,8 +48,8 @@ func (c *Config) traceOptions() ([]otlptracehttp.Option, error) {
 	return []otlptracehttp.Option{otlptracehttp.WithEndpointURL(u.String())}, nil
 }
 
-// exporter sends spans to a collector. The SDK calls it from a goroutine of its own, and drops what its queue does not
-// hold meanwhile.
+// exporter sends spans to a collector. The OpenTelemetry SDK calls it from one goroutine, and drops spans if its queue
+// fills up during a call.
 type exporter struct {
 	sdk.SpanExporter
 	provider *sdk.TracerProvider
@@ -55,14 +57,14 @@ type exporter struct {
 	spans    *prometheus.CounterVec
 	failing  bool
 
-	life context.Context
-	cut  context.CancelFunc // nothing is sent after it
+	ctx   context.Context
+	abort context.CancelFunc // cancels ctx, after which nothing is sent
 }
 
-// startTraces sets n.tracer and n.exporter, if there are to be traces.
+// startTraces sets n.tracer and n.exporter if tracing is enabled.
 func (n *Node) startTraces(ctx context.Context) error {
 	options, err := n.cfg.traceOptions()
-	if err != nil || !n.cfg.traced() {
+	if err != nil || !n.cfg.tracingEnabled() {
 		return err
 	}
 	process, err := resource.New(ctx, resource.WithAttributes(
@@ -79,7 +81,7 @@ func (n *Node) startTraces(ctx context.Context) error {
 	if e.SpanExporter, err = otlptracehttp.New(ctx, options...); err != nil {
 		return fmt.Errorf("trace-endpoint: %w", err)
 	}
-	e.life, e.cut = context.WithCancel(context.Background())
+	e.ctx, e.abort = context.WithCancel(context.Background())
 	e.provider = sdk.NewTracerProvider(
 		sdk.WithBatcher(e), sdk.WithResource(process), sdk.WithSampler(sdk.AlwaysSample()))
 	n.registry.MustRegister(e.spans)
@@ -87,14 +89,15 @@ func (n *Node) startTraces(ctx context.Context) error {
 	return nil
 }
 
-// ExportSpans keeps errors from the SDK, which would print each of them past the log.
+// ExportSpans logs only the first of consecutive failures. It never returns an error, because the SDK would print each
+// one and bypass the node's logger.
 func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) error {
-	if e.life.Err() != nil {
+	if e.ctx.Err() != nil {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(e.life, cancel)()
+	defer context.AfterFunc(e.ctx, cancel)()
 	err, outcome := e.SpanExporter.ExportSpans(ctx, spans), "sent"
 	if err != nil {
 		outcome = "failed"
@@ -107,9 +110,9 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) er
 	return nil
 }
 
-// close sends what is left, for a second at most.
+// close flushes the remaining spans, for at most a second.
 func (e *exporter) close() {
-	defer e.cut()
-	defer time.AfterFunc(time.Second, e.cut).Stop()
+	defer e.abort()
+	defer time.AfterFunc(time.Second, e.abort).Stop()
 	_ = e.provider.Shutdown(context.Background())
 }

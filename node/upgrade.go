@@ -53,5 +53,5 @@ func (n *Node) loadLevel() error {
 	return Fault(store.RaiseFormat(n.storedLevel))
 }
 
-// cannotBelong implements members.Config.Fatal.
-func (n *Node) cannotBelong(err error) { n.fail(err, false) }
+// failMembership implements members.Config.Fatal.
+func (n *Node) failMembership(err error) { n.fail(err, false) }

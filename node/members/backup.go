@@ -16,22 +16,24 @@ import (
 )
 
 const (
-	backupMethod = "backup" // backupRequest; what was asked for comes as a stream of kindBackup, with the request's id
-	replayMethod = "replay" // replayRequest
+	// backupMethod takes a backupRequest. The backup arrives as a stream of kindBackup, with the request's ID as its
+	// header.
+	backupMethod = "backup"
+	replayMethod = "replay" // takes a replayRequest
 
-	// kindBackupOrder is a stream that requests a compressed backup. Its header is a backupRequest, and its body is
+	// kindBackupRequest is a stream that requests a compressed backup. Its header is a backupRequest, and its body is
 	// the manifest of the base, which can be too large for a call.
-	kindBackupOrder byte = 'o'
+	kindBackupRequest byte = 'o'
 
-	kindBackup  byte = 'b'
-	backupStart      = 10 * time.Second // until a core has begun to send
+	kindBackup         byte = 'b'
+	backupStartTimeout      = 10 * time.Second // for the other node to start sending
 )
 
 type backupRequest struct {
 	ID     uint64   `json:"id"`
 	Groups []uint32 `json:"groups"`
 
-	Incremental bool `json:"incremental,omitempty"` // only in kindBackupOrder
+	Incremental bool `json:"incremental,omitempty"` // only in kindBackupRequest
 }
 
 type replayRequest struct {
@@ -39,21 +41,21 @@ type replayRequest struct {
 	Seq   uint64 `json:"seq"`
 }
 
-// fetch is a backup that another core was asked for.
+// fetch is a backup that this node has requested from another core node.
 type fetch struct {
 	body chan io.Reader
 	done chan struct{}
 	io.Reader
 }
 
-// Close lets the sender go.
+// Close ends the sender's stream, by letting receiveStream return.
 func (f *fetch) Close() error {
 	close(f.done)
 	return nil
 }
 
-// handleOperator answers what cores ask each other on behalf of an operator.
-func (n *Node) handleOperator() {
+// handleOperatorCalls registers the methods that core nodes call on each other to serve an operator's request.
+func (n *Node) handleOperatorCalls() {
 	n.raft.Handle(backupMethod, false, n.sendBackup)
 	n.raft.Handle(commitsMethod, false, n.sendCommits)
 	n.raft.Handle(purgeMethod, false, n.purgeStore)
@@ -77,7 +79,7 @@ func (n *Node) sendBackup(_ context.Context, from stream.Peer, req []byte) ([]by
 	})
 }
 
-// sendCompressedBackup handles a stream of kindBackupOrder.
+// sendCompressedBackup handles a stream of kindBackupRequest.
 func (n *Node) sendCompressedBackup(from stream.Peer, header []byte, body io.Reader) (err error) {
 	var r backupRequest
 	if err := json.Unmarshal(header, &r); err != nil {
@@ -110,7 +112,7 @@ type writerTo func(io.Writer) error
 
 func (f writerTo) WriteTo(w io.Writer) (int64, error) { return 0, f(w) }
 
-// FetchBackup asks a core for an uncompressed backup of some groups. The caller closes what it returns.
+// FetchBackup requests an uncompressed backup of some groups from a core node. The caller must close the reader.
 func (n *Node) FetchBackup(ctx context.Context, node uint64, groups []uint32) (io.ReadCloser, error) {
 	return n.fetchBackup(ctx, backupRequest{Groups: groups}, func(ctx context.Context, req []byte) error {
 		_, err := n.raft.Call(ctx, node, backupMethod, req)
@@ -118,8 +120,8 @@ func (n *Node) FetchBackup(ctx context.Context, node uint64, groups []uint32) (i
 	})
 }
 
-// FetchCompressedBackup is FetchBackup for a compressed backup, which is incremental if base is not nil. A core that
-// rejects the request, as older releases do, is asked for an uncompressed one.
+// FetchCompressedBackup is FetchBackup for a compressed backup, which is incremental if base is not nil. If the other
+// node rejects the request, it falls back to an uncompressed backup.
 func (n *Node) FetchCompressedBackup(ctx context.Context, node uint64, groups []uint32,
 	base *persistence.Manifest) (io.ReadCloser, error) {
 	var body io.WriterTo = strings.NewReader("")
@@ -128,7 +130,7 @@ func (n *Node) FetchCompressedBackup(ctx context.Context, node uint64, groups []
 	}
 	r := backupRequest{Groups: groups, Incremental: base != nil}
 	part, err := n.fetchBackup(ctx, r, func(ctx context.Context, req []byte) error {
-		return n.raft.Stream(ctx, node, kindBackupOrder, req, body)
+		return n.raft.Stream(ctx, node, kindBackupRequest, req, body)
 	})
 	if _, rejected := errors.AsType[*stream.RemoteError](err); rejected {
 		n.log.Warn("a node cannot compress its part of a backup; requesting it uncompressed", "error", err)
@@ -154,7 +156,7 @@ func (n *Node) fetchBackup(ctx context.Context, r backupRequest,
 		defer n.mu.Unlock()
 		delete(n.fetches, r.ID)
 	}()
-	start, cancel := context.WithTimeout(ctx, backupStart)
+	start, cancel := context.WithTimeout(ctx, backupStartTimeout)
 	defer cancel()
 	if err = send(start, req); err == nil {
 		select {
@@ -168,9 +170,10 @@ func (n *Node) fetchBackup(ctx context.Context, r backupRequest,
 	return nil, fmt.Errorf("a core node that holds %d of the shards did not send them: %w", len(r.Groups), err)
 }
 
-// fetched hands a backup that arrives to who asked for it, and returns when it was read.
-func (n *Node) fetched(from stream.Peer, kind byte, header []byte, body io.Reader) error {
-	if kind == kindBackupOrder {
+// receiveStream handles a bulk stream on the Raft port: a request for a backup, or a backup. It passes a backup to the
+// waiting fetchBackup, and returns when the reader has been closed.
+func (n *Node) receiveStream(from stream.Peer, kind byte, header []byte, body io.Reader) error {
+	if kind == kindBackupRequest {
 		return n.sendCompressedBackup(from, header, body)
 	}
 	if kind != kindBackup || len(header) != 8 {

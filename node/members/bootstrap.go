@@ -16,18 +16,19 @@ import (
 )
 
 const (
-	joinEvery = 500 * time.Millisecond // between two rounds of asking to be let in
-	joinWait  = 5 * time.Second        // for one answer
-	nameWait  = 30 * time.Second       // until the node that had the name, and lost its disk, counts as down
-	sayEvery  = 10 * time.Second       // between two lines that say what is waited for
+	joinInterval = 500 * time.Millisecond // between attempts to join
+	joinTimeout  = 5 * time.Second        // for one attempt
+	nameWait     = 30 * time.Second       // for an earlier node with this name, which lost its disk, to count as down
+	logInterval  = 10 * time.Second       // between log lines about what the node is waiting for
 )
 
-// bootstrapMethod is what nodes that found a cluster together ask each other.
+// bootstrapMethod carries the calls between nodes that create a cluster together.
 const bootstrapMethod = "birth"
 
 func (n *Node) openBootstrap() (err error) {
 	cfg := bootstrap.Config{
-		Dir: n.cfg.Dir, Name: n.cfg.Name, Expect: n.cfg.Expect, Join: n.cfg.Join, Addr: address(n.cfg.Advertise, n.cfg.GossipPort), Logger: n.log,
+		Dir: n.cfg.Dir, Name: n.cfg.Name, Expect: n.cfg.Expect, Join: n.cfg.Join,
+		Addr: address(n.cfg.Advertise, n.cfg.GossipPort), Logger: n.log,
 	}
 	if n.cfg.Store != nil {
 		id := n.cfg.Store.Identity()
@@ -40,11 +41,11 @@ func (n *Node) openBootstrap() (err error) {
 	return nil
 }
 
-// BootstrapOrJoin starts a cluster or joins one, and returns the identity that the node's data directory is to be made
-// with. It waits until that has happened. Only a node without a directory calls it.
+// BootstrapOrJoin blocks until the node has created or joined a cluster, and returns the identity for its new data
+// directory. Only a core node with an empty directory calls it.
 func (n *Node) BootstrapOrJoin(ctx context.Context) (persistence.Identity, error) {
 	id := persistence.Identity{Node: n.self.Node, Name: n.self.Name}
-	d, err := n.bootstrap.Decide(ctx, world{n})
+	d, err := n.bootstrap.Decide(ctx, bootstrapPeers{n})
 	if err != nil {
 		return id, err
 	}
@@ -59,16 +60,16 @@ func (n *Node) BootstrapOrJoin(ctx context.Context) (persistence.Identity, error
 	}
 	n.level.raise(release.OfRecords(joined.Cluster.Writes()))
 	n.mu.Lock()
-	n.table = joined.Nodes
+	n.nodeTable = joined.Nodes
 	n.mu.Unlock()
 	id.Cluster, id.BornAt, id.Joined = joined.Cluster.ID, joined.Cluster.Born.UnixMilli(), true
 	return id, nil
 }
 
-// world is what a bootstrap sees and hears of other nodes.
-type world struct{ n *Node }
+// bootstrapPeers lets package bootstrap list and call the other core nodes.
+type bootstrapPeers struct{ n *Node }
 
-func (w world) Candidates() (list []bootstrap.Node) {
+func (w bootstrapPeers) Candidates() (list []bootstrap.Node) {
 	for _, m := range w.n.gossip.Members() {
 		if m.Role&gossip.Core != 0 {
 			list = append(list, bootstrap.Node{ID: m.Node, Name: m.Name, Expect: m.Expect, Cluster: m.Cluster})
@@ -77,7 +78,7 @@ func (w world) Candidates() (list []bootstrap.Node) {
 	return list
 }
 
-func (w world) Call(ctx context.Context, to bootstrap.Node, req []byte) ([]byte, error) {
+func (w bootstrapPeers) Call(ctx context.Context, to bootstrap.Node, req []byte) ([]byte, error) {
 	for _, m := range w.n.gossip.Members() {
 		if m.Node == to.ID {
 			return w.n.raft.CallAddr(ctx, m.Raft, bootstrapMethod, req)
@@ -86,28 +87,29 @@ func (w world) Call(ctx context.Context, to bootstrap.Node, req []byte) ([]byte,
 	return nil, fmt.Errorf("node %s is unreachable", to.Name)
 }
 
-// join asks any core of the cluster to be let in, until one does.
+// join asks the reachable core nodes to admit this node. It retries until they admit it or reject it for good.
 func (n *Node) join(ctx context.Context) (meta.Joined, error) { return n.retryJoin(ctx, n.joinOnce) }
 
 func (n *Node) retryJoin(ctx context.Context, once func(context.Context) (meta.Joined, error)) (meta.Joined, error) {
 	said := time.Now()
-	var taken time.Time // since when all answers have been that the name is in use
+	var nameTakenAt time.Time // when the current run of ErrNameInUse began
 	for {
 		joined, err := once(ctx)
 		if !errors.Is(err, meta.ErrNameInUse) {
-			taken = time.Time{}
-		} else if taken.IsZero() {
-			taken = time.Now()
+			nameTakenAt = time.Time{}
+		} else if nameTakenAt.IsZero() {
+			nameTakenAt = time.Now()
 		}
 		switch {
-		case err == nil, errors.Is(err, meta.ErrGone), errors.Is(err, meta.ErrVersion), !taken.IsZero() && time.Since(taken) > nameWait:
+		case err == nil, errors.Is(err, meta.ErrGone), errors.Is(err, meta.ErrVersion),
+			!nameTakenAt.IsZero() && time.Since(nameTakenAt) > nameWait:
 			return joined, err
-		case time.Since(said) > sayEvery:
+		case time.Since(said) > logInterval:
 			said = time.Now()
 			n.log.Warn("not admitted to the cluster yet", "error", err)
 		}
 		select {
-		case <-time.After(joinEvery):
+		case <-time.After(joinInterval):
 		case <-ctx.Done():
 			return joined, fmt.Errorf("joining: %w", ctx.Err())
 		}
@@ -115,7 +117,7 @@ func (n *Node) retryJoin(ctx context.Context, once func(context.Context) (meta.J
 }
 
 func (n *Node) joinOnce(ctx context.Context) (meta.Joined, error) {
-	ctx, cancel := context.WithTimeout(ctx, joinWait)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	cores, err := n.reachableCores()
 	if err != nil {
@@ -135,15 +137,15 @@ func (n *Node) joinOnce(ctx context.Context) (meta.Joined, error) {
 func (n *Node) metaNode() meta.Node {
 	m := n.gossip.Self()
 	return meta.Node{
-		ID: m.Node, Name: m.Name, Zone: m.Zone, Version: m.Version, Gossip: m.Gossip, Actor: m.Actor, Raft: m.Raft, Incarnation: m.Incarnation,
-		Records: meta.Versions{1, n.cfg.Release.Records()},
+		ID: m.Node, Name: m.Name, Zone: m.Zone, Version: m.Version, Gossip: m.Gossip, Actor: m.Actor, Raft: m.Raft,
+		Incarnation: m.Incarnation, Records: meta.Versions{1, n.cfg.Release.Records()},
 	}
 }
 
-var errNobody = errors.New("no core node of an existing cluster is reachable")
+var errNoCore = errors.New("no core node of an existing cluster is reachable")
 
-// reachableCores returns the core nodes of an existing cluster that gossip sees. It returns meta.ErrVersion if this node
-// must not join them.
+// reachableCores returns the core nodes of an existing cluster that gossip sees. It returns meta.ErrVersion if this
+// node must not join them.
 func (n *Node) reachableCores() (cores []gossip.Member, err error) {
 	members := n.gossip.Members()
 	for _, m := range members {
@@ -153,34 +155,35 @@ func (n *Node) reachableCores() (cores []gossip.Member, err error) {
 		}
 	}
 	if len(cores) == 0 {
-		return nil, errNobody
+		return nil, errNoCore
 	}
 	return cores, n.checkCluster(members)
 }
 
-// FindCluster is the cluster that the cores in sight belong to: an edge waits for it.
+// FindCluster waits until gossip sees a core node of an existing cluster, and returns that cluster's ID. Edge nodes
+// call it instead of BootstrapOrJoin.
 func (n *Node) FindCluster(ctx context.Context) (string, error) {
 	said := time.Now()
 	for {
 		switch cores, err := n.reachableCores(); {
 		case err == nil:
 			return cores[0].Cluster, nil
-		case !errors.Is(err, errNobody):
+		case !errors.Is(err, errNoCore):
 			return "", err
 		}
-		if time.Since(said) > sayEvery {
+		if time.Since(said) > logInterval {
 			said = time.Now()
 			n.log.Warn("no core node of an existing cluster is reachable yet", "join", n.cfg.Join)
 		}
 		select {
-		case <-time.After(joinEvery / 5):
+		case <-time.After(joinInterval / 5):
 		case <-ctx.Done():
 			return "", fmt.Errorf("joining: %w", ctx.Err())
 		}
 	}
 }
 
-// NewID is a new node id: random, never 0.
+// NewID returns a random node ID, which is never 0.
 func NewID() uint64 {
 	var b [8]byte
 	_, _ = rand.Read(b[:])

@@ -12,7 +12,7 @@ import (
 func (n *Node) Cores() (cores []meta.Node) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, m := range n.table {
+	for _, m := range n.nodeTable {
 		if m.State != meta.Lost && m.State != meta.Left {
 			cores = append(cores, m)
 		}

@@ -10,10 +10,10 @@ import (
 
 const countersMethod = "counters"
 
-// countersTime is how long a process may take to tell its counters.
-const countersTime = 500 * time.Millisecond
+// countersTimeout limits how long Counters waits for a node.
+const countersTimeout = 500 * time.Millisecond
 
-// Traffic counts the bytes that this process has put on the network for the cluster: see gossip.Traffic and stream.Sent.
+// Traffic returns the number of bytes that this process has sent to other nodes, by port.
 func (n *Node) Traffic() (gossip, actor, raft uint64) {
 	if n.raft != nil {
 		raft = n.raft.Sent()
@@ -21,7 +21,7 @@ func (n *Node) Traffic() (gossip, actor, raft uint64) {
 	return n.gossip.Traffic(), n.actor.Sent(), raft
 }
 
-// Skipped counts what one of two builds does not know: see stream.Net.
+// Skipped returns how many messages were dropped because the build at one end does not support them.
 func (n *Node) Skipped() uint64 {
 	sum := n.actor.Skipped()
 	if n.raft != nil {
@@ -30,31 +30,33 @@ func (n *Node) Skipped() uint64 {
 	return sum
 }
 
-// handleCounters lets others ask for this process's counters.
+// handleCounters registers the method that returns this process's counters.
 func (n *Node) handleCounters() {
 	if n.cfg.Counters == nil {
 		return
 	}
-	n.actor.Handle(countersMethod, false, func(context.Context, stream.Peer, []byte) ([]byte, error) { return n.cfg.Counters(), nil })
+	n.actor.Handle(countersMethod, false, func(context.Context, stream.Peer, []byte) ([]byte, error) {
+		return n.cfg.Counters(), nil
+	})
 }
 
-// Counters asks each process that is connected for its counters; by node, this one included. Who does not answer in
-// half a second is left out.
+// Counters returns the counters of all connected nodes, including this one, by node ID. It omits nodes that don't
+// respond within countersTimeout.
 func (n *Node) Counters(ctx context.Context) map[uint64][]byte {
-	ctx, cancel := context.WithTimeout(ctx, countersTime)
+	ctx, cancel := context.WithTimeout(ctx, countersTimeout)
 	defer cancel()
 	var mu sync.Mutex
 	var asked sync.WaitGroup
 	all := map[uint64][]byte{}
-	for _, m := range newest(n.gossip.Members()) {
+	for _, m := range newestProcesses(n.gossip.Members()) {
 		asked.Go(func() {
-			told, err := n.actor.Call(ctx, m.Node, countersMethod, nil)
+			encoded, err := n.actor.Call(ctx, m.Node, countersMethod, nil)
 			if err != nil {
-				return // it is down, or of a version that does not count
+				return // the node is unreachable or slow
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			all[m.Node] = told
+			all[m.Node] = encoded
 		})
 	}
 	asked.Wait()

@@ -66,8 +66,8 @@ func (n *Node) fetchCommits(ctx context.Context, nodes []uint64) (highest map[ui
 }
 
 // AwaitCurrent waits briefly for this node's replicas to apply what their leaders have committed, and returns the
-// groups that have. leaders maps each group to its leader. If a leader is unknown, unreachable or too old to be asked,
-// it waits for the replica to apply its own log instead.
+// groups that have. leaders maps each group to its leader. If a leader is unknown or unreachable, it waits for the
+// replica to apply its own log instead.
 func (n *Node) AwaitCurrent(ctx context.Context, leaders map[uint32]uint64) (map[uint32]bool, error) {
 	engine := n.engine.Load()
 	if engine == nil {

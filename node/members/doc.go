@@ -1,7 +1,7 @@
-// Package members makes a process a member of a cluster. It wires gossip (who is there), the two ports of streams
-// (links between edges and cores, and what replicates), the bootstrap of a cluster or joining one, and the agent of the
-// meta group, to the core and the edge of the process.
+// Package members connects a process to its cluster. It runs gossip, which finds the other nodes, and the streams on
+// two ports: the actor port carries the links between edge and core nodes, and the Raft port carries replication. It
+// also creates or joins the cluster, and runs the agent of the meta group.
 //
-// Gossip is a hint: it says whom to connect to, which edges a shard waits for, and when an edge's lapsed lease may be
-// believed. Who holds which shard is the meta group's word alone.
+// Gossip is only a hint. It determines which nodes to connect to, which edge nodes an opening shard waits for, and when
+// an expired lease means that an edge node is gone. Only the meta group decides which node holds which shard.
 package members

@@ -41,8 +41,8 @@ func (n *Node) Replication() Replication { return n.health.replication() }
 
 // health follows the meta group's view, for readiness and metrics.
 //
-// Once the node has held its share it stays ready, because a later rebalancing or another node's failure is no reason
-// to take clients away from it.
+// Once the node has held its share of the shards, it stays ready. A later rebalancing or another node's failure is no
+// reason to take clients away from it.
 type health struct {
 	mu       sync.Mutex
 	hasShare bool
@@ -90,7 +90,7 @@ func (h *health) record(self uint64, view meta.View, err error) {
 	}
 }
 
-// shortfall says why the node is not ready yet, or returns "" once it has held its share.
+// shortfall returns why the node is not ready yet, or "" once it has held its share of the shards.
 func (h *health) shortfall() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -17,7 +17,7 @@ const (
 	lostHold = 2 * time.Minute  // for a node that vanished without leaving, as in a partition
 )
 
-// level is this node's knowledge of the cluster level.
+// level tracks the cluster level, as far as this node knows it.
 type level struct {
 	value  atomic.Uint32 // only rises
 	raised chan struct{} // wakes publishLevel
@@ -49,14 +49,14 @@ func (l *level) raise(to release.Level) {
 	}
 }
 
-// hold replaces what is known about a node, so that its upgrade ends its hold at once.
+// hold sets a node's hold. It replaces the previous one, so the level can rise as soon as that node is upgraded.
 func (l *level) hold(node string, r release.Level, d time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.holds[node] = hold{r, time.Now().Add(d)}
 }
 
-// allows reports whether no hold is in the way of a level.
+// allows reports whether the level may rise to the given one, which requires that no hold is below it.
 func (l *level) allows(to release.Level) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -76,7 +76,7 @@ func (n *Node) Level() release.Level { return min(release.Level(n.level.value.Lo
 // nodes. On a core node it runs in every round of the meta group.
 func (n *Node) observeReleases(members []gossip.Member) {
 	for _, m := range members {
-		if n.ours(m) {
+		if n.inCluster(m) {
 			n.level.raise(m.Level)
 		}
 		if n.Level() < n.cfg.Release {

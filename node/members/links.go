@@ -14,24 +14,25 @@ import (
 	"muster/cluster/stream"
 )
 
-// Classes of the actor port: those of links, and what shards send each other.
+// The actor port has the traffic classes of package link, and one more for messages between shards.
 const (
-	routes  = stream.Class(link.Bulk) + 1
-	classes = int(routes) + 1
+	classRoute = stream.Class(link.Bulk) + 1
+	classes    = int(classRoute) + 1
 
 	kindRoute = link.LastKind + 1
 )
 
-// remote is the links with another process.
+// remote holds the links to another process.
 type remote struct {
 	*link.Remote
 	incarnation uint64
-	end         link.Edge // our edge's; nil: the other process is no core
+	edgeEnd     link.Edge // the local edge's end of the link; nil if the other process is not a core node
 }
 
-// up begins an epoch with a process. What there was with an older process of the node ends first: an edge has one link
-// at a time with a core. A core that was replaced gets none: it has its successor's name.
-func (n *Node) up(p stream.Peer) {
+// peerUp starts a link epoch with a process. It first closes the links to an earlier process of that node, because an
+// edge has only one link to a core node at a time. A superseded core node gets no link, because its replacement has the
+// same name.
+func (n *Node) peerUp(p stream.Peer) {
 	if n.superseded(p.Node) {
 		return
 	}
@@ -50,7 +51,7 @@ func (n *Node) up(p stream.Peer) {
 	f.Up()
 }
 
-// newRemote makes the ends that this process and the other one can have.
+// newRemote creates the links that the roles of the two processes allow.
 func (n *Node) newRemote(p stream.Peer) *remote {
 	cfg := link.RemoteConfig{
 		Peer: p.Name, Incarnation: p.Incarnation, Log: n.log,
@@ -61,14 +62,14 @@ func (n *Node) newRemote(p stream.Peer) *remote {
 	if n.core != nil {
 		cfg.Core = n.core
 	}
-	if n.edge != nil && n.role(p.Node)&gossip.Core != 0 {
+	if n.edge != nil && n.roleOf(p.Node)&gossip.Core != 0 {
 		cfg.Edge = n.edge.Core()
 	}
 	return &remote{link.NewRemote(cfg), p.Incarnation, cfg.Edge}
 }
 
-// role of a node; one that is not known may be both.
-func (n *Node) role(node uint64) gossip.Role {
+// roleOf returns a node's role. It assumes both roles if gossip does not know the node.
+func (n *Node) roleOf(node uint64) gossip.Role {
 	for _, m := range n.gossip.Members() {
 		if m.Node == node {
 			return m.Role
@@ -77,12 +78,12 @@ func (n *Node) role(node uint64) gossip.Role {
 	return gossip.Core | gossip.Edge
 }
 
-func (n *Node) down(p stream.Peer, refused bool) {
+func (n *Node) peerDown(p stream.Peer, refused bool) {
 	if f := n.remoteTo(p.Node); f != nil && f.incarnation == p.Incarnation {
 		f.Down(refused)
 	}
 	select {
-	case n.look <- struct{}{}: // not from here: it may let p go
+	case n.streamDown <- struct{}{}: // reconcile may remove p, which is not allowed in its own callback
 	default:
 	}
 }
@@ -102,8 +103,8 @@ func (n *Node) allRemotes() (all []*remote) {
 	return all
 }
 
-// receive takes a message of the actor port.
-func (n *Node) receive(from stream.Peer, c stream.Class, kind byte, payload []byte) {
+// receiveMessage handles a message on the actor port.
+func (n *Node) receiveMessage(from stream.Peer, c stream.Class, kind byte, payload []byte) {
 	switch {
 	case kind <= link.LastKind:
 		if f := n.remoteTo(from.Node); f != nil {
@@ -121,7 +122,7 @@ func (n *Node) receive(from stream.Peer, c stream.Class, kind byte, payload []by
 
 var errNoRoute = errors.New("members: the shard has no known leader")
 
-// Route carries a message to the shard's leader: see shard.Config.
+// Route implements shard.Config.Route. It sends a message to the shard's leader.
 func (n *Node) Route(shard uint32, m *link.Up) error {
 	leader, err := n.leader(shard)
 	if err != nil {
@@ -130,10 +131,10 @@ func (n *Node) Route(shard uint32, m *link.Up) error {
 	return n.routeTo(leader, m)
 }
 
-// leader is the other node that leads a shard. Edges are told at once when one opens; the agent of a core without a
-// replica of it, a second later.
+// leader returns the ID of the other node that leads a shard. It asks the local edge first, which learns of a new
+// leader immediately. The meta agent can take a second longer if this node has no replica of the shard.
 func (n *Node) leader(shard uint32) (uint64, error) {
-	if node := n.edgesLeader(shard); node != 0 {
+	if node := n.leaderFromEdge(shard); node != 0 {
 		return node, nil
 	}
 	if node := n.agent.Leader(shard); node != 0 && node != n.self.Node {
@@ -142,12 +143,12 @@ func (n *Node) leader(shard uint32) (uint64, error) {
 	return 0, fmt.Errorf("%w: %d", errNoRoute, shard)
 }
 
-// edgesLeader is the other node to which our edge sends what is for a shard; 0: there is none.
-func (n *Node) edgesLeader(shard uint32) uint64 {
+// leaderFromEdge returns the other node to which the local edge sends a shard's messages, or 0 if there is none.
+func (n *Node) leaderFromEdge(shard uint32) uint64 {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for node, f := range n.remotes {
-		if f.end != nil && n.edge.Leads(f.end, shard) {
+		if f.edgeEnd != nil && n.edge.Leads(f.edgeEnd, shard) {
 			return node
 		}
 	}
@@ -159,33 +160,33 @@ func (n *Node) routeTo(node uint64, m *link.Up) error {
 	if err != nil {
 		return err
 	}
-	return n.actor.Send(node, routes, kindRoute, b)
+	return n.actor.Send(node, classRoute, kindRoute, b)
 }
 
-// Leaving tells the node that is about to lead a shard what this one has of it in memory alone.
-func (n *Node) Leaving(ctx context.Context, shard uint32, to uint64) error {
+// SendHandover sends a shard's in-memory state to the node that is about to lead it.
+func (n *Node) SendHandover(ctx context.Context, shard uint32, to uint64) error {
 	return n.core.Leaving(ctx, shard, func(m *link.Up) error { return n.routeTo(to, m) })
 }
 
-// Alive are the edges that gossip holds alive: see shard.Config. Each process of the cluster counts, as a core without
-// clients has an edge for the HTTP API; one that is about to join has nothing to announce.
+// Alive implements shard.Config.Alive. It lists every process of the cluster, because even a core node without clients
+// runs an edge for the HTTP API. It omits processes that have not joined yet, which have nothing to announce.
 //
-// A core that has just started knows only those who have found it. If all cores were killed, their shards open again before the edges
-// are heard of.
+// all is false shortly after the start, when this node knows only the nodes that have found it. After all core nodes
+// were killed, for example, the shards reopen before gossip has found the edge nodes.
 func (n *Node) Alive() (edges []presence.Edge, all bool) {
 	for _, m := range n.gossip.Members() {
-		if !n.ours(m) {
+		if !n.inCluster(m) {
 			continue
 		}
 		edges = append(edges, presence.Edge{Name: m.Name, Incarnation: m.Incarnation})
 	}
-	return edges, time.Since(n.began) > introduction
+	return edges, time.Since(n.startedAt) > discoveryTime
 }
 
-// introduction is how long it takes until a core that has started knows the edges: they look for it all the time.
-const introduction = 3 * time.Second
+// discoveryTime is how long edge nodes, which retry continuously, need to find a core node that has just started.
+const discoveryTime = 3 * time.Second
 
-// Others are the counts of the other cores: see shard.Config.
+// Others implements shard.Config.Others. It sums the counts of the other core nodes that are connected.
 func (n *Node) Others() (sessions, lost uint64) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

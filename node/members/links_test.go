@@ -18,9 +18,10 @@ func (h *hearing) Leads(core link.Edge, shard uint32) bool { return shard == 7 &
 func TestRoutesFollowWhatTheEdgeHears(t *testing.T) {
 	type end struct{ link.Edge }
 	edge := &hearing{}
-	n := &Node{edge: edge, agent: &meta.Agent{}, remotes: map[uint64]*remote{2: {end: &end{}}, 3: {end: &end{}}, 4: {}}}
+	n := &Node{edge: edge, agent: &meta.Agent{},
+		remotes: map[uint64]*remote{2: {edgeEnd: &end{}}, 3: {edgeEnd: &end{}}, 4: {}}}
 	for _, want := range []uint64{2, 3} {
-		edge.leader = n.remotes[want].end
+		edge.leader = n.remotes[want].edgeEnd
 		if got, err := n.leader(7); got != want {
 			t.Errorf("to node %d (%v), want %d", got, err, want)
 		}

@@ -11,20 +11,23 @@ import (
 	"muster/persistence"
 )
 
-// An older copy of a data directory must not vote: what only it and a lost node had acknowledged would be gone without
-// a word. Nor must two copies at once. So cores keep marks of each other's disks. Pongs tell how far a disk is synced,
-// and each handshake tells the other end its mark, and whether the process lives that the mark is of.
+// An outdated copy of a data directory must not vote: writes that only this node and a lost node had acknowledged would
+// silently disappear. Two copies of one directory must not run at the same time either.
+//
+// To detect both cases, core nodes keep a mark of each other's disks (persistence.Mark). Each pong reports how far the
+// sender's disk is synced. Each handshake returns that mark to its owner, with a flag that is set if the process that
+// reported it is still connected.
 
 const (
-	markMethod = "mark" // asks for nothing: the handshake has it
-	keepEvery  = 10 * time.Second
-	markWait   = 3 * time.Second        // for cores that are starting too
-	markCall   = time.Second            // for one answer
-	markAgain  = 100 * time.Millisecond // between two calls of one core
+	markMethod       = "mark" // does nothing: the call's handshake carries the mark
+	markSaveInterval = 10 * time.Second
+	marksTimeout     = 3 * time.Second        // for core nodes that are also starting
+	markCallTimeout  = time.Second            // for one call
+	markRetryDelay   = 100 * time.Millisecond // between calls to the same node
 )
 
-// askForMarks asks the other cores that it reaches for their marks of this node's disk, and whoever is where this node
-// was.
+// askForMarks checks this node's disk against the marks of all reachable core nodes. It also calls this node's previous
+// address, where the original of a copied directory may still be running.
 func (n *Node) askForMarks() error {
 	if n.cfg.Store == nil {
 		return nil
@@ -33,7 +36,7 @@ func (n *Node) askForMarks() error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(n.ctx, markWait)
+	ctx, cancel := context.WithTimeout(n.ctx, marksTimeout)
 	defer cancel()
 	answers, asked := make(chan error, len(s.Nodes)), 0
 	for _, m := range s.Nodes {
@@ -50,52 +53,54 @@ func (n *Node) askForMarks() error {
 	return nil
 }
 
-// askForMark returns an error if this node must not start. again: the core may be starting, as this one is.
-func (n *Node) askForMark(ctx context.Context, addr string, again bool) (copied error) {
+// askForMark calls one node, and returns an error if its mark shows that this node must not start. If retry is set, it
+// keeps calling an unreachable node, which may also be starting.
+func (n *Node) askForMark(ctx context.Context, addr string, retry bool) (copied error) {
 	for {
-		call, cancel := context.WithTimeout(ctx, markCall)
+		call, cancel := context.WithTimeout(ctx, markCallTimeout)
 		_, err := n.raft.CallAddr(call, addr, markMethod, nil)
 		cancel()
 		switch {
 		case n.cfg.Store.Err() != nil:
 			return n.cfg.Store.Err()
-		case errors.Is(err, persistence.ErrCopied): // perhaps until somebody notices that the last process has ended
+		case errors.Is(err, persistence.ErrCopied): // the previous process may have just exited
 			copied = err
-		case again && (errors.Is(err, stream.ErrDown) || errors.Is(err, context.DeadlineExceeded)):
+		case retry && (errors.Is(err, stream.ErrDown) || errors.Is(err, context.DeadlineExceeded)):
 		default:
 			return nil
 		}
 		select {
-		case <-time.After(markAgain):
+		case <-time.After(markRetryDelay):
 		case <-ctx.Done():
 			return copied
 		}
 	}
 }
 
-// mark is what this node knows of another one's disk.
-func (n *Node) mark(node, lives uint64) string {
+// encodeMark implements stream.Config.Mark. It encodes this node's mark of another node's disk, and appends a byte if
+// the process that reported the mark is the connected one.
+func (n *Node) encodeMark(node, connected uint64) string {
 	store := n.store.Load()
 	if store == nil {
 		return ""
 	}
 	m := store.Peer(node)
 	if node == n.self.Node {
-		lives = n.self.Incarnation
-		m = persistence.Mark{Start: lives, At: store.Synced()}
+		connected = n.self.Incarnation
+		m = persistence.Mark{Start: connected, At: store.Synced()}
 	}
 	if m.Start == 0 {
 		return ""
 	}
 	b := binary.AppendUvarint(binary.AppendUvarint(nil, m.Start), m.At)
-	if lives == m.Start {
+	if connected == m.Start {
 		b = append(b, 1)
 	}
 	return string(b)
 }
 
-// marked compares another node's mark of this one's disk with the disk.
-func (n *Node) marked(from stream.Peer, mark string) error {
+// checkMark implements stream.Config.Marked. It compares this node's disk with another node's mark of it.
+func (n *Node) checkMark(from stream.Peer, mark string) error {
 	start, k := binary.Uvarint([]byte(mark))
 	at, l := binary.Uvarint([]byte(mark)[max(k, 0):])
 	store := n.store.Load()
@@ -105,9 +110,9 @@ func (n *Node) marked(from stream.Peer, mark string) error {
 	return store.Compare(persistence.Mark{Start: start, At: at}, len(mark) > k+l, from.Name)
 }
 
-// keepMarks stores what pongs have told.
-func (n *Node) keepMarks() {
-	tick := time.NewTicker(keepEvery)
+// saveMarks writes the marks from pongs to disk, periodically and once more when the node stops.
+func (n *Node) saveMarks() {
+	tick := time.NewTicker(markSaveInterval)
 	defer tick.Stop()
 	for on := true; on; {
 		select {
@@ -116,7 +121,7 @@ func (n *Node) keepMarks() {
 			on = false
 		}
 		if n.store.Load().KeepMarks() != nil {
-			return // the store has failed, and said so
+			return // the store has failed, and has reported that itself
 		}
 	}
 }

@@ -25,20 +25,20 @@ import (
 	"muster/persistence"
 )
 
-// Config of a Node.
+// Config configures a Node.
 type Config struct {
 	Name, Version, Zone string
-	Core, Edge          bool // what the process does
+	Core, Edge          bool // the node's roles
 
-	Quota                           *listen.Quota // of connections
+	Quota                           *listen.Quota // limits incoming connections
 	Bind, Advertise                 string        // IP addresses
-	GossipPort, ActorPort, RaftPort int           // 0: any that is free
+	GossipPort, ActorPort, RaftPort int           // 0 picks a free port
 	Join                            []string      // gossip addresses
 	Expect                          int
-	// Secrets of the cluster: the first is used, the others are accepted too; none: plain text on loopback. It is
-	// asked again every 5 s, as is CA.
+	// Secrets returns the cluster secrets. The node uses the first and accepts all of them. With none, traffic is
+	// unencrypted, which is allowed only on loopback. Secrets and CA are called again every 5 s.
 	Secrets func() ([]string, error)
-	CA      func() ([]byte, error) // PEM, see stream.KeysFromCA; it gives nil: the secrets make it
+	CA      func() ([]byte, error) // returns PEM for stream.KeysFromCA, or nil to derive the CA from the secrets
 
 	Release release.Level // of this build
 	Level   release.Level // the cluster level that the data directory has reached
@@ -46,41 +46,43 @@ type Config struct {
 	Needs   release.Level
 	Setting string
 	Files   bool        // this node has a bucket for attachments
-	Fatal   func(error) // the node can never belong to the cluster; nil: it says so and goes on
+	Fatal   func(error) // called if the cluster rejects this node for good; nil: only log that
 
-	Dir    string             // for what a bootstrap must remember; cores
-	Store  *persistence.Store // the data directory; nil: it is empty, or there is none
+	Dir    string             // where a core node keeps its bootstrap state
+	Store  *persistence.Store // nil if the data directory is empty, and on an edge node
 	Logger *slog.Logger
-	Clock  *cluster.Clock // is told what others' clocks say
+	Clock  *cluster.Clock // receives the clock readings of other nodes
 
-	Backups func() *persistence.Store                                 // the open store, which Store is not if the directory was empty; cores
-	Replay  func(ctx context.Context, shard uint32, seq uint64) error // of the webhook, of a shard that this node leads; cores
+	// Backups returns a core node's open store. Unlike Store, it also works if the directory was empty at the start.
+	Backups func() *persistence.Store
+	// Replay resends the webhook events after seq, for a shard that this core node leads.
+	Replay func(ctx context.Context, shard uint32, seq uint64) error
 
-	Counters func() []byte // what others are told of this process in a call of Counters; nil: nothing
+	Counters func() []byte // returns this node's response to Node.Counters; optional
 }
 
-// Node is this process in its cluster.
+// Node is this process's membership in its cluster.
 type Node struct {
-	bootstrap *bootstrap.Bootstrap // nil on an edge
+	bootstrap *bootstrap.Bootstrap // nil on an edge node
 	cfg       Config
 	self      gossip.Member
-	began     time.Time
+	startedAt time.Time
 	log       *slog.Logger
 
-	proofs proofs
-	store  atomic.Pointer[persistence.Store] // nil on an edge, and before there is one
-	other  atomic.Pointer[gossip.Member]     // a core of another cluster that was met
-	gossip *gossip.Gossip
-	actor  *stream.Net
-	raft   *stream.Net // nil on an edge, as are the next three
-	wire   cluster.Transport
-	agent  *meta.Agent
-	engine atomic.Pointer[cluster.Engine]
-	health health
-	level  level
-	probed sync.Map // the release of each process that was probed, by presence.Edge
+	credentials credentials
+	store       atomic.Pointer[persistence.Store] // nil on an edge node, and until the store is open
+	foreignCore atomic.Pointer[gossip.Member]     // the last core node of another cluster that gossip rejected
+	gossip      *gossip.Gossip
+	actor       *stream.Net
+	raft        *stream.Net // nil on an edge node, as are the next three
+	transport   cluster.Transport
+	agent       *meta.Agent
+	engine      atomic.Pointer[cluster.Engine]
+	health      health
+	level       level
+	probed      sync.Map // the release of each process that was probed, by presence.Edge
 
-	core    *actors.Node // set by Serve; nil on an edge
+	core    *actors.Node // set by Serve; nil on an edge node
 	edge    Edge         // set by Serve
 	serving atomic.Bool
 
@@ -88,31 +90,32 @@ type Node struct {
 	ctx     context.Context
 	running sync.WaitGroup
 
-	looking sync.Mutex // taken before mu
+	reconciling sync.Mutex // serializes reconcile and memberDead; locked before mu
 
-	mu      sync.Mutex
-	remotes map[uint64]*remote // by node
-	peers   []stream.Peer      // of the actor port
-	look    chan struct{}      // a stream of it broke
-	table   []meta.Node        // of cores, as told last
-	counts  map[uint64]counts
-	alive   map[presence.Edge]bool // edges that the core was told of
+	mu         sync.Mutex
+	remotes    map[uint64]*remote // by node ID
+	peers      []stream.Peer      // the current peers of the actor port
+	streamDown chan struct{}      // signals that a stream of the actor port has ended
+	nodeTable  []meta.Node        // the core nodes, as the meta group last reported them
+	counts     map[uint64]counts
+	alive      map[presence.Edge]bool // the edges that were reported to the core as alive
 
-	fetches map[uint64]*fetch // backups that others were asked for, by id
+	fetches map[uint64]*fetch // pending requests for backups, by request ID
 }
 
-// Edge is what Serve needs of an edge.
+// Edge is the part of edge.Edge that Serve needs.
 type Edge interface {
 	Core() link.Edge
 	Leads(core link.Edge, shard uint32) bool
 }
 
+// counts is another core node's number of sessions and of lost sessions, for the storm guard.
 type counts struct{ sessions, lost uint64 }
 
-// Start opens the ports and begins to gossip. The node then is found by others; it belongs to
-// the cluster when Found has returned and the caller has made its data directory.
+// Start opens the ports and starts gossip, so that other nodes can find this one. A new core node belongs to the
+// cluster only once BootstrapOrJoin has returned and the caller has created the data directory.
 func Start(cfg Config) (_ *Node, err error) {
-	n := &Node{cfg: cfg, began: time.Now(), log: cfg.Logger, look: make(chan struct{}, 1),
+	n := &Node{cfg: cfg, startedAt: time.Now(), log: cfg.Logger, streamDown: make(chan struct{}, 1),
 		remotes: map[uint64]*remote{}, counts: map[uint64]counts{},
 		alive: map[presence.Edge]bool{}, fetches: map[uint64]*fetch{}}
 	n.ctx, n.stop = context.WithCancel(context.Background())
@@ -123,9 +126,10 @@ func Start(cfg Config) (_ *Node, err error) {
 	}()
 	n.self = gossip.Member{
 		Release: cfg.Release, Wire: [2]uint8{stream.OldestWire, stream.NewestWire}, AnyUser: true, Files: cfg.Files,
-		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone, Version: cfg.Version, Expect: cfg.Expect,
+		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone,
+		Version: cfg.Version, Expect: cfg.Expect,
 	}
-	n.level.init(cfg.Level, n.began)
+	n.level.init(cfg.Level, n.startedAt)
 	if cfg.Core {
 		n.self.Role |= gossip.Core
 		if err := n.openBootstrap(); err != nil {
@@ -139,13 +143,13 @@ func Start(cfg Config) (_ *Node, err error) {
 		n.self.Cluster = cfg.Store.Identity().Cluster
 		n.store.Store(cfg.Store)
 	}
-	if n.proofs, err = cfg.prove(&proofs{}); err != nil {
+	if n.credentials, err = cfg.loadCredentials(&credentials{}); err != nil {
 		return nil, err
 	}
-	if err := n.listen(); err != nil {
+	if err := n.openPorts(); err != nil {
 		return nil, err
 	}
-	if err := n.askForMarks(); err != nil { // before anybody takes this process for the node
+	if err := n.askForMarks(); err != nil { // before gossip announces this process as the node
 		return nil, err
 	}
 	if err := n.startGossip(); err != nil {
@@ -159,17 +163,18 @@ func Start(cfg Config) (_ *Node, err error) {
 
 func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
-// Pings of the actor port are for many edges, and nothing waits for them in a hurry: leases decide.
+// The actor port pings less often than the Raft port, because there can be many edge nodes, and leases already detect
+// their failure.
 const (
 	actorPing    = time.Second
 	actorSilence = 3 * time.Second
 )
 
-// listen opens the ports of the streams.
-func (n *Node) listen() (err error) {
-	if n.actor, err = n.net(stream.Config{
-		Keys: n.proofs.streams, Classes: classes, Relay: true, PingEvery: actorPing, Silence: actorSilence,
-		Receive: n.receive, Up: n.up, Down: n.down, Noted: n.noted, Admit: n.admitActorPeer,
+// openPorts opens the actor port and, on a core node, the Raft port.
+func (n *Node) openPorts() (err error) {
+	if n.actor, err = n.openPort(stream.Config{
+		Keys: n.credentials.streams, Classes: classes, Relay: true, PingEvery: actorPing, Silence: actorSilence,
+		Receive: n.receiveMessage, Up: n.peerUp, Down: n.peerDown, Noted: n.receiveNote, Admit: n.admitActorPeer,
 	}, "actor-port", n.cfg.ActorPort, &n.self.Actor); err != nil {
 		return err
 	}
@@ -177,32 +182,35 @@ func (n *Node) listen() (err error) {
 	if !n.cfg.Core {
 		return nil
 	}
-	n.raft, err = n.net(stream.Config{
-		Keys: n.proofs.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.note, Noted: n.noted, OnStream: n.fetched,
-		Mark: n.mark, Marked: n.marked, Admit: n.admitRaftPeer,
+	n.raft, err = n.openPort(stream.Config{
+		Keys: n.credentials.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.encodeNote,
+		Noted: n.receiveNote, OnStream: n.receiveStream,
+		Mark: n.encodeMark, Marked: n.checkMark, Admit: n.admitRaftPeer,
 	}, "raft-port", n.cfg.RaftPort, &n.self.Raft)
 	if err == nil {
-		n.wire = stream.Raft(n.raft)
-		n.handleOperator()
+		n.transport = stream.Raft(n.raft)
+		n.handleOperatorCalls()
 		n.raft.Handle(markMethod, true, func(context.Context, stream.Peer, []byte) ([]byte, error) { return nil, nil })
-		n.raft.Handle(bootstrapMethod, true, func(_ context.Context, _ stream.Peer, req []byte) ([]byte, error) { return n.bootstrap.Serve(req) })
+		n.raft.Handle(bootstrapMethod, true, func(_ context.Context, _ stream.Peer, req []byte) ([]byte, error) {
+			return n.bootstrap.Serve(req)
+		})
 	}
 	return err
 }
 
-// net opens a port, and notes where others reach it.
-func (n *Node) net(cfg stream.Config, name string, port int, at *string) (*stream.Net, error) {
+// openPort listens for streams on a port, and stores the advertised address in at.
+func (n *Node) openPort(cfg stream.Config, name string, port int, at *string) (*stream.Net, error) {
 	ln, err := net.Listen("tcp", address(n.cfg.Bind, port))
 	if err != nil {
 		return nil, fmt.Errorf("%s: cannot listen: %w", name, err)
 	}
 	*at = address(n.cfg.Advertise, ln.Addr().(*net.TCPAddr).Port)
-	cfg.Self = n.peer(*at)
+	cfg.Self = n.selfPeer(*at)
 	cfg.Listener, cfg.Logger, cfg.Clock = n.cfg.Quota.Guard(ln), n.log, n.cfg.Clock.System
 	return stream.Listen(cfg)
 }
 
-func (n *Node) peer(addr string) stream.Peer {
+func (n *Node) selfPeer(addr string) stream.Peer {
 	return stream.Peer{Node: n.self.Node, Name: n.self.Name, Addr: addr, Incarnation: n.self.Incarnation,
 		Release: n.cfg.Release}
 }
@@ -214,7 +222,8 @@ func (n *Node) startGossip() error {
 	}
 	cfg := gossip.Config{
 		Self: n.self, ClusterName: "muster", Bind: n.cfg.Bind, Port: n.cfg.GossipPort, Advertise: at,
-		Keys: n.proofs.gossip, Logger: n.log, Changed: n.changed, Dead: n.dead, Foreign: n.foreign, Admit: n.cfg.Quota.Admit,
+		Keys: n.credentials.gossip, Logger: n.log, Changed: n.reconcile, Dead: n.memberDead,
+		Foreign: n.recordForeign, Admit: n.cfg.Quota.Admit,
 	}
 	g, err := gossip.Start(cfg)
 	if err != nil {
@@ -224,18 +233,22 @@ func (n *Node) startGossip() error {
 	n.gossip = g
 	n.mu.Unlock()
 	n.running.Go(func() { g.JoinLoop(n.ctx, n.seeds) })
-	n.running.Go(n.followSecrets)
+	n.running.Go(n.watchSecrets)
 	return nil
 }
 
-// Agent makes the agent of the meta group, which tells who holds what, over the rows of the node's store.
-func (n *Node) Agent(store *persistence.Store) (*meta.Agent, error) {
+// CreateAgent records this process's start in the store, and creates the agent of the meta group, which assigns shards
+// to nodes. Serve runs the agent.
+func (n *Node) CreateAgent(store *persistence.Store) (*meta.Agent, error) {
 	n.store.Store(store)
 	if err := store.Begin(n.self.Incarnation); err != nil {
 		return nil, err
 	}
 	id := store.Identity()
-	cfg := meta.Config{Self: n.metaNode(), Known: n.table, Rows: store, Net: n.raft, Logger: n.log, Peers: n.cores, OnNodes: n.told, Now: n.cfg.Clock.Now}
+	cfg := meta.Config{
+		Self: n.metaNode(), Known: n.nodeTable, Rows: store, Net: n.raft, Logger: n.log, Peers: n.coreIDs,
+		OnNodes: n.updateNodeTable, Now: n.cfg.Clock.Now,
+	}
 	cfg.Sizes, cfg.MayRaise, cfg.Admit = store, n.mayRaise, n.admitJoiner
 	if !id.Joined {
 		cfg.Bootstrap = meta.Cluster{ID: id.Cluster, Born: time.UnixMilli(id.BornAt), Shards: link.Shards,
@@ -243,7 +256,7 @@ func (n *Node) Agent(store *persistence.Store) (*meta.Agent, error) {
 	}
 	n.agent = meta.NewAgent(cfg)
 	n.mu.Lock()
-	n.table = n.agent.Nodes() // gossip may be cut, and nobody else tell where the others are
+	n.nodeTable = n.agent.Nodes() // the stored addresses work even if gossip reaches no other node
 	n.mu.Unlock()
 	for _, m := range meta.Methods() {
 		n.raft.Handle(m.Name, m.Open, func(ctx context.Context, from stream.Peer, req []byte) ([]byte, error) {
@@ -253,14 +266,14 @@ func (n *Node) Agent(store *persistence.Store) (*meta.Agent, error) {
 	return n.agent, nil
 }
 
-// Meta is the agent that Agent made; nil on an edge.
+// Meta returns the agent of the meta group, or nil on an edge node.
 func (n *Node) Meta() *meta.Agent { return n.agent }
 
-// Transport of Raft; nil on an edge.
-func (n *Node) Transport() cluster.Transport { return n.wire }
+// Transport returns the Raft transport, or nil on an edge node.
+func (n *Node) Transport() cluster.Transport { return n.transport }
 
-// Serve opens the streams in the cluster: from now on others are linked with the core, which is nil on an edge, and
-// with the edge. engine is the core's.
+// Serve announces that the node belongs to the cluster with the given ID, and starts linking other nodes to its core
+// and edge. core and engine are nil on an edge node.
 func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.Engine) error {
 	n.mu.Lock()
 	n.core, n.edge = core, edge
@@ -275,28 +288,28 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 		n.running.Go(func() { n.agent.Run(n.ctx, engine) })
 		n.running.Go(n.rejoin)
 		n.running.Go(func() { n.health.follow(n.ctx, n.self.Node, n.View) })
-		n.running.Go(n.keepMarks)
+		n.running.Go(n.saveMarks)
 	}
 	n.serving.Store(true)
-	n.changed()
-	n.running.Go(n.watch)
+	n.reconcile()
+	n.running.Go(n.reconcileOnDisconnect)
 	n.running.Go(n.publishLevel)
 	return nil
 }
 
-// watch looks again for whom to be connected with when a stream has broken.
-func (n *Node) watch() {
+// reconcileOnDisconnect calls reconcile whenever a stream of the actor port has ended.
+func (n *Node) reconcileOnDisconnect() {
 	for {
 		select {
-		case <-n.look:
-			n.changed()
+		case <-n.streamDown:
+			n.reconcile()
 		case <-n.ctx.Done():
 			return
 		}
 	}
 }
 
-// rejoin tells the meta group where the node is now.
+// rejoin sends this node's current addresses to the meta group.
 func (n *Node) rejoin() {
 	_, err := n.join(n.ctx)
 	switch {
@@ -308,13 +321,13 @@ func (n *Node) rejoin() {
 	}
 }
 
-// Gossip is the address at which others find this node.
+// Gossip returns this node's gossip address.
 func (n *Node) Gossip() string { return n.gossip.Self().Gossip }
 
-// Members are the processes that are alive.
+// Members returns the processes that gossip considers alive.
 func (n *Node) Members() []gossip.Member { return n.gossip.Members() }
 
-// NotReady says why the cluster may not serve yet.
+// NotReady returns the reasons why this core node is not ready to serve in its cluster, if any.
 func (n *Node) NotReady() []string {
 	if n.agent == nil {
 		return nil
@@ -326,7 +339,7 @@ func (n *Node) NotReady() []string {
 	return why
 }
 
-// Connected counts the processes that gossip sees and the streams to them that are up, this process left out.
+// Connected returns how many other processes gossip sees, and how many of them are connected on each port.
 func (n *Node) Connected() (seen, actor, raft int) {
 	for _, m := range n.gossip.Members() {
 		if m.Node == n.self.Node {
@@ -343,17 +356,17 @@ func (n *Node) Connected() (seen, actor, raft int) {
 	return seen, actor, raft
 }
 
-// Incarnation of this process.
+// Incarnation returns the start time of this process, in Unix nanoseconds.
 func (n *Node) Incarnation() uint64 { return n.self.Incarnation }
 
-// Drain tells the others that this process is about to leave.
+// Drain announces through gossip that this process is about to leave.
 func (n *Node) Drain() {
 	if err := n.gossip.Update(func(m *gossip.Member) { m.Draining = true }); err != nil {
 		n.log.Warn("cannot announce the drain to other nodes", "error", err)
 	}
 }
 
-// HasSuccessor tells whether another core is there to take what this one leads: one that gossip sees and that stays.
+// HasSuccessor reports whether gossip sees another core node that is not draining, and so can take over shards.
 func (n *Node) HasSuccessor() bool { return hasSuccessor(n.gossip.Members(), n.self.Node) }
 
 func hasSuccessor(members []gossip.Member, self uint64) bool {
@@ -362,17 +375,18 @@ func hasSuccessor(members []gossip.Member, self uint64) bool {
 	})
 }
 
-// leaving is how long a goodbye may take.
-const leaving = 500 * time.Millisecond
+// leaveTimeout limits how long Stop takes to announce that the node leaves.
+const leaveTimeout = 500 * time.Millisecond
 
-// Rest ends the agent and what looks for others. It comes before the engine is stopped.
-func (n *Node) Rest() {
+// StopTasks stops the meta agent, discovery and the other background tasks. Call it before the Raft engine stops.
+func (n *Node) StopTasks() {
 	n.stop()
 	n.running.Wait()
 }
 
-// Cut ends all connections without a goodbye, as if the process had been killed. It comes before anything is stopped.
-func (n *Node) Cut() {
+// Disconnect closes all connections without notice, as if the process had been killed. Call it before stopping
+// anything.
+func (n *Node) Disconnect() {
 	n.gossip.Close()
 	n.actor.Stop()
 	if n.raft != nil {
@@ -380,11 +394,11 @@ func (n *Node) Cut() {
 	}
 }
 
-// Stop leaves. The engine, the core and the edge must be stopped before.
+// Stop leaves the gossip group and closes the ports. The Raft engine, the core and the edge must already be stopped.
 func (n *Node) Stop() {
-	n.Rest()
+	n.StopTasks()
 	if n.gossip != nil {
-		n.gossip.Leave(leaving)
+		n.gossip.Leave(leaveTimeout)
 	}
 	for _, f := range n.allRemotes() {
 		f.Close()

@@ -56,7 +56,7 @@ func TestNameWhileTheLeaderChanges(t *testing.T) {
 // A restarted core finds the others although nobody is left where its join list points; who is gone for good is not looked for, and a core
 // that was replaced is not linked with.
 func TestKnownCores(t *testing.T) {
-	n := &Node{cfg: Config{Join: []string{"a:1"}}, table: []meta.Node{
+	n := &Node{cfg: Config{Join: []string{"a:1"}}, nodeTable: []meta.Node{
 		{ID: 2, Gossip: "b:1", State: meta.Active}, {ID: 3, Gossip: "c:1", State: meta.Down}, {ID: 4, Gossip: "d:1", State: meta.Left},
 		{ID: 5, Gossip: "e:1", State: meta.Lost, Superseded: true}, {ID: 6},
 	}}
@@ -96,7 +96,7 @@ func TestStill(t *testing.T) {
 		}
 		return list
 	}
-	got := still(peers(1, 2), peers(2, 3, 4), func(node uint64) bool { return node == 3 })
+	got := withConnected(peers(1, 2), peers(2, 3, 4), func(node uint64) bool { return node == 3 })
 	if want := peers(1, 2, 3); !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}
@@ -105,7 +105,7 @@ func TestStill(t *testing.T) {
 // Links end with processes that neither gossip nor a stream knows.
 func TestLost(t *testing.T) {
 	members := []gossip.Member{{Node: 1}, {Node: 2}}
-	got := lost([]uint64{1, 2, 3, 4}, members, func(node uint64) bool { return node == 2 || node == 3 })
+	got := lostNodes([]uint64{1, 2, 3, 4}, members, func(node uint64) bool { return node == 2 || node == 3 })
 	if want := []uint64{4}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
 	}

@@ -14,28 +14,28 @@ import (
 	"muster/persistence"
 )
 
-// changed connects with those that gossip has found, and tells the core which edges live.
-func (n *Node) changed() {
+// reconcile updates the peers of both ports from gossip and the node table, and reports live edges to the core.
+func (n *Node) reconcile() {
 	if !n.serving.Load() {
 		return
 	}
-	n.looking.Lock() // the newest word is the last one said
-	defer n.looking.Unlock()
-	members := newest(n.gossip.Members())
+	n.reconciling.Lock() // so that an older member list cannot overwrite a newer one
+	defer n.reconciling.Unlock()
+	members := newestProcesses(n.gossip.Members())
 	n.observeReleases(members)
-	n.actor.SetPeers(n.keep(n.actorPeers(members)))
+	n.actor.SetPeers(n.retainPeers(n.actorPeers(members)))
 	if n.raft != nil {
 		n.raft.SetPeers(n.raftPeers(members))
 	}
-	n.tellCore(members)
-	n.free(members)
+	n.reportLiveEdges(members)
+	n.closeLostRemotes(members)
 }
 
-// free ends the links with processes that are gone. One that comes back after all gets new ones.
-func (n *Node) free(members []gossip.Member) {
+// closeLostRemotes closes the links to processes that are gone. A process that returns gets new links.
+func (n *Node) closeLostRemotes(members []gossip.Member) {
 	n.mu.Lock()
 	var gone []*remote
-	for _, node := range lost(slices.Collect(maps.Keys(n.remotes)), members, n.actor.Connected) {
+	for _, node := range lostNodes(slices.Collect(maps.Keys(n.remotes)), members, n.actor.Connected) {
 		gone = append(gone, n.remotes[node])
 		delete(n.remotes, node)
 	}
@@ -45,24 +45,25 @@ func (n *Node) free(members []gossip.Member) {
 	}
 }
 
-// lost are the nodes that neither gossip nor a stream knows.
-func lost(nodes []uint64, members []gossip.Member, connected func(node uint64) bool) []uint64 {
+// lostNodes returns the nodes that are neither in members nor connected.
+func lostNodes(nodes []uint64, members []gossip.Member, connected func(node uint64) bool) []uint64 {
 	return slices.DeleteFunc(nodes, func(node uint64) bool {
 		return connected(node) || slices.ContainsFunc(members, func(m gossip.Member) bool { return m.Node == node })
 	})
 }
 
-// keep adds those who are connected although gossip does not see them any more: gossip is a hint, and a stream that is up
-// knows better. down looks again when it breaks.
-func (n *Node) keep(peers []stream.Peer) []stream.Peer {
+// retainPeers adds the previous peers that gossip no longer sees but that are still connected, and remembers the
+// result. A working stream is better evidence than gossip. When the stream ends, peerDown triggers another reconcile.
+func (n *Node) retainPeers(peers []stream.Peer) []stream.Peer {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	peers = still(peers, n.peers, n.actor.Connected)
+	peers = withConnected(peers, n.peers, n.actor.Connected)
 	n.peers = peers
 	return peers
 }
 
-func still(now, before []stream.Peer, connected func(node uint64) bool) []stream.Peer {
+// withConnected appends to now the peers in before that are missing from it and still connected.
+func withConnected(now, before []stream.Peer, connected func(node uint64) bool) []stream.Peer {
 	for _, p := range before {
 		listed := slices.ContainsFunc(now, func(q stream.Peer) bool { return q.Node == p.Node })
 		if !listed && connected(p.Node) {
@@ -72,8 +73,8 @@ func still(now, before []stream.Peer, connected func(node uint64) bool) []stream
 	return now
 }
 
-// newest leaves one process of each node.
-func newest(members []gossip.Member) (list []gossip.Member) {
+// newestProcesses returns only the newest incarnation of each node.
+func newestProcesses(members []gossip.Member) (list []gossip.Member) {
 	at := map[uint64]int{}
 	for _, m := range members {
 		i, ok := at[m.Node]
@@ -90,8 +91,8 @@ func newest(members []gossip.Member) (list []gossip.Member) {
 
 func (n *Node) actorPeers(members []gossip.Member) (peers []stream.Peer) {
 	for _, m := range members {
-		alone := m.Role&gossip.Core == 0 && !n.cfg.Core // two edges have nothing to say
-		if m.Node == n.self.Node || alone || !n.ours(m) {
+		bothEdges := m.Role&gossip.Core == 0 && !n.cfg.Core // edge nodes don't connect to each other
+		if m.Node == n.self.Node || bothEdges || !n.inCluster(m) {
 			continue
 		}
 		p := stream.Peer{Node: m.Node, Name: m.Name, Addr: m.Actor, Incarnation: m.Incarnation}
@@ -106,26 +107,27 @@ func (n *Node) actorPeers(members []gossip.Member) (peers []stream.Peer) {
 	return peers
 }
 
-// ours tells whether a member is in this node's cluster. A core that was replaced under its name, and has come back with
-// its old directory, is not: it will be told so, and ends.
-func (n *Node) ours(m gossip.Member) bool {
+// inCluster reports whether a member belongs to this node's cluster. A superseded core node does not: if it returns
+// with its old directory, the meta group rejects it and it exits.
+func (n *Node) inCluster(m gossip.Member) bool {
 	own := n.gossip.Self().Cluster
 	return own != "" && m.Cluster == own && !n.superseded(m.Node)
 }
 
+// superseded reports whether a core node was lost, and another node has since joined under its name.
 func (n *Node) superseded(node uint64) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return slices.ContainsFunc(n.table, func(m meta.Node) bool { return m.ID == node && m.Superseded })
+	return slices.ContainsFunc(n.nodeTable, func(m meta.Node) bool { return m.ID == node && m.Superseded })
 }
 
-// seeds are the gossip addresses that may find the others: those that were given, and those of the cores that the meta
-// group knows, as there may be nobody any more where the first were.
+// seeds returns the gossip addresses to join: those of Config.Join, and those in the node table, because the configured
+// nodes may have been replaced.
 func (n *Node) seeds() []string {
 	list := slices.Clone(n.cfg.Join)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, m := range n.table {
+	for _, m := range n.nodeTable {
 		if m.Gossip != "" && m.State != meta.Lost && m.State != meta.Left {
 			list = append(list, m.Gossip)
 		}
@@ -133,18 +135,18 @@ func (n *Node) seeds() []string {
 	return list
 }
 
-// raftPeers are the cores that gossip sees, and those that only the meta group knows.
+// raftPeers returns the other core nodes, both those that gossip sees and those that are only in the node table.
 func (n *Node) raftPeers(members []gossip.Member) (peers []stream.Peer) {
 	seen := map[uint64]bool{n.self.Node: true}
 	for _, m := range members {
-		if m.Role&gossip.Core != 0 && n.ours(m) && !seen[m.Node] {
+		if m.Role&gossip.Core != 0 && n.inCluster(m) && !seen[m.Node] {
 			seen[m.Node] = true
 			peers = append(peers, stream.Peer{Node: m.Node, Name: m.Name, Addr: m.Raft, Incarnation: m.Incarnation})
 		}
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, m := range n.table {
+	for _, m := range n.nodeTable {
 		if !seen[m.ID] && m.State != meta.Lost && m.State != meta.Left {
 			peers = append(peers, stream.Peer{Node: m.ID, Name: m.Name, Addr: m.Raft, Incarnation: m.Incarnation})
 		}
@@ -152,21 +154,21 @@ func (n *Node) raftPeers(members []gossip.Member) (peers []stream.Peer) {
 	return peers
 }
 
-// cores are the nodes that may know who leads the meta group.
-func (n *Node) cores() (ids []uint64) {
+// coreIDs returns the core nodes that gossip sees, which the agent asks for the leader of the meta group.
+func (n *Node) coreIDs() (ids []uint64) {
 	for _, m := range n.gossip.Members() {
-		if m.Role&gossip.Core != 0 && n.ours(m) {
+		if m.Role&gossip.Core != 0 && n.inCluster(m) {
 			ids = append(ids, m.Node)
 		}
 	}
 	return ids
 }
 
-// Missing are the names of the cores that belong to the cluster and are not connected.
+// Missing returns the names of the cluster's core nodes that are not connected to this one.
 func (n *Node) Missing() (names []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	for _, m := range n.table {
+	for _, m := range n.nodeTable {
 		if m.ID != n.self.Node && m.State != meta.Lost && m.State != meta.Left && !n.raft.Connected(m.ID) {
 			names = append(names, m.Name)
 		}
@@ -174,17 +176,17 @@ func (n *Node) Missing() (names []string) {
 	return names
 }
 
-// told takes the meta group's list of cores.
-func (n *Node) told(c meta.Cluster, nodes []meta.Node) {
+// updateNodeTable implements meta.Config.OnNodes.
+func (n *Node) updateNodeTable(c meta.Cluster, nodes []meta.Node) {
 	n.level.raise(release.OfRecords(c.Writes()))
 	n.mu.Lock()
-	n.table = nodes
+	n.nodeTable = nodes
 	n.mu.Unlock()
-	n.changed()
+	n.reconcile()
 }
 
-// tellCore passes on which edges live.
-func (n *Node) tellCore(members []gossip.Member) {
+// reportLiveEdges reports to the core each edge that has appeared since the last call.
+func (n *Node) reportLiveEdges(members []gossip.Member) {
 	n.mu.Lock()
 	core, was := n.core, n.alive
 	n.mu.Unlock()
@@ -194,10 +196,10 @@ func (n *Node) tellCore(members []gossip.Member) {
 	now := map[presence.Edge]bool{}
 	for _, m := range members {
 		if n.superseded(m.Node) {
-			continue // the core would take it for its successor, restarted
+			continue // the core would mistake it for a restart of its replacement
 		}
 		if announcedRelease(m) < n.Level() {
-			continue // it is refused, so shards must not wait for its announcements
+			continue // its release is rejected, so shards must not wait for its announcements
 		}
 		e := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
 		now[e] = true
@@ -210,15 +212,15 @@ func (n *Node) tellCore(members []gossip.Member) {
 	n.mu.Unlock()
 }
 
-// dead passes on that a process is gone, as gossip believes. Should it be a member after all, the next word of
-// gossip says so again.
-func (n *Node) dead(m gossip.Member, left bool) {
+// memberDead reports to the core that gossip has declared a process gone. If the process is alive after all, the next
+// reconcile reports it again.
+func (n *Node) memberDead(m gossip.Member, left bool) {
 	n.log.Info("node gone", "node", m.Name, "left", left)
 	if !left {
 		n.level.hold(m.Name, announcedRelease(m), lostHold)
 	}
-	n.looking.Lock()
-	defer n.looking.Unlock()
+	n.reconciling.Lock()
+	defer n.reconciling.Unlock()
 	e := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
 	n.mu.Lock()
 	core := n.core
@@ -229,7 +231,7 @@ func (n *Node) dead(m gossip.Member, left bool) {
 	}
 }
 
-// ping answers when the engine's loop does.
+// ping responds from the Raft engine's loop, so that a node with a hung disk appears dead.
 func (n *Node) ping(_ uint64, pong func()) {
 	if e := n.engine.Load(); e != nil {
 		e.Ping(pong)
@@ -238,8 +240,8 @@ func (n *Node) ping(_ uint64, pong func()) {
 	pong()
 }
 
-// note is what travels with pongs: the storm guard's counts, and how far the disk is synced.
-func (n *Node) note() []byte {
+// encodeNote returns the data to attach to a pong: the storm guard's counts, and how far the disk is synced.
+func (n *Node) encodeNote() []byte {
 	n.mu.Lock()
 	core := n.core
 	n.mu.Unlock()
@@ -247,10 +249,12 @@ func (n *Node) note() []byte {
 		return nil
 	}
 	sessions, lost := core.Counts()
-	return binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(nil, sessions), lost), n.store.Load().Synced())
+	note := binary.AppendUvarint(binary.AppendUvarint(nil, sessions), lost)
+	return binary.AppendUvarint(note, n.store.Load().Synced())
 }
 
-func (n *Node) noted(from stream.Peer, note []byte, clock time.Time, rtt time.Duration) {
+// receiveNote records the counts, the disk mark and the clock reading in a peer's pong.
+func (n *Node) receiveNote(from stream.Peer, note []byte, clock time.Time, rtt time.Duration) {
 	sessions, k := binary.Uvarint(note)
 	lost, l := binary.Uvarint(note[max(k, 0):])
 	if k > 0 && l > 0 {

@@ -7,16 +7,18 @@ import (
 	"muster/cluster/meta"
 )
 
-// foreign keeps a core of another cluster. Edges may outlive their cluster.
-func (n *Node) foreign(m gossip.Member) {
+// recordForeign remembers a core node of another cluster for checkRestored. It ignores edge nodes, which may keep
+// running after their cluster is gone.
+func (n *Node) recordForeign(m gossip.Member) {
 	if m.Role&gossip.Core != 0 {
-		n.other.Store(&m)
+		n.foreignCore.Store(&m)
 	}
 }
 
-// checkRestored keeps a directory that was restored from a backup from beginning a second cluster beside one that runs:
-// the one that the backup is from, or one that another node began with the same backup. One that has served is left
-// alone: an old node that comes back must not stop it.
+// checkRestored returns an error if the directory was restored from a backup, and starting would create a second
+// cluster next to a running one. That may be the backup's source, or a cluster that another node has restored from the
+// same backup. The check applies only until the restored cluster has run once, so that a returning old node cannot
+// block a restart.
 func (n *Node) checkRestored() error {
 	if n.cfg.Store == nil {
 		return nil
@@ -26,8 +28,8 @@ func (n *Node) checkRestored() error {
 	if id.Origin == "" || err != nil || s.Cluster.ID == id.Cluster {
 		return err
 	}
-	_, _ = n.gossip.Join(n.cfg.Join) // an error: nobody is there, or somebody is refused
-	m := n.other.Load()
+	_, _ = n.gossip.Join(n.cfg.Join) // fails if no node is there, or if a foreign node is rejected
+	m := n.foreignCore.Load()
 	if m == nil {
 		return nil
 	}

@@ -10,27 +10,27 @@ import (
 	"muster/edge/secret"
 )
 
-// proofs are what a node proves itself with, to streams and in gossip.
-type proofs struct {
+// credentials holds the keys that authenticate a node in streams and gossip, and the settings that they derive from.
+type credentials struct {
 	secrets []string
 	ca      []byte
-	streams *stream.Keys // nil: none
+	streams *stream.Keys // nil if there are no secrets
 	gossip  [][]byte
 }
 
-// prove makes proofs of what the configuration says now, unless it is what was says.
-func (c *Config) prove(was *proofs) (p proofs, err error) {
+// loadCredentials derives credentials from the current secrets and CA. It returns previous if those have not changed.
+func (c *Config) loadCredentials(previous *credentials) (p credentials, err error) {
 	if p.secrets, err = c.Secrets(); err != nil || len(p.secrets) == 0 {
 		return p, err
 	}
 	if p.ca, err = c.CA(); err != nil {
 		return p, err
 	}
-	if slices.Equal(p.secrets, was.secrets) && bytes.Equal(p.ca, was.ca) {
-		return *was, nil
+	if slices.Equal(p.secrets, previous.secrets) && bytes.Equal(p.ca, previous.ca) {
+		return *previous, nil
 	}
 	var all [][]byte
-	for _, s := range spelled(p.secrets) {
+	for _, s := range allSpellings(p.secrets) {
 		all = append(all, []byte(s))
 		key, err := stream.GossipKey([]byte(s))
 		if err != nil {
@@ -46,9 +46,9 @@ func (c *Config) prove(was *proofs) (p proofs, err error) {
 	return p, err
 }
 
-// spelled are the secrets in the spellings by which other nodes may know them; the first is the first as it is written,
-// which is all that a node of the first release knows.
-func spelled(secrets []string) (all []string) {
+// allSpellings returns every form in which other nodes may have read the secrets; see secret.Spellings. The first,
+// which this node uses, is the first secret exactly as written.
+func allSpellings(secrets []string) (all []string) {
 	for _, s := range secrets {
 		for _, spelling := range secret.Spellings(s) {
 			if len(spelling) >= stream.MinSecret && !slices.Contains(all, spelling) {
@@ -59,22 +59,23 @@ func spelled(secrets []string) (all []string) {
 	return all
 }
 
-// accepts is how many secrets or CAs are believed.
-func (p *proofs) accepts() int {
+// acceptedCount returns how many secrets or CAs the node accepts.
+func (p *credentials) acceptedCount() int {
 	if p.ca != nil {
 		return p.streams.Accepts()
 	}
 	return len(p.secrets)
 }
 
-// secretsEvery is how often Config.Secrets and Config.CA are asked.
-const secretsEvery = 5 * time.Second
+// secretsInterval is how often Config.Secrets and Config.CA are called.
+const secretsInterval = 5 * time.Second
 
-// followSecrets takes up what they say. While that is an error the last ones stay.
-func (n *Node) followSecrets() {
-	tick := time.NewTicker(secretsEvery)
+// watchSecrets reloads the credentials periodically. After an error it keeps the previous ones, and logs the error
+// once.
+func (n *Node) watchSecrets() {
+	tick := time.NewTicker(secretsInterval)
 	defer tick.Stop()
-	for refused := ""; ; {
+	for lastError := ""; ; {
 		select {
 		case <-n.ctx.Done():
 			return
@@ -82,26 +83,26 @@ func (n *Node) followSecrets() {
 		}
 		changed, err := n.renewSecrets()
 		switch {
-		case err != nil && err.Error() != refused:
-			refused = err.Error()
+		case err != nil && err.Error() != lastError:
+			lastError = err.Error()
 			n.log.Error("cannot load the new cluster secrets; keeping the previous ones", "error", err)
 		case changed:
-			refused = ""
-			n.log.Info("cluster secrets reloaded", "uses", n.proofs.streams.String(),
-				"accepts", n.proofs.accepts())
+			lastError = ""
+			n.log.Info("cluster secrets reloaded", "uses", n.credentials.streams.String(),
+				"accepts", n.credentials.acceptedCount())
 		}
 	}
 }
 
 func (n *Node) renewSecrets() (changed bool, err error) {
-	p, err := n.cfg.prove(&n.proofs)
-	if err != nil || p.streams == n.proofs.streams {
+	p, err := n.cfg.loadCredentials(&n.credentials)
+	if err != nil || p.streams == n.credentials.streams {
 		return false, err
 	}
 	errs := []error{n.gossip.SetKeys(p.gossip), n.actor.SetKeys(p.streams)}
 	if n.raft != nil {
 		errs = append(errs, n.raft.SetKeys(p.streams))
 	}
-	n.proofs = p
+	n.credentials = p
 	return true, errors.Join(errs...)
 }
