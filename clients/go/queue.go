@@ -94,7 +94,7 @@ func (w *Call) snapshot() record {
 	return w.record
 }
 
-// finish gives the caller a result, unless they have one.
+// finish sets the result that Wait returns, unless the call already has one.
 func (w *Call) finish(reply *wire.Reply, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

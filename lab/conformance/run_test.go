@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 )
 
 var patience = flag.Duration("patience", testkit.Timeout*2, "how long a check waits before it fails")
@@ -108,14 +109,12 @@ func when(condition bool, format string, args ...any) string {
 
 // poll repeats a check until it returns "" or the time is up. It returns the last result.
 func poll(timeout time.Duration, check func() string) string {
-	deadline := time.Now().Add(timeout)
-	for pause := 10 * time.Millisecond; ; pause = min(5*pause/2, 500*time.Millisecond) {
-		late := time.Now().After(deadline)
-		if problem := check(); problem == "" || late {
-			return problem
-		}
-		<-time.After(pause)
-	}
+	var problem string
+	wait.Within(timeout, func() bool {
+		problem = check()
+		return problem == ""
+	})
+	return problem
 }
 
 // await fails the run unless a check eventually returns "".

@@ -120,8 +120,7 @@ func (n *Node) FetchBackup(ctx context.Context, node uint64, groups []uint32) (i
 	})
 }
 
-// FetchCompressedBackup is FetchBackup for a compressed backup, which is incremental if base is not nil. If the other
-// node rejects the request, it falls back to an uncompressed backup.
+// FetchCompressedBackup is FetchBackup for a compressed backup, which is incremental if base is not nil.
 func (n *Node) FetchCompressedBackup(ctx context.Context, node uint64, groups []uint32,
 	base *persistence.Manifest) (io.ReadCloser, error) {
 	var body io.WriterTo = strings.NewReader("")
@@ -129,14 +128,9 @@ func (n *Node) FetchCompressedBackup(ctx context.Context, node uint64, groups []
 		body = base.Select(groups)
 	}
 	r := backupRequest{Groups: groups, Incremental: base != nil}
-	part, err := n.fetchBackup(ctx, r, func(ctx context.Context, req []byte) error {
+	return n.fetchBackup(ctx, r, func(ctx context.Context, req []byte) error {
 		return n.raft.Stream(ctx, node, kindBackupRequest, req, body)
 	})
-	if _, rejected := errors.AsType[*stream.RemoteError](err); rejected {
-		n.log.Warn("a node cannot compress its part of a backup; requesting it uncompressed", "error", err)
-		return n.FetchBackup(ctx, node, groups)
-	}
-	return part, err
 }
 
 // fetchBackup sends a request and waits for the stream that answers it.

@@ -88,8 +88,6 @@ func (s *source) ask(ctx context.Context, r request, response any) bool {
 // explain rewords the errors of the transport for an operator.
 func explain(err error) error {
 	switch {
-	case errors.Is(err, stream.ErrNoMethod):
-		return errors.New("the node runs an older release that does not report usage; upgrade it")
 	case errors.Is(err, stream.ErrDown), errors.Is(err, stream.ErrLost):
 		return errors.New("the node is unreachable")
 	case errors.Is(err, context.DeadlineExceeded):

@@ -218,7 +218,7 @@ func TestFailuresAreReported(t *testing.T) {
 		}}
 		report := Gather(t.Context(), []Core{
 			a.core(), moving, frozen, closed.core(),
-			failing("old", stream.ErrNoMethod), failing("down", stream.ErrDown),
+			failing("down", stream.ErrDown),
 		}, Query{Limit: 5})
 
 		wantRooms(t, report, "shop/team:x@7=70")
@@ -231,7 +231,6 @@ func TestFailuresAreReported(t *testing.T) {
 			"closed": "the node is shutting down",
 			"down":   "the node is unreachable",
 			"frozen": "the node did not respond in time",
-			"old":    "the node runs an older release that does not report usage; upgrade it",
 		}
 		if got := nodeErrors(report); !maps.Equal(got, want) {
 			t.Errorf("errors = %q", got)

@@ -112,11 +112,6 @@ func TestBackupOfFourCores(t *testing.T) {
 		}
 		return ""
 	})
-	for name, m := range f.Nodes {
-		if strings.Contains(m.Output(), "requesting it uncompressed") {
-			t.Errorf("%s fell back to uncompressed parts: %s", name, m.Output())
-		}
-	}
 	f.replayed(n4)
 	for _, m := range f.Nodes {
 		m.Signal(syscall.SIGKILL)
