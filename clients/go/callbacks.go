@@ -2,10 +2,10 @@ package muster
 
 import "sync"
 
-// maxCallbacks bounds what is waiting for a slow callback; what comes then is dropped.
+// maxCallbacks limits the callbacks that can queue up behind a slow one. Further ones are dropped.
 const maxCallbacks = 1024
 
-// callbacks runs the application's callbacks one at a time, away from the sockets.
+// callbacks runs the application's callbacks one at a time on its own goroutine, so that they cannot block a socket.
 type callbacks struct {
 	queue  chan func()
 	ending chan struct{}
@@ -34,7 +34,7 @@ func (t *callbacks) run(f func()) {
 	}
 }
 
-// stop ends after what is being done; what still waits is forgotten.
+// stop waits for the running callback to return. Queued callbacks may be dropped.
 func (t *callbacks) stop() {
 	close(t.ending)
 	t.ended.Wait()

@@ -13,13 +13,13 @@ import (
 // If the server rejects the request, the users it has not accepted are removed again. Malformed IDs do not affect the
 // other users, and are listed in the Users field of the returned *Error.
 func (c *Client) Watch(ctx context.Context, users ...string) error {
-	users, malformed := sift(users)
+	users, malformed := splitValidUsers(users)
 	added := c.view.watch(users)
 	for len(added) > 0 {
-		part := chunk(added)
+		part := firstChunk(added)
 		_, on := c.watchCommand(part)
 		next := func() *wire.Command {
-			cmd, _ := c.watchCommand(c.view.still(part))
+			cmd, _ := c.watchCommand(c.view.stillWatched(part))
 			return cmd
 		}
 		if err := c.callWhileBusy(ctx, next, on); err != nil {
@@ -33,8 +33,8 @@ func (c *Client) Watch(ctx context.Context, users ...string) error {
 	return malformed
 }
 
-// sift returns the ids that users can have, and an error that names the others.
-func sift(ids []string) (good []string, _ error) {
+// splitValidUsers returns the valid user IDs, and an error that lists the invalid ones, if any.
+func splitValidUsers(ids []string) (good []string, _ error) {
 	var bad []string
 	for _, id := range ids {
 		if wire.ValidUser(id) {
@@ -46,7 +46,7 @@ func sift(ids []string) (good []string, _ error) {
 	if bad == nil {
 		return good, nil
 	}
-	e := refusal(wire.CodeBadRequest.Error(fmt.Sprintf("%.140q is not a valid user id", bad[0]), 0))
+	e := serverError(wire.CodeBadRequest.Error(fmt.Sprintf("%.140q is not a valid user id", bad[0]), 0))
 	e.Users = bad
 	return good, e
 }
@@ -56,7 +56,7 @@ func sift(ids []string) (good []string, _ error) {
 func (c *Client) Unwatch(ctx context.Context, users ...string) (err error) {
 	removed := c.view.unwatch(users)
 	for len(removed) > 0 {
-		part := chunk(removed)
+		part := firstChunk(removed)
 		next := func() *wire.Command { return c.unwatchCommand(part) }
 		err = cmp.Or(err, c.unsubscribe(ctx, next, c.view.snapshot(nil).applyReply))
 		removed = removed[len(part):]
@@ -72,7 +72,7 @@ func (c *Client) Query(ctx context.Context, users ...string) ([]Presence, error)
 	}
 	answers := make([]Presence, 0, len(users))
 	for len(users) > 0 {
-		part := chunk(users)
+		part := firstChunk(users)
 		users = users[len(part):]
 		known := map[string]Presence{}
 		cmd := &wire.Command{Method: &wire.Command_Query{Query: &wire.Query{Users: part}}}
@@ -103,7 +103,7 @@ func (c *Client) Query(ctx context.Context, users ...string) ([]Presence, error)
 // belongs to the session, and the client restores it if the session cannot be resumed. Any other status outlives the
 // session.
 func (c *Client) SetStatus(ctx context.Context, s Status) error {
-	c.input()
+	c.recordInput()
 	return errOf(c.Commands().Status(ctx, s.command()))
 }
 
@@ -131,17 +131,17 @@ func (c *Client) EndClaim(ctx context.Context, id string) error {
 	return errOf(c.Commands().ClaimEnd(ctx, &wire.ClaimEnd{Id: id}))
 }
 
-// activityEvery is how often the server hears of input that goes on.
+// activityEvery is the minimum time between two activity commands.
 const activityEvery = 10 * time.Second
 
 // Activity reports user input. It is cheap enough to call for every keystroke.
 func (c *Client) Activity() {
 	c.mu.Lock()
 	now := time.Now()
-	c.active, c.away = now, false
-	due := now.Sub(c.reported) >= activityEvery
+	c.lastInput, c.away = now, false
+	due := now.Sub(c.activitySent) >= activityEvery
 	if due {
-		c.reported = now
+		c.activitySent = now
 	}
 	c.mu.Unlock()
 	if due {
@@ -149,19 +149,20 @@ func (c *Client) Activity() {
 	}
 }
 
-// input notes what the user did with a command. The server sees it there; a reconnect has to say how long ago it was.
-func (c *Client) input() {
+// recordInput records that a command resulted from user input. The server infers that from the command itself, but the
+// next connect must report the idle time.
+func (c *Client) recordInput() {
 	c.mu.Lock()
-	c.active, c.away = time.Now(), false
+	c.lastInput, c.away = time.Now(), false
 	c.mu.Unlock()
 }
 
 // SetAway marks this device as away until the next call to Activity.
 func (c *Client) SetAway(ctx context.Context) error {
 	c.mu.Lock()
-	c.reported, c.away = time.Time{}, true
+	c.activitySent, c.away = time.Time{}, true
 	c.mu.Unlock()
-	return c.call(ctx, &wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{Away: true}}}, complete)
+	return c.call(ctx, &wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{Away: true}}}, ignoreReply)
 }
 
 // SetInactive reports whether the application is in the background. While it is, the server batches presence updates
@@ -170,7 +171,9 @@ func (c *Client) SetInactive(ctx context.Context, inactive bool) error {
 	c.mu.Lock()
 	c.inactive = inactive
 	c.mu.Unlock()
-	return c.call(ctx, &wire.Command{Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: inactive}}}, complete)
+	return c.call(ctx, &wire.Command{
+		Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: inactive}},
+	}, ignoreReply)
 }
 
 // SetAudience sets the user's privacy rules. Nil rules keep their current value.
@@ -181,13 +184,15 @@ func (c *Client) SetAudience(ctx context.Context, a Audience) error {
 // Refresh renews the token immediately by calling Options.TokenFunc.
 func (c *Client) Refresh(ctx context.Context) error {
 	if !c.renewable() {
-		return &Error{Code: wire.CodeUnauthorized, Name: wire.CodeUnauthorized.String(), Message: "Refresh needs Options.TokenFunc"}
+		return &Error{
+			Code: wire.CodeUnauthorized, Name: wire.CodeUnauthorized.String(), Message: "Refresh needs Options.TokenFunc",
+		}
 	}
-	token, err := c.fetch(ctx)
+	token, err := c.fetchToken(ctx)
 	if err != nil {
 		return err
 	}
-	s, err := c.live(ctx)
+	s, err := c.awaitSocket(ctx)
 	if err != nil {
 		return err
 	}

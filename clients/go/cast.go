@@ -28,8 +28,8 @@ func (c *Client) Cast(ctx context.Context, m Cast) error {
 	return errOf(c.Commands().Cast(ctx, &wire.Cast{Room: m.Room, To: m.To, Key: m.Key, Body: body}))
 }
 
-// toldCasts gives what was cast to the application.
-func (c *Client) toldCasts(list []*wire.CastPush) {
+// deliverCasts passes received casts to Options.OnCast.
+func (c *Client) deliverCasts(list []*wire.CastPush) {
 	f := c.o.OnCast
 	if f == nil {
 		return

@@ -62,7 +62,7 @@ type Piece struct {
 // Growing writes the text of a streamed message. Write does not block. Text written while a chunk is in flight is
 // combined into the next chunk, and chunks are retried idempotently.
 type Growing struct {
-	more chan struct{} // holds one
+	wake chan struct{} // signals a change to the sending goroutine
 	done chan struct{}
 
 	mu     sync.Mutex
@@ -74,7 +74,7 @@ type Growing struct {
 // Grow returns a writer for a message that was sent with Draft.Open. The message ends on Close, or after a minute
 // without a Write.
 func (c *Client) Grow(ctx context.Context, m RoomMessage) *Growing {
-	g := &Growing{more: make(chan struct{}, 1), done: make(chan struct{})}
+	g := &Growing{wake: make(chan struct{}, 1), done: make(chan struct{})}
 	go func() {
 		defer close(g.done)
 		err := g.send(ctx, c, &wire.Append{Room: m.Room, Offset: m.Offset, At: uint64(len(m.Text))})
@@ -85,7 +85,7 @@ func (c *Client) Grow(ctx context.Context, m RoomMessage) *Growing {
 
 func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
 	for !m.End {
-		if m.Text, m.End = g.next(); m.Text != "" || m.End {
+		if m.Text, m.End = g.nextChunk(); m.Text != "" || m.End {
 			if _, err := c.Commands().Append(ctx, m); err != nil {
 				return err
 			}
@@ -93,7 +93,7 @@ func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
 			continue
 		}
 		select {
-		case <-g.more:
+		case <-g.wake:
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-c.closed:
@@ -103,15 +103,15 @@ func (g *Growing) send(ctx context.Context, c *Client, m *wire.Append) error {
 	return nil
 }
 
-// pieceMost bytes fit a frame however they are escaped.
-const pieceMost = 8 << 10
+// maxChunkBytes is small enough that a chunk fits in a frame even if every byte is escaped.
+const maxChunkBytes = 8 << 10
 
-// next takes a piece of whole characters.
-func (g *Growing) next() (text string, last bool) {
+// nextChunk removes the next chunk from the unsent text. It never splits a character.
+func (g *Growing) nextChunk() (text string, last bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	n := 0
-	for n < min(pieceMost, len(g.unsent)) && (g.closed || utf8.FullRune(g.unsent[n:])) {
+	for n < min(maxChunkBytes, len(g.unsent)) && (g.closed || utf8.FullRune(g.unsent[n:])) {
 		_, size := utf8.DecodeRune(g.unsent[n:])
 		n += size
 	}
@@ -123,7 +123,7 @@ func (g *Growing) change(f func()) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	f()
-	signal(g.more)
+	signal(g.wake)
 }
 
 // Write appends to the text. It returns an error if an earlier chunk failed.
@@ -189,5 +189,5 @@ func (c *Client) Unschedule(ctx context.Context, d Draft) error {
 	return errOf(c.userCommands().sendIdempotent(ctx, &wire.Command{Method: &wire.Command_Scheduled{Scheduled: m}}))
 }
 
-// unixMs is 0 for the zero time.
+// unixMs returns t in Unix milliseconds, or 0 for the zero time.
 func unixMs(t time.Time) uint64 { return uint64(max(t.UnixMilli(), 0)) }

@@ -8,31 +8,31 @@ import (
 	"muster/clients/wire"
 )
 
-// sessionClaim is a claim that belongs to the session, to be set again if it ended with its grace. A claim of more than
-// sessionTTL, a status without end and being invisible belong to the user: they outlive the session.
+// sessionClaim is a claim that ends with the session, so the client must restore it if the session cannot be resumed.
+// Claims longer than sessionTTL, a status without a TTL and invisibility belong to the user, and outlive the session.
 type sessionClaim struct {
-	claim *wire.Claim
-	until time.Time // zero: until ended
-	unset bool      // the session has begun anew, or may have, and the server has not taken the claim since
+	claim        *wire.Claim
+	until        time.Time // zero if the claim has no TTL
+	needsRestore bool      // the session may have been replaced since the server last accepted the claim
 }
 
 const sessionTTL = 5 * time.Minute
 
-// manual is the claim that SetStatus sets.
-const manual = "manual"
+// manualClaimID is the ID and source of the claim that SetStatus sets.
+const manualClaimID = "manual"
 
-// claimOf is the claim that the server makes of a status.
+// claimOf returns the claim that the server derives from a status.
 //
 //copy:fields wire.Claim from wire.Status
 //copy:without Activity, Priority: a status has none
 func claimOf(m *wire.Status) *wire.Claim {
-	c := &wire.Claim{Id: manual, Source: manual}
+	c := &wire.Claim{Id: manualClaimID, Source: manualClaimID}
 	copyClaimOf(c, m)
-	c.State = cmp.Or(m.State, string(Online)) // a claim has to name one
+	c.State = cmp.Or(m.State, string(Online)) // a claim must have a state
 	return c
 }
 
-// keepClaim notes a claim that the server has taken.
+// keepClaim records a claim that the server has accepted.
 func (c *Client) keepClaim(claim *wire.Claim) {
 	k, ttl := &sessionClaim{claim: claim}, millis(claim.GetTtlMs())
 	if ttl != 0 {
@@ -49,7 +49,7 @@ func (c *Client) keepClaim(claim *wire.Claim) {
 // claimID returns the ID of the claim that a command sets or ends, or "".
 func claimID(cmd *wire.Command) string {
 	if m := cmd.GetStatus(); m != nil && (m.State != string(Invisible) || m.Text+m.Emoji != "") {
-		return manual
+		return manualClaimID
 	}
 	return cmp.Or(cmd.GetClaim().GetId(), cmd.GetClaimEnd().GetId())
 }
@@ -89,35 +89,35 @@ func (c *Client) recordClaim(w *Call, err error) {
 	}
 }
 
-// claimsLost notes that the session has lost its claims.
-func (c *Client) claimsLost() {
+// markClaimsLost marks all session claims as needing to be restored.
+func (c *Client) markClaimsLost() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, k := range c.sessionClaims {
-		k.unset = true
+		k.needsRestore = true
 	}
 }
 
-// compareClaims compares with the user's own view. What that shows is set, if perhaps by another device, which is newer
-// then; what it no longer shows was ended elsewhere.
-func (c *Client) compareClaims(m *wire.Self) {
+// reconcileClaims compares the session claims with the user's own presence. A claim that it lists needs no restoring,
+// even if another device set it, because that claim is newer. A claim that it no longer lists was ended elsewhere.
+func (c *Client) reconcileClaims(m *wire.Self) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, k := range c.sessionClaims {
 		if slices.ContainsFunc(m.GetClaims(), func(claim *wire.Claim) bool { return claim.GetId() == id }) {
-			k.unset = false
-		} else if !k.unset {
+			k.needsRestore = false
+		} else if !k.needsRestore {
 			delete(c.sessionClaims, id)
 		}
 	}
 }
 
-// claimsToSet lists the claims to set again.
-func (c *Client) claimsToSet() (ids []string) {
+// claimsToRestore returns the sorted IDs of the claims that need restoring.
+func (c *Client) claimsToRestore() (ids []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for id, k := range c.sessionClaims {
-		if k.unset {
+		if k.needsRestore {
 			ids = append(ids, id)
 		}
 	}
@@ -125,19 +125,20 @@ func (c *Client) claimsToSet() (ids []string) {
 	return ids
 }
 
-// setAgain sets a claim for the time that it has left, unless it was set or ended meanwhile.
+// setAgain returns the command that restores a claim for its remaining time, and its reply handler. It returns nil if
+// the claim was set, was ended or has expired meanwhile.
 //
 //copy:fields wire.Claim from wire.Claim
 func (c *Client) setAgain(id string) (*wire.Command, func(*wire.Reply) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	k := c.sessionClaims[id]
-	if k == nil || !k.unset {
+	if k == nil || !k.needsRestore {
 		return nil, nil
 	}
 	claim := new(wire.Claim)
 	copySetAgain(claim, k.claim)
-	claim.ClientId = "" // the server would take the original ID for a retry
+	claim.ClientId = "" // the server would treat the original ID as a retry
 	if !k.until.IsZero() {
 		left := time.Until(k.until)
 		if left < wire.MinTTL {

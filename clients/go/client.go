@@ -16,48 +16,48 @@ type Client struct {
 	o         Options
 	view      *View
 	callbacks *callbacks
-	pace      *pace
+	pace      *pacer
 	queue     *queue
 	typists   *typists
 	stale     staleFeeds
 	profiles  Profiles
 
-	outbox *Outbox           // nil if it is not read
-	list   *ConversationList // nil if it is not kept
+	outbox *Outbox           // nil without Options.Outbox
+	list   *ConversationList // nil without Options.Conversations
 
-	ctx    context.Context // ends with the client
+	ctx    context.Context // canceled when the client stops
 	stop   context.CancelFunc
-	done   chan struct{} // closed when nothing of the client runs any more
-	closed chan struct{} // closed when the client has begun to end
+	done   chan struct{} // closed when all of the client's goroutines have exited
+	closed chan struct{} // closed when the client begins to stop
 
 	mu            sync.Mutex
 	err           error
-	socket        *socket       // nil while there is none
+	socket        *socket       // nil while disconnected
 	up            chan struct{} // closed when socket is set
 	session       Session
-	device        string // for the next connect
+	device        string // the device ID for the next connect
 	attempt       uint64
 	token         string
 	rooms         map[string]*Room
-	lobbies       map[string]*Lobby // the latest of each room
+	lobbies       map[string]*Lobby // the newest Lobby for each room ID
 	listeners     map[*func(*wire.Push)]struct{}
-	logPushes     uint64 // counts the pushes that concern the log of any room
+	logPushes     uint64 // counts the pushes that affect any room's log
 	self          Self
-	revision      uint32   // of the server's protocol
-	denied        []string // the subscriptions that a refresh has ended
+	revision      uint32   // the server's protocol revision
+	denied        []string // the subscriptions that a refreshed token no longer allows
 	inactive      bool
-	active        time.Time     // the user's last input
-	away          bool          // by SetAway, and no input since
-	reported      time.Time     // last activity command
-	expires       time.Time     // of the token, by the local clock; zero if never or not known
-	ahead         time.Duration // how far the server's clock is ahead
-	clock         time.Time     // the server's when the socket was made, which was at learned
-	learned       time.Time
-	sessionClaims map[string]*sessionClaim // claims of this session, by id
-	leaving       bool                     // bye was called
+	lastInput     time.Time     // when the user last gave input
+	away          bool          // SetAway was called, with no input since
+	activitySent  time.Time     // when the last activity command was sent
+	expires       time.Time     // the token's expiry by the local clock; zero if never or unknown
+	clockOffset   time.Duration // how far the server's clock is ahead of the local one
+	serverClock   time.Time     // the server's time at the local time serverClockAt
+	serverClockAt time.Time
+	sessionClaims map[string]*sessionClaim // by claim ID
+	leaving       bool                     // Bye was called
 
-	tries   int // of connecting in a row, run's own
-	helpers sync.WaitGroup
+	failures   int // consecutive failed connections; used only by the goroutine of run
+	background sync.WaitGroup
 }
 
 // Dial connects and starts a session. url has the form ws(s)://host[:port][/v1/ws]. When Dial returns, the view holds
@@ -71,7 +71,8 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	}
 	c := &Client{
 		url: socketURL(url), o: o, done: make(chan struct{}), closed: make(chan struct{}), up: make(chan struct{}),
-		token: o.Token, rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{}, inactive: o.Inactive, active: time.Now(),
+		token: o.Token, rooms: map[string]*Room{}, sessionClaims: map[string]*sessionClaim{},
+		inactive: o.Inactive, lastInput: time.Now(),
 	}
 	if o.Outbox != nil {
 		if c.outbox, err = newOutbox(ctx, c, o.Outbox); err != nil {
@@ -85,17 +86,17 @@ func Dial(ctx context.Context, url string, options Options) (*Client, error) {
 	c.device = o.DeviceID
 	c.lobbies, c.listeners = map[string]*Lobby{}, map[*func(*wire.Push)]struct{}{}
 	c.view = newView(c.closed)
-	c.view.follows = o.Contacts
+	c.view.withContacts = o.Contacts
 	c.view.watch(o.Watch)
 	for _, r := range o.Rooms {
 		c.rooms[r.Room] = newRoom(c, r)
 	}
-	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPace(o.Backoff), newQueue(c), newTypists(c)
+	c.callbacks, c.pace, c.queue, c.typists = newCallbacks(), newPacer(o.Backoff), newQueue(c), newTypists(c)
 	c.stale.feeds = feedSet[struct{}]{}
 	c.profiles.c, c.profiles.feeds = c, feedSet[Profile]{}
-	s, err := c.first(ctx)
+	s, err := c.connectFirst(ctx)
 	if err != nil {
-		c.end(err)
+		c.shutDown(err)
 		c.callbacks.stop()
 		close(c.done)
 		return nil, err
@@ -159,7 +160,7 @@ func (c *Client) Err() error {
 // server. Queued read positions and changes to the user are sent first, and all other queued commands are discarded.
 func (c *Client) Bye(ctx context.Context) error {
 	if c.Connected() {
-		limited, cancel := context.WithTimeout(ctx, lastWords)
+		limited, cancel := context.WithTimeout(ctx, shortTimeout)
 		c.pace.overload.lift()
 		c.queue.flush(limited)
 		cancel()
@@ -173,9 +174,9 @@ func (c *Client) Bye(ctx context.Context) error {
 		if c.outbox != nil {
 			c.outbox.ack()
 		}
-		err = s.start(ctx, &wire.Command{Method: &wire.Command_Bye{Bye: &wire.Bye{}}}, complete).wait(ctx)
+		err = s.start(ctx, &wire.Command{Method: &wire.Command_Bye{Bye: &wire.Bye{}}}, ignoreReply).wait(ctx)
 		if errors.Is(err, errLost) {
-			err = nil // the server may close instead of answering
+			err = nil // the server may close the socket instead of replying
 		}
 	}
 	c.Close()
@@ -185,12 +186,12 @@ func (c *Client) Bye(ctx context.Context) error {
 // Close disconnects without signing out, so the device stays online until its grace period ends. It returns after the
 // client has fully stopped. Queued commands fail with ErrClosed, but stay in Options.Queue.
 func (c *Client) Close() {
-	c.end(ErrClosed)
+	c.shutDown(ErrClosed)
 	<-c.done
 }
 
-// end begins the end of the client; the first cause counts.
-func (c *Client) end(cause error) {
+// shutDown begins to stop the client. Only the first cause is recorded.
+func (c *Client) shutDown(cause error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err != nil {
@@ -201,8 +202,8 @@ func (c *Client) end(cause error) {
 	close(c.closed)
 }
 
-// live waits for a socket.
-func (c *Client) live(ctx context.Context) (*socket, error) {
+// awaitSocket returns the current socket, waiting for one if the client is disconnected.
+func (c *Client) awaitSocket(ctx context.Context) (*socket, error) {
 	for {
 		c.mu.Lock()
 		s, up := c.socket, c.up
@@ -220,13 +221,15 @@ func (c *Client) live(ctx context.Context) (*socket, error) {
 	}
 }
 
-// blamed is how many sockets a command may cost that the server closes for what it cannot read, as an older one may.
-const blamed = 3
+// maxDecodeCloses is how often a command is sent if the server closes the socket each time because it cannot decode it.
+const maxDecodeCloses = 3
 
-// slowMode is what a room has a member wait for at least. That is no matter of the server's rate, and holds up nothing else.
-const slowMode = time.Second
+// minSlowMode is the shortest retry delay of a send that is attributed to a room's slow mode, and not to the server's
+// rate limit.
+const minSlowMode = time.Second
 
-// call sends a command and waits for its reply, at the next socket if this one is lost, and later if the server takes no more now.
+// call sends a command and waits for its reply. It sends the command again after a reconnect or RATE_LIMITED. on
+// receives each part of the reply, and reports whether it was the last.
 func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Reply) bool) error {
 	enter := c.pace.enter
 	if isExempt(cmd) {
@@ -235,14 +238,14 @@ func (c *Client) call(ctx context.Context, cmd *wire.Command, on func(*wire.Repl
 	return c.callPaced(ctx, enter, func() *wire.Command { return cmd }, on)
 }
 
-// callWith is call for a command that next returns just before each transmission. If that is nil, the call ends without
-// a reply or an error.
+// callWith is like call, but gets the command from next just before each transmission. If next returns nil, callWith
+// returns nil without sending.
 func (c *Client) callWith(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
 	return c.callPaced(ctx, c.pace.enter, next, on)
 }
 
-// callWhileBusy is callWith that also retries after BUSY. Later commands can be accepted meanwhile, so next must return
-// what is wanted by then.
+// callWhileBusy is like callWith, but also retries after BUSY. The server can accept later commands meanwhile, so next
+// must build the command from the current state.
 func (c *Client) callWhileBusy(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
 	for n := 0; ; n++ {
 		err := c.callWith(ctx, next, on)
@@ -255,8 +258,8 @@ func (c *Client) callWhileBusy(ctx context.Context, next func() *wire.Command, o
 	}
 }
 
-// unsubscribe is callWhileBusy for a command that ends something which the client has already forgotten. Nothing would
-// send it again, so it goes on in the background if ctx ends first.
+// unsubscribe is callWhileBusy for a command that ends a subscription which the client has already forgotten. Nothing
+// else would resend it, so it continues in the background if ctx ends first.
 func (c *Client) unsubscribe(ctx context.Context, next func() *wire.Command, on func(*wire.Reply) bool) error {
 	result := make(chan error, 1)
 	go func() { result <- c.callWhileBusy(context.Background(), next, on) }()
@@ -268,17 +271,17 @@ func (c *Client) unsubscribe(ctx context.Context, next func() *wire.Command, on 
 	}
 }
 
-// callPaced is callWith, where enter waits for the turn of each transmission.
+// callPaced implements callWith. It calls enter before each transmission to wait for the pacer.
 func (c *Client) callPaced(
 	ctx context.Context, enter func(context.Context, <-chan struct{}) bool,
 	next func() *wire.Command, on func(*wire.Reply) bool,
 ) error {
 	for closed := 0; ; {
-		s, err := c.live(ctx)
+		s, err := c.awaitSocket(ctx)
 		if err != nil {
 			return err
 		}
-		if !enter(ctx, c.gone(s)) {
+		if !enter(ctx, c.retiredChan(s)) {
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -292,8 +295,8 @@ func (c *Client) callPaced(
 		limited, cancel := context.WithTimeout(ctx, replyTimeout)
 		err = s.start(limited, cmd, on).wait(limited)
 		cancel()
-		// A room's slow mode and the budget for searching hold up no other command.
-		if cmd.GetSend() != nil && retryAfter(err) >= slowMode || cmd.GetSearch() != nil && retryAfter(err) > 0 {
+		// A room's slow mode and the search quota must not delay other commands.
+		if cmd.GetSend() != nil && retryAfter(err) >= minSlowMode || cmd.GetSearch() != nil && retryAfter(err) > 0 {
 			c.pace.leave(nil)
 			return err
 		}
@@ -303,17 +306,17 @@ func (c *Client) callPaced(
 		if !errors.Is(err, errLost) {
 			return err
 		}
-		if cmd.GetCast() != nil { // it is delivered at most once
+		if cmd.GetCast() != nil { // casts are delivered at most once
 			return nil
 		}
-		if unreadable(s.err) {
+		if isDecodeClose(s.err) {
 			closed++
-			if closed == blamed {
+			if closed == maxDecodeCloses {
 				return s.err
 			}
 		}
-		select { // until the client has noticed, too
-		case <-c.gone(s):
+		select { // wait until the client has retired the socket
+		case <-c.retiredChan(s):
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-c.closed:
@@ -322,8 +325,8 @@ func (c *Client) callPaced(
 	}
 }
 
-// gone is closed as soon as s is no longer the client's socket.
-func (c *Client) gone(s *socket) <-chan struct{} {
+// retiredChan returns a channel that is closed once s is no longer the client's socket.
+func (c *Client) retiredChan(s *socket) <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.socket != s {
@@ -331,25 +334,26 @@ func (c *Client) gone(s *socket) <-chan struct{} {
 		close(past)
 		return past
 	}
-	return s.left
+	return s.retired
 }
 
-// send sends a command without reply, if the socket is up.
-func (c *Client) send(cmd *wire.Command) { c.offer(cmd.AppendJSON(nil)) }
+// send sends a command that has no reply. It drops the command if the client is disconnected.
+func (c *Client) send(cmd *wire.Command) { c.trySend(cmd.AppendJSON(nil)) }
 
-// sendInBackground sends a command until the server has answered it, if the socket is up and for as long as it is. next
-// returns nil when the command is no longer wanted.
+// sendInBackground retries a command on the current socket until the server replies or the socket is retired. It does
+// nothing while disconnected. next returns nil when the command is no longer needed.
 func (c *Client) sendInBackground(next func() *wire.Command) {
 	c.mu.Lock()
 	s := c.socket
 	c.mu.Unlock()
 	if s != nil {
-		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return next(), complete })
+		c.retryOn(s, func() (*wire.Command, func(*wire.Reply) bool) { return next(), ignoreReply })
 	}
 }
 
-// offer sends a frame if the socket is up and the server reads: what is of the moment is not worth waiting.
-func (c *Client) offer(frame []byte) bool {
+// trySend queues a frame without blocking, for transient data that is not worth waiting for. It returns false if the
+// client is disconnected, the frame is too large or the socket's queue is full.
+func (c *Client) trySend(frame []byte) bool {
 	c.mu.Lock()
 	s := c.socket
 	c.mu.Unlock()
@@ -364,18 +368,19 @@ func (c *Client) offer(frame []byte) bool {
 	}
 }
 
-// pong answers a ping of s: with an ack if one is due, as any frame will do.
-func (c *Client) pong(s *socket) []byte {
+// pongFrame returns the response to a ping on s. The server accepts any frame, so it is a pending outbox ack if there
+// is one.
+func (c *Client) pongFrame(s *socket) []byte {
 	c.mu.Lock()
 	current := c.socket == s
 	c.mu.Unlock()
 	if current && c.outbox != nil {
-		if frame := c.outbox.owed(); frame != nil {
+		if frame := c.outbox.takeAckFrame(); frame != nil {
 			return frame
 		}
 	}
 	return []byte(wire.PingFrame)
 }
 
-// complete is for replies that say nothing.
-func complete(*wire.Reply) bool { return true }
+// ignoreReply is the reply handler for commands whose reply has no content.
+func ignoreReply(*wire.Reply) bool { return true }

@@ -246,7 +246,7 @@ func TestLongWatchListsAreCut(t *testing.T) {
 		for i := range long {
 			long[i] = strings.Repeat("x", 128)
 		}
-		if n := len(chunk(long)); n*131 > wire.MaxFrame-20<<10 || n < 200 {
+		if n := len(firstChunk(long)); n*131 > wire.MaxFrame-20<<10 || n < 200 {
 			t.Errorf("%d long ids in a frame", n)
 		}
 	})

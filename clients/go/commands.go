@@ -10,7 +10,8 @@ import (
 // Commands has one method for each protocol command, except for those that manage the session. The methods are
 // generated from the schema. They take and return the protocol's messages, and do not modify their argument.
 //
-// A command that writes goes through the queue: see [Client.Start]. Other commands are retried as they declare.
+// A command that writes goes through the queue: see [Client.Start]. Other commands are retried if the schema declares
+// that to be safe.
 type Commands struct{ client *Client }
 
 // Commands returns the protocol's commands as methods.
@@ -18,7 +19,7 @@ func (c *Client) Commands() Commands { return Commands{c} }
 
 // userCommands is Commands for an action that counts as user input.
 func (c *Client) userCommands() Commands {
-	c.input()
+	c.recordInput()
 	return c.Commands()
 }
 
@@ -29,7 +30,7 @@ func (c Commands) send(ctx context.Context, cmd *wire.Command) (*wire.Reply, err
 	}
 	var reply *wire.Reply
 	if err := c.client.call(ctx, cmd, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
-		return nil, err // a late reply may still be written
+		return nil, err // a late reply can still assign to reply
 	}
 	return reply, nil
 }
@@ -46,8 +47,8 @@ func (c Commands) sendIdempotent(ctx context.Context, cmd *wire.Command) (reply 
 	return reply, err
 }
 
-// sendWithID is sendIdempotent for a command that the server deduplicates. id points to the command's ClientId, which
-// afterwards has the ID that was sent, if any.
+// sendWithID is sendIdempotent for a command that the server deduplicates. id points to the command's ClientId. If the
+// command was sent, sendWithID stores the ID that it used there.
 func (c Commands) sendWithID(ctx context.Context, id *string, cmd *wire.Command) (*wire.Reply, error) {
 	w := c.client.Start(ctx, cmd)
 	reply, err := w.Wait()
@@ -61,12 +62,12 @@ func (c Commands) sendWithID(ctx context.Context, id *string, cmd *wire.Command)
 func (c *Client) requestOnce(ctx context.Context, next func() *wire.Command) (*wire.Reply, error) {
 	var reply *wire.Reply
 	if err := c.callWith(ctx, next, func(r *wire.Reply) bool { reply = r; return true }); err != nil {
-		return nil, err // a late reply may still be written
+		return nil, err // a late reply can still assign to reply
 	}
 	return reply, nil
 }
 
-// request is requestOnce until the outcome is known.
+// request repeats requestOnce until it succeeds or fails permanently.
 func (c *Client) request(ctx context.Context, next func() *wire.Command) (reply *wire.Reply, err error) {
 	err = c.retry(ctx, func(ctx context.Context) error {
 		reply, err = c.requestOnce(ctx, next)

@@ -12,30 +12,30 @@ import (
 	"muster/clients/wire"
 )
 
-// declaration is what one connect asks for.
+// declaration records the state that one connect command declared, so that catchUp can send what is missing.
 type declaration struct {
-	watch    []string // all of it
-	first    int      // how many of watch go into connect itself
-	rooms    []*RoomOptions
-	inactive bool
-	active   time.Time // the last input of which connect tells
-	snapshot *snapshot
+	watch     []string // all watched users
+	inConnect int      // how many of them fit in the connect command
+	rooms     []*RoomOptions
+	inactive  bool
+	lastInput time.Time // the last input that the command reports
+	snapshot  *snapshot
 }
 
-// connect opens a socket and declares the session on it. When it returns without error
-// the socket is in use.
+// connect opens a socket and starts or resumes the session on it. On success, the socket has become the client's
+// current one.
 func (c *Client) connect(ctx context.Context) (*socket, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.o.Timeout, errors.New("muster: connect timed out"))
 	defer cancel()
-	token, err := c.credential(ctx)
+	token, err := c.connectToken(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s, err := dial(ctx, c.url, c.o, c.pace.overload, c.pushed, c.pong)
+	s, err := dial(ctx, c.url, c.o, c.pace.overload, c.handlePush, c.pongFrame)
 	if err != nil {
 		return nil, err
 	}
-	d, cmd := c.declare(token)
+	d, cmd := c.buildConnect(token)
 	adopted, otherUser := false, false
 	err = s.start(ctx, cmd, func(r *wire.Reply) bool {
 		answer := r.GetConnect()
@@ -45,12 +45,12 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 				return true
 			}
 			adopted = true
-			c.adopt(s, d, answer)
+			c.adoptSocket(s, d, answer)
 		}
-		d.snapshot.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
-		c.roomAnswers(answer.GetRooms())
+		d.snapshot.applyPart(answer.GetPresences(), answer.GetPending(), answer.GetDone())
+		c.applyEnterReplies(answer.GetRooms())
 		if c.outbox != nil {
-			c.outbox.take(answer.GetOutbox())
+			c.outbox.applyPush(answer.GetOutbox())
 		}
 		return answer.GetDone()
 	}).wait(ctx)
@@ -64,37 +64,37 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 		s.drop(err)
 		<-s.done
 		if !adopted {
-			c.claimsLost() // perhaps: only the answer may be lost
+			c.markClaimsLost() // the server may have started a new session whose reply was lost
 		}
-		c.lost(s)
+		c.retireSocket(s)
 		if errors.Is(err, errLost) {
 			err = s.err
 		}
 		return nil, err
 	}
-	c.helpers.Go(func() { c.checkAfterSleep(s) })
+	c.background.Go(func() { c.checkAfterSleep(s) })
 	c.catchUp(s, d)
-	c.tell(Connection{Up: true, Session: c.Session()})
+	c.reportConnection(Connection{Up: true, Session: c.Session()})
 	c.mu.Lock()
 	if c.renewable() && !c.expires.IsZero() {
-		c.helpers.Go(func() { c.renewInTime(s) })
+		c.background.Go(func() { c.keepTokenFresh(s) })
 	}
 	c.mu.Unlock()
 	return s, nil
 }
 
-func (c *Client) declare(token string) (*declaration, *wire.Command) {
+func (c *Client) buildConnect(token string) (*declaration, *wire.Command) {
 	d := &declaration{watch: c.view.watched()}
-	d.first = len(chunk(d.watch))
-	d.snapshot = c.view.snapshot(d.watch[:d.first])
+	d.inConnect = len(firstChunk(d.watch))
+	d.snapshot = c.view.snapshot(d.watch[:d.inConnect])
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.attempt = max(c.attempt+1, uint64(time.Now().UnixMilli()))
-	d.inactive, d.active = c.inactive, c.active
+	d.inactive, d.lastInput = c.inactive, c.lastInput
 	idle := uint64(max(c.idle(), 0).Milliseconds())
 	connect := &wire.Connect{
 		Token: token, DeviceId: c.device, Class: wire.ParseDeviceClass(c.o.Class), SessionId: c.session.ID,
-		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.first],
+		Attempt: c.attempt, IdleMs: &idle, Away: c.away, Watch: d.watch[:d.inConnect],
 		Inactive: c.inactive, Client: c.o.Name, Contacts: c.o.Contacts, Conversations: c.o.Conversations,
 		Resends: new(false),
 	}
@@ -102,7 +102,7 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 		connect.GraceMs = new(uint64(max(*c.o.Grace, 0).Milliseconds()))
 	}
 	if c.outbox != nil {
-		connect.Outbox = c.outbox.declare()
+		connect.Outbox = c.outbox.connectPosition()
 	}
 	bytes := 0
 	for _, name := range slices.Sorted(maps.Keys(c.rooms)) {
@@ -110,7 +110,7 @@ func (c *Client) declare(token string) (*declaration, *wire.Command) {
 		enter := o.enter()
 		bytes += len(enter.AppendJSON(nil)) + 1
 		if bytes > roomBytes || len(d.rooms) == wire.MaxRooms {
-			break // catchUp enters the others
+			break // catchUp enters the remaining rooms
 		}
 		d.rooms = append(d.rooms, o)
 		connect.Rooms = append(connect.Rooms, enter)
@@ -122,21 +122,21 @@ func (c *Client) idle() time.Duration {
 	if c.o.Idle != nil {
 		return c.o.Idle()
 	}
-	return time.Since(c.active)
+	return time.Since(c.lastInput)
 }
 
-// adopt makes s the client's socket; s's reading goroutine calls it before anything that
-// follows connect's answer is looked at.
-func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
-	s.believe(cmp.Or(millis(answer.GetPingMs()), usualPing)+pingSlack, true)
+// adoptSocket makes s the client's socket. It runs in the reading goroutine of s, before anything that follows the
+// connect reply is handled.
+func (c *Client) adoptSocket(s *socket, d *declaration, answer *wire.ConnectReply) {
+	s.setMaxSilence(cmp.Or(millis(answer.GetPingMs()), defaultPing)+pingSlack, true)
 	if !answer.GetResumed() {
-		c.claimsLost()
+		c.markClaimsLost()
 	}
 	c.mu.Lock()
 	old := c.socket
 	c.socket = s
 	if old != nil {
-		close(old.left)
+		close(old.retired)
 	} else {
 		close(c.up)
 	}
@@ -144,9 +144,9 @@ func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
 		ID: answer.GetSessionId(), User: answer.GetUser(), Device: c.device, Node: answer.GetNode(),
 		Resumed: answer.GetResumed(),
 	}
-	c.clock, c.learned, c.ahead = instant(answer.GetServerAt()), time.Now(), 0
-	if !c.clock.IsZero() {
-		c.ahead = time.Until(c.clock)
+	c.serverClock, c.serverClockAt, c.clockOffset = instant(answer.GetServerAt()), time.Now(), 0
+	if !c.serverClock.IsZero() {
+		c.clockOffset = time.Until(c.serverClock)
 	}
 	c.setExpiry(answer.GetExpAt())
 	c.revision, c.denied = answer.GetRevision(), nil
@@ -155,18 +155,18 @@ func (c *Client) adopt(s *socket, d *declaration, answer *wire.ConnectReply) {
 	c.view.adopt(s, d.snapshot)
 	c.profiles.watchOn(s)
 	if c.list != nil {
-		c.list.connected(s, answer.GetConversations())
+		c.list.startSync(s, answer.GetConversations())
 	}
 	if answer.GetSelf() != nil {
-		c.compareClaims(answer.GetSelf())
-		c.toldSelf(answer.GetSelf())
+		c.reconcileClaims(answer.GetSelf())
+		c.applySelf(answer.GetSelf())
 	}
 }
 
-// catchUp tells s what did not fit into connect, and what has changed since.
+// catchUp sends the state that did not fit in the connect command, or that has changed since it was built.
 func (c *Client) catchUp(s *socket, d *declaration) {
 	declared := map[string]bool{}
-	for _, id := range d.watch[:d.first] {
+	for _, id := range d.watch[:d.inConnect] {
 		declared[id] = true
 	}
 	var add []string
@@ -177,15 +177,17 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 		delete(declared, id)
 	}
 	for len(add) > 0 {
-		part := chunk(add)
+		part := firstChunk(add)
 		add = add[len(part):]
-		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.watchCommand(c.view.still(part)) })
+		c.retryOn(s, func() (*wire.Command, func(*wire.Reply) bool) {
+			return c.watchCommand(c.view.stillWatched(part))
+		})
 	}
 	if removed := slices.Sorted(maps.Keys(declared)); len(removed) > 0 {
-		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.unwatchCommand(removed), complete })
+		c.retryOn(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.unwatchCommand(removed), ignoreReply })
 	}
 	c.mu.Lock()
-	inactive, input := c.inactive, c.active.After(d.active)
+	inactive, input := c.inactive, c.lastInput.After(d.lastInput)
 	var entered []*Room
 	for _, name := range slices.Sorted(maps.Keys(c.rooms)) {
 		if r := c.rooms[name]; !slices.Contains(d.rooms, r.options()) {
@@ -194,31 +196,33 @@ func (c *Client) catchUp(s *socket, d *declaration) {
 	}
 	c.mu.Unlock()
 	for _, r := range entered {
-		r.tail.miss() // who reads along learns from the log if this is refused
-		c.insistOr(s, r.command, r.enterRefused)
+		r.tail.markMissed() // if the enter is rejected, readers find out by fetching the log
+		c.retryOnOr(s, r.command, r.enterRefused)
 	}
-	for _, id := range c.claimsToSet() {
-		c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.setAgain(id) })
+	for _, id := range c.claimsToRestore() {
+		c.retryOn(s, func() (*wire.Command, func(*wire.Reply) bool) { return c.setAgain(id) })
 	}
 	for _, o := range d.rooms {
 		if c.Room(o.Room) == nil {
-			c.helpers.Go(func() { _ = c.leave(c.ctx, o.Room) })
+			c.background.Go(func() { _ = c.leave(c.ctx, o.Room) })
 		}
 	}
 	if input {
 		s.post(s.ctx, (&wire.Command{Method: &wire.Command_Activity{Activity: &wire.Activity{}}}).AppendJSON(nil))
 	}
 	if inactive != d.inactive {
-		s.post(s.ctx, (&wire.Command{Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: inactive}}}).AppendJSON(nil))
+		s.post(s.ctx, (&wire.Command{
+			Method: &wire.Command_ClientState{ClientState: &wire.ClientState{Inactive: inactive}},
+		}).AppendJSON(nil))
 	}
 }
 
-// roomBytes is how much of a connect its rooms may take.
+// roomBytes is the space reserved for rooms in a connect command.
 const roomBytes = 12 << 10
 
-// chunk is the head of ids that fits into one frame.
-func chunk(ids []string) []string {
-	const most = wire.MaxFrame - roomBytes - 12<<10 // a token has up to 8 KiB
+// firstChunk returns the longest prefix of ids that fits in one frame.
+func firstChunk(ids []string) []string {
+	const most = wire.MaxFrame - roomBytes - 12<<10 // leaves space for a token of up to 8 KiB
 	bytes := 0
 	for i, id := range ids {
 		bytes += len(id) + strings.Count(id, `"`) + strings.Count(id, `\`) + 3
@@ -229,7 +233,7 @@ func chunk(ids []string) []string {
 	return ids
 }
 
-// watchCommand asks for the users of one chunk and applies the answer.
+// watchCommand returns the command that watches one chunk of users, and the handler that applies its reply.
 func (c *Client) watchCommand(ids []string) (*wire.Command, func(*wire.Reply) bool) {
 	if len(ids) == 0 {
 		return nil, nil
@@ -237,7 +241,8 @@ func (c *Client) watchCommand(ids []string) (*wire.Command, func(*wire.Reply) bo
 	return &wire.Command{Method: &wire.Command_Watch{Watch: &wire.Watch{Add: ids}}}, c.view.snapshot(ids).applyReply
 }
 
-// unwatchCommand removes those of the users that are not watched again by now. It returns nil if none is left.
+// unwatchCommand returns the command that unwatches users, except for those who are watched again by now. It returns
+// nil if none remain.
 func (c *Client) unwatchCommand(ids []string) *wire.Command {
 	if ids = c.view.unwanted(ids); len(ids) == 0 {
 		return nil
@@ -249,18 +254,18 @@ func watchRemove(ids []string) *wire.Command {
 	return &wire.Command{Method: &wire.Command_Watch{Watch: &wire.Watch{Remove: ids}}}
 }
 
-// pushed takes what the server of s says by itself.
-func (c *Client) pushed(s *socket, push *wire.Push) {
-	c.view.push(s, push.GetPresence())
+// handlePush dispatches a push that arrived on s.
+func (c *Client) handlePush(s *socket, push *wire.Push) {
+	c.view.applyPush(s, push.GetPresence())
 	c.mu.Lock()
 	current := c.socket == s
 	room := c.rooms[push.GetRoom().GetRoom()]
 	if len(push.GetMessages())+len(push.GetMissed())+len(push.GetExpelled())+len(push.GetConversations()) > 0 {
 		c.logPushes++
 	}
-	for hear := range c.listeners {
+	for listener := range c.listeners {
 		if current {
-			(*hear)(push)
+			(*listener)(push)
 		}
 	}
 	c.mu.Unlock()
@@ -271,7 +276,7 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 		return
 	}
 	if room != nil {
-		room.push(push.GetRoom())
+		room.applyPush(push.GetRoom())
 	}
 	for _, m := range push.GetMessages() {
 		if r := c.Room(m.Room); r != nil {
@@ -289,7 +294,7 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 		}
 	}
 	for _, v := range push.GetConversations() {
-		if r := c.Room(v.Room); r != nil && v.Epoch != "" { // else only this user's settings have changed
+		if r := c.Room(v.Room); r != nil && v.Epoch != "" { // no epoch: only the user's settings changed
 			r.applyConversation(v)
 		}
 	}
@@ -301,14 +306,14 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 		}
 	}
 	if c.list != nil {
-		c.list.push(push)
+		c.list.applyPush(push)
 	}
 	if push.GetSelf() != nil {
-		c.compareClaims(push.GetSelf())
-		c.toldSelf(push.GetSelf())
+		c.reconcileClaims(push.GetSelf())
+		c.applySelf(push.GetSelf())
 	}
 	if c.outbox != nil {
-		c.outbox.take(push.GetOutbox())
+		c.outbox.applyPush(push.GetOutbox())
 	}
 	if f := c.o.OnContact; f != nil {
 		for _, row := range push.GetContact() {
@@ -316,11 +321,11 @@ func (c *Client) pushed(s *socket, push *wire.Push) {
 			c.callbacks.run(func() { f(changed) })
 		}
 	}
-	c.toldCasts(push.GetCast())
+	c.deliverCasts(push.GetCast())
 	c.typists.apply(push)
 }
 
-func (c *Client) toldSelf(m *wire.Self) {
+func (c *Client) applySelf(m *wire.Self) {
 	me := self(m)
 	c.mu.Lock()
 	c.self = me
@@ -330,29 +335,29 @@ func (c *Client) toldSelf(m *wire.Self) {
 	}
 }
 
-func (c *Client) roomAnswers(list []*wire.RoomEnterReply) {
+func (c *Client) applyEnterReplies(list []*wire.RoomEnterReply) {
 	for _, answer := range list {
 		room := c.Room(answer.GetRoom())
 		if room == nil {
 			continue
 		}
-		room.answer(answer)
+		room.applyEnterReply(answer)
 		if answer.GetError() != nil && !answer.GetError().Retryable {
-			c.o.Logger.Warn("muster: could not enter", "room", answer.GetRoom(), "error", refusal(answer.GetError()))
+			c.o.Logger.Warn("muster: could not enter",
+				"room", answer.GetRoom(), "error", serverError(answer.GetError()))
 		}
 	}
 }
 
-// insist gives a command of the client's own, in the background, until the server takes
-// it, refuses it for good, or s is no longer in use. command returns nil when it is not
-// wanted any more.
-func (c *Client) insist(s *socket, command func() (*wire.Command, func(*wire.Reply) bool)) {
-	c.insistOr(s, command, func(*Error) {})
+// retryOn sends an internal command on s in the background. It retries until the server accepts the command or rejects
+// it permanently, or until s is retired. command returns nil when it is no longer needed.
+func (c *Client) retryOn(s *socket, command func() (*wire.Command, func(*wire.Reply) bool)) {
+	c.retryOnOr(s, command, func(*Error) {})
 }
 
-// insistOr is insist, and calls rejected if the server refuses the command for good.
-func (c *Client) insistOr(s *socket, command func() (*wire.Command, func(*wire.Reply) bool), rejected func(*Error)) {
-	give := func() *call {
+// retryOnOr is like retryOn, but calls rejected if the server rejects the command permanently.
+func (c *Client) retryOnOr(s *socket, command func() (*wire.Command, func(*wire.Reply) bool), rejected func(*Error)) {
+	send := func() *call {
 		cmd, on := command()
 		if cmd == nil {
 			c.pace.skip()
@@ -360,24 +365,24 @@ func (c *Client) insistOr(s *socket, command func() (*wire.Command, func(*wire.R
 		}
 		return s.start(s.ctx, cmd, on)
 	}
-	var given *call
-	if c.pace.enterNow() { // so that commands keep their order
-		if given = give(); given == nil {
+	var inFlight *call
+	if c.pace.enterNow() { // send synchronously if possible, to keep commands in order
+		if inFlight = send(); inFlight == nil {
 			return
 		}
 	}
-	c.helpers.Go(func() {
+	c.background.Go(func() {
 		for n := 0; ; n++ {
-			if given == nil {
-				if !c.pace.enter(s.ctx, s.left) {
+			if inFlight == nil {
+				if !c.pace.enter(s.ctx, s.retired) {
 					return
 				}
-				if given = give(); given == nil {
+				if inFlight = send(); inFlight == nil {
 					return
 				}
 			}
-			err := given.wait(s.ctx)
-			given = nil
+			err := inFlight.wait(s.ctx)
+			inFlight = nil
 			limited := c.pace.leave(err)
 			var refused *Error
 			if !errors.As(err, &refused) {
@@ -388,7 +393,7 @@ func (c *Client) insistOr(s *socket, command func() (*wire.Command, func(*wire.R
 				rejected(refused)
 				return
 			}
-			if !limited && !sleep(s.ctx, c.o.Backoff.random(n, refused.RetryAfter), s.left) {
+			if !limited && !sleep(s.ctx, c.o.Backoff.random(n, refused.RetryAfter), s.retired) {
 				return
 			}
 		}

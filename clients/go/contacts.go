@@ -80,7 +80,7 @@ func (c *Client) block(ctx context.Context, users []string, change func([]string
 	if err := checkUsers(users); err != nil {
 		return err
 	}
-	var over *Error // some had no room; the others were done
+	var over *Error // lists the users who exceeded the limit; the others succeeded
 	for part := range slices.Chunk(users, wire.MaxBlock) {
 		_, err := c.Commands().Block(ctx, change(part))
 		if e, ok := errors.AsType[*Error](err); ok && len(e.Users) > 0 {
@@ -123,7 +123,7 @@ func (c *Client) RegisterPush(ctx context.Context, provider, token string) error
 // before Bye when the user signs out. The next connect that reads the outbox registers the device again.
 func (c *Client) ForgetDevice(ctx context.Context) error {
 	if c.outbox != nil {
-		c.outbox.ack() // what only this device has is done with
+		c.outbox.ack() // lets the server delete the entries that only this device has processed
 	}
 	return errOf(c.Commands().Device(ctx, &wire.Device{Forget: true}))
 }

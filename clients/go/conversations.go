@@ -57,12 +57,12 @@ func conversation(m *wire.Conversation, revision uint32) Conversation {
 		Room: m.Room, User: m.User, At: instant(m.At), Epoch: m.Epoch, Head: m.Head, Read: m.Read,
 		Unread: int(m.Unread), Mentions: int(m.Mentions), UnreadVisible: int(m.UnreadVisible),
 	}
-	if revision == 0 { // such a server has only one count
+	if revision == 0 { // servers before 0.3 report only one unread count
 		c.UnreadVisible = c.Unread
 	}
 	c.setSettings(m.Settings)
 	c.setPublic(m.Public)
-	c.Ticks = c.Ticks.risen(m.Ticks)
+	c.Ticks = c.Ticks.merge(m.Ticks)
 	if m.Last != nil {
 		c.Last = roomMessage(m.Last, m.Epoch)
 	}
@@ -89,11 +89,11 @@ func (c *Client) Conversations(ctx context.Context) (list []Conversation, err er
 }
 
 // Read marks a room as read up to offset on all devices, and returns the updated conversation. The position only moves
-// forward. Read also clears a mark as unread that the ConversationList knows of.
+// forward. If the ConversationList shows the room as marked unread, Read also clears that mark.
 //
 // Call it only when the user has seen the messages. Muster sends no push for a message that has been read.
 func (c *Client) Read(ctx context.Context, room string, offset uint64) (left Conversation, err error) {
-	c.input()
+	c.recordInput()
 	read, unmark := c.startRead(ctx, room, Position{Offset: offset})
 	reply, err := read.Wait()
 	if err != nil {
@@ -105,7 +105,8 @@ func (c *Client) Read(ctx context.Context, room string, offset uint64) (left Con
 	return conversation(reply.GetRead(), c.serverRevision()), err
 }
 
-// startRead queues a read position, and the command that clears a mark as unread if there is one or will be.
+// startRead queues a read position. If the room is marked unread, or a queued command will mark it, startRead also
+// queues a command that clears the mark.
 func (c *Client) startRead(ctx context.Context, room string, at Position) (read, unmark *Call) {
 	marked := false
 	if c.list != nil {

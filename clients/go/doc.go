@@ -49,16 +49,17 @@
 //	queue.go, writes.go, queuestore.go the queue of writes; their order and inverses; storing them
 //	calls.go, contacts.go, publish.go  presence, contacts and publishing
 //	view.go, room.go, outbox.go        incoming presence, occupants and outbox entries
-//	reenter.go, stale.go, typing.go    refused rooms and missed entries; what to fetch again; typing
+//	reenter.go, stale.go, typing.go    rejected rooms and missed entries; what to fetch again; typing
 //	timeline.go, timeline_window.go    the messages on screen
 //	presence.go, errors.go             presence types; errors
-//	lasting.go, window.go, cast.go     persistent rooms: creating, listing, searching; occupants; casts
+//	persistent.go, window.go, cast.go  persistent rooms: creating, listing, searching; occupants; casts
 //	messages.go, sending.go            reading and sending messages
 //	list.go, conversations.go          the conversation list, live or fetched once
-//	hear.go, members.go                messages of all conversations; membership
+//	list_messages.go, members.go       messages of all conversations; membership
 //	chat.go, receipts.go               reactions, streamed and scheduled messages; receipts
 //	profiles.go, files.go              the cache of profiles; attachments
 //	lobby.go, lobby_*.go               lobbies: subscription, state, commands, joining
 //	pace.go, overload.go, wake.go      rate limiting; backing off after BUSY; sleep and network changes
 //	claims.go, feed.go, callbacks.go   restoring claims; buffered changes; callbacks
+//	device.go                          sharing a device ID between clients
 package muster

@@ -19,7 +19,7 @@ var ErrNotConnected = errors.New("muster: not connected")
 // client holds belongs to one user, so Dial again.
 var ErrUserChanged = errors.New("muster: the token is for another user")
 
-// errLost ends the calls of a socket that went away; they go on at the next one.
+// errLost fails the pending calls of a closed socket. Callers retry them on the next one.
 var errLost = errors.New("muster: the connection was lost")
 
 // Error is an error from the server. docs/reference/errors.md lists the codes.
@@ -47,7 +47,7 @@ func (e *Error) Is(target error) bool {
 	return ok && t.Code == e.Code
 }
 
-func refusal(e *wire.Error) *Error {
+func serverError(e *wire.Error) *Error {
 	return &Error{
 		Code: wire.Code(e.GetCode()), Name: e.GetName(), Message: e.GetMessage(), Retryable: e.GetRetryable(),
 		RetryAfter: millis(e.GetRetryAfterMs()), Users: e.GetUsers(), Data: e.GetData(), Lobbies: e.GetLobbies(),
@@ -79,7 +79,7 @@ func (e *HandshakeError) Error() string {
 	return fmt.Sprintf("muster: the WebSocket handshake failed with HTTP status %d at %s", e.Status, e.URL)
 }
 
-// retryAfter is the wait that the server asked for, in whatever way.
+// retryAfter returns the retry delay that the server requested in err, or 0.
 func retryAfter(err error) time.Duration {
 	var refused *Error
 	var closed *CloseError
@@ -95,9 +95,9 @@ func retryAfter(err error) time.Duration {
 	return 0
 }
 
-// tokenStale reports an error that a new token may mend: the keys may have changed, or something else than the issuer
-// answered TokenFunc.
-func tokenStale(err error) bool {
+// isTokenError reports whether a new token may fix err. That includes UNAUTHORIZED, because the keys may have been
+// rotated, or TokenFunc may have received a response that did not come from the issuer.
+func isTokenError(err error) bool {
 	var refused *Error
 	var closed *CloseError
 	switch {
@@ -109,20 +109,20 @@ func tokenStale(err error) bool {
 	return false
 }
 
-// unreadable reports the end of a socket on which the client said what the server cannot read.
-func unreadable(err error) bool {
+// isDecodeClose reports whether the server closed a socket because it could not decode a command.
+func isDecodeClose(err error) bool {
 	var closed *CloseError
 	return errors.As(err, &closed) && (closed.Code == wire.CloseDecode || closed.Code == wire.CloseUnknownCommand)
 }
 
-// final reports an error after which trying again is of no use.
-func final(err error, renewable bool) bool {
+// isPermanent reports whether reconnecting after err is pointless. renewable means that the client can get a new token.
+func isPermanent(err error, renewable bool) bool {
 	var refused *Error
 	var closed *CloseError
 	switch {
 	case errors.Is(err, ErrUserChanged):
 		return true
-	case tokenStale(err):
+	case isTokenError(err):
 		return !renewable
 	case errors.As(err, &refused):
 		return !refused.Retryable

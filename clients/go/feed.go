@@ -6,14 +6,13 @@ import (
 	"sync"
 )
 
-// feed is one reader's place in a changing table: the keys it has still to look at, and
-// what it saw last of each. Changes not read yet of one key become one. The table's owner
-// guards it with its own lock.
+// feed tracks one reader of a changing table: the keys that it has yet to read, and the last value that it saw for each
+// key. Unread changes to one key are merged. The table's lock also guards its feeds.
 type feed[V any] struct {
 	seen   map[string]V
 	queue  []string
 	queued map[string]bool
-	wake   chan struct{} // holds a token while queue is not empty
+	wake   chan struct{} // signaled when a key is queued
 }
 
 func newFeed[V any]() *feed[V] {
@@ -37,7 +36,7 @@ func signal(wake chan<- struct{}) {
 	}
 }
 
-// pop takes the next key; false if there is none.
+// pop removes and returns the next key, if there is one.
 func (f *feed[V]) pop() (key string, ok bool) {
 	if len(f.queue) == 0 {
 		return "", false
@@ -51,7 +50,7 @@ func (f *feed[V]) pop() (key string, ok bool) {
 	return key, true
 }
 
-// await waits until there may be something to pop; false when ctx or the client ended.
+// await blocks until a key may be queued. It returns false if ctx ends or done is closed first.
 func (f *feed[V]) await(ctx context.Context, done <-chan struct{}) bool {
 	select {
 	case <-f.wake:

@@ -31,7 +31,7 @@ func attachments(list []*wire.Attachment) (files []Attachment) {
 	return files
 }
 
-// attachmentsOf returns the files of a message of which only their IDs are known.
+// attachmentsOf returns the files of a send command, with only their IDs set.
 func attachmentsOf(m *wire.Send) (files []Attachment) {
 	for _, id := range m.GetFiles() {
 		files = append(files, Attachment{ID: id})

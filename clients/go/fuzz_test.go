@@ -21,9 +21,9 @@ func FuzzLine(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, line []byte) {
 		c, s := loopback(t)
-		s.line(line)
-		s.line([]byte(`{"id":1,"connect":{"done":true}}`))
-		s.line(line)
+		s.handleLine(line)
+		s.handleLine([]byte(`{"id":1,"connect":{"done":true}}`))
+		s.handleLine(line)
 		for _, p := range c.view.All() {
 			if p.User == "" && p.State == "" {
 				t.Errorf("%q: %+v", line, p)
@@ -52,23 +52,23 @@ func loopback(t *testing.T) (*Client, *socket) {
 	}
 	c.rooms["r"] = newRoom(c, RoomOptions{Room: "r"})
 	s := &socket{
-		out: make(chan []byte, 8), calls: map[uint64]*call{}, moving: make(chan *wire.ReconnectPush, 1), left: make(chan struct{}),
-		push: c.pushed, pong: c.pong, patience: time.Hour, silence: time.AfterFunc(time.Hour, func() {}),
+		out: make(chan []byte, 8), calls: map[uint64]*call{}, reconnect: make(chan *wire.ReconnectPush, 1), retired: make(chan struct{}),
+		push: c.handlePush, pong: c.pongFrame, maxSilence: time.Hour, silence: time.AfterFunc(time.Hour, func() {}),
 	}
 	s.ctx, s.cancel = context.WithCancelCause(t.Context())
 	t.Cleanup(func() {
 		s.drop(ErrClosed)
 		s.silence.Stop()
-		c.helpers.Wait()
+		c.background.Wait()
 		c.callbacks.stop()
 		c.stop()
 	})
-	d, cmd := c.declare("t")
+	d, cmd := c.buildConnect("t")
 	s.start(s.ctx, cmd, func(r *wire.Reply) bool {
-		c.adopt(s, d, r.GetConnect())
-		d.snapshot.part(r.GetConnect().GetPresences(), r.GetConnect().GetPending(), r.GetConnect().GetDone())
-		c.roomAnswers(r.GetConnect().GetRooms())
-		c.outbox.take(r.GetConnect().GetOutbox())
+		c.adoptSocket(s, d, r.GetConnect())
+		d.snapshot.applyPart(r.GetConnect().GetPresences(), r.GetConnect().GetPending(), r.GetConnect().GetDone())
+		c.applyEnterReplies(r.GetConnect().GetRooms())
+		c.outbox.applyPush(r.GetConnect().GetOutbox())
 		return true
 	})
 	return c, s

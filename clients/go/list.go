@@ -16,41 +16,41 @@ import (
 type ConversationList struct {
 	c *Client
 
-	mu    sync.Mutex
-	from  *socket // whose word counts
-	rows  map[string]*listed
-	clock uint64   // counts what is pushed, to tell what came after a question was sent
-	ask   []string // rooms to be asked how they stand, as soon as mu is free
-	feeds feedSet[Conversation]
+	mu        sync.Mutex
+	from      *socket // the current socket; replies from other sockets are ignored
+	rows      map[string]*listRow
+	clock     uint64   // a logical clock that shows whether an update arrived after a request was sent
+	toRefresh []string // the rooms whose state unlockAndRefresh will request
+	feeds     feedSet[Conversation]
 
 	complete bool // the last page has arrived, so the server announces any other conversation
 
-	hearings map[*hearing]struct{}
-	unacked  map[string]uint64 // by room
-	acking   bool
+	readers map[*messageReader]struct{}
+	unacked map[string]uint64 // the received offsets that are not acknowledged yet, by room
+	acking  bool
 }
 
-// listed is a room of the list, or one that was there.
-type listed struct {
+// listRow is the state of a room that is or was in the list.
+type listRow struct {
 	Conversation
-	known bool   // the user belongs to it, and how it stands is known
-	told  uint64 // the clock when the server last said so, or that it is not so
-	kept  uint64 // the clock when a push last said how the user keeps it
-	asked bool   // how it stands is being asked …
-	heard uint64 // … and this is the last entry heard of since
-	lost  bool   // a restore from a backup has taken back how far the user has read
+	known      bool   // the user is a member, and the room's state is loaded
+	updatedAt  uint64 // the list's clock when the server last reported the room's state or removal
+	settingsAt uint64 // the list's clock when a push last changed the settings
+	refreshing bool   // a request for the room's state is pending
+	lastPushed uint64 // the highest offset pushed since that request was sent
+	readLost   bool   // a restore from a backup has moved the server's read position back
 
 	settings *wire.ConversationSettings
-	first    uint64 // the offset to which a push has trimmed the history, which an older answer would undo
+	first    uint64 // the first offset after a pushed trim, which an older reply must not undo
 
-	receipts bool   // the room has them
-	ticked   uint64 // the clock when a push last had its ticks
-	reload   uint64 // the offset of an entry that has invalidated Last, until a state from after it arrives
+	receipts bool   // the room has receipts
+	ticksAt  uint64 // the list's clock when a push last changed the ticks
+	reload   uint64 // the offset of an entry that invalidated Last; 0 once a newer state has arrived
 }
 
 func newList(c *Client) *ConversationList {
 	return &ConversationList{
-		c: c, rows: map[string]*listed{}, feeds: feedSet[Conversation]{}, hearings: map[*hearing]struct{}{},
+		c: c, rows: map[string]*listRow{}, feeds: feedSet[Conversation]{}, readers: map[*messageReader]struct{}{},
 		unacked: map[string]uint64{},
 	}
 }
@@ -129,42 +129,44 @@ func (l *ConversationList) next(f *feed[Conversation]) (ListChange, bool) {
 	}
 }
 
-// listing is a question for the whole list, whose answer comes in pages.
-type listing struct {
+// listRequest is a request for the whole list, whose reply arrives in pages.
+type listRequest struct {
 	l    *ConversationList
 	s    *socket
-	sent uint64 // the list's clock then
+	sent uint64 // the list's clock when the request began
 	seen map[string]bool
 }
 
-// connected takes what the answer to connect says of the list. Without it, or if there is more, it asks.
-func (l *ConversationList) connected(s *socket, first *wire.ConversationsReply) {
+// startSync loads the list on a new socket. first is the page from the connect reply, or nil if it has none. The
+// remaining pages are requested in the background.
+func (l *ConversationList) startSync(s *socket, first *wire.ConversationsReply) {
 	l.mu.Lock()
 	l.from, l.complete = s, false
-	q := &listing{l: l, s: s, sent: l.clock, seen: map[string]bool{}}
+	q := &listRequest{l: l, s: s, sent: l.clock, seen: map[string]bool{}}
 	for _, r := range l.rows {
-		r.asked, r.first = false, 0
+		r.refreshing, r.first = false, 0
 	}
 	l.mu.Unlock()
 	if first == nil {
-		q.ask(0)
+		q.requestPage(0)
 	} else {
-		q.page(first)
+		q.applyPage(first)
 	}
 }
 
-func (q *listing) ask(before uint64) {
-	q.l.c.insist(q.s, func() (*wire.Command, func(*wire.Reply) bool) {
+func (q *listRequest) requestPage(before uint64) {
+	q.l.c.retryOn(q.s, func() (*wire.Command, func(*wire.Reply) bool) {
 		cmd := &wire.Command{Method: &wire.Command_Conversations{Conversations: &wire.Conversations{Before: before}}}
 		return cmd, func(r *wire.Reply) bool {
-			q.page(r.GetConversations())
+			q.applyPage(r.GetConversations())
 			return true
 		}
 	})
 }
 
-// page takes a part of the list. After the last, a room that was in none is gone, unless a push has told of it since.
-func (q *listing) page(m *wire.ConversationsReply) {
+// applyPage applies one page of the list. After the last page, it removes the rooms that were on no page, unless a push
+// has updated them since the request began.
+func (q *listRequest) applyPage(m *wire.ConversationsReply) {
 	l := q.l
 	l.mu.Lock()
 	if l.from != q.s {
@@ -174,164 +176,165 @@ func (q *listing) page(m *wire.ConversationsReply) {
 	for _, v := range slices.Concat(m.GetConversations(), m.GetPinned()) {
 		q.seen[v.Room] = true
 		r := l.row(v.Room)
-		if r.kept <= q.sent {
-			l.keeps(r, v.Settings)
+		if r.settingsAt <= q.sent {
+			l.applySettings(r, v.Settings)
 		}
-		if r.ticked <= q.sent { // they start over if the user has left and joined again
+		if r.ticksAt <= q.sent { // ticks restart if the user has left and rejoined
 			r.Ticks = Ticks{}
 		}
-		if r.known || r.told <= q.sent {
-			l.stands(r, v, 0)
+		if r.known || r.updatedAt <= q.sent {
+			l.applyState(r, v, 0)
 		}
 	}
 	if l.complete = !m.GetMore(); l.complete {
-		maps.DeleteFunc(l.rows, func(room string, r *listed) bool {
-			gone := !q.seen[room] && r.told <= q.sent
+		maps.DeleteFunc(l.rows, func(room string, r *listRow) bool {
+			gone := !q.seen[room] && r.updatedAt <= q.sent
 			if gone {
 				l.feeds.notify(room)
 			}
 			return gone
 		})
 	}
-	l.settle()
+	l.unlockAndRefresh()
 	if list := m.GetConversations(); m.GetMore() && len(list) > 0 {
-		q.ask(list[len(list)-1].At)
+		q.requestPage(list[len(list)-1].At)
 	}
 }
 
-func (l *ConversationList) row(room string) *listed {
+func (l *ConversationList) row(room string) *listRow {
 	r := l.rows[room]
 	if r == nil {
-		r = &listed{Conversation: Conversation{Room: room}}
+		r = &listRow{Conversation: Conversation{Room: room}}
 		l.rows[room] = r
 	}
 	return r
 }
 
-// push takes what the server tells by itself.
-func (l *ConversationList) push(push *wire.Push) {
+// applyPush applies the parts of a push that affect the list.
+func (l *ConversationList) applyPush(applyPush *wire.Push) {
 	l.mu.Lock()
 	l.clock++
 	me := l.c.Session().User
-	for _, m := range push.GetMessages() {
-		l.said(m, me)
+	for _, m := range applyPush.GetMessages() {
+		l.applyEntry(m, me)
 	}
-	for _, t := range push.GetTicks() {
+	for _, t := range applyPush.GetTicks() {
 		r := l.row(t.Room)
-		r.Ticks, r.ticked = r.Ticks.risen(t), l.clock
+		r.Ticks, r.ticksAt = r.Ticks.merge(t), l.clock
 		l.feeds.notify(r.Room)
 	}
-	for _, t := range push.GetTrimmed() {
+	for _, t := range applyPush.GetTrimmed() {
 		if r := l.rows[t.Room]; r != nil {
 			l.trim(r, t.First)
 		}
 	}
-	for _, v := range push.GetConversations() {
+	for _, v := range applyPush.GetConversations() {
 		r := l.row(v.Room)
 		if v.Gone {
-			*r = listed{Conversation: Conversation{Room: v.Room}, told: l.clock}
+			*r = listRow{Conversation: Conversation{Room: v.Room}, updatedAt: l.clock}
 			l.feeds.notify(v.Room)
 			continue
 		}
 		if v.Settings != nil {
-			r.kept = l.clock
-			l.keeps(r, v.Settings)
+			r.settingsAt = l.clock
+			l.applySettings(r, v.Settings)
 		}
 		if v.Epoch != "" {
-			l.stands(r, v, 0)
+			l.applyState(r, v, 0)
 		}
 	}
-	l.settle()
+	l.unlockAndRefresh()
 }
 
-// trim applies that the user can no longer read the entries before an offset.
-func (l *ConversationList) trim(r *listed, first uint64) {
+// trim records that the user can no longer read the entries before first.
+func (l *ConversationList) trim(r *listRow, first uint64) {
 	r.first = first
 	if r.Last.Offset < first {
 		r.Last = RoomMessage{}
 		l.feeds.notify(r.Room)
 	}
 	if r.known && r.UnreadVisible > 0 && (r.Read+1 < first || r.MarkedFrom != 0) {
-		l.inquire(r)
+		l.queueRefresh(r)
 	}
 }
 
-// keeps takes how the user keeps a conversation.
-func (l *ConversationList) keeps(r *listed, m *wire.ConversationSettings) {
+// applySettings replaces the user's settings for a conversation.
+func (l *ConversationList) applySettings(r *listRow, m *wire.ConversationSettings) {
 	r.settings = m
 	r.setSettings(m)
 	l.feeds.notify(r.Room)
 }
 
-// stands takes how a room stands for the user, from a push or in an answer that may be older than what was pushed. said
-// is the read position that the question named. In one log neither the end nor that position goes back.
-func (l *ConversationList) stands(r *listed, m *wire.Conversation, said uint64) {
-	r.told = l.clock
+// applyState applies a conversation's state from a push, or from a reply that may be older than earlier pushes.
+// sentRead is the read position that the request carried. Within one epoch, neither the head nor the read position
+// moves back.
+func (l *ConversationList) applyState(r *listRow, m *wire.Conversation, sentRead uint64) {
+	r.updatedAt = l.clock
 	now := conversation(m, l.c.serverRevision())
 	now.setSettings(r.settings)
 	known := r.known && r.Epoch == now.Epoch
 	r.receipts = m.Ticks != nil
 	if m.Acked < m.Head {
-		l.got(r, m.Head)
+		l.markDelivered(r, m.Head)
 	}
 	if known && r.receipts {
-		r.Ticks = r.Ticks.risen(m.Ticks)
+		r.Ticks = r.Ticks.merge(m.Ticks)
 		now.Ticks = r.Ticks
 	}
-	r.lost = known && now.Read < r.Read && said < r.Read
+	r.readLost = known && now.Read < r.Read && sentRead < r.Read
 	switch {
-	case r.lost, known && now.Head < r.Head && (now.Read > r.Read || r.reload != 0 || r.first != 0),
+	case r.readLost, known && now.Head < r.Head && (now.Read > r.Read || r.reload != 0 || r.first != 0),
 		known && now.Head == r.Head && max(m.First, 1) < r.first:
-		r.first = 0 // the next answer is newer than the trim
-		l.inquire(r)
+		r.first = 0 // the next reply will be newer than the trim
+		l.queueRefresh(r)
 		return
 	case known && now.Head < r.Head:
 		return
 	}
 	if !known || now.Head > r.Head {
-		for h := range l.hearings {
-			h.look(r.Room)
+		for h := range l.readers {
+			h.scheduleFetch(r.Room)
 		}
 	}
-	r.asked = r.asked && r.known // a question about a room that the user was not in has no answer
+	r.refreshing = r.refreshing && r.known // a request made before the user joined gets no successful reply
 	r.Conversation, r.known, r.reload = now, true, 0
 	l.feeds.notify(r.Room)
 }
 
-// said takes a new entry of a room's log.
-func (l *ConversationList) said(m *wire.RoomMessage, me string) {
-	if removes(m, me) {
-		return // the list says so, too
+// applyEntry applies a pushed entry of a room's log.
+func (l *ConversationList) applyEntry(m *wire.RoomMessage, me string) {
+	if removesUser(m, me) {
+		return // the server also pushes the conversation's removal
 	}
-	if r := l.rows[m.Room]; l.complete && (r == nil || !r.known && !r.asked) {
-		return // the client has only entered the room, which may be closed or a lobby
+	if r := l.rows[m.Room]; l.complete && (r == nil || !r.known && !r.refreshing) {
+		return // not a conversation: the client has only entered the room, which may be closed or a lobby
 	}
 	r := l.row(m.Room)
-	r.told, r.heard = l.clock, max(r.heard, m.Offset)
+	r.updatedAt, r.lastPushed = l.clock, max(r.lastPushed, m.Offset)
 	switch {
 	case !r.known || m.Offset > r.Head+1:
-		l.inquire(r)
+		l.queueRefresh(r)
 		return
 	case m.Offset <= r.Head:
 		return
 	}
-	for h := range l.hearings {
-		h.take(m)
+	for h := range l.readers {
+		h.bufferMessage(m)
 	}
 	r.Head = m.Offset
 	if reloadOf(m) != nil {
 		r.reload = m.Offset
-		if m.Reload == nil { // otherwise the server sends the new state by itself
-			l.inquire(r)
+		if m.Reload == nil { // otherwise the server pushes the new state
+			l.queueRefresh(r)
 		}
 	}
 	if patch := m.RoomChange.GetDocument(); patch.GetPublic() != "" {
-		r.setPublic(patched(&RoomDocument{Public: string(r.Public)}, patch).Public)
+		r.setPublic(patchDocument(&RoomDocument{Public: string(r.Public)}, patch).Public)
 	}
 	message := m.Body != "" && m.Edits == 0
 	if message {
 		r.At = instant(m.At)
-		l.got(r, m.Offset)
+		l.markDelivered(r, m.Offset)
 		r.Last = roomMessage(&wire.RoomMessage{
 			Room: m.Room, Offset: m.Offset, From: m.From, FromErased: m.FromErased, At: m.At, Preview: m.Preview,
 		}, r.Epoch)
@@ -348,45 +351,45 @@ func (l *ConversationList) said(m *wire.RoomMessage, me string) {
 	l.feeds.notify(r.Room)
 }
 
-// inquire has a room asked how it stands.
-func (l *ConversationList) inquire(r *listed) {
-	if !r.asked {
-		r.asked = true
-		l.ask = append(l.ask, r.Room)
+// queueRefresh schedules a request for a room's state, unless one is pending.
+func (l *ConversationList) queueRefresh(r *listRow) {
+	if !r.refreshing {
+		r.refreshing = true
+		l.toRefresh = append(l.toRefresh, r.Room)
 	}
 }
 
-// settle frees the list, and asks what there is to ask.
-func (l *ConversationList) settle() {
-	s, ask := l.from, l.ask
-	l.ask = nil
+// unlockAndRefresh releases l.mu and sends the scheduled requests.
+func (l *ConversationList) unlockAndRefresh() {
+	s, ask := l.from, l.toRefresh
+	l.toRefresh = nil
 	l.mu.Unlock()
 	for _, room := range ask {
-		l.c.insist(s, func() (*wire.Command, func(*wire.Reply) bool) { return l.inquiry(s, room) })
+		l.c.retryOn(s, func() (*wire.Command, func(*wire.Reply) bool) { return l.refreshCommand(s, room) })
 	}
 }
 
-// inquiry asks how a room stands by saying how far the user has read: not at all, which changes nothing, or what the
-// server has lost.
-func (l *ConversationList) inquiry(s *socket, room string) (*wire.Command, func(*wire.Reply) bool) {
+// refreshCommand returns a read command, whose reply holds the room's state, and its handler. The command's offset is
+// 0, which changes nothing, unless it must restore a read position that the server has lost.
+func (l *ConversationList) refreshCommand(s *socket, room string) (*wire.Command, func(*wire.Reply) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	r, sent, read := l.row(room), l.clock, &wire.Read{Room: room}
-	r.heard = 0
-	if r.lost {
+	r.lastPushed = 0
+	if r.readLost {
 		read.Offset = r.Read
 	}
 	return &wire.Command{Method: &wire.Command_Read{Read: read}}, func(reply *wire.Reply) bool {
 		l.mu.Lock()
 		l.clock++
-		if r := l.row(room); l.from == s && (r.known || r.told <= sent) {
-			r.asked = false
-			l.stands(r, reply.GetRead(), read.Offset)
-			if r.heard > r.Head {
-				l.inquire(r)
+		if r := l.row(room); l.from == s && (r.known || r.updatedAt <= sent) {
+			r.refreshing = false
+			l.applyState(r, reply.GetRead(), read.Offset)
+			if r.lastPushed > r.Head {
+				l.queueRefresh(r)
 			}
 		}
-		l.settle()
+		l.unlockAndRefresh()
 		return true
 	}
 }

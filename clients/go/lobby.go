@@ -17,16 +17,16 @@ type Lobby struct {
 	room *Room
 	id   string
 	user string
-	ctx  context.Context // ends with it
+	ctx  context.Context // canceled when the subscription ends
 	stop context.CancelCauseFunc
 	done chan struct{}
 
-	served string // the launch whose lease is renewed; under c.mu
+	served string // the launch whose lease the client renews; guarded by c.mu
 
-	mu    sync.Mutex
-	state LobbyState
-	news  chan struct{} // closed when there is another state
-	err   error
+	mu      sync.Mutex
+	state   LobbyState
+	changed chan struct{} // closed when state is replaced
+	err     error
 }
 
 // Departure is the error that explains why the user is no longer in a Lobby.
@@ -47,17 +47,18 @@ type LobbyChange struct {
 	Entry *wire.RoomMessage
 }
 
-// follow keeps the state of a snapshot up to date. It enters the lobby, unless that was done on the present socket.
-func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered joinStart) (*Lobby, error) {
+// followLobby returns a Lobby that starts at a snapshot and stays up to date. It enters the room, unless a join has
+// already done so on the current socket.
+func (c *Client) followLobby(ctx context.Context, snapshot *RoomState, entered joinStart) (*Lobby, error) {
 	l := &Lobby{
 		c: c, id: snapshot.Room, user: c.Session().User, state: stateOf(snapshot),
-		done: make(chan struct{}), news: make(chan struct{}),
+		done: make(chan struct{}), changed: make(chan struct{}),
 	}
 	c.mu.Lock()
-	c.lobbies[l.id] = l // before it enters: an earlier one that ends now leaves the room alone
+	c.lobbies[l.id] = l // set before entering, so that an older Lobby that ends now does not forget the room
 	if entered.socket != nil && entered.socket == c.socket {
 		l.room = cmp.Or(c.rooms[l.id], newRoom(c, RoomOptions{Room: l.id}))
-		if c.rooms[l.id] == nil && entered.logPushes == c.logPushes { // every later entry is yet to be pushed
+		if c.rooms[l.id] == nil && entered.logPushes == c.logPushes { // no entry after the snapshot has been missed
 			l.room.tail.end = Position{snapshot.Epoch, snapshot.Head}
 		}
 		c.rooms[l.id] = l.room
@@ -77,11 +78,11 @@ func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered joinSt
 	c.mu.Lock()
 	if err = cmp.Or(err, c.err); err == nil {
 		l.ctx, l.stop = context.WithCancelCause(c.ctx)
-		c.helpers.Go(func() { l.end(l.keep()) })
+		c.background.Go(func() { l.end(l.trackState()) })
 	}
 	c.mu.Unlock()
 	if err != nil {
-		l.end(departure(err))
+		l.end(asDeparture(err))
 		return nil, l.Err()
 	}
 	return l, nil
@@ -89,40 +90,43 @@ func (c *Client) follow(ctx context.Context, snapshot *RoomState, entered joinSt
 
 func stateOf(snapshot *RoomState) LobbyState {
 	s := overlay(new(RoomState), snapshot)
-	s.Document = patched(s.Document, nil)
+	s.Document = patchDocument(s.Document, nil)
 	return LobbyState{s}
 }
 
-// keep takes one state after the other, and says why there are no more.
-func (l *Lobby) keep() error {
+// trackState keeps l.state up to date until the subscription ends, and returns the reason.
+func (l *Lobby) trackState() error {
 	defer l.stop(nil)
-	var told error // the last entry cannot be read from the log, and may come while earlier ones are being asked for
+	// The entry that removes the user cannot be fetched from the log, and can be pushed while earlier entries are being
+	// fetched.
+	var departed error
 	since := l.State().Head
-	deaf := l.c.listen(func(p *wire.Push) {
+	stopListening := l.c.listen(func(p *wire.Push) {
 		for _, m := range p.Messages {
-			if told == nil && m.Room == l.id && (m.Offset > since || m.Ended) {
-				told = l.departs(m)
+			if departed == nil && m.Room == l.id && (m.Offset > since || m.Ended) {
+				departed = l.departureIn(m)
 			}
 		}
 	})
-	err := l.read(l.ctx, func(c LobbyChange) bool {
+	err := l.readChanges(l.ctx, func(c LobbyChange) bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		close(l.news)
-		l.state, l.news = c.State, make(chan struct{})
+		close(l.changed)
+		l.state, l.changed = c.State, make(chan struct{})
 		return true
 	})
-	deaf()
-	if told != nil {
-		return told
+	stopListening()
+	if departed != nil {
+		return departed
 	}
 	if errors.Is(err, context.Canceled) {
 		return cmp.Or(l.c.Err(), context.Cause(l.ctx))
 	}
-	return cmp.Or(err, error(&Departure{"left"})) // the room was left
+	return cmp.Or(err, error(&Departure{"left"})) // nil means that the client left the room
 }
 
-// end forgets the room, which the server has done with the seat.
+// end records why the subscription ended, and forgets the room. It sends no leave command, because the server removes
+// the session together with the seat.
 func (l *Lobby) end(why error) {
 	l.mu.Lock()
 	l.err = why
@@ -136,30 +140,32 @@ func (l *Lobby) end(why error) {
 	close(l.done)
 }
 
-// read gives the present state and all that follow. It returns nil if yield has had enough or the room was left.
-func (l *Lobby) read(ctx context.Context, yield func(LobbyChange) bool) error {
+// readChanges yields the current state and every later one. It returns nil if yield returns false or the client leaves
+// the room.
+func (l *Lobby) readChanges(ctx context.Context, yield func(LobbyChange) bool) error {
 	s := l.State()
 snapshots:
 	for yield(LobbyChange{State: s}) {
 		for m, err := range l.room.entries(ctx, Position{s.Epoch, s.Head}, true) {
 			if err != nil {
-				return departure(err)
+				return asDeparture(err)
 			}
 			if m.entry.Ended {
-				return l.departs(m.entry)
+				return l.departureIn(m.entry)
 			}
-			if m.Position != (Position{s.Epoch, s.Head + 1}) || m.entry.Erased { // something is not kept, or was lost
+			// After a gap, a new epoch or an erasure, only a new snapshot gives the correct state.
+			if m.Position != (Position{s.Epoch, s.Head + 1}) || m.entry.Erased {
 				now, err := l.c.GetRoom(ctx, l.id)
 				if err != nil || now.Lobby == nil {
-					return departure(cmp.Or(err, error(&Departure{})))
+					return asDeparture(cmp.Or(err, error(&Departure{})))
 				}
 				s = stateOf(now)
 				continue snapshots
 			}
-			if s = s.after(m.entry, l.user); !yield(LobbyChange{s, m.entry}) {
+			if s = s.applyEntry(m.entry, l.user); !yield(LobbyChange{s, m.entry}) {
 				return nil
 			}
-			if err := l.departs(m.entry); err != nil {
+			if err := l.departureIn(m.entry); err != nil {
 				return err
 			}
 		}
@@ -168,8 +174,8 @@ snapshots:
 	return nil
 }
 
-// departs is the Departure that an entry means for this user, if any.
-func (l *Lobby) departs(m *wire.RoomMessage) error {
+// departureIn returns a *Departure if an entry removes this user or closes the lobby, and nil otherwise.
+func (l *Lobby) departureIn(m *wire.RoomMessage) error {
 	if m.Ended {
 		return &Departure{"closed"}
 	}
@@ -181,8 +187,9 @@ func (l *Lobby) departs(m *wire.RoomMessage) error {
 	return nil
 }
 
-// departure takes a refusal to read a lobby for what it means.
-func departure(err error) error {
+// asDeparture converts an error that means that the user has lost access to a lobby into a *Departure. It returns other
+// errors unchanged.
+func asDeparture(err error) error {
 	var refused *Error
 	if !errors.As(err, &refused) {
 		return err
@@ -212,7 +219,7 @@ func (l *Lobby) State() LobbyState {
 func (l *Lobby) Await(ctx context.Context, wanted func(LobbyState) bool) (LobbyState, error) {
 	for {
 		l.mu.Lock()
-		s, news, err := l.state, l.news, l.err
+		s, news, err := l.state, l.changed, l.err
 		l.mu.Unlock()
 		if wanted(s) {
 			return s, nil
@@ -233,7 +240,7 @@ func (l *Lobby) Await(ctx context.Context, wanted func(LobbyState) bool) (LobbyS
 func (l *Lobby) Changes(ctx context.Context) iter.Seq2[LobbyChange, error] {
 	return func(yield func(LobbyChange, error) bool) {
 		more := true
-		err := l.read(ctx, func(c LobbyChange) bool {
+		err := l.readChanges(ctx, func(c LobbyChange) bool {
 			more = yield(c, nil)
 			return more
 		})

@@ -51,7 +51,8 @@ func (l *Lobby) Set(ctx context.Context, settings *LobbySettings, document *Room
 	return err
 }
 
-// term goes with what an owner does, so that it is refused if it arrives when another has been the owner meanwhile.
+// term returns the owner's term, or 0 if this user is not the owner. Commands carry it so that the server rejects them
+// if ownership has changed meanwhile.
 func (l *Lobby) term() uint64 {
 	if s := l.State(); s.Role == "owner" {
 		return s.Lobby.GetTerm()

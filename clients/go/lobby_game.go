@@ -54,9 +54,9 @@ func (c *Client) FollowLobby(ctx context.Context, room string) (*Lobby, error) {
 		return nil, err
 	}
 	if state.GetLobby() == nil {
-		return nil, refusal(wire.CodeNotMember.Error(room+" is not a lobby, or this user cannot see its seats", 0))
+		return nil, serverError(wire.CodeNotMember.Error(room+" is not a lobby, or this user cannot see its seats", 0))
 	}
-	return c.follow(ctx, state, joinStart{})
+	return c.followLobby(ctx, state, joinStart{})
 }
 
 // Serve attaches the game server, or an owner who hosts the game, to the launch. It can also publish the game's
@@ -72,17 +72,17 @@ func (l *Lobby) Serve(ctx context.Context, g *Game) error {
 	defer l.c.mu.Unlock()
 	if launch := now.GetLobby().GetLaunch(); !m.End && launch != l.served && l.c.err == nil {
 		l.served = launch
-		l.c.helpers.Go(func() { l.renew(launch, millis(now.GetSettings().GetLobby().GetLeaseMs())) })
+		l.c.background.Go(func() { l.renewLease(launch, millis(now.GetSettings().GetLobby().GetLeaseMs())) })
 	}
 	return nil
 }
 
-const usualLease = 30 * time.Second
+const defaultLease = 30 * time.Second
 
-// renew keeps the lease of a launch until the lobby refuses that.
-func (l *Lobby) renew(launch string, lease time.Duration) {
+// renewLease renews a launch's lease periodically, until the server rejects a renewal or the Lobby ends.
+func (l *Lobby) renewLease(launch string, lease time.Duration) {
 	cmd := &wire.Command{Method: &wire.Command_LobbyServer{LobbyServer: &Game{Room: l.id, Launch: launch}}}
-	next := func() *wire.Command { return cmd } // it bypasses the queue, because it must not wait
-	for sleep(l.ctx, cmp.Or(lease, usualLease)/3, nil) && errOf(l.c.request(l.ctx, next)) == nil {
+	next := func() *wire.Command { return cmd } // bypasses the queue, because a renewal must not wait
+	for sleep(l.ctx, cmp.Or(lease, defaultLease)/3, nil) && errOf(l.c.request(l.ctx, next)) == nil {
 	}
 }

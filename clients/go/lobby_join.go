@@ -17,15 +17,15 @@ type (
 func (c *Client) CreateLobby(ctx context.Context, m *NewLobby) (*Lobby, error) {
 	m = overlay(&NewLobby{Settings: &RoomSettings{Lobby: &LobbySettings{}}}, m)
 	cmd := &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: m}}
-	state, entered, err := c.seat(ctx, cmd, (*wire.Reply).GetRoomCreate)
+	state, entered, err := c.takeSeat(ctx, cmd, (*wire.Reply).GetRoomCreate)
 	if err != nil {
 		return nil, err
 	}
-	return c.follow(ctx, state, entered)
+	return c.followLobby(ctx, state, entered)
 }
 
-// askEvery is how often somebody who waits asks whether its turn has come, in case that it was not told.
-const askEvery = 4 * time.Second
+// pollEvery is how often a client that waits for a seat or a match polls, in case a notification was lost.
+const pollEvery = 4 * time.Second
 
 // JoinLobby takes a seat, or returns to the user's existing seat. It retries during outages, so an *Error reports the
 // lobby's decision, such as FULL. With Wait, or if the host must approve, it blocks until the user is seated. If the
@@ -33,37 +33,39 @@ const askEvery = 4 * time.Second
 //
 // If ctx ends first, the user may still have a seat or a place on the waitlist. QuitRoom gives up either.
 func (c *Client) JoinLobby(ctx context.Context, m *Join) (*Lobby, error) {
-	told := make(latest[bool], 1)
+	notified := make(latest[bool], 1)
 	defer c.listen(func(p *wire.Push) {
 		if p.Outbox != nil {
-			told.put(true)
+			notified.put(true)
 		}
 	})()
 	for {
 		m := overlay(new(Join), m)
 		cmd := &wire.Command{Method: &wire.Command_RoomJoin{RoomJoin: m}}
-		state, entered, err := c.seat(ctx, cmd, (*wire.Reply).GetRoomJoin)
+		state, entered, err := c.takeSeat(ctx, cmd, (*wire.Reply).GetRoomJoin)
 		switch {
 		case err != nil:
 			return nil, err
 		case state.Lobby != nil:
-			return c.follow(ctx, state, entered)
+			return c.followLobby(ctx, state, entered)
 		case state.Role != "":
-			return nil, refusal(wire.CodeBadRequest.Error(state.Room+" is not a lobby; the user is now a member", 0))
-		case state.Place == 0 && !state.Asking: // the answer to a repetition, when the seat is gone again
+			return nil, serverError(
+				wire.CodeBadRequest.Error(state.Room+" is not a lobby; the user is now a member", 0))
+		case state.Place == 0 && !state.Asking: // the reply to a retry, after the user lost the seat again
 			return nil, &Departure{}
 		}
-		if _, err := told.next(ctx, c, nil, time.After(askEvery)); err != nil {
+		if _, err := notified.next(ctx, c, nil, time.After(pollEvery)); err != nil {
 			return nil, err
 		}
-		if err := c.declined(ctx, state); err != nil {
+		if err := c.checkDeclined(ctx, state); err != nil {
 			return nil, err
 		}
 	}
 }
 
-// declined looks whether a host who was asked has said no: another join would only ask again.
-func (c *Client) declined(ctx context.Context, asked *RoomState) error {
+// checkDeclined returns a *Departure if the host has declined the request to join. Repeating the join cannot detect
+// that, because it would create a new request.
+func (c *Client) checkDeclined(ctx context.Context, asked *RoomState) error {
 	if !asked.Asking {
 		return nil
 	}
@@ -71,7 +73,7 @@ func (c *Client) declined(ctx context.Context, asked *RoomState) error {
 	if err == nil && !now.Asking && now.Role == "" {
 		return &Departure{"declined"}
 	}
-	return departure(err)
+	return asDeparture(err)
 }
 
 // joinStart is the client's socket and its count of logPushes just before it sent a join.
@@ -80,12 +82,13 @@ type joinStart struct {
 	logPushes uint64
 }
 
-// seat sends a command that takes a seat. That enters the lobby, on the socket returned if it is still the client's.
-func (c *Client) seat(
+// takeSeat sends a command that takes a seat. The command also enters the lobby, on entered.socket if that is still the
+// client's socket.
+func (c *Client) takeSeat(
 	ctx context.Context, cmd *wire.Command, of func(*wire.Reply) *RoomState,
 ) (state *RoomState, entered joinStart, err error) {
-	c.input()
-	if entered.socket, err = c.live(ctx); err != nil {
+	c.recordInput()
+	if entered.socket, err = c.awaitSocket(ctx); err != nil {
 		return nil, entered, err
 	}
 	c.mu.Lock()
@@ -98,19 +101,19 @@ func (c *Client) seat(
 	return overlay(new(RoomState), of(r)), entered, nil
 }
 
-// listen shows hear each push, until stop is called. It is called with c.mu held, and must not wait.
-func (c *Client) listen(hear func(*wire.Push)) (stop func()) {
+// listen calls listener for each push until stop is called. The listener runs with c.mu held and must not block.
+func (c *Client) listen(listener func(*wire.Push)) (stop func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.listeners[&hear] = struct{}{}
+	c.listeners[&listener] = struct{}{}
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		delete(c.listeners, &hear)
+		delete(c.listeners, &listener)
 	}
 }
 
-// latest has room for one value, the last that was put.
+// latest is a channel with a buffer of one, in which a new value replaces an unread one.
 type latest[T any] chan T
 
 func (l latest[T]) put(v T) {
@@ -123,12 +126,12 @@ func (l latest[T]) put(v T) {
 	}
 }
 
-// next waits for a value. It is the zero one if the socket was lost first, or the time is over.
-func (l latest[T]) next(ctx context.Context, c *Client, lost <-chan struct{}, over <-chan time.Time) (v T, _ error) {
+// next waits for a value. It returns the zero value if lost is closed or timeout fires first.
+func (l latest[T]) next(ctx context.Context, c *Client, lost <-chan struct{}, timeout <-chan time.Time) (v T, _ error) {
 	select {
 	case v = <-l:
 	case <-lost:
-	case <-over:
+	case <-timeout:
 	case <-ctx.Done():
 		return v, ctx.Err()
 	case <-c.closed:

@@ -53,15 +53,15 @@ func (c *Client) WatchLobbies(ctx context.Context, q *LobbyQuery) iter.Seq2[*Lob
 	}
 }
 
-// watchLobbies begins a watch, which lasts until lost is closed. Its answer is put in order with the pushes.
+// watchLobbies starts a watch that lasts until lost is closed. It puts the reply into pages in order with the pushes.
 func (c *Client) watchLobbies(
 	ctx context.Context, q *LobbyQuery, pages latest[*LobbyPage],
 ) (lost <-chan struct{}, _ error) {
-	s, err := c.live(ctx)
+	s, err := c.awaitSocket(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return c.gone(s), c.retry(ctx, func(ctx context.Context) error {
+	return c.retiredChan(s), c.retry(ctx, func(ctx context.Context) error {
 		return c.call(ctx, listCommand(q), func(r *wire.Reply) bool {
 			pages.put(r.GetLobbyList())
 			return true

@@ -44,20 +44,20 @@ func (n *NoMatch) Error() string {
 // joined. If a player does not join, it keeps waiting. The ticket outlives ctx, but not the user's sessions:
 // cancel it with LeaveQueue.
 func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
-	told := make(latest[*Ticket], 1)
+	pushed := make(latest[*Ticket], 1)
 	defer c.listen(func(p *wire.Push) {
 		if p.Ticket.GetPool() == pool {
-			told.put(p.Ticket)
+			pushed.put(p.Ticket)
 		}
 	})()
 	var joined *Lobby
-	t, err := c.ticket(ctx, pool, 0)
+	t, err := c.findTicket(ctx, pool, 0)
 	for {
 		switch {
 		case err != nil:
 			return nil, err
 		case joined != nil && (t.GetState() != "matched" || t.Room != joined.id):
-			return joined, nil // not before: the next Queue would be given the old ticket
+			return joined, nil // only now: earlier, the next Queue call would return the old ticket
 		case t == nil || t.State == "ended":
 			return nil, &NoMatch{t.GetReason()}
 		case t.State == "matched" && joined == nil:
@@ -66,14 +66,15 @@ func (c *Client) Match(ctx context.Context, pool string) (*Lobby, error) {
 			}
 		}
 		id := t.Id
-		if t, err = told.next(ctx, c, nil, time.After(askEvery)); t == nil && err == nil {
-			t, err = c.ticket(ctx, pool, id)
+		if t, err = pushed.next(ctx, c, nil, time.After(pollEvery)); t == nil && err == nil {
+			t, err = c.findTicket(ctx, pool, id)
 		}
 	}
 }
 
-// ticket returns this user's ticket in a pool, or else the one with a known ID if it has ended, or else nil.
-func (c *Client) ticket(ctx context.Context, pool string, known uint64) (*Ticket, error) {
+// findTicket returns this user's active ticket in a pool. If there is none, it returns the ended ticket with the ID
+// known, or nil.
+func (c *Client) findTicket(ctx context.Context, pool string, known uint64) (*Ticket, error) {
 	mine, err := c.Mine(ctx)
 	for _, t := range mine.GetTickets() {
 		if t.Pool == pool {
@@ -88,7 +89,8 @@ func (c *Client) ticket(ctx context.Context, pool string, known uint64) (*Ticket
 	return nil, err
 }
 
-// joinMatch returns nothing if the match has not come about: then the ticket says what follows.
+// joinMatch joins a match's lobby and waits for all players. It returns nil, nil if the match falls through. The ticket
+// then shows what happens next.
 func (c *Client) joinMatch(ctx context.Context, room string) (*Lobby, error) {
 	l, err := c.JoinLobby(ctx, &Join{Room: room, Switch: true})
 	if err == nil {
@@ -97,7 +99,7 @@ func (c *Client) joinMatch(ctx context.Context, room string) (*Lobby, error) {
 	if err == nil {
 		return l, nil
 	}
-	if _, gone := errors.AsType[*Departure](departure(err)); gone {
+	if _, gone := errors.AsType[*Departure](asDeparture(err)); gone {
 		return nil, nil
 	}
 	return nil, err

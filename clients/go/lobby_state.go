@@ -31,14 +31,14 @@ func (s LobbyState) Seat(user string) *Seat {
 	return nil
 }
 
-// after is the lobby with the next entry of its log, as user sees it. Vectors: clients/testdata/lobby.
-func (s LobbyState) after(m *wire.RoomMessage, user string) LobbyState {
+// applyEntry returns the state after the next log entry, as user sees it. Test vectors are in clients/testdata/lobby.
+func (s LobbyState) applyEntry(m *wire.RoomMessage, user string) LobbyState {
 	next := overlay(new(RoomState), s.RoomState)
 	next.Head, next.Count = m.Offset, max(m.Count, s.Count)
 	next.Lobby = overlay(new(wire.Lobby), cmp.Or(m.Lobby, s.Lobby))
 	next.Lobby.Seats = s.GetLobby().GetSeats()
 	for _, c := range m.Members {
-		next.Lobby.Seats = reseat(next.Lobby.Seats, c)
+		next.Lobby.Seats = replaceSeat(next.Lobby.Seats, c)
 		if c.User == user {
 			next.Role, next.MutedUntil = c.Role, c.MutedUntil
 		}
@@ -49,13 +49,13 @@ func (s LobbyState) after(m *wire.RoomMessage, user string) LobbyState {
 	if c := m.RoomChange; c != nil {
 		next.Ver = m.Offset
 		next.Settings = overlay(overlay(new(RoomSettings), s.Settings), c.Settings)
-		next.Document = patched(s.Document, c.Document)
+		next.Document = patchDocument(s.Document, c.Document)
 	}
 	return LobbyState{next}
 }
 
-// reseat is the seats with that of one user as it is now.
-func reseat(seats []*Seat, c *wire.MemberChange) []*Seat {
+// replaceSeat returns a copy of seats with one user's change applied.
+func replaceSeat(seats []*Seat, c *wire.MemberChange) []*Seat {
 	seats = slices.DeleteFunc(slices.Clone(seats), func(s *Seat) bool { return s.User == c.User })
 	if c.Seat == nil {
 		return seats
@@ -66,7 +66,7 @@ func reseat(seats []*Seat, c *wire.MemberChange) []*Seat {
 	return slices.Insert(seats, at, seat)
 }
 
-// countMembers leaves out the seats that are only held for somebody.
+// countMembers counts the occupied seats, which excludes reservations.
 func countMembers(seats []*Seat) (n uint32) {
 	for _, s := range seats {
 		if s.State == "taken" || s.State == "disconnected" {
@@ -76,7 +76,8 @@ func countMembers(seats []*Seat) (n uint32) {
 	return n
 }
 
-// overlay gives to what from has, also inside of the messages that both have. Only to itself is changed.
+// overlay copies the populated fields of from into to, and merges nested messages that both have. It modifies only the
+// top level of to: merged nested messages are copies.
 func overlay[M proto.Message](to, from M) M {
 	into := to.ProtoReflect()
 	from.ProtoReflect().Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
@@ -90,11 +91,12 @@ func overlay[M proto.Message](to, from M) M {
 	return to
 }
 
-// patched is the parts of a document that entries tell of, after a merge patch.
-func patched(d, by *RoomDocument) *RoomDocument {
+// patchDocument applies a merge patch to the public and members parts of a document, the only parts that log entries
+// carry.
+func patchDocument(d, by *RoomDocument) *RoomDocument {
 	part := func(is, patch string) string {
 		now, err := rawjson.MergePatch(is, patch)
-		if err != nil { // the server has taken it
+		if err != nil { // not expected, because the server has accepted the patch
 			return is
 		}
 		return now

@@ -25,7 +25,7 @@ func TestLobbyVectors(t *testing.T) {
 			first := stateOf(decoded(t, v.Snapshot, new(RoomState)))
 			s, before := first, string(first.AppendJSON(nil))
 			for _, entry := range v.Entries {
-				s = s.after(decoded(t, entry, new(wire.RoomMessage)), v.User)
+				s = s.applyEntry(decoded(t, entry, new(wire.RoomMessage)), v.User)
 			}
 			var got, want any
 			if json.Unmarshal(s.AppendJSON(nil), &got) != nil || json.Unmarshal(v.Want, &want) != nil ||

@@ -29,7 +29,7 @@ func (c *Client) JoinRoom(ctx context.Context, room string) error {
 func (c *Client) QuitRoom(ctx context.Context, room string) error {
 	_, err := c.userCommands().RoomQuit(ctx, &wire.RoomQuit{Room: room})
 	if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) {
-		return nil // it is none
+		return nil // the user is not a member
 	}
 	return err
 }

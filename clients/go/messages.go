@@ -93,28 +93,28 @@ func roomMessage(m *wire.RoomMessage, epoch string) RoomMessage {
 	return out
 }
 
-// What a room keeps of the latest messages for those who read along. Who is further behind asks the server.
+// The limits of a room's buffer of pushed entries. A reader that falls further behind fetches the log.
 const (
-	tailMost  = 256
-	tailBytes = 256 << 10
+	maxTailEntries = 256
+	maxTailBytes   = 256 << 10
 )
 
-// tail has the latest messages of a room as the server pushes them, without gaps. It is not the truth, which is
-// the log: whoever finds that something is missing here asks for that.
+// tail buffers a room's latest pushed entries, without gaps. It is only a cache: a reader that misses an entry here
+// fetches it from the log.
 type tail struct {
 	mu      sync.Mutex
 	list    []*wire.RoomMessage
 	bytes   int
 	readers int
-	end     Position      // where the log ends, if a join has reported that and nothing was pushed since
-	epoch   string        // as heard last
-	missed  uint64        // raised when there may be messages that no push tells of
-	news    chan struct{} // closed when something of this has changed
+	end     Position      // the end of the log as a join reported it; zero after the next push
+	epoch   string        // the last epoch that the server reported
+	missed  uint64        // incremented when entries may exist that were not pushed
+	changed chan struct{} // closed when list or missed changes
 }
 
-// take adds what was pushed. It may be behind what is here, as when history was lost, and then the log has to say
-// what holds.
-func (t *tail) take(m *wire.RoomMessage) {
+// addEntry buffers a pushed entry. If its offset is not beyond the buffered ones, for example after the cluster has
+// lost history, readers must fetch the log.
+func (t *tail) addEntry(m *wire.RoomMessage) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.end = (Position{})
@@ -129,58 +129,59 @@ func (t *tail) take(m *wire.RoomMessage) {
 	}
 	t.list = append(t.list, m)
 	t.bytes += len(m.Body)
-	for len(t.list) > tailMost || t.bytes > tailBytes {
+	for len(t.list) > maxTailEntries || t.bytes > maxTailBytes {
 		t.bytes -= len(t.list[0].Body)
 		t.list[0] = nil
 		t.list = t.list[1:]
 	}
-	t.tell()
+	t.wakeReaders()
 }
 
-// heard takes how far the log goes. That is all the server says of it to a client that does not keep up.
-func (t *tail) heard(epoch string, head uint64) {
+// applyHead handles a report of the log's end, which is all that the server sends to a slow client. If the buffer ends
+// elsewhere, readers must fetch the log.
+func (t *tail) applyHead(epoch string, head uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if n := len(t.list); epoch != t.epoch || n == 0 || t.list[n-1].Offset != head {
 		t.epoch = epoch
 		t.missed++
-		t.tell()
+		t.wakeReaders()
 	}
 }
 
-// removes tells whether an entry says that a user does not belong to the room any more.
-func removes(m *wire.RoomMessage, user string) bool {
+// removesUser reports whether an entry ends a user's membership.
+func removesUser(m *wire.RoomMessage, user string) bool {
 	return m.Ended ||
 		slices.ContainsFunc(m.Members, func(c *wire.MemberChange) bool { return c.User == user && c.Role == "" })
 }
 
-// miss has all readers ask the log.
-func (t *tail) miss() {
+// markMissed clears the buffer and makes all readers fetch the log.
+func (t *tail) markMissed() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.missed++
 	t.list, t.bytes = nil, 0
-	t.tell()
+	t.wakeReaders()
 }
 
-// doubt drops what was pushed behind an offset, as it may be of a log that is lost.
-func (t *tail) doubt(after uint64) {
+// discardAfter clears the buffer if it has entries beyond an offset, because they may belong to a lost epoch.
+func (t *tail) discardAfter(after uint64) {
 	t.mu.Lock()
 	some := len(t.list) > 0 && t.list[len(t.list)-1].Offset > after
 	t.mu.Unlock()
 	if some {
-		t.miss()
+		t.markMissed()
 	}
 }
 
-func (t *tail) tell() {
-	if t.news != nil {
-		close(t.news)
-		t.news = nil
+func (t *tail) wakeReaders() {
+	if t.changed != nil {
+		close(t.changed)
+		t.changed = nil
 	}
 }
 
-func (t *tail) join(n int) {
+func (t *tail) addReaders(n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.readers += n
@@ -189,8 +190,8 @@ func (t *tail) join(n int) {
 	}
 }
 
-// start returns a new reader's first value of missed for after. It makes the reader fetch the log, unless they start at
-// its known end and nothing has been missed.
+// start returns a new reader's initial counter for nextEntry. The counter makes the reader fetch the log first, unless
+// it starts at the log's known end and nothing has been missed.
 func (t *tail) start(from Position) (missed uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -200,9 +201,9 @@ func (t *tail) start(from Position) (missed uint64) {
 	return ^uint64(0)
 }
 
-// after is what a reader does next that has read up to offset and asked the log when missed was this: it takes the
-// message that follows, or waits for news, or, if both are nil, asks the log.
-func (t *tail) after(offset uint64, missed *uint64) (*wire.RoomMessage, <-chan struct{}) {
+// nextEntry returns the buffered entry after offset, or a channel to wait on if the reader has caught up. If both are
+// nil, the reader must fetch the log. missed holds the value of t.missed at the reader's last fetch.
+func (t *tail) nextEntry(offset uint64, missed *uint64) (*wire.RoomMessage, <-chan struct{}) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if *missed != t.missed {
@@ -215,10 +216,10 @@ func (t *tail) after(offset uint64, missed *uint64) (*wire.RoomMessage, <-chan s
 		}
 		return nil, nil
 	}
-	if t.news == nil {
-		t.news = make(chan struct{})
+	if t.changed == nil {
+		t.changed = make(chan struct{})
 	}
-	return nil, t.news
+	return nil, t.changed
 }
 
 // Messages iterates over a persistent room's log, starting after the given position. The zero Position starts at the
@@ -231,14 +232,14 @@ func (r *Room) Messages(ctx context.Context, after Position) iter.Seq2[RoomMessa
 	return r.entries(ctx, after, false)
 }
 
-// entries is Messages. With epochs, it also yields an empty entry when it has caught up with a new epoch, which may
-// have no entries of its own.
+// entries implements Messages. If epochs is set, it also yields an empty entry after catching up with a new epoch,
+// which may have no entries of its own.
 func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
-		r.tail.join(1)
-		defer r.tail.join(-1)
+		r.tail.addReaders(1)
+		defer r.tail.addReaders(-1)
 		for asked := r.tail.start(after); !r.isLeft(); {
-			m, news := r.tail.after(after.Offset, &asked)
+			m, news := r.tail.nextEntry(after.Offset, &asked)
 			if m != nil {
 				after.Offset = m.Offset
 				if !yield(roomMessage(m, after.Epoch), nil) {
@@ -247,13 +248,13 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 				continue
 			}
 			if epoch := after.Epoch; news == nil {
-				for m, err := range r.c.log(ctx, r.name, &after) {
+				for m, err := range r.c.readLog(ctx, r.name, &after) {
 					if r.isLeft() || !yield(m, err) || err != nil {
 						return
 					}
 				}
 				if epoch != "" && epoch != after.Epoch {
-					r.tail.doubt(after.Offset)
+					r.tail.discardAfter(after.Offset)
 					if epochs && !yield(roomMessage(&wire.RoomMessage{Offset: after.Offset}, after.Epoch), nil) {
 						return
 					}
@@ -275,17 +276,18 @@ func (r *Room) entries(ctx context.Context, after Position, epochs bool) iter.Se
 	}
 }
 
-// log goes over what a room's log has after a position, which moves along. It ends at the end of the log, or with an
-// error.
-func (c *Client) log(ctx context.Context, room string, after *Position) iter.Seq2[RoomMessage, error] {
+// readLog iterates over a room's log from the position after, which it advances. It stops at the end of the log or
+// after an error.
+func (c *Client) readLog(ctx context.Context, room string, after *Position) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		for more := true; more; {
-			page, err := c.page(ctx, &wire.History{Room: room, After: &after.Offset, Limit: pageMost})
+			page, err := c.fetchPage(ctx, &wire.History{Room: room, After: &after.Offset, Limit: maxHistoryPage})
 			if err != nil {
 				yield(RoomMessage{}, err)
 				return
 			}
-			if after.Epoch != "" && after.Epoch != page.Epoch && after.Offset > page.Began { // what came then is lost
+			// If the epoch has changed, the entries that were read beyond its start are lost.
+			if after.Epoch != "" && after.Epoch != page.Epoch && after.Offset > page.Began {
 				*after = Position{page.Epoch, page.Began}
 				continue
 			}
@@ -301,11 +303,11 @@ func (c *Client) log(ctx context.Context, room string, after *Position) iter.Seq
 	}
 }
 
-// pageMost is the largest page of a log that the server gives.
-const pageMost = 100
+// maxHistoryPage is the maximum number of entries that the server returns in one page.
+const maxHistoryPage = 100
 
-// page reads a part of a room's log. It goes on until there is an answer.
-func (c *Client) page(ctx context.Context, h *wire.History) (*wire.HistoryReply, error) {
+// fetchPage fetches one page of a room's log, and retries temporary failures.
+func (c *Client) fetchPage(ctx context.Context, h *wire.History) (*wire.HistoryReply, error) {
 	cmd := &wire.Command{Method: &wire.Command_History{History: h}}
 	reply, err := c.Commands().sendIdempotent(ctx, cmd)
 	return reply.GetHistory(), err

@@ -165,7 +165,7 @@ func TestMessagesOfASlowReader(t *testing.T) {
 		for at := range uint64(999) {
 			p.push("%s", said(strings.Repeat("a", 2000), at+2, at+2))
 		}
-		if len(r.tail.list) > tailMost || r.tail.bytes > tailBytes {
+		if len(r.tail.list) > maxTailEntries || r.tail.bytes > maxTailBytes {
 			t.Errorf("%d messages with %d bytes wait", len(r.tail.list), r.tail.bytes)
 		}
 		close(free)

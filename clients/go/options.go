@@ -98,10 +98,10 @@ type Backoff struct {
 	Max time.Duration // default 20 s
 }
 
-// wait is the time before try n (from 0), with r in [0, 1).
+// wait returns the delay before attempt n, counted from 0. r is a random number in [0, 1).
 func (b Backoff) wait(n int, atLeast time.Duration, r float64) time.Duration {
 	most := min(float64(b.Max), float64(b.Min)*math.Pow(2, float64(n)))
-	// Many were told the same time: spread them behind it, never before.
+	// Many clients receive the same retry delay. Add the jitter to it, so that none retries early.
 	return atLeast + time.Duration(r*most)
 }
 
@@ -145,7 +145,7 @@ func checkUsers(ids []string) error {
 	return nil
 }
 
-// socketURL accepts ws, wss, http and https, with or without the path.
+// socketURL adds the default scheme and path to a URL that lacks them. It accepts ws, wss, http and https.
 func socketURL(url string) string {
 	scheme, rest, ok := strings.Cut(url, "://")
 	if !ok {

@@ -65,7 +65,7 @@ type Delivery struct {
 	// application's state. Any retained entries follow.
 	Reset bool
 
-	era int // how many resets came before
+	era int // the number of earlier resets
 }
 
 // Entry is one message to a user.
@@ -93,30 +93,30 @@ type Outbox struct {
 	c     *Client
 	store PositionStore
 	turn  chan struct{} // held by the loop over Deliveries
-	wake  chan struct{} // holds a token when the queue may have grown
+	wake  chan struct{} // signaled when the queue may have grown
 
-	mu         sync.Mutex
-	queue      []Delivery // the first one may be in the hands of the loop
-	lastQueued Position   // of the last one queued
-	anyOffset  bool       // the next entry may have any offset
-	strange    bool       // the server does not know this device yet: a position would mean a reset
-	era        int
-	done       Position // processed and saved, in the present era
-	acked      uint64   // offset that the server knows to be done
-	sinceAck   int      // processed since the last ack
-	timer      *time.Timer
+	mu           sync.Mutex
+	queue        []Delivery // the loop may be processing the first item
+	lastQueued   Position   // the position of the last queued item
+	anyOffset    bool       // the next entry may have any offset
+	unregistered bool       // the server does not know this device yet, so sending a position would cause a reset
+	era          int
+	done         Position // the last position processed and saved in the current era
+	acked        uint64   // the last offset acknowledged to the server
+	sinceAck     int      // the number of items processed since the last ack
+	timer        *time.Timer
 
-	declared     uint64      // offset that the last connect named
-	lastSocket   *socket     // in use when the server spoke last
-	highestGiven uint64      // the highest offset given on it: the server takes no ack beyond
-	unanswered   *time.Timer // runs until the server says something of the outbox on it
+	declared      uint64      // the offset sent in the last connect
+	lastSocket    *socket     // the client's socket at the last applyPush
+	maxReceived   uint64      // the highest offset received on lastSocket; the server rejects acks beyond it
+	registerTimer *time.Timer // runs until the first outbox push on lastSocket
 }
 
-// ackWithin is how long the server may not know what has been processed.
+// ackWithin is the longest delay between processing an entry and acknowledging it.
 const ackWithin = time.Second
 
-// unansweredFor is how long a device waits that the server had no room to register.
-const unansweredFor = time.Minute
+// registerTimeout is how long to wait before reconnecting if the server had no capacity to register the device.
+const registerTimeout = time.Minute
 
 func newOutbox(ctx context.Context, c *Client, store PositionStore) (*Outbox, error) {
 	p, err := store.Load(ctx)
@@ -130,15 +130,15 @@ func newOutbox(ctx context.Context, c *Client, store PositionStore) (*Outbox, er
 		c: c, store: store, turn: make(chan struct{}, 1), wake: make(chan struct{}, 1),
 		lastQueued: p, anyOffset: p.Offset == 0, done: p, acked: p.Offset,
 	}
-	o.timer, o.unanswered = time.AfterFunc(time.Hour, o.ack), time.AfterFunc(time.Hour, o.move)
+	o.timer, o.registerTimer = time.AfterFunc(time.Hour, o.ack), time.AfterFunc(time.Hour, o.requestReconnect)
 	o.stop()
 	return o, nil
 }
 
-// stop ends the timers, which would keep the outbox in memory.
+// stop stops the timers, which would otherwise keep the outbox in memory.
 func (o *Outbox) stop() {
 	o.timer.Stop()
-	o.unanswered.Stop()
+	o.registerTimer.Stop()
 }
 
 // Position returns the position of the last processed entry.
@@ -171,7 +171,7 @@ func (o *Outbox) Deliveries(ctx context.Context) iter.Seq[Delivery] {
 	}
 }
 
-// next waits for the first of the queue and leaves it there.
+// next waits for an item and returns the first one without removing it from the queue.
 func (o *Outbox) next(ctx context.Context) (Delivery, bool) {
 	for {
 		if ctx.Err() != nil || isDone(o.c.closed) {
@@ -191,7 +191,8 @@ func (o *Outbox) next(ctx context.Context) (Delivery, bool) {
 	}
 }
 
-// finish saves that d, the first of the queue, was processed, and sees to its ack.
+// finish saves the position of d, the first item of the queue, removes it and schedules its ack. It returns false if
+// ctx ends or the client stops before the position is saved.
 func (o *Outbox) finish(ctx context.Context, d Delivery) bool {
 	for n := 0; ; n++ {
 		err := o.store.Save(context.WithoutCancel(ctx), d.Position)
@@ -209,7 +210,7 @@ func (o *Outbox) finish(ctx context.Context, d Delivery) bool {
 	}
 	if d.era == o.era {
 		o.done = d.Position
-		o.owe()
+		o.scheduleAck()
 	}
 	due := o.sinceAck >= wire.AckEvery
 	o.mu.Unlock()
@@ -219,31 +220,31 @@ func (o *Outbox) finish(ctx context.Context, d Delivery) bool {
 	return true
 }
 
-// owe sees to it that an ack follows before long.
-func (o *Outbox) owe() {
+// scheduleAck ensures that an ack is sent within ackWithin.
+func (o *Outbox) scheduleAck() {
 	o.sinceAck++
 	if o.sinceAck == 1 {
 		o.timer.Reset(ackWithin)
 	}
 }
 
-// ack tells the server what has been processed, if the connection is up; else connect will.
+// ack sends the processed offset to the server. If the client is disconnected, the next connect carries it instead.
 func (o *Outbox) ack() {
-	if frame := o.owed(); frame != nil && !o.c.offer(frame) && o.c.Connected() {
+	if frame := o.takeAckFrame(); frame != nil && !o.c.trySend(frame) && o.c.Connected() {
 		o.mu.Lock()
-		o.acked, o.sinceAck = 0, 1 // the socket is full
+		o.acked, o.sinceAck = 0, 1 // the socket's queue is full; retry later
 		o.timer.Reset(ackWithin)
 		o.mu.Unlock()
 	}
 }
 
-// owed is the ack that is due, if any, for its caller to send.
-func (o *Outbox) owed() []byte {
+// takeAckFrame returns the pending ack, or nil, and records it as sent. The caller must send it.
+func (o *Outbox) takeAckFrame() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.timer.Stop()
 	o.sinceAck = 0
-	offset := min(o.done.Offset, o.highestGiven)
+	offset := min(o.done.Offset, o.maxReceived)
 	if offset <= o.acked {
 		return nil
 	}
@@ -252,31 +253,31 @@ func (o *Outbox) owed() []byte {
 	return (&wire.Command{Method: &wire.Command_Ack{Ack: ack}}).AppendJSON(nil)
 }
 
-// declare is the position for connect.
-func (o *Outbox) declare() *wire.OutboxPosition {
+// connectPosition returns the position to send in a connect command.
+func (o *Outbox) connectPosition() *wire.OutboxPosition {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.strange {
+	if o.unregistered {
 		o.declared = 0
-		return new(wire.OutboxPosition) // what was given already is dropped
+		return new(wire.OutboxPosition) // applyPush drops the entries that were already queued
 	}
 	o.declared = o.done.Offset
 	return &wire.OutboxPosition{Epoch: o.lastQueued.Epoch, Offset: o.declared}
 }
 
-// estrange notes that this is another device from the next connect on, at the same position.
-func (o *Outbox) estrange() {
+// markUnregistered records that the client will connect as a new device. It keeps its position.
+func (o *Outbox) markUnregistered() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.strange, o.anyOffset = true, true
+	o.unregistered, o.anyOffset = true, true
 }
 
-// move asks for a new socket, whose connect may find room to register this device.
-func (o *Outbox) move() {
+// requestReconnect asks for a new socket, whose connect tries again to register this device.
+func (o *Outbox) requestReconnect() {
 	if s := o.socket(); s != nil {
 		select {
-		case s.moving <- &wire.ReconnectPush{Reason: "the server had no room for this device's outbox"}:
-		default: // it moves already
+		case s.reconnect <- &wire.ReconnectPush{Reason: "the server had no room for this device's outbox"}:
+		default: // a reconnect is already pending
 		}
 	}
 }
@@ -287,30 +288,31 @@ func (o *Outbox) socket() *socket {
 	return o.c.socket
 }
 
-// take queues what is new in what the server says. The first of a socket is the answer to connect; nil: nothing of the outbox.
-func (o *Outbox) take(m *wire.OutboxPush) {
+// applyPush queues the new items of an outbox push. The first call for each socket comes from the connect reply. m is
+// nil if the reply or push has no outbox part.
+func (o *Outbox) applyPush(m *wire.OutboxPush) {
 	s := o.socket()
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if s != o.lastSocket { // what the one before was given and told does not count here
-		o.lastSocket, o.highestGiven, o.acked = s, o.declared, o.declared
-		o.unanswered.Reset(unansweredFor)
+	if s != o.lastSocket { // what was received and acknowledged on the previous socket no longer applies
+		o.lastSocket, o.maxReceived, o.acked = s, o.declared, o.declared
+		o.registerTimer.Reset(registerTimeout)
 	}
 	if m == nil {
 		return
 	}
-	o.unanswered.Stop()
-	o.strange = false
+	o.registerTimer.Stop()
+	o.unregistered = false
 	if epoch := m.GetEpoch(); m.GetReset_() || o.lastQueued.Epoch != "" && epoch != o.lastQueued.Epoch {
 		o.lastQueued, o.anyOffset = Position{Epoch: epoch}, true
-		o.done, o.acked, o.highestGiven, o.sinceAck = o.lastQueued, 0, 0, 0
+		o.done, o.acked, o.maxReceived, o.sinceAck = o.lastQueued, 0, 0, 0
 		o.era++
-		o.add(Delivery{Reset: true})
+		o.enqueue(Delivery{Reset: true})
 	} else if o.lastQueued.Epoch == "" {
 		o.lastQueued.Epoch, o.done.Epoch = epoch, epoch
 	}
-	o.hear(m)
-	if g := m.GetGap(); g != nil && !o.skip(g) {
+	o.recordReceived(m)
+	if g := m.GetGap(); g != nil && !o.applyGap(g) {
 		return
 	}
 	for _, e := range m.GetEntries() {
@@ -320,50 +322,52 @@ func (o *Outbox) take(m *wire.OutboxPush) {
 		case at <= o.lastQueued.Offset:
 			continue
 		default:
-			o.c.o.Logger.Warn("muster: outbox entries are missing and will be sent again", "after", o.lastQueued.Offset, "got", at)
+			o.c.o.Logger.Warn("muster: outbox entries are missing and will be sent again",
+				"after", o.lastQueued.Offset, "got", at)
 			return
 		}
 		if len(o.queue) >= 2*wire.OutboxWindow {
-			return // a server that does not wait for acks; it sends them again
+			return // the server is exceeding the window, and will resend these entries
 		}
 		o.lastQueued.Offset = at
-		o.add(Delivery{Entry: outboxEntry(e)})
+		o.enqueue(Delivery{Entry: outboxEntry(e)})
 	}
 }
 
-// hear notes how far this socket was told, and that the server does not know to be done what it gives again.
-func (o *Outbox) hear(m *wire.OutboxPush) {
-	o.highestGiven = max(o.highestGiven, m.GetGap().GetTo())
+// recordReceived records the highest offset received on this socket. If the server resends a processed entry, it has
+// missed an ack, so recordReceived schedules another one.
+func (o *Outbox) recordReceived(m *wire.OutboxPush) {
+	o.maxReceived = max(o.maxReceived, m.GetGap().GetTo())
 	list := m.GetEntries()
 	if len(list) == 0 {
 		return
 	}
-	o.highestGiven = max(o.highestGiven, list[len(list)-1].GetOffset())
+	o.maxReceived = max(o.maxReceived, list[len(list)-1].GetOffset())
 	if first := list[0].GetOffset(); first <= o.done.Offset {
 		o.acked = min(o.acked, max(first, 1)-1)
-		o.owe()
+		o.scheduleAck()
 	}
 }
 
-// skip goes on after a gap; false if it does not follow on what was given.
-func (o *Outbox) skip(g *wire.OutboxGap) bool {
+// applyGap advances past a gap. It returns false if the gap does not directly follow the last queued item.
+func (o *Outbox) applyGap(g *wire.OutboxGap) bool {
 	from, to := max(g.GetFrom(), o.lastQueued.Offset+1), g.GetTo()
 	switch {
-	case to < from: // known
+	case to < from: // a duplicate
 		return true
 	case from > o.lastQueued.Offset+1 && !o.anyOffset:
 		return false
 	}
 	first := o.lastQueued.Offset == 0
 	o.lastQueued.Offset, o.anyOffset = to, false
-	if first && g.GetReason() == "acked" { // before this device's time
+	if first && g.GetReason() == "acked" { // these entries predate this device
 		return true
 	}
-	o.add(Delivery{Gap: &Gap{From: from, To: to, Reason: g.GetReason()}})
+	o.enqueue(Delivery{Gap: &Gap{From: from, To: to, Reason: g.GetReason()}})
 	return true
 }
 
-func (o *Outbox) add(d Delivery) {
+func (o *Outbox) enqueue(d Delivery) {
 	d.Position, d.era = o.lastQueued, o.era
 	o.anyOffset = d.Reset
 	o.queue = append(o.queue, d)

@@ -104,11 +104,11 @@ func (w *outboxWorld) start() {
 }
 
 func (w *outboxWorld) connect() {
-	p, done := w.o.declare(), w.done()
+	p, done := w.o.connectPosition(), w.done()
 	if w.o.c.socket != nil && p.Epoch == w.name() && w.r.IntN(2) == 0 { // a move: the old socket is still read
 		w.deliver(true)
 		w.process(w.r.IntN(6))
-		w.o.owed() // and what it says is not heard any more
+		w.o.takeAckFrame() // and what it says is not heard any more
 	}
 	w.old, w.cut, w.given, w.o.c.socket = nil, false, 0, new(socket)
 	m := &wire.OutboxPush{Epoch: w.name(), Head: w.head}
@@ -127,7 +127,7 @@ func (w *outboxWorld) connect() {
 		}
 	}
 	w.acked = w.next
-	w.o.take(m)
+	w.o.applyPush(m)
 }
 
 func (w *outboxWorld) done() uint64 {
@@ -179,7 +179,7 @@ func (w *outboxWorld) push(m *wire.OutboxPush, arrives bool) {
 		for _, e := range m.Entries {
 			w.given = max(w.given, e.Offset)
 		}
-		w.o.take(m)
+		w.o.applyPush(m)
 	}
 }
 
@@ -187,7 +187,7 @@ func (w *outboxWorld) push(m *wire.OutboxPush, arrives bool) {
 func (w *outboxWorld) repeat() {
 	if len(w.old) > 0 {
 		if m := w.old[w.r.IntN(len(w.old))]; m.Epoch == w.name() && !m.Reset_ {
-			w.o.take(m)
+			w.o.applyPush(m)
 		}
 	}
 }
@@ -216,7 +216,7 @@ func (w *outboxWorld) process(n int) {
 }
 
 func (w *outboxWorld) ack() {
-	frame := w.o.owed()
+	frame := w.o.takeAckFrame()
 	if frame == nil {
 		return
 	}

@@ -358,14 +358,14 @@ func TestOutboxWithoutRoom(t *testing.T) {
 		r := read(t, c)
 		for range 3 {
 			p.send("{}")
-			srv.quiet(unansweredFor/3 - time.Second)
+			srv.quiet(registerTimeout/3 - time.Second)
 		}
 		p2, _ := srv.next(`,"resumed":true,"done":true,"outbox":{"epoch":"e1","head":1,` + entries(1, 1) + `}`)
 		p.end()
 		r.want(t, "1")
 		for range 6 {
 			p2.send("{}")
-			srv.quiet(unansweredFor / 3)
+			srv.quiet(registerTimeout / 3)
 		}
 		c.Close()
 		p2.end()

@@ -104,7 +104,7 @@ func (o *overload) admit() (round int, wait time.Duration) {
 	if o.probing {
 		o.next = now.Add(probeFor)
 	} else if now.Before(o.rampEnd) {
-		o.next = now.Add(slowly)
+		o.next = now.Add(minInterval)
 	}
 	return o.round, 0
 }
@@ -144,7 +144,7 @@ func (o *overload) record(round int, scope string, e *wire.Error) {
 		}
 	case round == o.round && code != wire.CodeRateLimited:
 		if o.probing {
-			o.probing, o.until, o.next, o.rampEnd = false, time.Time{}, now.Add(slowly), now.Add(rampFor)
+			o.probing, o.until, o.next, o.rampEnd = false, time.Time{}, now.Add(minInterval), now.Add(rampFor)
 			signal(o.changed)
 		}
 		o.level = max(o.level-1, 0)

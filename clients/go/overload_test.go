@@ -76,7 +76,7 @@ func TestBusyRoomHoldsOthersOnlyOnce(t *testing.T) {
 		synctest.Wait()
 		rejected := time.Now()
 		startSend(t, c, "a:free")
-		if cmd = p.read(); cmd.GetSend().Room != "a:free" || time.Since(rejected) > slowly {
+		if cmd = p.read(); cmd.GetSend().Room != "a:free" || time.Since(rejected) > minInterval {
 			t.Errorf("got %v after %v", cmd, time.Since(rejected))
 		}
 		c.Close()

@@ -9,32 +9,33 @@ import (
 	"muster/clients/wire"
 )
 
-// pace keeps commands to the server's rate, which only the server knows. It closes the socket of a client that goes on
-// in spite of refusals. So few commands are under way at once, and after a refusal one follows the other: more slowly
-// with each further refusal, sooner with each answer.
-type pace struct {
-	places   chan struct{} // one for each command that waits for its answer
+// pacer keeps commands within the server's rate limit, which the client does not know. The server disconnects a client
+// that ignores RATE_LIMITED, so the pacer limits the commands in flight and spaces them out after a rejection. The
+// interval grows with each further rejection and shrinks with each other reply.
+type pacer struct {
+	slots    chan struct{} // a semaphore for the commands in flight
 	overload *overload
 
-	mu     sync.Mutex
-	each   time.Duration // from one command to the next; 0: as they come
-	next   time.Time     // not before
-	slowed time.Time     // until then refusals are of commands that went before
-	spared time.Time     // when as many that cannot wait may go at once again
+	mu           sync.Mutex
+	interval     time.Duration // the time between commands; 0 for no spacing
+	next         time.Time     // the earliest time for the next command
+	slowedUntil  time.Time     // until then, rejections are for earlier commands and do not raise the interval
+	unackedUntil time.Time     // when the token bucket of allowUnacked is full again
 }
 
 const (
-	maxUnderWay = 40                    // of the 50 that a server takes at once
-	slowly      = 55 * time.Millisecond // of the 50 ms in which it takes one more
-	rested      = 10 * time.Second      // after which it takes as many at once again
+	maxInFlight = 40                    // a server allows a burst of 50
+	minInterval = 55 * time.Millisecond // a server allows one more command every 50 ms
+	resetAfter  = 10 * time.Second      // the idle time after which a full burst is allowed again
 )
 
-func newPace(backoff Backoff) *pace {
-	return &pace{places: make(chan struct{}, maxUnderWay), overload: newOverload(backoff)}
+func newPacer(backoff Backoff) *pacer {
+	return &pacer{slots: make(chan struct{}, maxInFlight), overload: newOverload(backoff)}
 }
 
-// enter waits for the turn of a command; false when ctx or stop ended first. After true, leave or skip must follow.
-func (p *pace) enter(ctx context.Context, stop <-chan struct{}) bool {
+// enter waits until a command may be sent. It returns false if ctx ends or stop is closed first. After true, the caller
+// must call leave or skip.
+func (p *pacer) enter(ctx context.Context, stop <-chan struct{}) bool {
 	for {
 		round, ok := p.overload.await(ctx, stop)
 		if !ok || !p.enterExempt(ctx, stop) {
@@ -43,95 +44,95 @@ func (p *pace) enter(ctx context.Context, stop <-chan struct{}) bool {
 		if now, _ := p.overload.state(); now == round {
 			return true
 		}
-		<-p.places // another backoff has begun meanwhile
+		<-p.slots // another backoff has begun meanwhile
 	}
 }
 
 // enterExempt is enter for a command that does not wait for an overload to end.
-func (p *pace) enterExempt(ctx context.Context, stop <-chan struct{}) bool {
+func (p *pacer) enterExempt(ctx context.Context, stop <-chan struct{}) bool {
 	select {
-	case p.places <- struct{}{}:
+	case p.slots <- struct{}{}:
 	case <-ctx.Done():
 		return false
 	case <-stop:
 		return false
 	}
-	if wait := p.turn(); wait > 0 && !sleep(ctx, wait, stop) {
-		<-p.places
+	if wait := p.reserveTurn(); wait > 0 && !sleep(ctx, wait, stop) {
+		<-p.slots
 		return false
 	}
 	return true
 }
 
-// enterNow is enter for a command that would have to wait otherwise.
-func (p *pace) enterNow() bool {
+// enterNow is like enter, but returns false instead of waiting.
+func (p *pacer) enterNow() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if _, calm := p.overload.state(); p.each > 0 || !calm {
+	if _, calm := p.overload.state(); p.interval > 0 || !calm {
 		return false
 	}
 	select {
-	case p.places <- struct{}{}:
+	case p.slots <- struct{}{}:
 		return true
 	default:
 		return false
 	}
 }
 
-// spare reports that there is room for a command that neither waits nor is answered, at the usual rate of servers.
-func (p *pace) spare() bool {
+// allowUnacked reports whether a command without a reply may be sent now. It assumes the server's default rate limit.
+func (p *pacer) allowUnacked() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	ahead := max(time.Until(p.spared), 0)
-	if ahead >= maxUnderWay*slowly {
+	ahead := max(time.Until(p.unackedUntil), 0)
+	if ahead >= maxInFlight*minInterval {
 		return false
 	}
-	p.spared = time.Now().Add(ahead + slowly)
+	p.unackedUntil = time.Now().Add(ahead + minInterval)
 	return true
 }
 
-// turn gives a command its time, as the wait until then.
-func (p *pace) turn() time.Duration {
+// reserveTurn reserves the next time to send, and returns how long to wait for it.
+func (p *pacer) reserveTurn() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
-	if now.Sub(p.next) > rested {
-		p.each = 0
+	if now.Sub(p.next) > resetAfter {
+		p.interval = 0
 	}
-	if p.each == 0 {
+	if p.interval == 0 {
 		return 0
 	}
 	if p.next.Before(now) {
 		p.next = now
 	}
 	wait := p.next.Sub(now)
-	p.next = p.next.Add(p.each)
+	p.next = p.next.Add(p.interval)
 	return wait
 }
 
 // skip is leave for a command that was not sent after all.
-func (p *pace) skip() {
+func (p *pacer) skip() {
 	p.leave(nil)
 	p.overload.skip()
 }
 
-// leave takes the answer to a command. It tells whether the server refused it only for coming too soon.
-func (p *pace) leave(err error) (limited bool) {
-	<-p.places
+// leave releases a command's slot and adjusts the interval to its result. It reports whether that was RATE_LIMITED.
+func (p *pacer) leave(err error) (limited bool) {
+	<-p.slots
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var refused *Error
 	if !errors.As(err, &refused) || refused.Code != wire.CodeRateLimited {
-		p.each -= p.each / 32
+		p.interval -= p.interval / 32
 		return false
 	}
 	now := time.Now()
 	if again := now.Add(refused.RetryAfter); p.next.Before(again) {
 		p.next = again
 	}
-	if now.After(p.slowed) {
-		p.each = min(max(p.each*3/2, slowly), time.Second)
-		p.slowed = now.Add(max(refused.RetryAfter, p.each))
+	if now.After(p.slowedUntil) {
+		p.interval = min(max(p.interval*3/2, minInterval), time.Second)
+		p.slowedUntil = now.Add(max(refused.RetryAfter, p.interval))
 	}
 	return true
 }

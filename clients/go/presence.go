@@ -170,7 +170,7 @@ func claim(c *wire.Claim) Claim {
 	return d
 }
 
-// rawJSON encodes what the application's JSON is to be, or says why the server would not take it.
+// rawJSON encodes an application's value as JSON. It returns an error if the server would reject the result.
 func rawJSON(v any) (string, error) {
 	if v == nil {
 		return "", nil
@@ -243,7 +243,8 @@ func audience(m *wire.Audience) Audience {
 		return &Rule{Rule: r.GetRule(), Users: slices.Clone(r.GetUsers())}
 	}
 	a := Audience{
-		State: rule(m.GetState()), LastSeen: rule(m.GetLastSeen()), Status: rule(m.GetStatus()), Devices: rule(m.GetDevices()),
+		State: rule(m.GetState()), LastSeen: rule(m.GetLastSeen()), Status: rule(m.GetStatus()),
+		Devices:  rule(m.GetDevices()),
 		Activity: rule(m.GetActivity()), Typing: rule(m.GetTyping()), Receipts: rule(m.GetReceipts()),
 		Add: rule(m.GetAdd()),
 	}

@@ -156,7 +156,7 @@ func (p *Profiles) startFetching() {
 // fetch sends commands until nothing is missing or the socket is no longer in use.
 func (p *Profiles) fetch(w *profileWatches) {
 	c, s := p.c, w.socket
-	for failures := 0; c.pace.enter(s.ctx, s.left); {
+	for failures := 0; c.pace.enter(s.ctx, s.retired); {
 		m, round := p.nextCommand(w)
 		if m == nil {
 			c.pace.skip()
@@ -172,12 +172,12 @@ func (p *Profiles) fetch(w *profileWatches) {
 			failures = 0
 		case !ok:
 			return
-		case !refused.Retryable: // an older server, or a token without the permission
+		case !refused.Retryable: // a server before 0.3, or a token without the permission
 			c.o.Logger.Warn("muster: could not load profiles", "error", err)
 			p.applyReply(w, round, m, nil)
 		case !limited:
 			failures++
-			sleep(s.ctx, c.o.Backoff.random(failures, refused.RetryAfter), s.left)
+			sleep(s.ctx, c.o.Backoff.random(failures, refused.RetryAfter), s.retired)
 		}
 	}
 }
@@ -190,7 +190,7 @@ func (p *Profiles) nextCommand(w *profileWatches) (m *wire.Profiles, round int) 
 		return nil, 0
 	}
 	if len(w.evicted) > 0 {
-		return &wire.Profiles{Unwatch: chunk(w.evicted[:min(len(w.evicted), wire.MaxProfiles)])}, w.round
+		return &wire.Profiles{Unwatch: firstChunk(w.evicted[:min(len(w.evicted), wire.MaxProfiles)])}, w.round
 	}
 	var users []string
 	for e := p.recent.Front(); e != nil && len(users) < wire.MaxProfiles; e = e.Next() {
@@ -201,7 +201,7 @@ func (p *Profiles) nextCommand(w *profileWatches) (m *wire.Profiles, round int) 
 	if w.fetching = len(users) > 0; !w.fetching {
 		return nil, 0
 	}
-	return &wire.Profiles{Users: chunk(users), Watch: true}, w.round
+	return &wire.Profiles{Users: firstChunk(users), Watch: true}, w.round
 }
 
 // applyReply runs in the socket's reading goroutine, because a reply and the pushes apply in the order of arrival.

@@ -47,10 +47,11 @@ func (c *Client) Publish(ctx context.Context, user string, m Message) (Receipt, 
 		return Receipt{}, fmt.Errorf("muster: the body is larger than %d bytes", wire.MaxBody)
 	}
 	if m.Class != "presence" {
-		c.input()
+		c.recordInput()
 	}
 	p := &wire.Publish{
-		User: user, ClientId: m.ID, Body: body, Class: m.Class, TtlMs: uint64(max(m.TTL, 0).Milliseconds()), CollapseKey: m.CollapseKey,
+		User: user, ClientId: m.ID, Body: body, Class: m.Class, TtlMs: uint64(max(m.TTL, 0).Milliseconds()),
+		CollapseKey: m.CollapseKey,
 	}
 	if m.AnyDevice {
 		p.AckMode = "any_device"
@@ -59,14 +60,14 @@ func (c *Client) Publish(ctx context.Context, user string, m Message) (Receipt, 
 	return Receipt{ID: p.ClientId, At: instant(r.GetPublish().GetAt())}, err
 }
 
-// retry makes one attempt after the other, each of which may span several sockets, until the outcome is known.
+// retry calls attempt, with backoff, until it succeeds or fails permanently. One attempt can span several sockets.
 func (c *Client) retry(ctx context.Context, attempt func(context.Context) error) error {
 	for n := 0; ; n++ {
-		if _, err := c.live(ctx); err != nil {
+		if _, err := c.awaitSocket(ctx); err != nil {
 			return err
 		}
 		err := attempt(ctx)
-		if !again(ctx, err) {
+		if !shouldRetry(ctx, err) {
 			return err
 		}
 		c.o.Logger.Info("muster: retrying", "error", err)
@@ -76,25 +77,25 @@ func (c *Client) retry(ctx context.Context, attempt func(context.Context) error)
 	}
 }
 
-// again tells whether a publish that ended with err should be repeated.
-func again(ctx context.Context, err error) bool {
+// shouldRetry reports whether to repeat an attempt that failed with err.
+func shouldRetry(ctx context.Context, err error) bool {
 	if refused, ok := errors.AsType[*Error](err); ok {
 		return refused.Retryable && refused.Code != wire.CodeOutboxFull
 	}
 	return errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil
 }
 
-// serverTime is the server's clock, as it said when the socket was made; without that, our own.
+// serverTime estimates the server's clock from the connect reply. It falls back to the local clock.
 func (c *Client) serverTime() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.clock.IsZero() {
+	if c.serverClock.IsZero() {
 		return time.Now()
 	}
-	return c.clock.Add(time.Since(c.learned))
+	return c.serverClock.Add(time.Since(c.serverClockAt))
 }
 
-// newID is a UUIDv7.
+// newID returns a UUIDv7 with the given timestamp.
 func newID(at time.Time) string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails

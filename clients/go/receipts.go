@@ -11,7 +11,7 @@ import (
 // increase.
 type Ticks struct{ Delivered, Read uint64 }
 
-func (t Ticks) risen(m *wire.Ticks) Ticks {
+func (t Ticks) merge(m *wire.Ticks) Ticks {
 	return Ticks{max(t.Delivered, m.GetDelivered()), max(t.Read, m.GetRead())}
 }
 
@@ -22,8 +22,9 @@ func (c *Client) Receipts(ctx context.Context, room string, offset uint64) (deli
 	return reply.GetReceipts().GetDelivered(), reply.GetReceipts().GetRead(), err
 }
 
-// got notes that this device has a room up to an offset, and says so at most once a second. l.mu is held.
-func (l *ConversationList) got(r *listed, offset uint64) {
+// markDelivered records that this device has received a room's entries up to offset. Acks are sent at most once a
+// second. l.mu is held.
+func (l *ConversationList) markDelivered(r *listRow, offset uint64) {
 	if !r.receipts {
 		return
 	}
@@ -33,7 +34,7 @@ func (l *ConversationList) got(r *listed, offset uint64) {
 	}
 	l.acking = true
 	go func() {
-		for l.ack() {
+		for l.sendAcks() {
 			select {
 			case <-time.After(time.Second):
 			case <-l.c.closed:
@@ -43,8 +44,9 @@ func (l *ConversationList) got(r *listed, offset uint64) {
 	}()
 }
 
-// ack says what is owed; false: nothing is. It ends with the client.
-func (l *ConversationList) ack() bool {
+// sendAcks sends the pending acks, and returns false if there were none. It blocks until the server replies or the
+// client stops.
+func (l *ConversationList) sendAcks() bool {
 	l.mu.Lock()
 	m := &wire.Ack{}
 	for room, offset := range l.unacked {

@@ -8,17 +8,17 @@ import (
 	"muster/clients/wire"
 )
 
-// A room stays wanted until the application leaves it. If the server refuses it or expels the session, the client
-// discards what it knows of the room and keeps trying to enter.
+// The client wants to be in a room until the application leaves it. If the server rejects the enter or expels the
+// session, the client discards the room's state and keeps trying to enter.
 
-// reenterBackoff applies when nothing has announced that the user has access.
+// reenterBackoff spaces the attempts to enter while no push suggests that the user has gained access.
 var reenterBackoff = Backoff{Min: 250 * time.Millisecond, Max: 10 * time.Second}
 
-// refuse records that the session is not in the room. r.mu is held.
-func (r *Room) refuse(err *Error) {
-	r.err, r.roll, r.outside = err, nil, false
-	r.replace(nil)
-	r.stands(Version{}, 0, "")
+// markRejected records that the session is not in the room. r.mu is held.
+func (r *Room) markRejected(err *Error) {
+	r.err, r.scan, r.outside = err, nil, false
+	r.replaceOccupants(nil)
+	r.setSummary(Version{}, 0, "")
 	for t := range r.timelines {
 		t.markStale()
 	}
@@ -36,7 +36,7 @@ func (r *Room) keepEntering() {
 	}
 }
 
-// enterSoon makes a room that the session is not in try again now.
+// enterSoon makes the next attempt to enter happen now, if the session is not in the room.
 func (r *Room) enterSoon() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -52,7 +52,7 @@ func (r *Room) retryEnter() {
 		if !r.needsEnter() {
 			return
 		}
-		_, on := r.entering(r.options())
+		_, on := r.enterCommand(r.options())
 		err := c.callWith(c.ctx, func() *wire.Command {
 			cmd, _ := r.command()
 			return cmd
@@ -67,10 +67,10 @@ func (r *Room) retryEnter() {
 func (r *Room) enterRefused(err *Error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.refuse(err)
+	r.markRejected(err)
 }
 
-// needsEnter reports whether retryEnter goes on.
+// needsEnter reports whether retryEnter must continue.
 func (r *Room) needsEnter() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -78,15 +78,15 @@ func (r *Room) needsEnter() bool {
 	return r.retrying
 }
 
-// expel handles the push that the session has lost access. The next enter finds out why.
+// expel handles a push reporting that the session has lost access. The next attempt to enter returns the reason.
 func (r *Room) expel() {
-	r.tail.miss()
-	r.enterRefused(refusal(wire.CodeUnknownTarget.Error("the user no longer has access to "+r.name, 0)))
+	r.tail.markMissed()
+	r.enterRefused(serverError(wire.CodeUnknownTarget.Error("the user no longer has access to "+r.name, 0)))
 }
 
-// missEntries makes everything that follows the room's log catch up with it.
+// missEntries makes all readers of the room's log catch up with it.
 func (r *Room) missEntries() {
-	r.tail.miss()
+	r.tail.markMissed()
 	r.invalidate()
 }
 
@@ -98,9 +98,9 @@ func (r *Room) invalidate() {
 	}
 }
 
-// applyEntry passes on a pushed entry.
+// applyEntry passes a pushed entry to the room's readers, and detects gaps.
 func (r *Room) applyEntry(m *wire.RoomMessage) {
-	r.tail.take(m)
+	r.tail.addEntry(m)
 	r.mu.Lock()
 	gap := r.pushed.Offset != 0 && m.Offset != r.pushed.Offset+1
 	r.pushed.Offset = m.Offset
@@ -111,9 +111,9 @@ func (r *Room) applyEntry(m *wire.RoomMessage) {
 	}
 }
 
-// applyConversation takes the pushed state of the room's conversation, which reveals missed entries and new access.
+// applyConversation applies the pushed state of the room's conversation, which reveals missed entries and new access.
 func (r *Room) applyConversation(m *wire.Conversation) {
-	r.tail.heard(m.Epoch, m.Head)
+	r.tail.applyHead(m.Epoch, m.Head)
 	r.enterSoon()
 	r.mu.Lock()
 	missed := r.pushed != Position{m.Epoch, m.Head}
@@ -132,7 +132,7 @@ func (r *Room) eachTimeline(f func(*Timeline)) {
 	}
 }
 
-// leave takes the session out of a room that the client has forgotten, unless it is wanted again by then.
+// leave removes the session from a room that the client has forgotten, unless the application has entered it again.
 func (c *Client) leave(ctx context.Context, name string) error {
 	return c.unsubscribe(ctx, func() *wire.Command {
 		if c.Room(name) != nil {
@@ -140,7 +140,7 @@ func (c *Client) leave(ctx context.Context, name string) error {
 		}
 		return leaveCommand(name)
 	}, func(*wire.Reply) bool {
-		if r := c.Room(name); r != nil { // its enter may have been sent first
+		if r := c.Room(name); r != nil { // the new enter may have been sent before this leave
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			r.keepEntering()

@@ -59,31 +59,31 @@ type Room struct {
 	name string
 	tail tail
 
-	mu      sync.Mutex
-	o       *RoomOptions // wanted; another pointer for each EnterRoom
-	before  *RoomOptions // what holds if an EnterRoom fails; nil: the client is not in the room
-	version Version
-	users   map[string]Occupant
-	reasons map[string]string // of those who left, for the feeds
-	count   int
-	err     error
-	left    bool
-	feeds   feedSet[Occupant]
+	mu        sync.Mutex
+	o         *RoomOptions // the requested options; each EnterRoom stores a new pointer
+	confirmed *RoomOptions // the options to restore if an EnterRoom fails; nil if the room was not entered
+	version   Version
+	users     map[string]Occupant
+	reasons   map[string]string // why each user left, for the feeds
+	count     int
+	err       error
+	left      bool
+	feeds     feedSet[Occupant]
 
 	timelines map[*Timeline]struct{}
 	implicit  bool          // only timelines have entered it
-	pushed    Position      // the last entry that a push has told of
-	outside   bool          // the session is not in the room, and retryEnter has to bring it there
-	retrying  bool          // retryEnter runs
+	pushed    Position      // the position of the last pushed entry
+	outside   bool          // the session is not in the room, and retryEnter must enter it
+	retrying  bool          // retryEnter is running
 	wake      chan struct{} // makes retryEnter try now
 
 	mode      RoomMode
 	recounted chan struct{} // closed when count or mode may have changed
-	roll      *rollCall     // nil: no names are being read
+	scan      *occupantScan // nil unless the occupants are being fetched
 }
 
 func newRoom(c *Client, o RoomOptions) *Room {
-	return &Room{c: c, name: o.Room, o: &o, before: &o, users: map[string]Occupant{}, reasons: map[string]string{},
+	return &Room{c: c, name: o.Room, o: &o, confirmed: &o, users: map[string]Occupant{}, reasons: map[string]string{},
 		feeds: feedSet[Occupant]{}, recounted: make(chan struct{}), timelines: map[*Timeline]struct{}{},
 		wake: make(chan struct{}, 1)}
 }
@@ -109,8 +109,8 @@ func (r *Room) Count() int {
 	return r.count
 }
 
-// Err returns why the client is not in the room, or nil. After a refusal, or when the user has lost access, the room has
-// no occupants, and the client keeps trying to enter it until LeaveRoom.
+// Err returns why the client is not in the room, or nil. After a rejection, or when the user has lost access, the room
+// has no occupants, and the client keeps trying to enter it until LeaveRoom.
 func (r *Room) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -141,7 +141,7 @@ func (r *Room) next(f *feed[Occupant]) (RoomChange, bool) {
 		case is && !was:
 			f.seen[user] = now
 			return RoomChange{Kind: Enter, Occupant: now}, true
-		case is && !same(before, now):
+		case is && !sameOccupant(before, now):
 			f.seen[user] = now
 			return RoomChange{Kind: Update, Occupant: now}, true
 		case was && !is:
@@ -151,7 +151,7 @@ func (r *Room) next(f *feed[Occupant]) (RoomChange, bool) {
 	}
 }
 
-func same(a, b Occupant) bool {
+func sameOccupant(a, b Occupant) bool {
 	return a.User == b.User && a.State == b.State && string(a.Info) == string(b.Info) && a.Entered.Equal(b.Entered)
 }
 
@@ -162,22 +162,22 @@ func (r *Room) options() *RoomOptions {
 }
 
 func (o *RoomOptions) enter() *wire.RoomEnter {
-	info, _ := rawJSON(o.Info) // checked before
+	info, _ := rawJSON(o.Info) // validated by check
 	return &wire.RoomEnter{Room: o.Room, SubscribeOnly: o.SubscribeOnly, EnterOnly: o.EnterOnly, Info: info}
 }
 
-// command enters the room and applies the answer.
+// command returns the command that enters the room and its reply handler, or nil if the client has left the room.
 func (r *Room) command() (*wire.Command, func(*wire.Reply) bool) {
 	if r.isLeft() {
 		return nil, nil
 	}
-	return r.entering(r.options())
+	return r.enterCommand(r.options())
 }
 
-func (r *Room) entering(o *RoomOptions) (*wire.Command, func(*wire.Reply) bool) {
+func (r *Room) enterCommand(o *RoomOptions) (*wire.Command, func(*wire.Reply) bool) {
 	cmd := &wire.Command{Method: &wire.Command_RoomEnter{RoomEnter: o.enter()}}
 	return cmd, func(reply *wire.Reply) bool {
-		r.answer(reply.GetRoomEnter())
+		r.applyEnterReply(reply.GetRoomEnter())
 		return true
 	}
 }
@@ -186,30 +186,30 @@ func leaveCommand(room string) *wire.Command {
 	return &wire.Command{Method: &wire.Command_RoomLeave{RoomLeave: &wire.RoomLeave{Room: room}}}
 }
 
-// answer replaces the occupants by those of a snapshot, unless it has none or a push was newer.
-func (r *Room) answer(m *wire.RoomEnterReply) {
-	defer r.missEntries() // what was said before the server told of it
+// applyEnterReply replaces the occupants with the reply's snapshot, unless it has none or a newer push has arrived.
+func (r *Room) applyEnterReply(m *wire.RoomEnterReply) {
+	defer r.missEntries() // entries from before the enter were not pushed
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch e := m.GetError(); {
-	case e.GetRetryable(): // what the client knows is still the best that it has
+	case e.GetRetryable(): // keep the known occupants until a retry succeeds
 		r.keepEntering()
 		signal(r.wake)
 		return
 	case e != nil:
-		r.refuse(refusal(e))
+		r.markRejected(serverError(e))
 		return
 	}
 	r.err, r.outside = nil, false
 	if len(m.GetVer()) == 0 || r.version.Newer(version(m.GetVer())) {
-		return // without a version who is there is not known yet: a push lists everybody
+		return // a newer push has arrived, or the occupants are not known yet and a push will list them
 	}
-	r.stands(version(m.GetVer()), m.GetCount(), m.GetMode())
-	r.begin(m.GetOccupants())
+	r.setSummary(version(m.GetVer()), m.GetCount(), m.GetMode())
+	r.applySnapshot(m.GetOccupants())
 }
 
-// replace takes a whole list: whoever is not in it has left.
-func (r *Room) replace(occupants []*wire.Occupant) {
+// replaceOccupants applies a complete list. Users who are not in it have left.
+func (r *Room) replaceOccupants(occupants []*wire.Occupant) {
 	gone := maps.Clone(r.users)
 	for _, o := range occupants {
 		delete(gone, o.GetUser())
@@ -220,8 +220,8 @@ func (r *Room) replace(occupants []*wire.Occupant) {
 	}
 }
 
-func (r *Room) push(m *wire.RoomPush) {
-	if m.GetAll() { // the room has moved, or its changes got lost on the way to this server
+func (r *Room) applyPush(m *wire.RoomPush) {
+	if m.GetAll() { // the room has moved, or the client's node has missed some of its changes
 		r.missEntries()
 	}
 	r.mu.Lock()
@@ -230,9 +230,9 @@ func (r *Room) push(m *wire.RoomPush) {
 	if !v.Newer(r.version) {
 		return
 	}
-	r.stands(v, m.GetCount(), m.GetMode())
+	r.setSummary(v, m.GetCount(), m.GetMode())
 	if m.GetAll() {
-		r.begin(m.GetEnter())
+		r.applySnapshot(m.GetEnter())
 		return
 	}
 	for _, o := range m.GetEnter() {
@@ -250,8 +250,8 @@ func (r *Room) set(m *wire.Occupant) {
 	o := occupant(m)
 	r.users[o.User] = o
 	delete(r.reasons, o.User)
-	if r.roll != nil {
-		delete(r.roll.unseen, o.User)
+	if r.scan != nil {
+		delete(r.scan.unseen, o.User)
 	}
 	r.feeds.notify(o.User)
 }
@@ -274,7 +274,8 @@ func (r *Room) isLeft() bool {
 
 func occupant(m *wire.Occupant) Occupant {
 	return Occupant{
-		User: m.GetUser(), State: state(m.GetState()), Info: optionalJSON(m.GetInfo()), Entered: instant(m.GetEnteredAt()),
+		User: m.GetUser(), State: state(m.GetState()), Info: optionalJSON(m.GetInfo()),
+		Entered: instant(m.GetEnteredAt()),
 	}
 }
 
@@ -288,39 +289,39 @@ func (c *Client) EnterRoom(ctx context.Context, o RoomOptions) (*Room, error) {
 	r := c.rooms[o.Room]
 	if r == nil {
 		r = newRoom(c, o)
-		r.before = nil
+		r.confirmed = nil
 		c.rooms[o.Room] = r
 	}
-	r.want(&o)
+	r.setOptions(&o)
 	c.mu.Unlock()
-	_, on := r.entering(&o)
+	_, on := r.enterCommand(&o)
 	next := func() *wire.Command {
 		cmd, _ := r.command()
 		return cmd
 	}
 	if err := c.callWhileBusy(ctx, next, on); err != nil {
-		reverted := c.notEntered(r, &o)
+		reverted := c.revertEnter(r, &o)
 		if _, refused := errors.AsType[*Error](err); reverted && !refused {
-			// As when ctx ended before the answer: the server may have taken it.
+			// The server may have accepted the command, for example if ctx ended before the reply.
 			c.sendInBackground(func() *wire.Command { return c.wantedState(o.Room) })
 		}
 		return nil, err
 	}
 	r.mu.Lock()
-	r.before, r.implicit = &o, false
+	r.confirmed, r.implicit = &o, false
 	r.mu.Unlock()
 	return r, nil
 }
 
-func (r *Room) want(o *RoomOptions) {
+func (r *Room) setOptions(o *RoomOptions) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.o = o
 }
 
-// notEntered goes back to what held before an enter that has failed, unless there was another one since. It reports
-// whether the server may have to go back, too.
-func (c *Client) notEntered(r *Room, o *RoomOptions) bool {
+// revertEnter restores the state from before a failed EnterRoom, unless a later call has replaced it. It reports
+// whether the server's state may need reverting too.
+func (c *Client) revertEnter(r *Room, o *RoomOptions) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r.mu.Lock()
@@ -328,11 +329,11 @@ func (c *Client) notEntered(r *Room, o *RoomOptions) bool {
 	if r.o != o || r.left {
 		return false
 	}
-	if r.before != nil {
-		r.o = r.before
+	if r.confirmed != nil {
+		r.o = r.confirmed
 		return true
 	}
-	if len(r.timelines) > 0 { // they were opened meanwhile
+	if len(r.timelines) > 0 { // timelines were opened meanwhile
 		r.implicit = true
 		r.keepEntering()
 		return false
@@ -366,7 +367,7 @@ func (c *Client) LeaveRoom(ctx context.Context, name string) error {
 	return c.leave(ctx, name)
 }
 
-// forgetRoom ends a Room. c.mu is held.
+// forgetRoom removes a Room from the client and stops its readers and timelines. c.mu is held.
 func (c *Client) forgetRoom(name string) {
 	if r := c.rooms[name]; r != nil {
 		r.mu.Lock()
@@ -375,7 +376,7 @@ func (c *Client) forgetRoom(name string) {
 			t.stop()
 		}
 		r.mu.Unlock()
-		r.tail.miss()
+		r.tail.markMissed()
 		delete(c.rooms, name)
 	}
 }

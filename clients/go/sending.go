@@ -38,7 +38,7 @@ type Sending struct {
 // with the same ID.
 func (s *Sending) Message() RoomMessage { return sentMessage(s.call, s.user) }
 
-// sentMessage returns the message of a user's call of the command send.
+// sentMessage returns the message that a call of the send command carries, with its position once it is stored.
 func sentMessage(w *Call, from string) RoomMessage {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -65,14 +65,14 @@ func (s *Sending) Err() error {
 	return s.call.err
 }
 
-// Cancel takes back a message before Done. If it turns out to be stored already, the client deletes it.
+// Cancel withdraws a message before Done. If it turns out to be stored already, the client deletes it.
 func (s *Sending) Cancel() { s.call.Cancel() }
 
 // Post queues a message for a persistent room and returns immediately. The client sends it once connected, after
 // earlier commands for the same room, and retries idempotently until ctx ends. A rejected message does not block later
 // ones.
 func (c *Client) Post(ctx context.Context, d Draft) *Sending {
-	c.input()
+	c.recordInput()
 	text, err := rawJSON(d.Body)
 	var files []string
 	for _, f := range d.Files {

@@ -10,26 +10,26 @@ import (
 	"muster/clients/wire"
 )
 
-// steady is how long a socket must have lived for the back-off to begin anew.
-const steady = 10 * time.Second
+// stableAfter is how long a socket must stay open to reset the backoff.
+const stableAfter = 10 * time.Second
 
-// first makes the connection for Dial.
-func (c *Client) first(ctx context.Context) (*socket, error) {
+// connectFirst opens the initial connection for Dial.
+func (c *Client) connectFirst(ctx context.Context) (*socket, error) {
 	var last error // why the previous attempt failed
 	for n := 0; ; n++ {
 		s, err := c.connect(ctx)
 		if err != nil && ctx.Err() != nil && last != nil {
 			return nil, errors.Join(err, last)
 		}
-		if c.dropToken(err) && n == 0 && c.renewable() { // the one in Options was old
+		if c.dropToken(err) && n == 0 && c.renewable() { // Options.Token was rejected; try TokenFunc at once
 			s, err = c.connect(ctx)
 			c.dropToken(err)
 		}
-		if err == nil || !c.o.Wait || ctx.Err() != nil || final(err, c.renewable()) {
+		if err == nil || !c.o.Wait || ctx.Err() != nil || isPermanent(err, c.renewable()) {
 			return s, err
 		}
 		wait := c.o.Backoff.random(n, retryAfter(err))
-		c.tell(Connection{Err: err, RetryIn: wait})
+		c.reportConnection(Connection{Err: err, RetryIn: wait})
 		last = err
 		if !sleep(ctx, wait, nil) {
 			return nil, err
@@ -45,7 +45,7 @@ func (c *Client) run(s *socket) {
 			s = c.abandon(s)
 		case <-s.done:
 			s = c.redial(s, 0)
-		case move := <-s.moving:
+		case move := <-s.reconnect:
 			c.o.Logger.Info("muster: the server requested a reconnect", "reason", move.GetReason())
 			s = c.redial(s, max(millis(move.GetRetryAfterMs()), 1))
 		}
@@ -54,7 +54,7 @@ func (c *Client) run(s *socket) {
 		c.outbox.stop()
 	}
 	c.queue.stop()
-	c.helpers.Wait()
+	c.background.Wait()
 	c.callbacks.stop()
 	if err, f := c.Err(), c.o.OnConnection; f != nil && !errors.Is(err, ErrClosed) {
 		f(Connection{Err: err})
@@ -62,28 +62,28 @@ func (c *Client) run(s *socket) {
 	close(c.done)
 }
 
-// redial opens the next socket and returns it, or nil when the client ends. With a wait the old one is
-// still good and stays in use until the new one is there; if it dies meanwhile, that is
-// as if it had died before.
+// redial opens and returns the next socket, or nil if the client stops. If the server has requested the reconnect, wait
+// is its delay, and old stays in use until the new socket is ready. If old dies meanwhile, redial handles that like any
+// lost connection.
 func (c *Client) redial(old *socket, wait time.Duration) *socket {
-	asked := false // a newer socket has been tried since
+	redialed := false // a newer socket has been dialed
 	for {
 		if old != nil && isDone(old.done) {
-			if c.endIfFinal(old.err, asked) {
-				c.lost(old)
+			if c.stopIfPermanent(old.err, redialed) {
+				c.retireSocket(old)
 				return nil
 			}
-			c.tries++
-			if time.Since(old.born) >= steady {
-				c.tries = 0
+			c.failures++
+			if time.Since(old.openedAt) >= stableAfter {
+				c.failures = 0
 			}
-			wait = max(wait, c.o.Backoff.random(c.tries, retryAfter(old.err)))
-			c.lost(old)
-			c.tell(Connection{Err: old.err, RetryIn: wait})
+			wait = max(wait, c.o.Backoff.random(c.failures, retryAfter(old.err)))
+			c.retireSocket(old)
+			c.reportConnection(Connection{Err: old.err, RetryIn: wait})
 			old = nil
 		}
 		if !c.pause(wait, old) {
-			continue // the old one died
+			continue // old has died
 		}
 		if c.ctx.Err() != nil {
 			return c.abandon(old)
@@ -96,21 +96,21 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 			}
 			return s
 		}
-		asked = true
-		if c.ctx.Err() != nil || c.endIfFinal(err, false) {
+		redialed = true
+		if c.ctx.Err() != nil || c.stopIfPermanent(err, false) {
 			return c.abandon(old)
 		}
-		wait = c.o.Backoff.random(c.tries, retryAfter(err))
-		c.tries++
+		wait = c.o.Backoff.random(c.failures, retryAfter(err))
+		c.failures++
 		if old == nil {
-			c.tell(Connection{Err: err, RetryIn: wait})
+			c.reportConnection(Connection{Err: err, RetryIn: wait})
 		} else {
 			c.o.Logger.Info("muster: could not reconnect yet", "error", err, "retry_in", wait)
 		}
 	}
 }
 
-// pause waits; false when old died meanwhile. The end of the client ends it, too.
+// pause sleeps for wait, or until the client stops. It returns false if old dies first.
 func (c *Client) pause(wait time.Duration, old *socket) bool {
 	var died <-chan struct{}
 	if old != nil {
@@ -123,15 +123,16 @@ func (c *Client) abandon(old *socket) *socket {
 	if old != nil {
 		old.drop(ErrClosed)
 		<-old.done
-		c.lost(old)
+		c.retireSocket(old)
 	}
 	return nil
 }
 
-// endIfFinal ends the client if there is no use in going on after err.
-func (c *Client) endIfFinal(err error, newer bool) bool {
-	if newer && replaced(err) {
-		return false // by the newer socket of this very client
+// stopIfPermanent stops the client if err is permanent, and reports whether the client is stopping. newer means that
+// this client has dialed another socket since the one that failed.
+func (c *Client) stopIfPermanent(err error, newer bool) bool {
+	if newer && isReplaced(err) {
+		return false // this client's own newer socket replaced it
 	}
 	c.dropToken(err)
 	c.mu.Lock()
@@ -141,31 +142,32 @@ func (c *Client) endIfFinal(err error, newer bool) bool {
 		<-c.ctx.Done() // Bye is about to close the client
 		return true
 	}
-	if replaced(err) && c.o.ShareDevice {
-		c.stepAside()
-	} else if final(err, c.renewable()) {
+	if isReplaced(err) && c.o.ShareDevice {
+		c.deriveDeviceID()
+	} else if isPermanent(err, c.renewable()) {
 		c.o.Logger.Warn("muster: gave up", "error", err)
-		c.end(err)
+		c.shutDown(err)
 		return true
 	}
 	return c.ctx.Err() != nil
 }
 
-// lost takes s out of use.
-func (c *Client) lost(s *socket) {
+// retireSocket marks the client as disconnected if s is its current socket.
+func (c *Client) retireSocket(s *socket) {
 	c.mu.Lock()
 	if c.socket == s {
 		c.socket = nil
 		c.up = make(chan struct{})
-		close(s.left)
+		close(s.retired)
 	}
 	c.mu.Unlock()
-	c.view.lost(s)
+	c.view.dropSource(s)
 }
 
-func (c *Client) tell(e Connection) {
+func (c *Client) reportConnection(e Connection) {
 	if e.Up {
-		c.o.Logger.Info("muster: connected", "user", e.Session.User, "node", e.Session.Node, "resumed", e.Session.Resumed)
+		c.o.Logger.Info("muster: connected",
+			"user", e.Session.User, "node", e.Session.Node, "resumed", e.Session.Resumed)
 	} else {
 		c.o.Logger.Info("muster: no connection", "error", e.Err, "retry_in", e.RetryIn)
 	}
@@ -176,9 +178,9 @@ func (c *Client) tell(e Connection) {
 
 func (c *Client) renewable() bool { return c.o.TokenFunc != nil }
 
-// dropToken forgets the token if err is its refusal.
+// dropToken discards the token if err means that the server rejected it, and reports whether it did.
 func (c *Client) dropToken(err error) bool {
-	if !tokenStale(err) {
+	if !isTokenError(err) {
 		return false
 	}
 	c.mu.Lock()
@@ -187,13 +189,13 @@ func (c *Client) dropToken(err error) bool {
 	return true
 }
 
-// credential gives the token for the next connect.
-func (c *Client) credential(ctx context.Context) (string, error) {
+// connectToken returns the token for the next connect, renewing it if necessary.
+func (c *Client) connectToken(ctx context.Context) (string, error) {
 	c.mu.Lock()
 	token, expires := c.token, c.expires
 	c.mu.Unlock()
 	if c.renewable() && (token == "" || !expires.IsZero() && time.Until(expires) < time.Second) {
-		return c.renew(ctx)
+		return c.renewToken(ctx)
 	}
 	if token == "" {
 		token = c.o.Token
@@ -201,8 +203,8 @@ func (c *Client) credential(ctx context.Context) (string, error) {
 	return token, nil
 }
 
-func (c *Client) renew(ctx context.Context) (string, error) {
-	token, err := c.fetch(ctx)
+func (c *Client) renewToken(ctx context.Context) (string, error) {
+	token, err := c.fetchToken(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -212,21 +214,23 @@ func (c *Client) renew(ctx context.Context) (string, error) {
 	return token, nil
 }
 
-// fetch asks for a token. What can be none is not sent: a hotel's network may have answered with a page of its own.
-func (c *Client) fetch(ctx context.Context) (string, error) {
+// fetchToken calls TokenFunc. It rejects a result that cannot be a token, such as the HTML of a captive portal.
+func (c *Client) fetchToken(ctx context.Context) (string, error) {
 	token, err := c.o.TokenFunc(ctx)
-	if err == nil && (token == "" || len(token) > maxToken || strings.ContainsFunc(strings.TrimSpace(token), notInToken)) {
+	if err == nil &&
+		(token == "" || len(token) > maxToken || strings.ContainsFunc(strings.TrimSpace(token), notInToken)) {
 		err = errors.New("muster: TokenFunc did not return a token")
 	}
 	return token, err
 }
 
-const maxToken = 8 << 10 // bytes that the server takes
+const maxToken = 8 << 10 // the server's limit, in bytes
 
 func notInToken(r rune) bool { return r <= ' ' || r > '~' || r == '<' || r == '{' }
 
-// renewInTime renews the token at s in time: at nine tenths of its life, at most a minute before its end.
-func (c *Client) renewInTime(s *socket) {
+// keepTokenFresh refreshes the token on s after 90% of its remaining lifetime, but no earlier than a minute before it
+// expires.
+func (c *Client) keepTokenFresh(s *socket) {
 	for n := 0; ; {
 		c.mu.Lock()
 		expires := c.expires
@@ -236,10 +240,10 @@ func (c *Client) renewInTime(s *socket) {
 		if n > 0 {
 			wait = c.o.Backoff.random(n, time.Second)
 		}
-		if expires.IsZero() || !sleep(s.ctx, wait, s.left) {
+		if expires.IsZero() || !sleep(s.ctx, wait, s.retired) {
 			return
 		}
-		token, err := c.fetch(s.ctx)
+		token, err := c.fetchToken(s.ctx)
 		if err == nil {
 			err = c.refresh(s.ctx, s, token)
 		}
@@ -264,8 +268,8 @@ func (c *Client) refresh(ctx context.Context, s *socket, token string) error {
 	}).wait(ctx)
 }
 
-// applyDenied takes the subscriptions that a new token does not allow. Once all that the client had lost are allowed
-// again, it moves to a new socket, whose connect declares them. c.mu is held.
+// applyDenied records the subscriptions that a refreshed token does not allow. Once a token allows all needed
+// subscriptions again, the client reconnects to restore them. c.mu is held.
 func (c *Client) applyDenied(s *socket, denied []string) {
 	for _, r := range c.rooms {
 		r.enterSoon()
@@ -280,18 +284,18 @@ func (c *Client) applyDenied(s *socket, denied []string) {
 	regained := func(name string) bool { return !slices.Contains(denied, name) }
 	if slices.ContainsFunc(c.denied, regained) && !slices.ContainsFunc(denied, needed) {
 		select {
-		case s.moving <- &wire.ReconnectPush{Reason: "the new token allows more"}:
-		default: // it moves already
+		case s.reconnect <- &wire.ReconnectPush{Reason: "the new token allows more"}:
+		default: // a reconnect is already pending
 		}
 	}
 	c.denied = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.denied, denied))))
 }
 
-// setExpiry notes when the token ends, by the local clock. c.mu is held.
+// setExpiry records when the token expires, converted to the local clock. c.mu is held.
 func (c *Client) setExpiry(at uint64) {
 	c.expires, c.session.Expires = time.Time{}, instant(at)
 	if at != 0 {
-		c.expires = instant(at).Add(-c.ahead)
+		c.expires = instant(at).Add(-c.clockOffset)
 	}
 }
 
@@ -304,7 +308,7 @@ func isDone(done <-chan struct{}) bool {
 	}
 }
 
-// sleep waits; false when ctx or stop ended it.
+// sleep waits for d. It returns false if ctx ends or stop is closed first.
 func sleep(ctx context.Context, d time.Duration, stop <-chan struct{}) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()

@@ -17,58 +17,59 @@ import (
 	"muster/clients/wire"
 )
 
-// usualPing is the ping_ms of a server that names none.
-const usualPing = 20 * time.Second
+// defaultPing is the ping interval to assume if the connect reply has no ping_ms.
+const defaultPing = 20 * time.Second
 
-// pingSlack is how much longer than ping_ms a server may be silent until it is asked.
+// pingSlack is how much longer than ping_ms the server may be silent before the client pings it.
 const pingSlack = time.Second
 
-// writeFor is how long the server has to take a frame.
-const writeFor = 10 * time.Second
+// writeTimeout limits the time to write one frame.
+const writeTimeout = 10 * time.Second
 
-// lastWords is how long to listen for the reason after a write has failed, and for a sign of life.
-const lastWords = 2 * time.Second
+// shortTimeout limits the waits on a connection that may be dead: for a close frame after a failed write, for the reply
+// to a ping, and for the queue in Bye.
+const shortTimeout = 2 * time.Second
 
-// socket is one WebSocket: a reading and a writing goroutine, and the calls that wait for
-// replies. It knows nothing of sessions. done is closed when it is dead; err says why.
+// socket is one WebSocket connection, with a reading and a writing goroutine and the calls that await replies. It knows
+// nothing about sessions. When it dies, err is set to the cause and done is closed.
 type socket struct {
-	conn   *websocket.Conn
-	out    chan []byte
-	cancel context.CancelCauseFunc
-	ctx    context.Context
-	done   chan struct{}
-	err    error
-	born   time.Time
-	local  netip.Addr // of this machine; none if the connection stays within it
+	conn     *websocket.Conn
+	out      chan []byte
+	cancel   context.CancelCauseFunc
+	ctx      context.Context
+	done     chan struct{}
+	err      error
+	openedAt time.Time
+	local    netip.Addr // the local address; zero for loopback
 
 	push func(*socket, *wire.Push) // called by the reading goroutine, in order
-	pong func(*socket) []byte      // the answer to a ping
+	pong func(*socket) []byte      // returns the response to a ping
 
-	overload *overload // receives the answers
+	overload *overload // records the outcome of each command
 
-	moving chan *wire.ReconnectPush // the server asks to move
-	left   chan struct{}            // closed when the client no longer uses it
+	reconnect chan *wire.ReconnectPush // receives requests to reconnect
+	retired   chan struct{}            // closed when the client no longer uses it
 
-	mu       sync.Mutex
-	lastID   uint64
-	calls    map[uint64]*call
-	silence  *time.Timer
-	patience time.Duration
-	ask      bool // when that is over; else the socket is dropped
-	asked    bool
-	spoke    time.Time // the last frame of the client
-	goodbye  *wire.DisconnectPush
+	mu         sync.Mutex
+	lastID     uint64
+	calls      map[uint64]*call
+	silence    *time.Timer
+	maxSilence time.Duration
+	probe      bool // after maxSilence, ping the server before dropping the socket
+	probed     bool
+	lastSent   time.Time // when the client last queued a frame
+	disconnect *wire.DisconnectPush
 }
 
-// call waits for a reply. on runs in the reading goroutine, in order with the pushes, and
-// returns whether the reply is complete.
+// call is a command that awaits its reply. on runs in the reading goroutine, in order with the pushes, and reports
+// whether the reply is complete.
 type call struct {
 	on   func(*wire.Reply) bool
 	done chan struct{}
 	err  error
 
-	round int    // of the overload, when the command was sent
-	scope string // "" if the command is exempt
+	round int    // the overload's round when the command was sent
+	scope string // "" if the command is exempt from overload backoff
 }
 
 func dial(
@@ -76,14 +77,17 @@ func dial(
 	push func(*socket, *wire.Push), pong func(*socket) []byte,
 ) (*socket, error) {
 	header := o.Header.Clone()
-	if header.Get("User-Agent") == "" { // Go's own would stand for the first release, which reads less deep JSON
+	// The server takes Go's default user agent for a 0.1 client, which supports less JSON nesting.
+	if header.Get("User-Agent") == "" {
 		if header == nil {
 			header = http.Header{}
 		}
 		header.Set("User-Agent", "muster-go")
 	}
 	var local netip.Addr
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(i httptrace.GotConnInfo) { local = addressOf(i.Conn) }})
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+		GotConn: func(i httptrace.GotConnInfo) { local = addressOf(i.Conn) },
+	})
 	conn, resp, err := websocket.Dial(ctx, url, &websocket.DialOptions{
 		HTTPClient: o.HTTPClient, HTTPHeader: header, Subprotocols: []string{wire.Subprotocol},
 	})
@@ -98,12 +102,13 @@ func dial(
 	}
 	conn.SetReadLimit(wire.MaxReply)
 	s := &socket{
-		conn: conn, out: make(chan []byte, 64), done: make(chan struct{}), born: time.Now(), local: local, push: push, pong: pong,
-		calls: map[uint64]*call{}, moving: make(chan *wire.ReconnectPush, 1), left: make(chan struct{}), patience: o.Timeout,
-		overload: overload,
+		conn: conn, out: make(chan []byte, 64), done: make(chan struct{}), openedAt: time.Now(), local: local,
+		push: push, pong: pong,
+		calls: map[uint64]*call{}, reconnect: make(chan *wire.ReconnectPush, 1), retired: make(chan struct{}),
+		maxSilence: o.Timeout, overload: overload,
 	}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
-	s.silence = time.AfterFunc(s.patience, s.silent)
+	s.silence = time.AfterFunc(s.maxSilence, s.handleSilence)
 	var both sync.WaitGroup
 	both.Go(s.read)
 	both.Go(s.write)
@@ -116,10 +121,10 @@ func dial(
 	return s, nil
 }
 
-// drop ends the socket at once, because of cause.
+// drop closes the socket immediately with the given cause.
 func (s *socket) drop(cause error) { s.cancel(cause) }
 
-// end tells everyone that waits for the socket.
+// end fails all pending calls and closes done.
 func (s *socket) end() {
 	s.mu.Lock()
 	calls := s.calls
@@ -137,11 +142,11 @@ func (s *socket) write() {
 	for {
 		select {
 		case frame := <-s.out:
-			ctx, cancel := context.WithTimeout(s.ctx, writeFor)
+			ctx, cancel := context.WithTimeout(s.ctx, writeTimeout)
 			err := s.conn.Write(ctx, websocket.MessageText, frame)
 			cancel()
 			if err != nil {
-				s.believe(lastWords, false) // the close frame may still be on its way to the reader
+				s.setMaxSilence(shortTimeout, false) // the reader may still receive the close frame
 				return
 			}
 		case <-s.ctx.Done():
@@ -154,12 +159,12 @@ func (s *socket) read() {
 	for {
 		_, frame, err := s.conn.Read(s.ctx)
 		if err != nil {
-			s.drop(s.why(err))
+			s.drop(s.closeCause(err))
 			return
 		}
 		s.mu.Lock()
-		s.asked = false
-		s.silence.Reset(s.patience)
+		s.probed = false
+		s.silence.Reset(s.maxSilence)
 		s.mu.Unlock()
 		lines, err := wire.ReplyLines(frame)
 		if err != nil {
@@ -167,7 +172,7 @@ func (s *socket) read() {
 			return
 		}
 		for line := range lines {
-			if !s.line(line) {
+			if !s.handleLine(line) {
 				return
 			}
 		}
@@ -177,35 +182,36 @@ func (s *socket) read() {
 	}
 }
 
-func (s *socket) hasSpoken() {
+func (s *socket) recordSend() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.spoke = time.Now()
+	s.lastSent = time.Now()
 }
 
-// pingIsLate reports that frames come and no ping does: it waits behind them, and the server for its answer.
+// pingIsLate reports whether the server's ping is overdue although frames are arriving. The ping is then queued behind
+// those frames, while the server is already waiting for the response.
 func (s *socket) pingIsLate() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.ask && time.Since(s.spoke) >= s.patience
+	return s.probe && time.Since(s.lastSent) >= s.maxSilence
 }
 
-// line handles one line; false when the socket was dropped for it.
-func (s *socket) line(line []byte) bool {
-	if wire.IsPing(line) {
+// handleLine handles one line of a frame. It returns false if the line made it drop the socket.
+func (s *socket) handleLine(handleLine []byte) bool {
+	if wire.IsPing(handleLine) {
 		s.post(s.ctx, s.pong(s))
 		return true
 	}
 	var reply wire.Reply
 	var field *wire.FieldError
-	if err := wire.Decode(line, &reply); errors.As(err, &field) {
-		return true // a newer server's: this line is not for us
+	if err := wire.Decode(handleLine, &reply); errors.As(err, &field) {
+		return true // skip a line that a newer server has encoded differently
 	} else if err != nil {
 		s.drop(fmt.Errorf("muster: bad line: %w", err))
 		return false
 	}
 	if push := reply.GetPush(); push != nil {
-		s.pushed(push)
+		s.handlePush(push)
 		return true
 	}
 	s.mu.Lock()
@@ -218,32 +224,32 @@ func (s *socket) line(line []byte) bool {
 		s.overload.record(c.round, c.scope, reply.GetError())
 	}
 	if e := reply.GetError(); e != nil {
-		c.err = refusal(e)
+		c.err = serverError(e)
 	} else if !c.on(&reply) {
-		return true // more of it follows
+		return true // more parts follow
 	}
 	s.forget(reply.GetId(), c)
 	close(c.done)
 	return true
 }
 
-func (s *socket) pushed(push *wire.Push) {
+func (s *socket) handlePush(push *wire.Push) {
 	s.mu.Lock()
 	if d := push.GetDisconnect(); d != nil {
-		s.goodbye = d
+		s.disconnect = d
 	}
 	s.mu.Unlock()
 	if r := push.GetReconnect(); r != nil {
 		select {
-		case s.moving <- r:
+		case s.reconnect <- r:
 		default:
 		}
 	}
 	s.push(s, push)
 }
 
-// why turns an error of the connection into the one that matters.
-func (s *socket) why(err error) error {
+// closeCause converts a read error into the most informative cause, such as a *CloseError.
+func (s *socket) closeCause(err error) error {
 	if cause := context.Cause(s.ctx); cause != nil {
 		return cause
 	}
@@ -254,47 +260,48 @@ func (s *socket) why(err error) error {
 	switch {
 	case errors.As(err, &frame):
 		closed.Code, closed.Reason = wire.CloseCode(frame.Code), frame.Reason
-	case s.goodbye != nil: // a proxy may have swallowed the close frame
-		closed.Code, closed.Reason = wire.CloseCode(s.goodbye.GetCode()), s.goodbye.GetReason()
+	case s.disconnect != nil: // a proxy may have dropped the close frame
+		closed.Code, closed.Reason = wire.CloseCode(s.disconnect.GetCode()), s.disconnect.GetReason()
 	default:
 		return fmt.Errorf("muster: %w", err)
 	}
-	if closed.Code == wire.CloseUnauthorized { // only the push says what is wrong with the token
-		closed.Reason = cmp.Or(s.goodbye.GetReason(), closed.Reason)
+	if closed.Code == wire.CloseUnauthorized { // only the push explains what is wrong with the token
+		closed.Reason = cmp.Or(s.disconnect.GetReason(), closed.Reason)
 	}
-	closed.RetryAfter = millis(s.goodbye.GetRetryAfterMs())
+	closed.RetryAfter = millis(s.disconnect.GetRetryAfterMs())
 	return closed
 }
 
-// believe sets how long the server may be silent from now on, and whether it is asked then.
-func (s *socket) believe(patience time.Duration, ask bool) {
+// setMaxSilence sets how long the server may be silent from now on. With probe, the socket then pings the server before
+// it gives up.
+func (s *socket) setMaxSilence(limit time.Duration, probe bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.patience, s.ask = patience, ask
+	s.maxSilence, s.probe = limit, probe
 	if s.ctx.Err() == nil {
-		s.silence.Reset(patience)
+		s.silence.Reset(limit)
 	}
 }
 
-// silent asks a server that has said nothing for too long, or gives it up. Any frame is an answer.
-func (s *socket) silent() {
+// handleSilence pings a server that has been silent for too long, or drops the socket. Any frame counts as a response.
+func (s *socket) handleSilence() {
 	s.mu.Lock()
-	ask := s.ask && !s.asked
-	s.asked = true
-	if ask {
-		s.silence.Reset(lastWords)
+	probe := s.probe && !s.probed
+	s.probed = true
+	if probe {
+		s.silence.Reset(shortTimeout)
 	}
 	s.mu.Unlock()
-	if !ask {
+	if !probe {
 		s.drop(errors.New("muster: the server stopped responding"))
 		return
 	}
-	s.start(s.ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, complete)
+	s.start(s.ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, ignoreReply)
 }
 
-// post sends a frame without waiting for an answer; false if ctx or the socket ended first.
+// post queues a frame without waiting for a reply. It returns false if ctx or the socket ends first.
 func (s *socket) post(ctx context.Context, frame []byte) bool {
-	s.hasSpoken() // first, or the reader could see the reply before this and send a needless pong
+	s.recordSend() // first, or the reader could see the reply before this and send a needless pong
 	select {
 	case s.out <- frame:
 		return true
@@ -304,7 +311,7 @@ func (s *socket) post(ctx context.Context, frame []byte) bool {
 	return false
 }
 
-// start sends a command with an id of its own; on gets the replies. ctx bounds the sending.
+// start assigns an ID to a command and sends it. on receives its replies. ctx limits only the sending.
 func (s *socket) start(ctx context.Context, cmd *wire.Command, on func(*wire.Reply) bool) *call {
 	c := &call{on: on, done: make(chan struct{})}
 	if !isExempt(cmd) {
@@ -322,9 +329,9 @@ func (s *socket) start(ctx context.Context, cmd *wire.Command, on func(*wire.Rep
 	id := s.lastID
 	cmd.Id = id
 	frame := cmd.AppendJSON(nil)
-	if len(frame) > wire.MaxFrame { // the server would close the socket for it, at each try
+	if len(frame) > wire.MaxFrame { // the server would close the socket on every attempt
 		s.mu.Unlock()
-		c.err = refusal(wire.CodeBadRequest.Error(fmt.Sprintf("the command is too long: %d bytes", len(frame)), 0))
+		c.err = serverError(wire.CodeBadRequest.Error(fmt.Sprintf("the command is too long: %d bytes", len(frame)), 0))
 		close(c.done)
 		return c
 	}

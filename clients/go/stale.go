@@ -125,7 +125,7 @@ func (s *staleFeeds) markPushed(push *wire.Push, entered func(room string) *Room
 	}
 }
 
-// markApplied marks the subjects that the client's own write has changed, if the server may push nothing about it.
+// markApplied marks the subjects that the client's own write has changed, where the server may send no push.
 func (s *staleFeeds) markApplied(reply *wire.Reply, entered func(room string) *Room) {
 	if reply.GetNotificationsSet() != nil {
 		s.mark("", SubjectNotifications)

@@ -173,12 +173,12 @@ func (outside) LocalAddr() net.Addr { return &net.TCPAddr{IP: net.IPv4(192, 0, 2
 
 // After sleep, or when the connection's address is gone, the server is asked, and left when it says nothing for 2 s.
 func TestSleepAndAnotherNetwork(t *testing.T) {
-	defer func(w func() time.Time, h func(netip.Addr) bool) { wall, hasAddress = w, h }(wall, hasAddress)
+	defer func(w func() time.Time, h func(netip.Addr) bool) { wallClock, hasAddress = w, h }(wallClock, hasAddress)
 	for _, slept := range []bool{true, false} {
 		bubble(t, func(t *testing.T, srv *server) {
 			var ahead atomic.Int64
 			var gone atomic.Bool
-			wall = func() time.Time { return time.Now().Round(0).Add(time.Duration(ahead.Load())) }
+			wallClock = func() time.Time { return time.Now().Round(0).Add(time.Duration(ahead.Load())) }
 			hasAddress = func(netip.Addr) bool { return !gone.Load() }
 			o := srv.options()
 			transport := o.HTTPClient.Transport.(*http.Transport)
@@ -222,7 +222,7 @@ func TestSleepAndAnotherNetwork(t *testing.T) {
 // Ids may hold what JSON escapes, as DOMAIN\user does: a frame takes fewer of them.
 func TestIdsWithEscapesFitTheirFrames(t *testing.T) {
 	ids := slices.Repeat([]string{strings.Repeat(`\"`, 30)}, wire.MaxWatch)
-	if n := len(watchRemove(chunk(ids)).AppendJSON(nil)); n > wire.MaxFrame-roomBytes-maxToken {
+	if n := len(watchRemove(firstChunk(ids)).AppendJSON(nil)); n > wire.MaxFrame-roomBytes-maxToken {
 		t.Errorf("%d bytes", n)
 	}
 }

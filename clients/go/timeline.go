@@ -70,7 +70,7 @@ func (c *Client) OpenTimeline(room string) (*Timeline, error) {
 	t.ctx, t.stop = context.WithCancel(c.ctx)
 	t.log = logWindow{fetch: func(h *wire.History) (*wire.HistoryReply, error) {
 		h.Room = room
-		return c.page(t.ctx, h)
+		return c.fetchPage(t.ctx, h)
 	}}
 	stopListening := c.listen(t.receive(room))
 	c.mu.Lock()
@@ -90,11 +90,11 @@ func (c *Client) OpenTimeline(room string) (*Timeline, error) {
 	if !r.implicit || len(r.timelines) > 0 {
 		t.markStale()
 	} else {
-		r.keepEntering() // its reply starts the loading
+		r.keepEntering() // the reply to the enter starts the loading
 		signal(r.wake)
 	}
 	r.timelines[t] = struct{}{}
-	c.helpers.Go(func() {
+	c.background.Go(func() {
 		defer stopListening()
 		t.run()
 	})
@@ -116,7 +116,7 @@ func (t *Timeline) Close() {
 	r.mu.Unlock()
 	if unused && c.err == nil {
 		c.forgetRoom(r.name)
-		c.helpers.Go(func() { _ = c.leave(c.ctx, r.name) })
+		c.background.Go(func() { _ = c.leave(c.ctx, r.name) })
 	}
 }
 
@@ -249,7 +249,7 @@ func ofRoom[M interface{ GetRoom() string }](all []M, room string) (own []M) {
 	return own
 }
 
-// markStale makes the timeline catch up with the log. That covers the waiting pushes, which may be of another epoch.
+// markStale makes the timeline catch up with the log. It drops the waiting pushes, which may be from another epoch.
 func (t *Timeline) markStale() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -358,7 +358,8 @@ func (t *Timeline) publish() {
 	}, Position{l.epoch, l.cursor})
 }
 
-// readEvery is the minimum time between two read positions of a timeline, and activeFor how long an input counts.
+// readEvery is the minimum time between two read positions that a timeline sends. activeFor is how long the user counts
+// as active after their last input.
 const (
 	readEvery = time.Second
 	activeFor = time.Minute
@@ -371,7 +372,7 @@ func (t *Timeline) markRead() (again bool) {
 	visible := t.visible
 	t.mu.Unlock()
 	if !visible {
-		t.markedRead = Position{} // so that showing it again clears a mark as unread
+		t.markedRead = Position{} // so that showing the timeline again clears an unread mark
 	}
 	if !visible || len(list) == 0 {
 		return false

@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	windowPage = 50   // messages that one load adds
-	maxCatchUp = 500  // missed entries, above which loading the window again is cheaper
-	nearStart  = 1000 // entries before the window, up to which a trim checks that messages are among them
+	windowPage = 50   // the number of messages that one load adds
+	maxCatchUp = 500  // with more missed entries than this, reloading the window is cheaper
+	nearStart  = 1000 // if a trim leaves at most this many older entries, check whether any is a message
 )
 
 // logWindow is a copy of the messages in a range of a room's log. Its methods block while they fetch.
 //
-// The cursor is the last entry whose effect has been applied. A page can be newer than the cursor. That does no harm,
-// because the entries in between set values and end at the page's. Slices of messages are shared with readers, so they
-// are replaced, or extended at the end, but never modified.
+// The cursor is the last entry whose effect has been applied. A page can be newer than the cursor. That is harmless,
+// because the entries in between set absolute values, so applying them converges on the page's state. Slices of
+// messages are shared with readers, so they are replaced or extended at the end, but never modified.
 type logWindow struct {
 	fetch func(*wire.History) (*wire.HistoryReply, error)
 
@@ -33,15 +33,16 @@ type logWindow struct {
 	ticks    Ticks
 	err      error
 
-	// unsureOfMine means that a reaction of the user may be unannounced. The pushed entry that announces it would not
-	// mark it as theirs, so that entry must be fetched.
+	// unsureOfMine means that the user may have reacted in a way that no applied entry reflects yet. A pushed entry
+	// does not mark the user's own reactions, so the next entry with reactions must be fetched.
 	unsureOfMine bool
 }
 
 // isMessage reports whether an entry is a message, even a deleted one.
 func isMessage(m *wire.RoomMessage) bool { return m.Edits == 0 && (m.Body != "" || m.Deleted) }
 
-// reloadOf returns the range of entries that an entry invalidates, or nil. An older server only implies it.
+// reloadOf returns the range of entries that an entry invalidates, or nil. For a server that does not set Reload, it
+// infers the range.
 func reloadOf(m *wire.RoomMessage) *wire.Reload {
 	erases := func(c *wire.MemberChange) bool { return c.Erased != "" }
 	implied := m.Erased || slices.ContainsFunc(m.Members, erases) || m.RoomChange.GetSettings().GetHistory() != ""
@@ -83,7 +84,7 @@ func (w *logWindow) replace(to, backTo uint64) error {
 	}
 	next := logWindow{
 		fetch: w.fetch, epoch: page.Epoch, cursor: page.Head, first: page.First, to: math.MaxUint64,
-		ticks: Ticks{}.risen(page.Ticks), unsureOfMine: w.unsureOfMine,
+		ticks: Ticks{}.merge(page.Ticks), unsureOfMine: w.unsureOfMine,
 	}
 	if to != 0 && to < page.Head {
 		next.to = max(to, max(page.First, 1)-1)
@@ -119,7 +120,7 @@ func (w *logWindow) loadOlder() error {
 	if w.epoch == "" {
 		return w.load(0)
 	}
-	for had := len(w.messages); w.older && len(w.messages) == had; { // an older server also returns other entries
+	for had := len(w.messages); w.older && len(w.messages) == had; { // servers before 0.3 also return other entries
 		page, err := w.fetch(&wire.History{Before: w.from, MessagesOnly: true})
 		if err != nil {
 			return err
@@ -167,7 +168,7 @@ func (w *logWindow) catchUp() error {
 // fetchEntries applies the entries from the cursor to the end of the log.
 func (w *logWindow) fetchEntries() error {
 	for more := true; more; {
-		page, err := w.fetch(&wire.History{After: new(w.cursor), Limit: pageMost})
+		page, err := w.fetch(&wire.History{After: new(w.cursor), Limit: maxHistoryPage})
 		switch {
 		case err != nil:
 			return err
@@ -176,7 +177,7 @@ func (w *logWindow) fetchEntries() error {
 		case page.First > w.cursor+1 || page.First < w.first || page.Head > w.cursor+maxCatchUp:
 			return w.reload()
 		}
-		w.ticks, more = Ticks{}.risen(page.Ticks), page.More
+		w.ticks, more = Ticks{}.merge(page.Ticks), page.More
 		for _, m := range page.Messages {
 			if err := w.applyEntry(m, true); err != nil {
 				return err
@@ -203,7 +204,7 @@ func (w *logWindow) applyPush(p *wire.Push) (err error) {
 			err = cmp.Or(err, w.applyEntry(m, false))
 		}
 	}
-	for _, m := range p.Reacted { // it may be older than the window
+	for _, m := range p.Reacted { // the push may be older than the loaded messages
 		w.unsureOfMine = true
 		err = cmp.Or(err, w.refetch(m.Offset))
 	}
@@ -211,7 +212,7 @@ func (w *logWindow) applyPush(p *wire.Push) (err error) {
 		err = cmp.Or(err, w.applyChunk(m))
 	}
 	for _, m := range p.Ticks {
-		w.ticks = w.ticks.risen(m)
+		w.ticks = w.ticks.merge(m)
 	}
 	for _, m := range p.Trimmed {
 		err = cmp.Or(err, w.trim(m.First))

@@ -47,9 +47,9 @@ func (c *Client) Typists(room string) (users []string) {
 // video. Sending a message there stops it. The update is dropped if the client is disconnected or at its rate limit.
 func (c *Client) Typing(t Typing) {
 	if !t.Stop {
-		c.input()
+		c.recordInput()
 	}
-	if !c.pace.spare() {
+	if !c.pace.allowUnacked() {
 		return
 	}
 	c.typists.set(c.typists.sent, indicator{t.User, t.Room}, typingTTL, t.Stop)

@@ -68,8 +68,8 @@ func vectorLine(t *testing.T, in json.RawMessage, inHex string) []byte {
 
 func runVector(t *testing.T, line []byte, failure string) {
 	c, s := loopback(t)
-	s.line([]byte(`{"id":1,"connect":{"done":true}}`))
-	if goesOn := s.line(line); goesOn == (failure == "syntax") {
+	s.handleLine([]byte(`{"id":1,"connect":{"done":true}}`))
+	if goesOn := s.handleLine(line); goesOn == (failure == "syntax") {
 		t.Errorf("%s: the socket goes on: %v", line, goesOn)
 	}
 	var reply wire.Reply
@@ -87,17 +87,17 @@ func runVector(t *testing.T, line []byte, failure string) {
 			t.Errorf("%s: the view has %+v", line, got)
 		}
 	}
-	if m := reply.GetPush().GetReconnect(); m != nil && (<-s.moving).GetRetryAfterMs() != m.GetRetryAfterMs() {
+	if m := reply.GetPush().GetReconnect(); m != nil && (<-s.reconnect).GetRetryAfterMs() != m.GetRetryAfterMs() {
 		t.Errorf("%s: not asked to move", line)
 	}
 	if d := reply.GetPush().GetDisconnect(); d != nil {
-		closed, ok := s.why(os.ErrClosed).(*CloseError)
+		closed, ok := s.closeCause(os.ErrClosed).(*CloseError)
 		if !ok || uint32(closed.Code) != d.GetCode() || closed.Reconnect() != d.GetReconnect() || closed.RetryAfter != millis(d.GetRetryAfterMs()) {
 			t.Errorf("%s: closes with %v", line, closed)
 		}
 	}
 	if e := reply.GetError(); e != nil {
-		if got := refusal(e); got.Name != e.GetName() || got.Retryable != e.GetRetryable() {
+		if got := serverError(e); got.Name != e.GetName() || got.Retryable != e.GetRetryable() {
 			t.Errorf("%s: %+v", line, got)
 		}
 	}

@@ -12,26 +12,26 @@ import (
 
 // View holds the presence of the watched users and stays up to date across reconnects.
 type View struct {
-	mu    sync.Mutex
-	users map[string]*entry // exactly the watched ones
-	ended map[string]bool   // unwatched since the last connect: their late pushes are not news
-	from  *socket           // whose pushes count; nil while there is no connection
-	clock uint64            // counts pushes, to tell what came after a request was sent
-	feeds feedSet[Presence]
-	done  <-chan struct{}
+	mu        sync.Mutex
+	users     map[string]*entry // exactly the watched users
+	unwatched map[string]bool   // users unwatched since the last connect, whose late pushes are ignored
+	from      *socket           // the socket whose pushes apply; nil while disconnected
+	clock     uint64            // counts pushes, to detect those that arrive after a request was sent
+	feeds     feedSet[Presence]
+	done      <-chan struct{}
 
-	follows bool // contacts come and go by themselves; the server says who is watched no longer
+	withContacts bool // Options.Contacts: the server adds and removes watched users
 }
 
 type entry struct {
-	p       Presence
-	granted bool   // not asked for: the token watches the user, or it is a contact
-	touched uint64 // the clock of the last push
-	implied bool   // offline because a snapshot left it out, so the version says less
+	p              Presence
+	implicit       bool   // watched through the token or as a contact, and not by name
+	pushedAt       uint64 // the view's clock at the last push
+	assumedOffline bool   // a snapshot omitted the user, so a push with the same version still applies
 }
 
 func newView(done <-chan struct{}) *View {
-	return &View{users: map[string]*entry{}, ended: map[string]bool{}, feeds: feedSet[Presence]{}, done: done}
+	return &View{users: map[string]*entry{}, unwatched: map[string]bool{}, feeds: feedSet[Presence]{}, done: done}
 }
 
 // Get returns a user's current presence. The state is Unknown if the user is not watched or not yet known, and the
@@ -85,8 +85,8 @@ func (v *View) next(f *feed[Presence]) (Change, bool) {
 		if e == nil { // no longer watched
 			p, told := f.seen[user]
 			delete(f.seen, user)
-			if told && v.follows && !v.ended[user] {
-				return Change{Kind: kind(p.State, Offline), User: user, Presence: before, Before: p}, true
+			if told && v.withContacts && !v.unwatched[user] {
+				return Change{Kind: changeKind(p.State, Offline), User: user, Presence: before, Before: p}, true
 			}
 			continue
 		}
@@ -97,11 +97,11 @@ func (v *View) next(f *feed[Presence]) (Change, bool) {
 			continue
 		}
 		f.seen[user] = e.p
-		return Change{Kind: kind(before.State, e.p.State), User: user, Presence: e.p, Before: before}, true
+		return Change{Kind: changeKind(before.State, e.p.State), User: user, Presence: e.p, Before: before}, true
 	}
 }
 
-func kind(before, now State) Kind {
+func changeKind(before, now State) Kind {
 	switch {
 	case now.Present() && !before.Present():
 		return Enter
@@ -111,26 +111,27 @@ func kind(before, now State) Kind {
 	return Update
 }
 
-// watch adds users and returns those that are new.
+// watch adds users, and returns those for whom a watch command must be sent.
 func (v *View) watch(ids []string) (added []string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, id := range ids {
 		if e := v.users[id]; e == nil {
 			v.users[id] = &entry{p: unknown(id)}
-			delete(v.ended, id)
+			delete(v.unwatched, id)
 			added = append(added, id)
 		} else {
-			if e.granted && v.follows {
-				added = append(added, id) // so that it stays when it is no contact any more
+			if e.implicit && v.withContacts {
+				added = append(added, id) // so that the user stays watched if they stop being a contact
 			}
-			e.granted = false
+			e.implicit = false
 		}
 	}
 	return added
 }
 
-// unwatch removes users and returns those that were there. One that may be a contact stays until the server has said.
+// unwatch removes users, and returns those who were watched. A user who may be a contact stays in the view until the
+// server reports their removal.
 func (v *View) unwatch(ids []string) (removed []string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -139,9 +140,9 @@ func (v *View) unwatch(ids []string) (removed []string) {
 		if e == nil {
 			continue
 		}
-		v.ended[id] = true
+		v.unwatched[id] = true
 		removed = append(removed, id)
-		if e.granted = v.follows && e.p.State != Unknown; !e.granted {
+		if e.implicit = v.withContacts && e.p.State != Unknown; !e.implicit {
 			delete(v.users, id)
 			v.feeds.notify(id)
 		}
@@ -149,13 +150,13 @@ func (v *View) unwatch(ids []string) (removed []string) {
 	return removed
 }
 
-// watched lists whom to declare: all but those whom the token watches.
+// watched returns the sorted IDs of the users who are watched by name, which a connect must declare.
 func (v *View) watched() []string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	ids := make([]string, 0, len(v.users))
 	for id, e := range v.users {
-		if !e.granted {
+		if !e.implicit {
 			ids = append(ids, id)
 		}
 	}
@@ -163,8 +164,8 @@ func (v *View) watched() []string {
 	return ids
 }
 
-// still lists those of ids that are watched.
-func (v *View) still(ids []string) []string {
+// stillWatched returns those of ids that are in the view.
+func (v *View) stillWatched(ids []string) []string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return v.users[id] == nil })
@@ -174,37 +175,39 @@ func (v *View) still(ids []string) []string {
 func (v *View) unwanted(ids []string) []string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return v.users[id] != nil && !v.users[id].granted })
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		return v.users[id] != nil && !v.users[id].implicit
+	})
 }
 
-// entry is that of a user about whom the server tells something. It tells nothing of users
-// that are not watched, so a new one is watched by the token, or a contact; nil for one unwatched just now.
-func (v *View) entry(id string) *entry {
+// ensureEntry returns the entry for a user whose presence the server has sent. The server sends only watched users, so
+// an unknown one is added as watched implicitly. It returns nil for a user who was just unwatched.
+func (v *View) ensureEntry(id string) *entry {
 	e := v.users[id]
-	if e == nil && (v.follows || !v.ended[id]) {
-		delete(v.ended, id)
-		e = &entry{p: unknown(id), granted: true}
+	if e == nil && (v.withContacts || !v.unwatched[id]) {
+		delete(v.unwatched, id)
+		e = &entry{p: unknown(id), implicit: true}
 		v.users[id] = e
 	}
 	return e
 }
 
-// adopt makes s the source of pushes. A snapshot asked for before, at s, counts from here:
-// s holds its pushes back until it has answered. It answers for those whom the token watches, too.
+// adopt makes s the source of pushes. first, the snapshot that its connect requested, counts as sent now, because the
+// server holds back pushes until it has replied. That snapshot also covers the users who are watched implicitly.
 func (v *View) adopt(s *socket, first *snapshot) {
 	v.mu.Lock()
 	v.from, first.from, first.sent = s, s, v.clock
-	clear(v.ended)
+	clear(v.unwatched)
 	for id, e := range v.users {
-		if e.granted {
-			first.rest[id] = true
+		if e.implicit {
+			first.unanswered[id] = true
 		}
 	}
 	v.mu.Unlock()
 }
 
-// lost marks everyone stale, if s was the source.
-func (v *View) lost(s *socket) {
+// dropSource makes all users stale if s was the source of pushes.
+func (v *View) dropSource(s *socket) {
 	v.mu.Lock()
 	if v.from == s {
 		v.from = nil
@@ -212,8 +215,8 @@ func (v *View) lost(s *socket) {
 	v.mu.Unlock()
 }
 
-// push applies what the server sent by itself, unless a newer socket has taken over.
-func (v *View) push(s *socket, list []*wire.Presence) {
+// applyPush applies pushed presences, unless a newer socket has replaced s.
+func (v *View) applyPush(s *socket, list []*wire.Presence) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.from != s {
@@ -223,41 +226,41 @@ func (v *View) push(s *socket, list []*wire.Presence) {
 	for _, p := range list {
 		v.apply(p, false)
 		if e := v.users[p.GetUser()]; e != nil {
-			e.touched = v.clock
+			e.pushedAt = v.clock
 		}
 	}
 }
 
-// apply replaces a user's state with a newer one. The same version again is news if the node did not vouch for it before, and in
-// an answer: who was away may see more or less by now.
+// apply replaces a user's presence with a newer one. It also accepts the same version if the staleness has changed, if
+// the user was only assumed offline, or in a reply, because visibility may have changed while the client was away.
 func (v *View) apply(m *wire.Presence, answer bool) {
-	if m.GetState() == wire.State_STATE_UNKNOWN && !m.GetStale() && v.follows {
-		v.gone(m.GetUser())
+	if m.GetState() == wire.State_STATE_UNKNOWN && !m.GetStale() && v.withContacts {
+		v.removeImplicit(m.GetUser())
 		return
 	}
-	e := v.entry(m.GetUser())
+	e := v.ensureEntry(m.GetUser())
 	if e == nil {
 		return
 	}
 	p := presence(m)
 	switch {
-	case p.Stale && p.State == Unknown: // the node cannot vouch for what it told before
+	case p.Stale && p.State == Unknown: // the node can no longer confirm the presence that it sent earlier
 		q := e.p
 		q.Stale, q.AsOf = true, p.AsOf
 		v.set(e, q)
 	case p.Version == (Version{}) || e.p.State == Unknown || p.Version.Newer(e.p.Version),
-		p.Version == e.p.Version && (answer || e.implied || p.Stale != e.p.Stale):
+		p.Version == e.p.Version && (answer || e.assumedOffline || p.Stale != e.p.Stale):
 		if p.Version == (Version{}) {
 			p.Version = e.p.Version
 		}
-		e.implied = false
+		e.assumedOffline = false
 		v.set(e, p)
 	}
 }
 
-// gone drops a user whom the server has stopped to watch, unless it is wanted by name again.
-func (v *View) gone(user string) {
-	if e := v.users[user]; e != nil && e.granted {
+// removeImplicit removes a user whom the server has stopped watching, unless they are watched by name.
+func (v *View) removeImplicit(user string) {
+	if e := v.users[user]; e != nil && e.implicit {
 		delete(v.users, user)
 		v.feeds.notify(user)
 	}
@@ -270,20 +273,20 @@ func (v *View) set(e *entry, p Presence) {
 	}
 }
 
-// snapshot follows the answer to a request for some users, which may come in parts.
+// snapshot tracks the reply to a request for some users' presence, which can arrive in parts.
 type snapshot struct {
-	v    *View
-	rest map[string]bool // not answered yet
-	from *socket         // that was asked; an answer that comes after a move is void
-	sent uint64          // the clock when it was asked
+	v          *View
+	unanswered map[string]bool // the users whom no part has listed yet
+	from       *socket         // the socket of the request; the reply is ignored after a reconnect
+	sent       uint64          // the view's clock when the request was sent
 }
 
 func (v *View) snapshot(ids []string) *snapshot {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	s := &snapshot{v: v, rest: make(map[string]bool, len(ids)), from: v.from, sent: v.clock}
+	s := &snapshot{v: v, unanswered: make(map[string]bool, len(ids)), from: v.from, sent: v.clock}
 	for _, id := range ids {
-		s.rest[id] = true
+		s.unanswered[id] = true
 	}
 	return s
 }
@@ -291,13 +294,13 @@ func (v *View) snapshot(ids []string) *snapshot {
 // applyReply applies one reply to a watch command, and reports whether it is the last.
 func (s *snapshot) applyReply(r *wire.Reply) bool {
 	answer := r.GetWatch()
-	s.part(answer.GetPresences(), answer.GetPending(), answer.GetDone())
+	s.applyPart(answer.GetPresences(), answer.GetPending(), answer.GetDone())
 	return answer.GetDone()
 }
 
-// part applies one part of the answer. With the last one, who was not named is offline,
-// unless a push has told otherwise meanwhile.
-func (s *snapshot) part(list []*wire.Presence, pending []string, done bool) {
+// applyPart applies one part of the reply. After the last part, users whom no part listed are offline, unless a push
+// has updated them meanwhile.
+func (s *snapshot) applyPart(list []*wire.Presence, pending []string, done bool) {
 	v := s.v
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -305,12 +308,12 @@ func (s *snapshot) part(list []*wire.Presence, pending []string, done bool) {
 		return
 	}
 	for _, p := range list {
-		delete(s.rest, p.GetUser())
+		delete(s.unanswered, p.GetUser())
 		v.apply(p, true)
 	}
 	for _, id := range pending {
-		delete(s.rest, id)
-		if e := v.entry(id); e != nil && e.touched <= s.sent && e.p.State != Unknown {
+		delete(s.unanswered, id)
+		if e := v.ensureEntry(id); e != nil && e.pushedAt <= s.sent && e.p.State != Unknown {
 			p := e.p
 			p.Stale = true
 			v.set(e, p)
@@ -319,20 +322,20 @@ func (s *snapshot) part(list []*wire.Presence, pending []string, done bool) {
 	if !done {
 		return
 	}
-	for _, id := range slices.Sorted(maps.Keys(s.rest)) {
-		if e := v.users[id]; e != nil && e.touched <= s.sent {
-			if v.follows && e.granted {
-				v.gone(id)
+	for _, id := range slices.Sorted(maps.Keys(s.unanswered)) {
+		if e := v.users[id]; e != nil && e.pushedAt <= s.sent {
+			if v.withContacts && e.implicit {
+				v.removeImplicit(id)
 				continue
 			}
-			e.implied = true
+			e.assumedOffline = true
 			v.set(e, offline(e.p))
 		}
 	}
-	clear(s.rest)
+	clear(s.unanswered)
 }
 
-// offline is what is left of a user who was not in a snapshot: there is nothing to show.
+// offline returns the presence of a user whom a snapshot omitted, which means that they have nothing to show.
 func offline(p Presence) Presence {
 	q := Presence{User: p.User, State: Offline, Version: p.Version}
 	if p.State == Offline {

@@ -47,9 +47,9 @@ func (w *world) push(user string) {
 	s, p := w.sock, []*wire.Presence{w.view(user)}
 	for range 1 + w.r.IntN(2) { // now and then twice
 		if w.v.from != s { // a socket in use until the new one has answered: make before break
-			w.v.push(w.v.from, p)
+			w.v.applyPush(w.v.from, p)
 		}
-		f := func() { w.v.push(s, p) }
+		f := func() { w.v.applyPush(s, p) }
 		w.wire = append(w.wire, f)
 		if w.r.IntN(4) == 0 { // the reader of a socket may be behind when the client has moved on
 			w.late = append(w.late, f)
@@ -77,8 +77,8 @@ func (w *world) connect() {
 	cut := w.r.IntN(len(list) + 1)
 	w.wire = append(w.wire, func() {
 		w.v.adopt(s, snap)
-		snap.part(list[:cut], pending, false)
-	}, func() { snap.part(list[cut:], nil, true) })
+		snap.applyPart(list[:cut], pending, false)
+	}, func() { snap.applyPart(list[cut:], nil, true) })
 }
 
 func (w *world) deliver(n int) {
@@ -94,7 +94,7 @@ func (w *world) step() {
 	case 0:
 		w.connect()
 	case 1: // the connection breaks
-		w.v.lost(w.sock)
+		w.v.dropSource(w.sock)
 		w.sock, w.wire = nil, nil
 	case 2: // a settled shard answers for a pending user
 		for _, u := range w.users {
@@ -209,7 +209,7 @@ func TestManyReaders(t *testing.T) {
 		}()
 	}
 	for n := range uint64(versions) {
-		v.push(s, []*wire.Presence{{User: "ann", State: wire.State(1 + n%3), Ver: []uint64{1, n + 1}}})
+		v.applyPush(s, []*wire.Presence{{User: "ann", State: wire.State(1 + n%3), Ver: []uint64{1, n + 1}}})
 	}
 	for range readers {
 		if n := <-finished; n != versions {

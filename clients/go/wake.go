@@ -12,27 +12,26 @@ import (
 )
 
 const (
-	lookEvery = 3 * time.Second // at whether the machine has slept or moved
-	asleep    = 2 * time.Second // what clocks that are set a little do not reach
+	wakeCheckEvery = 3 * time.Second // how often to check for sleep or a network change
+	minSleep       = 2 * time.Second // a smaller jump of the wall clock can be a mere adjustment
 )
 
 var errAway = errors.New("muster: no response from the server after sleep or a network change")
 
-// checkAfterSleep asks the server of s for a sign of life when the machine has slept, or has lost the address of the
-// connection. TCP notices after minutes, a missing ping after half of one, and until then the view would show who was
-// there before.
+// checkAfterSleep pings the server of s after the machine has slept or lost the connection's local address. TCP takes
+// minutes to notice a dead connection, and a missed ping half a minute. Until then the view would be outdated.
 func (c *Client) checkAfterSleep(s *socket) {
 	for {
-		before, shown := time.Now(), wall()
-		if !sleep(s.ctx, lookEvery, s.left) {
+		before, shown := time.Now(), wallClock()
+		if !sleep(s.ctx, wakeCheckEvery, s.retired) {
 			return
 		}
-		slept := wall().Sub(shown) - time.Since(before) // whose clock stands still meanwhile
-		if slept < asleep && (!s.local.IsValid() || hasAddress(s.local)) {
+		slept := wallClock().Sub(shown) - time.Since(before) // the monotonic clock stops during sleep
+		if slept < minSleep && (!s.local.IsValid() || hasAddress(s.local)) {
 			continue
 		}
-		ctx, cancel := context.WithTimeout(s.ctx, lastWords)
-		err := s.start(ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, complete).wait(ctx)
+		ctx, cancel := context.WithTimeout(s.ctx, shortTimeout)
+		err := s.start(ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, ignoreReply).wait(ctx)
 		cancel()
 		if errors.Is(err, context.DeadlineExceeded) {
 			s.drop(errAway)
@@ -40,23 +39,23 @@ func (c *Client) checkAfterSleep(s *socket) {
 	}
 }
 
-// Tests put others in their place.
+// Tests replace these functions.
 var (
-	wall       = func() time.Time { return time.Now().Round(0) }
+	wallClock  = func() time.Time { return time.Now().Round(0) }
 	hasAddress = new(addresses).has
 )
 
-// addresses are those of this machine, read once for all clients of a process.
+// addresses caches this machine's IP addresses for all clients in the process.
 type addresses struct {
 	mu   sync.Mutex
 	read time.Time
-	list map[netip.Addr]bool // empty: not known
+	list map[netip.Addr]bool // empty if they are unknown
 }
 
 func (a *addresses) has(ip netip.Addr) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if time.Since(a.read) >= lookEvery {
+	if time.Since(a.read) >= wakeCheckEvery {
 		a.read, a.list = time.Now(), map[netip.Addr]bool{}
 		all, _ := net.InterfaceAddrs()
 		for _, one := range all {
@@ -68,7 +67,7 @@ func (a *addresses) has(ip netip.Addr) bool {
 	return len(a.list) == 0 || a.list[ip]
 }
 
-// addressOf is the address of a connection that may be lost; none for one within the machine.
+// addressOf returns a connection's local address. It returns the zero Addr for loopback, which cannot be lost.
 func addressOf(conn net.Conn) netip.Addr {
 	from, err := netip.ParseAddrPort(conn.LocalAddr().String())
 	if ip := from.Addr().Unmap().WithZone(""); err == nil && !ip.IsLoopback() {

@@ -51,8 +51,8 @@ func (r *Room) Counts(ctx context.Context) iter.Seq2[int, RoomMode] {
 	}
 }
 
-// stands takes how the room stands.
-func (r *Room) stands(v Version, count uint32, mode string) {
+// setSummary updates the room's version, count and mode, and wakes the readers of Counts.
+func (r *Room) setSummary(v Version, count uint32, mode string) {
 	r.version, r.count, r.mode = v, int(count), RoomMode(mode)
 	close(r.recounted)
 	r.recounted = make(chan struct{})
@@ -78,7 +78,7 @@ func (c *Client) Window(ctx context.Context, room, after string, limit uint32) (
 	return w, err
 }
 
-// window calls take in order with the pushes.
+// window fetches a page of occupants, and passes it to take in order with the pushes.
 func (c *Client) window(ctx context.Context, m *wire.RoomWindow, take func(*wire.RoomWindowReply)) error {
 	return c.call(ctx, &wire.Command{Method: &wire.Command_RoomWindow{RoomWindow: m}}, func(r *wire.Reply) bool {
 		take(r.GetRoomWindow())
@@ -86,37 +86,39 @@ func (c *Client) window(ctx context.Context, m *wire.RoomWindow, take func(*wire
 	})
 }
 
-// rollCall is the reading of a merged room's names. Those known before stay until it shows that they have left.
-type rollCall struct {
+// occupantScan is the progress of fetching a merged room's occupants page by page. Previously known occupants stay
+// until the finished scan shows that they have left.
+type occupantScan struct {
 	after  string
 	unseen map[string]Occupant
 }
 
-// spread is how long, for each occupant, a client that knows names may wait before it reads them again: all do at once.
-const spread = 2 * time.Millisecond
+// scanJitter is the maximum delay of a scan for each known occupant. It keeps a room's clients from all scanning at
+// once.
+const scanJitter = 2 * time.Millisecond
 
-// begin takes a list that replaces what was known.
-func (r *Room) begin(occupants []*wire.Occupant) {
-	r.roll = nil
+// applySnapshot replaces the occupants. In a merged room, it starts a scan instead.
+func (r *Room) applySnapshot(occupants []*wire.Occupant) {
+	r.scan = nil
 	if r.mode != ModeMerged || r.o.EnterOnly {
-		r.replace(occupants)
+		r.replaceOccupants(occupants)
 		return
 	}
-	r.roll = &rollCall{unseen: maps.Clone(r.users)}
-	go r.callRoll(r.roll, mathrand.N(time.Duration(len(r.users))*spread+1))
+	r.scan = &occupantScan{unseen: maps.Clone(r.users)}
+	go r.scanOccupants(r.scan, mathrand.N(time.Duration(len(r.users))*scanJitter+1))
 }
 
-// callRoll reads pages until the last one, or until another list has begun.
-func (r *Room) callRoll(roll *rollCall, wait time.Duration) {
+// scanOccupants fetches pages until the last one, or until a newer snapshot replaces the scan.
+func (r *Room) scanOccupants(scan *occupantScan, wait time.Duration) {
 	for tries := 0; sleep(r.c.ctx, wait, nil); {
 		r.mu.Lock()
-		ask, over := &wire.RoomWindow{Room: r.name, After: roll.after}, r.roll != roll || r.left
+		ask, over := &wire.RoomWindow{Room: r.name, After: scan.after}, r.scan != scan || r.left
 		r.mu.Unlock()
 		if over {
 			return
 		}
 		taken := false
-		err := r.c.window(r.c.ctx, ask, func(m *wire.RoomWindowReply) { taken = r.takePage(roll, m) })
+		err := r.c.window(r.c.ctx, ask, func(m *wire.RoomWindowReply) { taken = r.applyPage(scan, m) })
 		switch refused := (*Error)(nil); {
 		case err == nil && taken:
 			tries, wait = 0, 0
@@ -128,20 +130,21 @@ func (r *Room) callRoll(roll *rollCall, wait time.Duration) {
 	}
 }
 
-// takePage reports false if the page does not fit what the pushes have said.
-func (r *Room) takePage(roll *rollCall, m *wire.RoomWindowReply) bool {
+// applyPage applies one page of a scan. It returns false if the scan was replaced, the mode has changed or the page is
+// older than the last push.
+func (r *Room) applyPage(scan *occupantScan, m *wire.RoomWindowReply) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.roll != roll || m.GetMode() != wire.ModeMerged || r.version.Newer(version(m.GetVer())) {
+	if r.scan != scan || m.GetMode() != wire.ModeMerged || r.version.Newer(version(m.GetVer())) {
 		return false
 	}
 	for _, o := range m.GetOccupants() {
 		r.set(o)
-		roll.after = o.GetUser()
+		scan.after = o.GetUser()
 	}
 	if !m.GetMore() {
-		r.roll = nil
-		for _, user := range slices.Sorted(maps.Keys(roll.unseen)) {
+		r.scan = nil
+		for _, user := range slices.Sorted(maps.Keys(scan.unseen)) {
 			r.remove(user, "")
 		}
 	}

@@ -17,18 +17,18 @@ import (
 	"github.com/google/uuid"
 )
 
-const maxAnswer = 64 << 20 // bytes
+const maxResponse = 64 << 20 // bytes
 
 // call is an operation with its arguments.
 type call struct {
 	method, path string
 	args         []any          // for the placeholders of the path
-	query        map[string]any // what is zero is left out
+	query        map[string]any // zero values are omitted
 	body         any
 	id           *string // the client ID, which is generated if it is empty; in the body unless queryID is set
-	asUser       bool    // it may be made in a user's name
-	queryID      bool    // it takes a client id in the query
-	once         bool    // a second one would be done, too
+	asUser       bool    // the operation can act on behalf of a user
+	queryID      bool    // the operation takes a client ID in the query
+	once         bool    // the operation is not idempotent, so a retry could apply it twice
 }
 
 func newID() string { return uuid.Must(uuid.NewV7()).String() }
@@ -37,7 +37,7 @@ func isZero(value any) bool { return reflect.ValueOf(value).IsZero() }
 
 var placeholder = regexp.MustCompile(`\{\w+\}`)
 
-// target is path and query.
+// target returns the request's path and query.
 func (k call) target(user *string, clientID string) (target string, err error) {
 	args := k.args
 	target = placeholder.ReplaceAllStringFunc(k.path, func(name string) string {
@@ -46,8 +46,8 @@ func (k call) target(user *string, clientID string) (target string, err error) {
 		}
 		arg := fmt.Sprint(args[0])
 		args = args[1:]
-		if arg == "" || arg == "." || arg == ".." { // it would be the path of another operation
-			err = ErrBadRequest.because("%s: %s cannot be %q", k.path, name, arg)
+		if arg == "" || arg == "." || arg == ".." { // the path would match another operation
+			err = ErrBadRequest.withMessage("%s: %s cannot be %q", k.path, name, arg)
 		}
 		return url.PathEscape(arg)
 	})
@@ -63,14 +63,14 @@ func (k call) target(user *string, clientID string) (target string, err error) {
 	switch {
 	case user == nil:
 	case *user == "":
-		return "", ErrBadRequest.because("As: the user ID is empty")
+		return "", ErrBadRequest.withMessage("As: the user ID is empty")
 	case !k.asUser:
-		return "", ErrBadRequest.because("%s %s cannot be called on behalf of a user", k.method, k.path)
+		return "", ErrBadRequest.withMessage("%s %s cannot be called on behalf of a user", k.method, k.path)
 	default:
 		query.Set("user", *user)
 	}
 	if clientID != "" && !k.queryID {
-		return "", ErrBadRequest.because("WithClientID: %s %s takes no client_id in its URL", k.method, k.path)
+		return "", ErrBadRequest.withMessage("WithClientID: %s %s takes no client_id in its URL", k.method, k.path)
 	} else if clientID != "" {
 		query.Set("client_id", clientID)
 	}
@@ -80,28 +80,29 @@ func (k call) target(user *string, clientID string) (target string, err error) {
 	return target, err
 }
 
-// encode returns the body.
+// encode returns the JSON request body, or nil if there is none.
 func (k call) encode() ([]byte, error) {
 	if k.body == nil {
 		return nil, nil
 	}
 	var text bytes.Buffer
 	to := json.NewEncoder(&text)
-	to.SetEscapeHTML(false) // limits count the bytes of a body as it is sent
+	to.SetEscapeHTML(false) // size limits count the bytes that are sent
 	if err := to.Encode(k.body); err != nil {
-		return nil, ErrBadRequest.because("%w", err)
+		return nil, ErrBadRequest.withMessage("%w", err)
 	}
 	return text.Bytes(), nil
 }
 
-// worth says whether to try again after a failure.
-func (k call) worth(e *Error) bool {
+// shouldRetry reports whether to retry after e. An operation that is not idempotent is retried only if it certainly had
+// no effect.
+func (k call) shouldRetry(e *Error) bool {
 	network, _ := errors.AsType[*net.OpError](e)
 	undone := e.Is(ErrRateLimited) || network != nil && network.Op == "dial"
-	return e.passing() && (!k.once || undone)
+	return e.temporary() && (!k.once || undone)
 }
 
-// sender makes the request of a call at an address. It returns the body of a success.
+// sender sends a call's request to one address. On success, it returns the response body.
 type sender func(ctx context.Context, address string) (io.ReadCloser, error)
 
 func (c *Client) sender(k call) (sender, error) {
@@ -117,7 +118,7 @@ func (c *Client) sender(k call) (sender, error) {
 	return func(ctx context.Context, address string) (io.ReadCloser, error) {
 		r, err := http.NewRequestWithContext(ctx, k.method, address+target, bytes.NewReader(body))
 		if err != nil {
-			return nil, ErrBadRequest.because("%w", err)
+			return nil, ErrBadRequest.withMessage("%w", err)
 		}
 		r.Header.Set("Authorization", "Bearer "+c.opts.Key)
 		if c.opts.App != "" {
@@ -128,18 +129,18 @@ func (c *Client) sender(k call) (sender, error) {
 		}
 		resp, err := c.http.Do(r)
 		if err != nil {
-			return nil, ErrUnreachable.because("%w", err)
+			return nil, ErrUnreachable.withMessage("%w", err)
 		}
 		if resp.StatusCode >= 300 {
 			defer resp.Body.Close()
-			return nil, refusal(resp)
+			return nil, readError(resp)
 		}
 		return resp.Body, nil
 	}, err
 }
 
-// do makes a call with a client ID, if it takes one. A server of an earlier release rejects the ID for some operations,
-// so a generated one is then left out.
+// do performs a call, and generates a client ID if the call needs one. Servers before 0.3 reject the ID for some
+// operations, so do then repeats the call without the generated ID.
 func (c *Client) do(ctx context.Context, k call, try func(context.Context, sender, string) error) error {
 	if k.id != nil && k.queryID {
 		*k.id = c.clientID
@@ -158,20 +159,20 @@ func (c *Client) do(ctx context.Context, k call, try func(context.Context, sende
 
 var unknownID = regexp.MustCompile(`^(query: "client_id"|body\.client_id: unexpected)`)
 
-// tryAddresses gives try one address after the other, for as long as the call is worth it.
+// tryAddresses calls try with the current address, and moves to the next address after a temporary failure.
 func (c *Client) tryAddresses(ctx context.Context, k call, try func(context.Context, sender, string) error) error {
 	send, err := c.sender(k)
 	if err != nil {
 		return err
 	}
-	return c.persist(ctx, k.worth, func(bounded context.Context) error {
+	return c.retry(ctx, k.shouldRetry, func(bounded context.Context) error {
 		at := c.current.Load()
 		err := try(bounded, send, c.opts.URLs[at])
 		if e, ok := errors.AsType[*Error](err); ok {
 			if k.id != nil {
 				e.ClientID = *k.id
 			}
-			if e.passing() && !e.Is(ErrRateLimited) { // calls that fail together move on by one
+			if e.temporary() && !e.Is(ErrRateLimited) { // concurrent failures advance the index only once
 				c.current.CompareAndSwap(at, (at+1)%int64(len(c.opts.URLs)))
 			}
 		}
@@ -179,7 +180,7 @@ func (c *Client) tryAddresses(ctx context.Context, k call, try func(context.Cont
 	})
 }
 
-// ask makes a call that is answered with JSON, or with nothing.
+// ask performs a call and decodes its JSON response. If T is struct{}, the response can be empty.
 func ask[T any](ctx context.Context, c *Client, k call) (answer T, err error) {
 	err = c.do(ctx, k, func(ctx context.Context, send sender, address string) error {
 		ctx, cancel := context.WithTimeout(ctx, tryTimeout)
@@ -189,15 +190,15 @@ func ask[T any](ctx context.Context, c *Client, k call) (answer T, err error) {
 			return err
 		}
 		defer body.Close()
-		text, err := io.ReadAll(io.LimitReader(body, maxAnswer))
+		text, err := io.ReadAll(io.LimitReader(body, maxResponse))
 		if err != nil {
-			return ErrUnreachable.because("the response was truncated: %w", err)
+			return ErrUnreachable.withMessage("the response was truncated: %w", err)
 		}
 		if _, silent := any(answer).(struct{}); silent && len(text) == 0 {
 			return nil
 		}
 		if err := json.Unmarshal(text, &answer); err != nil {
-			e := ErrUnreachable.because("the response from %s is not a Muster response: %w", address, err)
+			e := ErrUnreachable.withMessage("the response from %s is not a Muster response: %w", address, err)
 			e.Retryable = false
 			return e
 		}
@@ -214,7 +215,7 @@ func (c *Client) act(ctx context.Context, k call) error {
 	return err
 }
 
-// stream makes a call whose answer may take as long as ctx lasts.
+// stream performs a call and returns the response body, which can be read for as long as ctx lasts.
 func (c *Client) stream(ctx context.Context, k call) (body io.ReadCloser, err error) {
 	err = c.do(ctx, k, func(_ context.Context, send sender, address string) (err error) {
 		body, err = send(ctx, address)

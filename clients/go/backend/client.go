@@ -29,15 +29,16 @@ type Options struct {
 type Client struct {
 	opts     Options
 	http     http.Client
-	current  *atomic.Int64 // index of the address in use
+	current  *atomic.Int64 // the index of the address in use
 	user     *string
 	clientID string
 }
 
 const (
 	firstPause = 50 * time.Millisecond
-	lastPause  = 2 * time.Second
-	// tryTimeout is a little more than a server gives itself, so that a frozen node leaves time for the next.
+	maxPause   = 2 * time.Second
+	// tryTimeout limits one attempt, so that a frozen node leaves time to try the next. It is slightly longer than the
+	// server's own timeout.
 	tryTimeout = 12 * time.Second
 )
 
@@ -58,7 +59,7 @@ func New(o Options) (*Client, error) {
 		c.http = *o.HTTP
 	} else if shared, ok := http.DefaultTransport.(*http.Transport); ok {
 		own := shared.Clone()
-		own.MaxIdleConnsPerHost = own.MaxIdleConns // else a busy backend connects anew for most calls
+		own.MaxIdleConnsPerHost = own.MaxIdleConns // otherwise a busy backend reconnects for most calls
 		c.http.Transport = own
 	}
 	c.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
@@ -84,16 +85,16 @@ func (c *Client) WithClientID(id string) *Client {
 // Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
-// persist tries until it succeeds, fails in a way that is not worth another try, or the time is over. It returns the
-// last failure, which is also the error of ctx if that has ended.
-func (c *Client) persist(ctx context.Context, worth func(*Error) bool, try func(context.Context) error) error {
+// retry calls try until it succeeds, shouldRetry rejects its error, or the timeout passes. It returns the last error,
+// which also wraps the error of ctx if that has ended.
+func (c *Client) retry(ctx context.Context, shouldRetry func(*Error) bool, try func(context.Context) error) error {
 	bounded, cancel := context.WithTimeout(ctx, c.opts.Timeout)
 	defer cancel()
 	end, _ := bounded.Deadline()
-	for pause := firstPause; ; pause = min(2*pause, lastPause) {
+	for pause := firstPause; ; pause = min(2*pause, maxPause) {
 		err := try(bounded)
 		e, _ := errors.AsType[*Error](err)
-		if e == nil || c.opts.NoRetry || !worth(e) {
+		if e == nil || c.opts.NoRetry || !shouldRetry(e) {
 			return err
 		}
 		asked := time.Duration(e.RetryAfterMs) * time.Millisecond
@@ -107,7 +108,7 @@ func (c *Client) persist(ctx context.Context, worth func(*Error) bool, try func(
 	}
 }
 
-// sleep returns false if ctx has ended.
+// sleep waits for d, and returns false if ctx has ended.
 func sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):

@@ -38,22 +38,22 @@ func (e *Error) Is(target error) bool {
 // Unwrap returns the underlying cause, such as a network error.
 func (e *Error) Unwrap() error { return e.cause }
 
-// because is an error of the same kind with another message.
-func (e *Error) because(format string, args ...any) *Error {
+// withMessage returns an error with the same code and a formatted message.
+func (e *Error) withMessage(format string, args ...any) *Error {
 	cause := fmt.Errorf(format, args...)
 	return &Error{Code: e.Code, Name: e.Name, Retryable: e.Retryable, Message: cause.Error(), cause: cause}
 }
 
-// passing says whether a failure is likely to be over soon. An outbox stays full until its user comes.
-func (e *Error) passing() bool { return e != nil && e.Retryable && !e.Is(ErrOutboxFull) }
+// temporary reports whether a retry is likely to succeed soon. A full outbox stays full until its user connects.
+func (e *Error) temporary() bool { return e != nil && e.Retryable && !e.Is(ErrOutboxFull) }
 
-// refusal reads an answer that is no success.
-func refusal(resp *http.Response) *Error {
+// readError converts an unsuccessful response into an *Error.
+func readError(resp *http.Response) *Error {
 	e := &Error{}
-	if json.NewDecoder(io.LimitReader(resp.Body, maxAnswer)).Decode(e) == nil && e.Code != 0 && e.Name != "" {
+	if json.NewDecoder(io.LimitReader(resp.Body, maxResponse)).Decode(e) == nil && e.Code != 0 && e.Name != "" {
 		return e
 	}
-	e = ErrUnreachable.because("%s returned %s", resp.Request.URL.Host, resp.Status)
+	e = ErrUnreachable.withMessage("%s returned %s", resp.Request.URL.Host, resp.Status)
 	e.Retryable = resp.StatusCode >= 500 || resp.StatusCode == http.StatusTooManyRequests
 	seconds, _ := strconv.ParseUint(resp.Header.Get("Retry-After"), 10, 16)
 	e.RetryAfterMs = int64(seconds) * 1000

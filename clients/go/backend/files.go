@@ -19,15 +19,15 @@ func (c *Client) Upload(ctx context.Context, room string, r CreateUploadRequest,
 	for _, h := range reply.Headers {
 		put.Header.Set(h.Name, h.Value)
 	}
-	err = c.persist(ctx, (*Error).passing, func(context.Context) error {
+	err = c.retry(ctx, (*Error).temporary, func(context.Context) error {
 		retry, err := put.Try(ctx, &c.http)
 		if err == nil {
 			return nil
 		}
 		if retry {
-			return ErrUnreachable.because("%w", err)
+			return ErrUnreachable.withMessage("%w", err)
 		}
-		return ErrBadRequest.because("%w", err)
+		return ErrBadRequest.withMessage("%w", err)
 	})
 	if err != nil {
 		return Attachment{}, err

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// pages goes over the items of one page after the other, and ends after an error. next is given a request of its own,
-// and leaves it as that for the page to come.
+// pages iterates over the items of all pages, and ends after an error. next receives a copy of the request, and updates
+// it for the following page.
 func pages[R, T any](first R, next func(*R) (items []T, more bool, err error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for r := first; ; {
@@ -33,9 +33,10 @@ func pages[R, T any](first R, next func(*R) (items []T, more bool, err error)) i
 func (c *Client) AllOnline(ctx context.Context, r OnlineRequest) iter.Seq2[Presence, error] {
 	return pages(r, func(r *OnlineRequest) ([]Presence, bool, error) {
 		var page OnlineReply
-		err := c.persist(ctx, (*Error).passing, func(ctx context.Context) (err error) {
+		err := c.retry(ctx, (*Error).temporary, func(ctx context.Context) (err error) {
 			if page, err = c.Online(ctx, *r); err == nil && !page.Complete {
-				return ErrNotReady.because("the list of online users is incomplete because some shards did not respond")
+				return ErrNotReady.withMessage(
+					"the list of online users is incomplete because some shards did not respond")
 			}
 			return err
 		})
@@ -167,7 +168,7 @@ func (c *Client) AllSearchConversations(
 	})
 }
 
-// pollEvery is how soon Follow asks again when it has read all.
+// pollEvery is how long Follow waits after it has read all events.
 const pollEvery = 200 * time.Millisecond
 
 // Follow polls Events until ctx ends or a call fails. It yields each response that contains events or reports missed

@@ -9,7 +9,7 @@ import (
 // fail temporarily, and returns one result per user. A result without an error is stored durably.
 func (c *Client) Publish(ctx context.Context, r PublishRequest) (all PublishReply, err error) {
 	r.ClientID = cmp.Or(r.ClientID, newID())
-	err = c.persist(ctx, (*Error).passing, func(ctx context.Context) (again error) {
+	err = c.retry(ctx, (*Error).temporary, func(ctx context.Context) (again error) {
 		reply, err := c.publish(ctx, r)
 		if err != nil {
 			return err
@@ -19,25 +19,25 @@ func (c *Client) Publish(ctx context.Context, r PublishRequest) (all PublishRepl
 			if result.Error != nil {
 				result.Error.ClientID = r.ClientID
 			}
-			if result.Error.passing() {
+			if result.Error.temporary() {
 				r.Users, again = append(r.Users, result.User), result.Error
 			}
 		}
 		return again
 	})
-	if all.Results != nil { // they say who was served
+	if all.Results != nil { // the results report each user's outcome
 		return all, nil
 	}
 	return all, err
 }
 
-// merge puts the results of those who were named again in the places of their failures.
+// merge replaces the temporary failures in all with the results of their retries, in order.
 func merge(all, next []Published) []Published {
 	if all == nil {
 		return next
 	}
 	for i := range all {
-		if all[i].Error.passing() && len(next) > 0 {
+		if all[i].Error.temporary() && len(next) > 0 {
 			all[i], next = next[0], next[1:]
 		}
 	}

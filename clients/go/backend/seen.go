@@ -12,11 +12,11 @@ type Seen interface {
 }
 
 // Recent returns an in-memory Seen that holds the last n IDs.
-func Recent(n int) Seen { return &recent{most: max(n, 1), ids: map[string]bool{}} }
+func Recent(n int) Seen { return &recent{limit: max(n, 1), ids: map[string]bool{}} }
 
 type recent struct {
 	mu    sync.Mutex
-	most  int
+	limit int
 	ids   map[string]bool
 	order []string
 }
@@ -33,7 +33,7 @@ func (r *recent) Add(_ context.Context, id string) error {
 	if !r.ids[id] {
 		r.ids[id], r.order = true, append(r.order, id)
 	}
-	if len(r.order) > r.most {
+	if len(r.order) > r.limit {
 		delete(r.ids, r.order[0])
 		r.order = r.order[1:]
 	}

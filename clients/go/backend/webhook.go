@@ -24,7 +24,7 @@ type Webhook struct {
 	Log    *slog.Logger // records errors; default slog.Default
 
 	key  *standardwebhooks.Webhook
-	busy sync.Map // the shards of which a batch is being handled
+	busy sync.Map // the shards with a batch in progress
 }
 
 // WebhookEvent is an event, with the app that it belongs to.
@@ -71,20 +71,20 @@ func (w *Webhook) Events(handle func(context.Context, WebhookEvent) error) http.
 			http.Error(rw, "webhook verification failed: "+err.Error(), http.StatusUnauthorized)
 			return
 		}
-		// A new leader, or one that has waited too long, sends again what may still be handled here.
+		// After a leader change or a timeout, Muster resends a batch that may still be in progress here.
 		if _, busy := w.busy.LoadOrStore(b.Shard, true); busy {
 			http.Error(rw, "the previous batch is still being handled", http.StatusConflict)
 			return
 		}
 		defer w.busy.Delete(b.Shard)
-		if err := w.take(r.Context(), b, handle); err != nil {
+		if err := w.handleBatch(r.Context(), b, handle); err != nil {
 			w.Log.Error("muster: webhook handler failed; the event will be redelivered", "error", err)
 			http.Error(rw, "the webhook handler failed", http.StatusInternalServerError)
 		}
 	})
 }
 
-func (w *Webhook) take(ctx context.Context, b batch, handle func(context.Context, WebhookEvent) error) error {
+func (w *Webhook) handleBatch(ctx context.Context, b batch, handle func(context.Context, WebhookEvent) error) error {
 	if b.Missed != nil && w.Missed != nil {
 		if err := w.Missed(ctx); err != nil {
 			return err
@@ -93,7 +93,7 @@ func (w *Webhook) take(ctx context.Context, b batch, handle func(context.Context
 	for _, e := range b.Events {
 		seen, err := w.Seen.Has(ctx, e.EventID)
 		if err == nil && !seen {
-			if err = handle(ctx, e); err == nil { // it is done, even if Muster has hung up meanwhile
+			if err = handle(ctx, e); err == nil { // record the event even if Muster has disconnected meanwhile
 				err = w.Seen.Add(context.WithoutCancel(ctx), e.EventID)
 			}
 		}

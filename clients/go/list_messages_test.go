@@ -135,15 +135,15 @@ func TestAllMessagesOfASlowReader(t *testing.T) {
 			p.push("%s", pushed("team:a", at+2, at+2))
 			p.push("%s", pushed("team:b", at+2, at+2))
 		}
-		for h := range l.hearings {
-			if len(h.waiting) > tailMost || h.bytes > tailBytes {
-				t.Errorf("%d messages with %d bytes wait", len(h.waiting), h.bytes)
+		for h := range l.readers {
+			if len(h.buffered) > maxTailEntries || h.bytes > maxTailBytes {
+				t.Errorf("%d messages with %d bytes wait", len(h.buffered), h.bytes)
 			}
 		}
 		close(free)
 		p.give("team:b", "a", 1, 201)
 		p.give("team:a", "a", 2, 201)
-		if synctest.Wait(); len(l.hearings) > 0 || seen["team:a"] != 201 {
+		if synctest.Wait(); len(l.readers) > 0 || seen["team:a"] != 201 {
 			t.Error("read", seen)
 		}
 		c.Close()

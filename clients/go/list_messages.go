@@ -10,11 +10,11 @@ import (
 	"muster/clients/wire"
 )
 
-// hearing is one loop over what is said in all conversations. What the server pushes waits here; where that is not all,
-// or too much, the room's log is read.
-type hearing struct {
-	*feed[Position]                     // of the rooms whose log is to be read; how far each was given
-	waiting         []*wire.RoomMessage // of other rooms, without gaps
+// messageReader is the state of one loop over ConversationList.Messages. It buffers pushed messages, and falls back to
+// fetching a room's log after a gap or when the buffer is full.
+type messageReader struct {
+	*feed[Position]                     // queues the rooms to fetch; seen is each room's last yielded position
+	buffered        []*wire.RoomMessage // pushed messages of the other rooms, without gaps
 	bytes           int
 }
 
@@ -31,20 +31,20 @@ func (l *ConversationList) Messages(
 		after = func(c Conversation) Position { return Position{c.Epoch, c.Read} }
 	}
 	return func(yield func(RoomMessage, error) bool) {
-		h := &hearing{feed: newFeed[Position]()}
+		h := &messageReader{feed: newFeed[Position]()}
 		l.mu.Lock()
 		for _, room := range l.roomIDs() {
 			h.add(room)
 		}
-		l.hearings[h] = struct{}{}
+		l.readers[h] = struct{}{}
 		l.mu.Unlock()
 		defer func() {
 			l.mu.Lock()
-			delete(l.hearings, h)
+			delete(l.readers, h)
 			l.mu.Unlock()
 		}()
 		for ctx.Err() == nil && !isDone(l.c.closed) {
-			m, rooms := l.hear(h)
+			m, rooms := l.nextToRead(h)
 			switch {
 			case m != nil:
 				if !yield(roomMessage(m, h.seen[m.Room].Epoch), nil) {
@@ -65,8 +65,8 @@ func (l *ConversationList) Messages(
 // The bounds on the number of rooms in one histories command. Fewer rooms are read singly, in larger pages.
 const minHistories, maxHistories = 4, 50
 
-// hear returns some rooms whose logs are to be read, or else the next message that waits.
-func (l *ConversationList) hear(h *hearing) (_ *wire.RoomMessage, rooms []Conversation) {
+// nextToRead returns a batch of rooms whose logs must be fetched or, if there are none, the next buffered message.
+func (l *ConversationList) nextToRead(h *messageReader) (_ *wire.RoomMessage, rooms []Conversation) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for room, ok := h.pop(); ok; room, ok = h.pop() {
@@ -76,9 +76,9 @@ func (l *ConversationList) hear(h *hearing) (_ *wire.RoomMessage, rooms []Conver
 			}
 		}
 	}
-	for len(rooms) == 0 && len(h.waiting) > 0 {
-		m := h.waiting[0]
-		h.drop(1)
+	for len(rooms) == 0 && len(h.buffered) > 0 {
+		m := h.buffered[0]
+		h.dropOldest(1)
 		if at := h.seen[m.Room]; m.Offset == at.Offset+1 {
 			h.seen[m.Room] = Position{at.Epoch, m.Offset}
 			return m, nil
@@ -87,10 +87,10 @@ func (l *ConversationList) hear(h *hearing) (_ *wire.RoomMessage, rooms []Conver
 	return nil, rooms
 }
 
-// readLogs yields the entries of some rooms that the loop has not seen, and returns false when it has ended. It reads
-// many rooms with one command, which leaves the rate limit to what is on screen.
+// readLogs yields the unseen entries of some rooms, and returns false if the iteration must end. It fetches many rooms
+// with one command, to save the rate limit for what is on screen.
 func (l *ConversationList) readLogs(
-	ctx context.Context, h *hearing, rooms []Conversation, after func(Conversation) Position,
+	ctx context.Context, h *messageReader, rooms []Conversation, after func(Conversation) Position,
 	yield func(RoomMessage, error) bool,
 ) bool {
 	var behind []*wire.RoomOffset
@@ -131,13 +131,13 @@ func (l *ConversationList) readLogs(
 
 // readLog is readLogs for one room.
 func (l *ConversationList) readLog(
-	ctx context.Context, h *hearing, room string, yield func(RoomMessage, error) bool,
+	ctx context.Context, h *messageReader, room string, yield func(RoomMessage, error) bool,
 ) bool {
 	at := h.seen[room]
 	defer func() { h.seen[room] = at }()
-	for m, err := range l.c.log(ctx, room, &at) {
+	for m, err := range l.c.readLog(ctx, room, &at) {
 		if errors.Is(err, &Error{Code: wire.CodeUnknownTarget}) || errors.Is(err, &Error{Code: wire.CodeExpired}) {
-			return true // the user does not belong to it any more
+			return true // the user is no longer a member
 		}
 		if !yield(m, err) || err != nil {
 			return false
@@ -146,22 +146,23 @@ func (l *ConversationList) readLog(
 	return true
 }
 
-// take has a message wait that follows on what was told of its room before.
-func (h *hearing) take(m *wire.RoomMessage) {
-	h.waiting = append(h.waiting, m)
+// bufferMessage buffers a message that directly follows its room's previous one. If the buffer overflows, all buffered
+// rooms are fetched instead.
+func (h *messageReader) bufferMessage(m *wire.RoomMessage) {
+	h.buffered = append(h.buffered, m)
 	h.bytes += len(m.Body)
-	if len(h.waiting) > tailMost || h.bytes > tailBytes {
-		for _, m := range h.waiting {
+	if len(h.buffered) > maxTailEntries || h.bytes > maxTailBytes {
+		for _, m := range h.buffered {
 			h.add(m.Room)
 		}
-		h.drop(len(h.waiting))
+		h.dropOldest(len(h.buffered))
 	}
 	signal(h.wake)
 }
 
-// look has the log of a room read, which has what waits, too.
-func (h *hearing) look(room string) {
-	h.waiting = slices.DeleteFunc(h.waiting, func(m *wire.RoomMessage) bool {
+// scheduleFetch queues a room for fetching, and drops its buffered messages because the log includes them.
+func (h *messageReader) scheduleFetch(room string) {
+	h.buffered = slices.DeleteFunc(h.buffered, func(m *wire.RoomMessage) bool {
 		if m.Room == room {
 			h.bytes -= len(m.Body)
 		}
@@ -170,11 +171,11 @@ func (h *hearing) look(room string) {
 	h.add(room)
 }
 
-// drop takes the first of what waits away.
-func (h *hearing) drop(n int) {
-	for _, m := range h.waiting[:n] {
+// dropOldest removes the first n buffered messages.
+func (h *messageReader) dropOldest(n int) {
+	for _, m := range h.buffered[:n] {
 		h.bytes -= len(m.Body)
 	}
-	clear(h.waiting[:n])
-	h.waiting = h.waiting[n:]
+	clear(h.buffered[:n])
+	h.buffered = h.buffered[n:]
 }

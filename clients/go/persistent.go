@@ -50,18 +50,18 @@ func (c *Client) Delete(ctx context.Context, room string, offset uint64) error {
 // latest entry if it is 0. Pages are fetched on demand, so breaking out early is cheap. The iterator ends at the start
 // of the log or with an error.
 func (c *Client) History(ctx context.Context, room string, before uint64) iter.Seq2[RoomMessage, error] {
-	return c.backward(ctx, &wire.History{Room: room, Before: before})
+	return c.readBackward(ctx, &wire.History{Room: room, Before: before})
 }
 
 // MessageHistory is like History, but iterates only over messages, including deleted ones. Use it to open a room and to
 // page backward: the server skips edits, reactions and all other entries, however many there are.
 func (c *Client) MessageHistory(ctx context.Context, room string, before uint64) iter.Seq2[RoomMessage, error] {
-	return c.backward(ctx, &wire.History{Room: room, Before: before, MessagesOnly: true})
+	return c.readBackward(ctx, &wire.History{Room: room, Before: before, MessagesOnly: true})
 }
 
 // Thread is like History, but iterates over the replies to one message.
 func (c *Client) Thread(ctx context.Context, room string, offset uint64) iter.Seq2[RoomMessage, error] {
-	return c.backward(ctx, &wire.History{Room: room, ReplyTo: offset})
+	return c.readBackward(ctx, &wire.History{Room: room, ReplyTo: offset})
 }
 
 // ThreadSummary describes a thread. Commands.ThreadRead advances its read position.
@@ -129,10 +129,10 @@ func (c *Client) ListRooms(ctx context.Context, f RoomFilter) iter.Seq2[*RoomSum
 	return paginate(fetch, func(m *RoomSummary) *RoomSummary { return m })
 }
 
-func (c *Client) backward(ctx context.Context, h *wire.History) iter.Seq2[RoomMessage, error] {
+func (c *Client) readBackward(ctx context.Context, h *wire.History) iter.Seq2[RoomMessage, error] {
 	return func(yield func(RoomMessage, error) bool) {
 		for more, before := true, h.Before; more; {
-			page, err := c.page(ctx, &wire.History{
+			page, err := c.fetchPage(ctx, &wire.History{
 				Room: h.Room, Before: before, ReplyTo: h.ReplyTo, MessagesOnly: h.MessagesOnly,
 			})
 			if err != nil {
@@ -141,7 +141,7 @@ func (c *Client) backward(ctx context.Context, h *wire.History) iter.Seq2[RoomMe
 			}
 			for _, m := range slices.Backward(page.Messages) {
 				if h.MessagesOnly && (m.Edits != 0 || m.Body == "" && !m.Deleted) {
-					continue // an older server ignores the option
+					continue // servers before 0.3 ignore MessagesOnly
 				}
 				if !yield(roomMessage(m, page.Epoch), nil) {
 					return
@@ -169,7 +169,7 @@ func (c *Client) GetRoom(ctx context.Context, room string) (state *RoomState, er
 // SetRoom updates a room's settings, and applies JSON merge patches to its document. With IfVer, it fails with CONFLICT
 // if the room has changed since that version.
 func (c *Client) SetRoom(ctx context.Context, m *RoomSet) (state *RoomState, err error) {
-	c.input()
+	c.recordInput()
 	for _, part := range []string{m.Document.GetPublic(), m.Document.GetMembers(), m.Document.GetOwner()} {
 		if why := wire.BadValue([]byte(part)); part != "" && why != "" {
 			return nil, fmt.Errorf("muster: invalid document: %s", why)
