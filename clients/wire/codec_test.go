@@ -172,7 +172,7 @@ func TestScannerAgainstStandardLibrary(t *testing.T) {
 		for range 1 + r.IntN(7) {
 			s += pieces[r.IntN(len(pieces))]
 		}
-		got, want := soundJSON([]byte(s), MaxDepth), json.Valid([]byte(s))
+		got, want := validJSON([]byte(s), MaxDepth), json.Valid([]byte(s))
 		if got != want {
 			t.Fatalf("%s: got %v, want %v", s, got, want)
 		}

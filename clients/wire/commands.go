@@ -16,7 +16,7 @@ const Revision = 1
 type methods struct {
 	names       []string // in the order of the schema
 	specs       map[string]*CommandSpec
-	byOperation map[string]*CommandSpec // by the IDs of the HTTP operations
+	byOperation map[string]*CommandSpec // by HTTP operation ID
 }
 
 var declared = sync.OnceValue(func() methods {
@@ -48,7 +48,7 @@ func SpecOfOperation(id string) *CommandSpec { return declared().byOperation[id]
 // Deduplicates reports whether the owner of a command applies it only once for each client_id.
 func (x *CommandSpec) Deduplicates() bool { return x.GetWrites() && !x.GetIgnoresClientId() }
 
-// EmptyReply returns a reply to a method that has no field set.
+// EmptyReply returns a method's reply with an empty body.
 func EmptyReply(method string) *Reply {
 	r := new(Reply)
 	name := protoreflect.Name(strings.ReplaceAll(method, ".", "_"))

@@ -8,7 +8,7 @@ import (
 	"github.com/go-faster/jx"
 )
 
-// Message is every message of the schema.
+// Message is implemented by every message of the schema.
 type Message interface {
 	// AppendJSON appends the message as one JSON object without line breaks.
 	AppendJSON(b []byte) []byte
@@ -21,10 +21,10 @@ type pointer[T any] interface {
 	Message
 }
 
-// SyntaxError says that a frame or a line is not JSON, or not a frame of this
-// protocol. The socket's stream cannot be trusted any more: close 4002.
+// SyntaxError reports that a frame or a line is not valid JSON, or is not a frame of this protocol. The rest of the
+// stream cannot be trusted, so the receiver closes the socket with code 4002.
 type SyntaxError struct {
-	Offset int // byte in the line (or frame) at which it was noticed
+	Offset int // the byte offset of the error in the line or frame
 	Reason string
 }
 
@@ -32,9 +32,9 @@ func (e *SyntaxError) Error() string {
 	return e.Reason + " at byte " + strconv.Itoa(e.Offset)
 }
 
-// FieldError says that a line is sound JSON with a bad field: answer error 107.
+// FieldError reports that a line is valid JSON but has an invalid field. The server replies with error 107.
 type FieldError struct {
-	ID     uint64 // of the command, 0 if it has none (or a bad one)
+	ID     uint64 // the command's ID; 0 if it is missing or invalid
 	Path   string // such as connect.watch[3]; "" is the line itself
 	Reason string
 }
@@ -48,33 +48,33 @@ func (e *FieldError) Error() string {
 
 var decoders = sync.Pool{New: func() any { return new(jx.Decoder) }}
 
-// Decode replaces m by the JSON object in line. Its errors are *SyntaxError and
-// *FieldError; after an error m holds what was read until then. m keeps nothing of line.
+// Decode replaces m with the JSON object in line. It returns a *SyntaxError or a *FieldError, after which m holds the
+// fields decoded so far. m does not retain line.
 //
-// Rules: unknown fields and unknown words of an enum are ignored, null is absent, a
-// field given twice or two methods at once are errors, numbers are whole and in range.
+// Unknown fields and enum values are ignored, and null is the same as absent. A repeated field or a second method is an
+// error. Numbers must be integers within their type's range.
 func Decode(line []byte, m Message) error {
 	m.Reset()
-	switch half, err := checkJSON(line, MaxDepth); {
+	switch surrogate, err := checkJSON(line, MaxDepth); {
 	case err != nil && err.Reason == tooDeep:
-		// The application's own JSON is too deep, or the line.
+		// If the excess nesting is in application JSON, report it as an error of that field.
 		field := (*FieldError)(nil)
-		if _, worse := checkJSON(line, 4*MaxDepth); worse == nil && errors.As(read(line, m), &field) {
+		if _, worse := checkJSON(line, 4*MaxDepth); worse == nil && errors.As(decodeValid(line, m), &field) {
 			return field
 		}
 		return err
 	case err != nil:
 		return err
-	case half > 0:
-		field := halfAt(line, half)
+	case surrogate > 0:
+		field := surrogateError(line, surrogate)
 		field.ID = commandID(line)
 		return field
 	}
-	return read(line, m)
+	return decodeValid(line, m)
 }
 
-// read decodes a line that is sound JSON.
-func read(line []byte, m Message) error {
+// decodeValid decodes a line that is known to be valid JSON.
+func decodeValid(line []byte, m Message) error {
 	d := decoders.Get().(*jx.Decoder)
 	d.ResetBytes(line)
 	err := m.decodeJSON(d)
@@ -94,7 +94,7 @@ func read(line []byte, m Message) error {
 	return field
 }
 
-// commandID finds the id of a sound line whose fields could not all be read.
+// commandID extracts the id from a line that is valid JSON but failed to decode. It returns 0 if there is none.
 func commandID(line []byte) (id uint64) {
 	d := jx.DecodeBytes(line)
 	f := object(d)
@@ -112,12 +112,11 @@ func commandID(line []byte) (id uint64) {
 	return id
 }
 
-// fields walks over one JSON object; the generated decoders are made of it. After the
-// first error it stops.
+// fields iterates over one JSON object for the generated decoders. It stops after the first error.
 type fields struct {
 	d    *jx.Decoder
 	it   jx.ObjIter
-	seen uint64 // bit n: field n was given
+	seen uint64 // bit n is set once field n has been read
 	err  error
 }
 
@@ -131,7 +130,7 @@ func object(d *jx.Decoder) (f fields) {
 	return f
 }
 
-// next goes to the next field that is not null.
+// next advances to the next field that is not null.
 func (f *fields) next() bool {
 	for f.err == nil && f.it.Next() {
 		if f.d.Next() != jx.Null {
@@ -149,40 +148,40 @@ func (f *fields) key() []byte { return f.it.Key() }
 
 func (f *fields) skip() { f.err = f.d.Skip() }
 
-func (f *fields) bad(name, reason string) {
+func (f *fields) fail(name, reason string) {
 	f.err = &FieldError{Path: name, Reason: reason}
 }
 
 func (f *fields) once(n int, name string) bool {
 	if f.seen&(1<<n) != 0 {
-		f.bad(name, "given twice")
+		f.fail(name, "given twice")
 		return false
 	}
 	f.seen |= 1 << n
 	return true
 }
 
-// is passes a field that comes for the first time and has the wanted type.
-func (f *fields) is(n int, name string, want jx.Type, reason string) bool {
+// expect reports whether a field appears for the first time and has the wanted type. Otherwise it records an error.
+func (f *fields) expect(n int, name string, want jx.Type, reason string) bool {
 	if !f.once(n, name) {
 		return false
 	}
 	if f.d.Next() != want {
-		f.bad(name, reason)
+		f.fail(name, reason)
 		return false
 	}
 	return true
 }
 
-// alone passes the first member of a oneof.
+// alone records an error unless the field is the first member of its oneof. It returns first.
 func (f *fields) alone(first bool, name string) bool {
 	if !first {
-		f.bad(name, "two methods at once")
+		f.fail(name, "two methods at once")
 	}
 	return first
 }
 
-// end closes the field name whose value ended with err.
+// end records the error from decoding a field's value, if any, and prepends the field's name to its path.
 func (f *fields) end(name string, err error) {
 	if err == nil {
 		return
@@ -202,26 +201,26 @@ func (f *fields) end(name string, err error) {
 }
 
 func (f *fields) str(n int, name string, p *string) {
-	if f.is(n, name, jx.String, "must be a string") {
+	if f.expect(n, name, jx.String, "must be a string") {
 		*p, f.err = f.d.Str()
 	}
 }
 
-// word reads an enum's word; the bytes are valid until the next read.
+// word reads the name of an enum value. The bytes are valid until the next read.
 func (f *fields) word(n int, name string) (v []byte, ok bool) {
-	if f.is(n, name, jx.String, "must be a string") {
+	if f.expect(n, name, jx.String, "must be a string") {
 		v, f.err = f.d.StrBytes()
 	}
 	return v, f.err == nil
 }
 
 func (f *fields) boolean(n int, name string, p *bool) {
-	if f.is(n, name, jx.Bool, "must be true or false") {
+	if f.expect(n, name, jx.Bool, "must be true or false") {
 		*p, f.err = f.d.Bool()
 	}
 }
 
-// choice is a boolean that may be absent.
+// choice reads an optional boolean.
 func (f *fields) choice(n int, name string, p **bool) {
 	v := false
 	f.boolean(n, name, &v)
@@ -230,7 +229,7 @@ func (f *fields) choice(n int, name string, p **bool) {
 	}
 }
 
-// raw keeps the value's JSON text without white space.
+// raw reads a value as JSON text, without white space.
 func (f *fields) raw(n int, name string, p *string) {
 	if !f.once(n, name) {
 		return
@@ -240,8 +239,8 @@ func (f *fields) raw(n int, name string, p *string) {
 		f.err = err
 		return
 	}
-	if !soundJSON(text, MaxRawDepth) {
-		f.bad(name, "nested deeper than "+strconv.Itoa(MaxRawDepth))
+	if !validJSON(text, MaxRawDepth) {
+		f.fail(name, "nested deeper than "+strconv.Itoa(MaxRawDepth))
 		return
 	}
 	*p = string(appendCompact(make([]byte, 0, len(text)), text))

@@ -10,7 +10,7 @@ import (
 
 func number[T uint32 | uint64](f *fields, n int, name string, p *T) {
 	if f.once(n, name) {
-		v, err := whole[T](f.d)
+		v, err := readUint[T](f.d)
 		*p = v
 		f.end(name, err)
 	}
@@ -24,8 +24,8 @@ func optional[T uint32 | uint64](f *fields, n int, name string, p **T) {
 	}
 }
 
-// whole reads a whole number that fits T. 60000.0 and 6e4 are some, too: so write programs that count in floats.
-func whole[T uint32 | uint64](d *jx.Decoder) (v T, err error) {
+// readUint reads an integer that fits in T. It accepts 60000.0 and 6e4, which programs that use floats can produce.
+func readUint[T uint32 | uint64](d *jx.Decoder) (v T, err error) {
 	text, err := d.Raw()
 	if err != nil {
 		return 0, err
@@ -48,7 +48,7 @@ func whole[T uint32 | uint64](d *jx.Decoder) (v T, err error) {
 
 // list calls each for every element of an array.
 func (f *fields) list(n int, name string, each func() error) {
-	if !f.is(n, name, jx.Array, "must be an array") {
+	if !f.expect(n, name, jx.Array, "must be an array") {
 		return
 	}
 	it, err := f.d.ArrIter()
@@ -79,7 +79,7 @@ func (f *fields) strings(n int, name string, p *[]string) {
 
 func (f *fields) numbers(n int, name string, p *[]uint64) {
 	f.list(n, name, func() error {
-		v, err := whole[uint64](f.d)
+		v, err := readUint[uint64](f.d)
 		if *p == nil {
 			*p = make([]uint64, 0, 2) // ver: [term, version]
 		}
@@ -96,7 +96,7 @@ func messages[T any, P pointer[T]](f *fields, n int, name string, p *[]P) {
 	})
 }
 
-// add appends with a first capacity that spares small lists their regrowth.
+// add appends to a list. Its initial capacity saves small lists from being reallocated.
 func add[T any](list []T, v T) []T {
 	if list == nil {
 		list = make([]T, 0, 8)
@@ -106,7 +106,7 @@ func add[T any](list []T, v T) []T {
 
 // devices reads {"mobile":"online"}; unknown classes and states are skipped.
 func (f *fields) devices(n int, name string, p *[]*DeviceState) {
-	if !f.is(n, name, jx.Object, "must be an object") {
+	if !f.expect(n, name, jx.Object, "must be an object") {
 		return
 	}
 	o := object(f.d)

@@ -1,6 +1,6 @@
 package wire
 
-// AnyKind is the kind in the server's room-defaults that stands for all kinds.
+// AnyKind is the key in the server's room-defaults setting that matches all kinds.
 const AnyKind = "*"
 
 // DefaultsOf returns the default settings of a kind, or nil if it has none. The server's action logs never have any.

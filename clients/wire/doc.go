@@ -1,23 +1,23 @@
-// Package wire is the protocol between Muster and its clients: the messages, their JSON
-// form, the error and close codes, and the bounds that both sides keep to.
+// Package wire defines the protocol between Muster and its clients: the messages, their JSON encoding, the error and
+// close codes, and the limits that both sides observe.
 //
-// muster.proto is the only source. protoc-gen-go makes the Go types (and later the
-// binary subprotocol) of it, and internal/jsongen the JSON codec and docs/reference/protocol.md.
-// JSON is generated rather than reflected upon because an edge encodes every change it
-// fans out: a presence takes about 0.3 µs and no allocation.
+// muster.proto is the single source. protoc-gen-go generates the Go types from it, and internal/jsongen generates the
+// JSON codec and docs/reference/protocol.md. The codec is generated instead of using reflection because an edge node
+// encodes every change that it fans out: a presence takes about 0.3 µs and no allocation.
 //
-// By hand are
+// The main hand-written files are:
 //
-//	limits.go, errors.go, close.go      bounds, and the tables of codes
+//	limits.go, errors.go, close.go      limits, error codes and close codes
 //	commands.go                         what the schema declares about each command
-//	room.go, epoch.go                   ids and logs of rooms that last
-//	push.go, webpush.go                 the events of push; a browser's subscription
+//	room.go, epoch.go                   the IDs and log epochs of persistent rooms
+//	push.go, webpush.go                 push notification events; the Web Push provider
 //	moderation.go                       the limits and events of room lists and reports
-//	frame.go, encode.go                 lines and frames; what the generated encoders are made of
-//	decode.go, decode_list.go, scan.go  the same for decoders, which say what is wrong and where
+//	lobby.go, seats.go, launch.go       lobby limits, seats and game servers
+//	finding.go, match.go                finding lobbies; matchmaking
+//	frame.go, encode.go                 lines and frames; helpers for the generated encoders
+//	decode.go, decode_list.go, scan.go  helpers for the generated decoders; JSON validation
 //
-// A frame is up to 64 lines, each one JSON object ([Lines], [Decode], AppendJSON). Two
-// kinds of error are kept apart: a [SyntaxError] means that the other side does not
-// speak the protocol, the socket is closed with 4002; a [FieldError] is one bad
-// command, answered with error 107 and the field's path.
+// A frame has up to 64 lines, each one JSON object ([Lines], [Decode], AppendJSON). There are two kinds of decoding
+// error. A [SyntaxError] means that the peer does not speak the protocol, so the socket is closed with code 4002. A
+// [FieldError] affects one command, which gets error 107 with the field's path.
 package wire

@@ -6,11 +6,10 @@ import (
 	"unsafe"
 )
 
-// The functions here are what the generated encoders are made of: each appends one
-// field, with a comma unless it is the object's first (b still ends at start), and
-// nothing for a zero value.
+// The generated encoders call the put functions below. Each appends one field, or nothing for a zero value. It adds a
+// comma unless the field is the object's first, that is, unless len(b) is still start.
 
-// plain holds the bytes that stand for themselves inside a JSON string.
+// plain marks the bytes that need no escaping in a JSON string.
 var plain = func() (t [256]bool) {
 	for c := range t {
 		t[c] = c >= 0x20 && c != '"' && c != '\\'
@@ -107,23 +106,22 @@ func bracket(i int) byte {
 	return ','
 }
 
-// putRaw embeds JSON text. What is not sound JSON, or nested deeper than MaxRawDepth,
-// is left out: it must not break the frame for its receiver.
+// putRaw embeds JSON text. It omits text that is invalid or nested deeper than MaxRawDepth, which would break the whole
+// frame for its receiver.
 func putRaw(b []byte, start int, key, v string) []byte {
 	if v == "" || v == "null" {
 		return b
 	}
 	text := unsafe.Slice(unsafe.StringData(v), len(v))
-	if !soundJSON(text, MaxRawDepth) {
-		if text = mended(v); text == nil { // the first release stored half characters
+	if !validJSON(text, MaxRawDepth) {
+		if text = repairSurrogates(v); text == nil { // release 0.1 stored lone surrogates
 			return b
 		}
 	}
 	return appendCompact(putKey(b, start, key), text)
 }
 
-// putDevices writes the list as an object in the list's order; entries without a
-// class or a state, and second entries of a class, are left out.
+// putDevices writes the list as an object, in order. It omits entries without a class or a state, and repeated classes.
 func putDevices(b []byte, start int, key string, v []*DeviceState) []byte {
 	var seen uint64
 	for _, d := range v {

@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// EpochWord is the epoch of an outbox or a log as clients are told it: 16 hexadecimal digits; empty for 0, which is
-// none.
+// EpochWord formats the epoch of an outbox or a log for clients, as 16 hexadecimal digits. It returns "" for 0, which
+// means no epoch.
 func EpochWord(e uint64) string {
 	if e == 0 {
 		return ""
@@ -19,7 +19,7 @@ func EpochWord(e uint64) string {
 	return string(digits[:])
 }
 
-// ParseEpoch reads an epoch as EpochWord writes it.
+// ParseEpoch parses the result of EpochWord.
 func ParseEpoch(s string) (uint64, bool) {
 	if s == "" {
 		return 0, true

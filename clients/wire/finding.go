@@ -7,24 +7,25 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Bounds of looking for lobbies.
+// Limits for finding lobbies.
 const (
 	MaxFilters     = 10
 	MaxFilterValue = 1024 // bytes
 	MaxSortKeys    = 3
 	MaxLobbyPage   = 200
-	MaxLobbyLists  = 8  // that one session watches, …
-	MaxListName    = 64 // … and bytes of the name of each
-	MaxWrongCodes  = 10 // of one user in a minute
+	MaxLobbyLists  = 8  // the lists that one session can watch
+	MaxListName    = 64 // bytes in the name of a watched list
+	MaxWrongCodes  = 10 // wrong lobby codes per user and minute
 )
 
-// A lobby's code is LobbyCodeLength of LobbyCodeLetters, which are Crockford's base32.
+// A lobby's code consists of LobbyCodeLength characters from LobbyCodeLetters, which is Crockford's base32 alphabet.
 const (
 	LobbyCodeLength  = 6
 	LobbyCodeLetters = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 )
 
-// LobbyCode is the code that somebody has typed: in any case, with blanks and dashes, with O for 0, and I or L for 1.
+// LobbyCode normalizes a code that a user has typed, and reports whether it is well formed. It ignores case, spaces and
+// dashes, and reads O as 0, and I and L as 1.
 func LobbyCode(typed string) (code string, ok bool) {
 	code = strings.Map(func(r rune) rune {
 		switch r = unicode.ToUpper(r); {
@@ -40,12 +41,13 @@ func LobbyCode(typed string) (code string, ok bool) {
 	return code, len(code) == LobbyCodeLength && strings.Trim(code, LobbyCodeLetters) == ""
 }
 
-// Seeks reports that a join finds its lobby by code, friend or quick. The server fills in its room then.
+// Seeks reports whether a join selects its lobby by code, friend or quick join. The server then fills in the room.
 func (m *RoomJoin) Seeks() bool {
 	return m.GetCode() != "" || m.GetFriend() != "" || m.GetQuick() != nil
 }
 
-// Making is the command by which a quick-join makes a lobby. It is listed, so that others are sent there, too.
+// Making returns the command with which a quick join creates a lobby. The lobby is listed, so that other quick joins
+// find it.
 func (m *QuickJoin) Making(room string) *RoomCreate {
 	settings, listed := &RoomSettings{Lobby: &LobbySettings{}}, true
 	proto.Merge(settings, m.Create.Settings)

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// PingFrame is the server's ping and the client's answer.
+// PingFrame is the server's ping and the client's response to it.
 const PingFrame = "{}"
 
 // IsPing reports whether a frame (or a line) is the empty object.
@@ -21,11 +21,11 @@ func IsPing(frame []byte) bool {
 
 const space = " \t\r\n"
 
-// Lines goes over the lines of a client's frame, without copying and leaving out blank ones.
-// More than MaxFrame bytes, more than MaxLines lines, or no line at all is a *SyntaxError.
+// Lines iterates over the non-blank lines of a client's frame without copying them. It returns a *SyntaxError if the
+// frame is empty, or has more than MaxFrame bytes or MaxLines lines.
 func Lines(frame []byte) (iter.Seq[[]byte], error) { return lines(frame, MaxFrame) }
 
-// ReplyLines does the same for a server's frame, which may have MaxReply bytes.
+// ReplyLines is like Lines for a server's frame, which can have up to MaxReply bytes.
 func ReplyLines(frame []byte) (iter.Seq[[]byte], error) { return lines(frame, MaxReply) }
 
 func lines(frame []byte, most int) (iter.Seq[[]byte], error) {
@@ -61,17 +61,17 @@ func eachLine(rest []byte, yield func([]byte) bool) {
 	}
 }
 
-// The parts of a push frame made of encoded presences.
+// The parts of a push frame that surround its encoded presences.
 const (
 	presenceHead = `{"push":{"presence":[`
 	presenceTail = `]}}`
-	// PresencePushOverhead is what AppendPresencePush adds to the sum of its entries'
-	// lengths, beside one byte for each entry after the first.
+	// PresencePushOverhead is the number of bytes that AppendPresencePush adds to its entries, not counting the commas
+	// between them.
 	PresencePushOverhead = len(presenceHead) + len(presenceTail)
 )
 
-// AppendPresencePush appends one push frame made of presences that AppendJSON has
-// encoded before, at least one: what is encoded once goes to many sockets.
+// AppendPresencePush appends a push frame with one or more presences that AppendJSON has already encoded. This lets the
+// server encode a presence once for many sockets.
 func AppendPresencePush(b []byte, entries ...[]byte) []byte {
 	b = append(b, presenceHead...)
 	for i, e := range entries {

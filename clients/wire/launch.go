@@ -5,16 +5,16 @@ import "strings"
 // Phases of a lobby.
 const (
 	PhaseOpen       = "open"
-	PhaseReady      = "ready" // the ready check runs
+	PhaseReady      = "ready" // the ready check is running
 	PhaseCountdown  = "countdown"
 	PhaseAllocating = "allocating"
 	PhaseInGame     = "in_game"
 )
 
-// NoEnd means unlimited, for a lobby's timers and a room's retention. JavaScript has the number exactly.
+// NoEnd means unlimited, for a lobby's timers and a room's retention. It is JavaScript's largest safe integer.
 const NoEnd = 1<<53 - 1
 
-// Bounds of what a lobby is told by its owner and its game server.
+// Limits on the values that a lobby's owner and game server can set.
 const (
 	MaxSuccessors = 64
 	MaxAddress    = 512     // bytes
@@ -23,11 +23,11 @@ const (
 
 const serverPrefix = "$server/"
 
-// ServerUser is the user that the game server of a launch connects as.
+// ServerUser returns the user ID with which a launch's game server connects.
 func ServerUser(launch string) string { return serverPrefix + launch }
 
-// LaunchOf is the launch whose game server a user is; false: it is none. A launch is 32 hex digits, so that no
-// application's user has such an id by chance.
+// LaunchOf returns the launch whose game server has this user ID, and false for any other user. A launch ID must be 32
+// hex digits, so that an ordinary user ID cannot match by accident.
 func LaunchOf(user string) (string, bool) {
 	launch, is := strings.CutPrefix(user, serverPrefix)
 	return launch, is && len(launch) == 32 && strings.Trim(launch, "0123456789abcdef") == ""

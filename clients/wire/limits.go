@@ -9,57 +9,58 @@ import (
 	"unicode/utf8"
 )
 
-// Bounds that the server and the SDKs share.
+// Limits that the server and the SDKs share.
 const (
-	// MaxFrame is the most bytes of a client's WebSocket message.
+	// MaxFrame is the maximum size of a client's WebSocket message, in bytes.
 	MaxFrame = 64 << 10
-	// MaxReply is the most bytes of a server's. The longest answers a connect: MaxRooms full rooms, each with 200 occupants
-	// whose ids and infos are as long as they may be, make 25 MB.
+	// MaxReply is the maximum size of a server's message, in bytes. The largest is a connect reply of 25 MB, with
+	// MaxRooms rooms of 200 occupants whose IDs and infos have the maximum length.
 	MaxReply = 32 << 20
-	// MaxRooms is the most rooms of a session.
+	// MaxRooms is the maximum number of rooms that a session can be in.
 	MaxRooms = 100
-	// MaxLines is the most commands or replies in one frame.
+	// MaxLines is the maximum number of commands or replies in one frame.
 	MaxLines = 64
-	// MaxConversations is the most of one reply to conversations.
+	// MaxConversations is the maximum number of conversations on one page.
 	MaxConversations = 100
 	// MaxScheduled is the maximum number of a user's scheduled messages, and of those on one page.
 	MaxScheduled = 100
-	// DirectKind is the kind of the rooms that two users have for themselves.
+	// DirectKind is the kind of direct rooms, which are private to two users.
 	DirectKind = "direct"
-	// MaxRoomKind is the most bytes of the kind of a room that lasts.
+	// MaxRoomKind is the maximum length of a persistent room's kind, in bytes.
 	MaxRoomKind = 32
-	// MaxPublic is the most bytes of the public part of a room's document, MaxDocument of each other.
+	// MaxPublic is the maximum size of the public part of a room's document, in bytes. MaxDocument applies to each
+	// other part.
 	MaxPublic   = 2 << 10
 	MaxDocument = 16 << 10
-	// MaxSlow is the most ms that may have to pass between two messages of a member.
+	// MaxSlow is the longest slow mode interval, in milliseconds.
 	MaxSlow = 3_600_000
-	// MinKeepMs to MaxKeepMs is how long a room can keep its log, MinKeepBytes to MaxKeepBytes how much of it.
+	// MinKeepMs and MaxKeepMs limit a room's retention by age. MinKeepBytes and MaxKeepBytes limit it by size.
 	MinKeepMs    = 60_000
 	MaxKeepMs    = 3650 * 86_400_000
 	MinKeepBytes = 1 << 20
 	MaxKeepBytes = 1 << 40
-	// MaxMembers is the most members that an application can let a room have.
+	// MaxMembers is the highest member limit that your backend can set for a room.
 	MaxMembers = 100_000
-	// MaxHistories is the most rooms in one histories.
+	// MaxHistories is the maximum number of rooms in one histories command.
 	MaxHistories = 50
-	// MaxReactionKey is the most bytes of the key of a reaction.
+	// MaxReactionKey is the maximum length of a reaction's key, in bytes.
 	MaxReactionKey = MaxEmoji
-	// MaxGrown is the most bytes of the text of a message that grows.
+	// MaxGrown is the maximum length of a streamed message's text, in bytes.
 	MaxGrown = 64 << 10
-	// MaxMembersPage is the most members in one reply to room.members.
+	// MaxMembersPage is the maximum number of members in one reply to room.members.
 	MaxMembersPage = 1000
-	// MaxDepth is how deep the JSON of a line may nest.
+	// MaxDepth is the maximum nesting depth of a line's JSON.
 	MaxDepth = 32
-	// MaxRawDepth is how deep the application's JSON inside a field may nest: MaxDepth less the deepest place of such a
-	// field, an occupant's info in the answer to connect.
+	// MaxRawDepth is the maximum nesting depth of application JSON inside a field. It is MaxDepth minus the depth of
+	// the deepest such field, an occupant's info in a connect reply.
 	MaxRawDepth = MaxDepth - 6
-	// MaxWatch is the most ids in one connect, watch or query.
+	// MaxWatch is the maximum number of user IDs in one connect, watch or query.
 	MaxWatch = 1000
-	// MaxID is the most bytes of the id of a user, device or room.
+	// MaxID is the maximum length of a user, device or room ID, in bytes.
 	MaxID = 128
-	// MaxText is the most characters of a status text.
+	// MaxText is the maximum length of a status text, in characters.
 	MaxText = 128
-	// MaxEmoji is the most bytes of a status emoji. The longest standard sequences have 35.
+	// MaxEmoji is the maximum length of a status emoji, in bytes. The longest standard sequences have 35.
 	MaxEmoji = 64
 	// MaxName is the maximum number of characters in a profile's name, and in a room's title in a notification.
 	MaxName = 100
@@ -70,17 +71,18 @@ const (
 	MaxProfiles = 200
 	// MaxProfileWatches is the maximum number of profiles that one session can watch.
 	MaxProfileWatches = 5000
-	// MaxClaimID is the most bytes of a claim's id.
+	// MaxClaimID is the maximum length of a claim's ID, in bytes.
 	MaxClaimID = 64
-	// MaxActivity is the most bytes of a claim's activity.
+	// MaxActivity is the maximum size of a claim's activity, in bytes.
 	MaxActivity = 2 << 10
-	// MaxInfo is the most bytes of an occupant's info.
+	// MaxInfo is the maximum size of an occupant's info, in bytes.
 	MaxInfo = 1 << 10
-	// MaxClient is the most bytes of connect.client.
+	// MaxClient is the maximum length of connect.client, in bytes.
 	MaxClient = 64
-	// MaxBody is the most bytes of the body of a publish.
+	// MaxBody is the maximum size of a message body, in bytes.
 	MaxBody = 16 << 10
-	// MaxMentions is the most members whom a message in a room can mention, MaxPreview the most characters that lists show of it.
+	// MaxMentions is the maximum number of mentions in a message. MaxPreview is the maximum length of its preview, in
+	// characters.
 	MaxMentions = 50
 	MaxPreview  = 256
 	// MaxFiles is the maximum number of files in a message.
@@ -90,38 +92,39 @@ const (
 	// MaxFileName and MaxFileType are the maximum lengths of a file's name and media type, in bytes.
 	MaxFileName = 255
 	MaxFileType = 127
-	// MaxCast is the most bytes of the body of a cast, MaxCastTo of one for a single user, MaxCastKey of its key.
+	// MaxCast is the maximum size of a cast's body, in bytes. MaxCastTo applies instead if the cast is for a single
+	// user, and MaxCastKey limits its key.
 	MaxCast    = 1 << 10
 	MaxCastTo  = 8 << 10
 	MaxCastKey = 32
-	// MaxCollapseKey is the most bytes of publish.collapse_key.
+	// MaxCollapseKey is the maximum length of publish.collapse_key, in bytes.
 	MaxCollapseKey = 64
-	// MaxBlock is the most ids in one block.
+	// MaxBlock is the maximum number of user IDs in one block command.
 	MaxBlock = 100
-	// MaxContactsPage is the most rows of one reply to contacts.
+	// MaxContactsPage is the maximum number of contacts on one page.
 	MaxContactsPage = 500
-	// MaxProvider is the most bytes of device.provider, MaxPushToken of device.token.
+	// MaxProvider and MaxPushToken are the maximum lengths of device.provider and device.token, in bytes.
 	MaxProvider  = 32
 	MaxPushToken = 4 << 10
-	// OutboxWindow is the most entries that a device is given before it acks.
+	// OutboxWindow is the maximum number of unacknowledged entries that the server sends to a device.
 	OutboxWindow = 256
-	// AckEvery is how many entries a device may process before it acks.
+	// AckEvery is the maximum number of entries that a device processes between two acks.
 	AckEvery = 64
-	// Path is where the server takes WebSockets, Subprotocol what it speaks there.
+	// Path is the server's WebSocket endpoint, and Subprotocol is its WebSocket subprotocol.
 	Path        = "/v1/ws"
 	Subprotocol = "muster.v1.json"
-	// StreamPath is where it serves sessions without a WebSocket, CommandPath commands without a session.
+	// StreamPath serves sessions over server-sent events. CommandPath accepts commands without a session.
 	StreamPath  = "/v1/sse"
 	CommandPath = "/v1/command"
 )
 
-// Times that the server and the SDKs share.
+// Durations that the server and the SDKs share.
 const (
-	// MinTTL and MaxTTL bound every ttl_ms that is not 0; OutboxTTL stands for 0 in publish and notify_when.
+	// MinTTL and MaxTTL limit every nonzero ttl_ms. OutboxTTL is the default for publish and notify_when.
 	MinTTL    = 10 * time.Second
 	MaxTTL    = 30 * 24 * time.Hour
 	OutboxTTL = 7 * 24 * time.Hour
-	// ClientIDAge is how old the time inside a client id may be, ClientIDAhead how far ahead.
+	// ClientIDAge and ClientIDAhead limit how far the timestamp in a client ID can be in the past and in the future.
 	ClientIDAge   = 24 * time.Hour
 	ClientIDAhead = 10 * time.Minute
 )
@@ -133,15 +136,15 @@ var idBytes = func() (t [256]bool) {
 	return
 }()
 
-// WantUser says what ValidUser wants.
+// WantUser describes a valid user ID, for error messages.
 const WantUser = "must be 1 to 128 bytes of printable text with no leading or trailing space"
 
 // ErasedUser replaces the sender of an outbox entry when that user is erased. It is not a valid user ID.
 const ErasedUser = "."
 
-// ValidUser reports whether s can name a user: printable text of 1 to MaxID bytes, without a blank at either end, not . or .., which
-// no path can hold. Ids are compared by bytes; nothing is normalised. The character that decoders write for what they cannot read
-// is in none: it would make one user of several.
+// ValidUser reports whether s is a valid user ID: 1 to MaxID bytes of printable text, with no leading or trailing
+// space. "." and ".." are invalid because a URL path cannot hold them. U+FFFD is invalid because decoders substitute it
+// for malformed text, which would merge different users. IDs are compared bytewise, without normalization.
 func ValidUser(s string) bool {
 	if ValidID(s) {
 		return s != "." && s != ".."
@@ -159,19 +162,21 @@ func ValidUser(s string) bool {
 	return !unicode.IsSpace(first) && !unicode.IsSpace(last)
 }
 
-// Beside makes an id for a client whose application gives the id of one device to several, such as to all tabs of a
-// browser: "=" and 16 hex digits after the first 100 bytes.
-func Beside(device string) string { return fmt.Sprintf("%s%016x", stem(device), rand.Uint64()) }
+// Beside derives a unique device ID for one of several clients that share an ID, such as the tabs of a browser. It
+// appends "=" and 16 random hex digits to the first 100 bytes of device.
+func Beside(device string) string {
+	return fmt.Sprintf("%s%016x", derivedPrefix(device), rand.Uint64())
+}
 
-func stem(device string) string { return device[:min(len(device), 100)] + "=" }
+func derivedPrefix(device string) string { return device[:min(len(device), 100)] + "=" }
 
-// OfDevice reports whether id names a device, or one Beside it.
+// OfDevice reports whether id is device, or an ID that Beside has derived from it.
 func OfDevice(id, device string) bool {
-	tab, ok := strings.CutPrefix(id, stem(device))
+	tab, ok := strings.CutPrefix(id, derivedPrefix(device))
 	return id == device || ok && len(tab) == 16 && strings.Trim(tab, "0123456789abcdef") == ""
 }
 
-// ValidID reports whether s can name an app, device or room: [A-Za-z0-9._@+=-]{1,128}. Every build takes such users, too.
+// ValidID reports whether s is a valid app, device or room ID: [A-Za-z0-9._@+=-]{1,128}.
 func ValidID(s string) bool {
 	if len(s) == 0 || len(s) > MaxID {
 		return false

@@ -1,4 +1,4 @@
 package wire
 
-// MaxSeats is the most seats of a lobby.
+// MaxSeats is the maximum number of seats in a lobby.
 const MaxSeats = 1000

@@ -5,23 +5,23 @@ import (
 	"math"
 )
 
-// Bounds of exclusive groups, parties and matchmaking.
+// Limits for exclusive groups, parties and matchmaking.
 const (
-	MaxGroupSeats = 100     // that a user may have in one group
-	MaxParty      = 64      // users who come as one
-	MaxAttributes = 1 << 10 // bytes of JSON, also of regions
-	MaxClaim      = 200     // tickets
+	MaxGroupSeats = 100     // seats of one user in one group
+	MaxParty      = 64      // users in a party
+	MaxAttributes = 1 << 10 // bytes of JSON, for attributes and for regions
+	MaxClaim      = 200     // tickets in one queue.claim or queue.commit
 	MinTicketMs   = 10_000
 	MaxTicketMs   = 3_600_000
 )
 
-// WantAttributes says what ValidAttributes takes.
+// WantAttributes describes valid attributes, for error messages.
 const WantAttributes = "must be an object of strings and numbers, at most 1 KiB"
 
-// ValidPool reports that a name can be that of a pool, and so a part of the ids of its lobbies.
+// ValidPool reports whether name is a valid pool name. The name becomes part of the IDs of the pool's lobbies.
 func ValidPool(name string) bool { return ValidID(name) && len(name) <= MaxRoomKind }
 
-// ValidAttributes reports that JSON can be the attributes of a player.
+// ValidAttributes reports whether text is valid JSON for a player's attributes.
 func ValidAttributes(text []byte) bool {
 	var all map[string]any
 	if len(text) > MaxAttributes || json.Unmarshal(text, &all) != nil || all == nil {

@@ -6,7 +6,8 @@ const (
 	EventPushCancel  = "push.cancel"
 )
 
-// OutboxKey is the collapse key of pushes for entries of the outbox. That of a room is its id, which has a colon.
+// OutboxKey is the collapse key of pushes for outbox entries. A room's collapse key is its ID, which contains a colon
+// and so cannot collide.
 const OutboxKey = "outbox"
 
 // BadgeKey is the collapse key and the reason of a cancellation that only updates the badge. No notification has it.
@@ -24,16 +25,16 @@ const (
 // ClockLayout is the format of the start and end of quiet hours, for package time.
 const ClockLayout = "15:04"
 
-// PushEvent asks for a notification on the devices of a user, or takes one back.
+// PushEvent requests a notification on a user's devices, or cancels one.
 type PushEvent struct {
 	Devices     []PushDevice `json:"devices"`
-	CollapseKey string       `json:"collapse_key"`   // a later one with this key takes its place
-	Room        string       `json:"room,omitempty"` // none: it is about the outbox
+	CollapseKey string       `json:"collapse_key"`   // a later notification with this key replaces this one
+	Room        string       `json:"room,omitempty"` // empty for the outbox
 	Direct      bool         `json:"direct,omitempty"`
 	Epoch       string       `json:"epoch"`
 	Offset      uint64       `json:"offset"`
-	Unread      uint64       `json:"unread"`       // of this room, or the outbox
-	UnreadTotal uint64       `json:"unread_total"` // of all
+	Unread      uint64       `json:"unread"`       // in this room, or in the outbox
+	UnreadTotal uint64       `json:"unread_total"` // in all rooms and the outbox
 
 	Deleted      uint64 `json:"deleted,omitempty"`       // how many messages in Unread are deleted
 	DeletedTotal uint64 `json:"deleted_total,omitempty"` // likewise for UnreadTotal
@@ -42,17 +43,17 @@ type PushEvent struct {
 	Preview   string `json:"preview,omitempty"`
 	Mention   bool   `json:"mention,omitempty"`
 	Class     string `json:"class,omitempty"`      // normal, critical or presence
-	ClientID  string `json:"client_id,omitempty"`  // of an entry of the outbox, …
-	ExpiresAt int64  `json:"expires_at,omitempty"` // … and its end, Unix ms
+	ClientID  string `json:"client_id,omitempty"`  // the outbox entry's client ID
+	ExpiresAt int64  `json:"expires_at,omitempty"` // when the outbox entry expires, in Unix milliseconds
 
 	FromName    string `json:"from_name,omitempty"`    // from the sender's profile
 	FromPicture string `json:"from_picture,omitempty"` // likewise
-	Title       string `json:"title,omitempty"`        // of the room
+	Title       string `json:"title,omitempty"`        // the room's title
 
 	Lobby      string `json:"lobby,omitempty"`       // the lobby that has sent the outbox entry
 	LobbyEvent string `json:"lobby_event,omitempty"` // what the lobby reports, such as LobbyInvited
 
-	Reason string `json:"reason,omitempty"` // of a cancel: read, deleted, gone or badge
+	Reason string `json:"reason,omitempty"` // why a notification is canceled: read, deleted, gone or badge
 }
 
 // Badge returns the user's unread total without deleted messages.
@@ -61,7 +62,7 @@ func (e *PushEvent) Badge() uint64 { return e.UnreadTotal - e.DeletedTotal }
 // UnreadVisible returns the unread count of the room or the outbox without deleted messages.
 func (e *PushEvent) UnreadVisible() uint64 { return e.Unread - e.Deleted }
 
-// PushDevice is a device as a push service reaches it.
+// PushDevice is a device's address at a push service.
 type PushDevice struct {
 	Device   string `json:"device"`
 	Provider string `json:"provider"`

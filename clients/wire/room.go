@@ -7,17 +7,17 @@ import (
 	"strings"
 )
 
-// ValidRoom reports whether s can name a room that lasts: its kind, a colon, and the rest, both of the characters of
-// ValidID.
+// ValidRoom reports whether s is a valid ID for a persistent room: a kind, a colon and a name. The kind and the name
+// must each satisfy ValidID.
 func ValidRoom(s string) bool {
 	kind, name, ok := strings.Cut(s, ":")
 	return ok && len(s) <= MaxID && len(kind) <= MaxRoomKind && ValidID(kind) && ValidID(name)
 }
 
-// ActionsKind is the kind of the rooms in which a server keeps its action logs. No valid id has it.
+// ActionsKind is the kind of the rooms in which a server keeps its action logs. No valid room ID has this kind.
 const ActionsKind = "$actions"
 
-// RoomName is a name that follows from what a room is made of, so that whoever says the same again means the same room.
+// RoomName derives a room ID from a hash of the given parts, so that repeating a request addresses the same room.
 func RoomName(kind string, of ...string) string {
 	quoted := append(make([]byte, 0, 128), '[')
 	for i, part := range of {
@@ -32,22 +32,22 @@ func RoomName(kind string, of ...string) string {
 
 var lowerBase32 = base32.NewEncoding("abcdefghijklmnopqrstuvwxyz234567")
 
-// DirectRoom is the room that two users have for themselves.
+// DirectRoom returns the ID of the direct room of two users, in either order.
 func DirectRoom(a, b string) string { return RoomName(DirectKind, min(a, b), max(a, b)) }
 
-// KindOf is the kind of a room that lasts.
+// KindOf returns the kind of a persistent room.
 func KindOf(room string) string {
 	kind, _, _ := strings.Cut(room, ":")
 	return kind
 }
 
-// Written is the part of a command that says what a message is to say.
+// Written holds the fields of a command that sends or edits a message. Body and Preview point into the command.
 type Written struct {
 	Room, User, ClientID string
 	Body, Preview        *string
 }
 
-// WrittenBy is nil for a command that writes nothing.
+// WrittenBy returns the message content of a command, or nil if it has none.
 func WrittenBy(c *Command) *Written {
 	if m := c.GetSend(); m != nil {
 		return &Written{m.Room, m.User, m.ClientId, &m.Body, &m.Preview}
@@ -61,7 +61,7 @@ func WrittenBy(c *Command) *Written {
 	return nil
 }
 
-// The modes of a room that lasts: how much those who are in it are told of each other.
+// The modes of a persistent room, which determine how much detail its occupants receive about each other.
 const (
 	ModeFull    = "full"
 	ModeMerged  = "merged"

@@ -9,21 +9,21 @@ import (
 	"unicode/utf8"
 )
 
-// scanner checks the grammar of JSON text (RFC 8259) without building anything.
-// After it has passed a text, every error of the decoder is an error of a field.
+// scanner checks the grammar of JSON text (RFC 8259) without building values. Once a text has passed, any decoding
+// error must be a field error.
 type scanner struct {
-	s   []byte
-	i   int
-	why string // "" while the text is sound
-	// half is where a string has a surrogate without its other half. The grammar allows it, and programs that cut a text
-	// within an emoji write it, but no text has it in UTF-8.
-	half int  // where; 0: there is none
-	mend bool // s is the scanner's own, and gets another character there
+	s       []byte
+	i       int
+	failure string // the first error; "" while the text is valid
+	// The grammar allows lone surrogates, and programs that truncate text inside an emoji produce them, but UTF-8
+	// cannot represent them.
+	surrogate int  // the offset after the last lone surrogate; 0 if there is none
+	repair    bool // replace lone surrogates in s, which must be a private copy
 }
 
-// checkJSON checks that s is one JSON value, valid UTF-8, at most depth deep, with nothing
-// but white space around it; half is the scanner's.
-func checkJSON(s []byte, depth int) (half int, err *SyntaxError) {
+// checkJSON checks that s is one JSON value in valid UTF-8, nested at most depth deep, with only white space around it.
+// It also returns the offset after the last lone surrogate, or 0.
+func checkJSON(s []byte, depth int) (surrogate int, err *SyntaxError) {
 	x := scanner{s: s}
 	if !utf8.Valid(s) {
 		return 0, &SyntaxError{Reason: "invalid UTF-8"}
@@ -31,35 +31,35 @@ func checkJSON(s []byte, depth int) (half int, err *SyntaxError) {
 	x.space()
 	x.value(depth)
 	x.space()
-	if x.why == "" && x.i < len(s) {
-		x.why = "something follows the JSON value"
+	if x.failure == "" && x.i < len(s) {
+		x.failure = "something follows the JSON value"
 	}
-	if x.why != "" {
-		return 0, &SyntaxError{Offset: x.i, Reason: x.why}
+	if x.failure != "" {
+		return 0, &SyntaxError{Offset: x.i, Reason: x.failure}
 	}
-	return x.half, nil
+	return x.surrogate, nil
 }
 
-// soundJSON is checkJSON without the reason, and refuses half characters.
-func soundJSON(s []byte, depth int) bool {
+// validJSON reports whether s passes checkJSON and has no lone surrogates.
+func validJSON(s []byte, depth int) bool {
 	x := scanner{s: s}
 	x.space()
 	x.value(depth)
 	x.space()
-	return x.why == "" && x.half == 0 && x.i == len(s) && utf8.Valid(s)
+	return x.failure == "" && x.surrogate == 0 && x.i == len(s) && utf8.Valid(s)
 }
 
-// mended is JSON text with U+FFFD in place of half characters; nil: something else is wrong with it.
-func mended(text string) []byte {
-	x := scanner{s: []byte(text), mend: true}
+// repairSurrogates returns JSON text with its lone surrogates replaced by U+FFFD, or nil if it is otherwise invalid.
+func repairSurrogates(text string) []byte {
+	x := scanner{s: []byte(text), repair: true}
 	x.value(MaxRawDepth)
-	if x.why != "" || !soundJSON(x.s, MaxRawDepth) {
+	if x.failure != "" || !validJSON(x.s, MaxRawDepth) {
 		return nil
 	}
 	return x.s
 }
 
-// Nested is how deep JSON text nests, whatever is before, between and behind its values.
+// Nested returns the maximum nesting depth of JSON text. It does not validate the text, which can hold several values.
 func Nested(text []byte) (most int) {
 	depth, quoted := 0, false
 	for i := 0; i < len(text); i++ {
@@ -81,11 +81,12 @@ func Nested(text []byte) (most int) {
 
 const halfCharacter = "half a character, as of an emoji that was cut in two (a lone surrogate)"
 
-// BadValue says why the application's JSON text would not reach its readers, or "": who takes one asks before it answers.
+// BadValue returns why application JSON could not be delivered to clients, or "" if it can. Call it before accepting
+// such a value.
 func BadValue(text []byte) string {
-	half, err := checkJSON(text, MaxRawDepth)
+	surrogate, err := checkJSON(text, MaxRawDepth)
 	switch {
-	case err == nil && half > 0:
+	case err == nil && surrogate > 0:
 		return halfCharacter
 	case err == nil:
 		return ""
@@ -95,28 +96,29 @@ func BadValue(text []byte) string {
 	return "not valid JSON: " + err.Error()
 }
 
-// HalfCharacter finds a string with half a character in JSON text, and says where and that it is one; nil: there is none,
-// or the text is no JSON.
+// HalfCharacter returns an error with the path of a string that has a lone surrogate. It returns nil if there is none,
+// or if the text is not valid JSON.
 func HalfCharacter(text []byte) *FieldError {
 	if !bytes.Contains(text, []byte(`\u`)) {
 		return nil
 	}
 	x := scanner{s: text}
 	x.space()
-	x.value(10_000) // no more is JSON to encoding/json
-	if x.why != "" || x.half == 0 {
+	x.value(10_000) // the depth limit of encoding/json
+	if x.failure != "" || x.surrogate == 0 {
 		return nil
 	}
-	return halfAt(text, x.half)
+	return surrogateError(text, x.surrogate)
 }
 
-func halfAt(text []byte, i int) *FieldError {
+func surrogateError(text []byte, i int) *FieldError {
 	return &FieldError{Path: pathTo(text, i), Reason: halfCharacter}
 }
 
-// pathTo is where the byte at stands in sound JSON: connect.rooms[0].info. In a name it is the path of its object.
+// pathTo returns the path of the byte at offset at in valid JSON, such as connect.rooms[0].info. Inside a key, it
+// returns the path of the key's object.
 func pathTo(text []byte, at int) string {
-	var names []string // of what is open: an object's present field, an array's present element
+	var names []string // the current field or index of each open object or array
 	for i := 0; i < at; i++ {
 		last := len(names) - 1
 		switch c := text[i]; c {
@@ -166,8 +168,8 @@ func (x *scanner) space() {
 }
 
 func (x *scanner) fail(why string) {
-	if x.why == "" {
-		x.why = why
+	if x.failure == "" {
+		x.failure = why
 	}
 }
 
@@ -184,7 +186,7 @@ func (x *scanner) value(depth int) {
 		}
 		x.i++
 		x.space()
-		if x.peek() == c+2 { // '}' and ']' stand two after '{' and '['
+		if x.peek() == c+2 { // in ASCII, '}' is '{'+2 and ']' is '['+2
 			x.i++
 			return
 		}
@@ -200,14 +202,14 @@ func (x *scanner) value(depth int) {
 	}
 }
 
-// elements scans what stands between the brackets, and the closing one.
+// elements scans the contents of an object or array, and its closing bracket.
 func (x *scanner) elements(open byte, depth int) {
-	for x.why == "" {
+	for x.failure == "" {
 		if open == '{' {
 			x.space()
 			x.str()
 			x.space()
-			x.want(':')
+			x.expect(':')
 		}
 		x.space()
 		x.value(depth)
@@ -216,12 +218,12 @@ func (x *scanner) elements(open byte, depth int) {
 			x.i++
 			return
 		}
-		x.want(',')
+		x.expect(',')
 	}
 }
 
-func (x *scanner) want(c byte) {
-	if x.why != "" {
+func (x *scanner) expect(c byte) {
+	if x.failure != "" {
 		return
 	}
 	if x.peek() != c {
@@ -240,8 +242,8 @@ func (x *scanner) word(w string) {
 }
 
 func (x *scanner) str() {
-	x.want('"')
-	for x.why == "" {
+	x.expect('"')
+	for x.failure == "" {
 		switch x.i = skipPlain(x.s, x.i); {
 		case x.i == len(x.s):
 			x.fail("string without an end")
@@ -262,37 +264,37 @@ func (x *scanner) escape() {
 	case '"', '\\', '/', 'b', 'f', 'n', 'r', 't':
 		x.i++
 	case 'u':
-		switch r := x.unit(); {
+		switch r := x.codeUnit(); {
 		case r < 0:
 			x.fail("bad \\u escape in a string")
 		case r >= 0xDC00 && r < 0xE000:
-			x.found(x.i)
+			x.recordSurrogate(x.i)
 		case r >= 0xD800 && r < 0xDC00:
 			after := x.i
 			if x.peek() == '\\' {
 				x.i++
-				if low := x.unit(); low >= 0xDC00 && low < 0xE000 {
+				if low := x.codeUnit(); low >= 0xDC00 && low < 0xE000 {
 					return
 				}
 			}
 			x.i = after
-			x.found(after)
+			x.recordSurrogate(after)
 		}
 	default:
 		x.fail("bad escape in a string")
 	}
 }
 
-// found notes half a character, which ends at i.
-func (x *scanner) found(i int) {
-	x.half = i
-	if x.mend {
+// recordSurrogate records a lone surrogate that ends at offset i.
+func (x *scanner) recordSurrogate(i int) {
+	x.surrogate = i
+	if x.repair {
 		copy(x.s[i-4:i], "fffd")
 	}
 }
 
-// unit reads uXXXX; -1 if it is none.
-func (x *scanner) unit() int {
+// codeUnit reads uXXXX and returns its value, or -1 if it is malformed.
+func (x *scanner) codeUnit() int {
 	if len(x.s)-x.i < 5 || x.s[x.i] != 'u' {
 		return -1
 	}
@@ -362,7 +364,7 @@ func skipPlain(s []byte, i int) int {
 	return i
 }
 
-// appendCompact appends sound JSON text without its white space.
+// appendCompact appends valid JSON text without its white space.
 func appendCompact(b, s []byte) []byte {
 	copied := 0
 	for i := 0; i < len(s); i++ {

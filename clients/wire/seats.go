@@ -2,21 +2,21 @@ package wire
 
 import "google.golang.org/protobuf/proto"
 
-// Spectator is the type of seats that all lobbies have beside their capacity.
+// Spectator is a seat type that every lobby has. These seats do not count toward its capacity.
 const Spectator = "spectator"
 
 // Limits of seats.
 const (
 	MaxSpectators = 100
 	MaxSeatTypes  = 32
-	MaxSeatType   = 32 // bytes of its name
-	MaxGroup      = 64 // users who are given seats together
+	MaxSeatType   = 32 // bytes in a type's name
+	MaxGroup      = 64 // users who are seated together
 	MaxMoves      = 100
 	MaxBuild      = 64
 	MaxMemberData = 4 << 10
 )
 
-// ChangeSettings takes over what a change names, as a room does.
+// ChangeSettings merges change into of, as a room does. A lobby's seat types are replaced, not appended to.
 func ChangeSettings(of, change *RoomSettings) {
 	if of.Lobby != nil && len(change.GetLobby().GetTypes()) > 0 {
 		of.Lobby.Types = nil

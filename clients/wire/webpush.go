@@ -1,4 +1,4 @@
 package wire
 
-// WebPush is the provider under which a device registers the subscription of its browser.
+// WebPush is the provider name with which a device registers a browser's push subscription.
 const WebPush = "webpush"

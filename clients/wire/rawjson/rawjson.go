@@ -39,8 +39,8 @@ func Compact(text string) string {
 type value struct {
 	kind   jx.Type
 	text   string            // a decoded string, or the literal of a number, a boolean or null
-	items  []*value          // of an array
-	keys   []string          // of an object, in order; includes those that were deleted
+	items  []*value          // an array's elements
+	keys   []string          // an object's keys, in order, including deleted ones
 	fields map[string]*value // nil for a deleted key
 }
 

@@ -11,13 +11,13 @@ import (
 	"muster/clients/wire"
 )
 
-// What the document does not say in a form for programs.
+// Facts that the OpenAPI document does not state in a machine-readable form.
 var (
-	// unrepeatable operations would be done twice.
+	// unrepeatable lists the operations that a retry would apply twice.
 	unrepeatable = []string{"cast"}
-	// wrapped operations have a method that is written by hand around the generated one.
+	// wrapped lists the operations that have a hand-written method around the generated one.
 	wrapped = []string{"publish"}
-	// zeroCounts is x-zero-counts for fields that are not of the protocol.
+	// zeroCounts lists the fields outside the protocol for which 0 differs from absent, like x-zero-counts.
 	zeroCounts = []string{"SetClaimRequest.priority"}
 )
 
@@ -33,7 +33,7 @@ type schema struct {
 	ZeroCounts         bool            `json:"x-zero-counts"`
 }
 
-// kind is the type of a schema; that it may be null is left out.
+// kind is a schema's type, ignoring whether it is nullable.
 type kind string
 
 func (k *kind) UnmarshalJSON(text []byte) error {
@@ -51,7 +51,7 @@ type content struct {
 
 func (c content) json() *schema { return c.Content["application/json"].Schema }
 
-type described struct {
+type operationSpec struct {
 	OperationID, Summary, Description string
 	Parameters                        []struct {
 		Name, In, Description string
@@ -62,7 +62,7 @@ type described struct {
 	Responses   map[string]content
 }
 
-// api is the document as both languages need it.
+// api is the parsed document, from which both languages are generated.
 type api struct {
 	components map[string]*schema
 	operations []*operation
@@ -71,19 +71,19 @@ type api struct {
 
 type operation struct {
 	name, doc, method, path string
-	args                    []field // in the path, in its order
-	request                 *object // query and body; nil: it has neither
-	answer                  *value  // nil: it says nothing
-	body, stream            bool    // it sends JSON; its answer is none
-	asUser, id              bool    // it may be made in a user's name; a client id makes it happen once
+	args                    []field // the path parameters, in order
+	request                 *object // the query and body fields; nil if there are none
+	response                *value  // nil if the response is empty
+	body, stream            bool    // the request has a JSON body; the response is not JSON
+	asUser, id              bool    // it can act on behalf of a user; a client ID makes it idempotent
 	queryID                 bool    // it takes a client_id in the query
 	once, wrapped           bool
 }
 
 type object struct {
-	name, doc string
-	fields    []field
-	answered  bool // it is a part of some answer
+	name, doc  string
+	fields     []field
+	inResponse bool // the object appears in some response
 }
 
 type field struct {
@@ -92,19 +92,19 @@ type field struct {
 	required, query, zeroCounts bool
 }
 
-// value is a type: one of JSON's, a map, or "" for any.
+// value describes a type. Its kind is a JSON type, "map", or "" for any value.
 type value struct {
-	kind  kind
-	name  string // of an object
-	of    *value // of an array or a map
-	words []string
+	kind kind
+	name string // an object's type name
+	of   *value // the element type of an array or a map
+	enum []string
 }
 
 func sorted[T any](m map[string]T) []string { return slices.Sorted(maps.Keys(m)) }
 
-func read(text []byte) (*api, error) {
+func parseDocument(text []byte) (*api, error) {
 	var doc struct {
-		Paths      map[string]map[string]described
+		Paths      map[string]map[string]operationSpec
 		Components struct{ Schemas map[string]*schema }
 	}
 	if err := json.Unmarshal(text, &doc); err != nil {
@@ -128,7 +128,7 @@ func read(text []byte) (*api, error) {
 
 var placeholder = regexp.MustCompile(`(\w+)/\{(\w+)\}`)
 
-func (a *api) operation(method, path string, d described) *operation {
+func (a *api) operation(method, path string, d operationSpec) *operation {
 	o := &operation{
 		name: pascal(d.OperationID), doc: sentences(d.Summary, d.Description), method: method, path: path,
 		once: slices.Contains(unrepeatable, d.OperationID), wrapped: slices.Contains(wrapped, d.OperationID),
@@ -141,7 +141,7 @@ func (a *api) operation(method, path string, d described) *operation {
 			inPath[p.Name] = v
 		case p.Name == "user" && strings.HasPrefix(p.Description, "The user to act as"):
 			o.asUser = true
-		case p.Name == "client_id": // an option, so that an operation without other fields needs no request
+		case p.Name == "client_id": // a client option, so that an operation without other fields needs no request
 			o.queryID = true
 		case p.In == "query" && p.Name != "app":
 			f := field{name: p.Name, doc: p.Description, value: v, required: p.Required, query: true}
@@ -167,7 +167,7 @@ func (a *api) operation(method, path string, d described) *operation {
 	case ok.json() == nil:
 		o.stream = ok.Content != nil
 	case !strings.HasSuffix(ok.json().Ref, "/Empty"):
-		o.answer = a.value(ok.json(), o.name+"Reply", true)
+		o.response = a.value(ok.json(), o.name+"Reply", true)
 	}
 	return o
 }
@@ -184,7 +184,7 @@ func (a *api) resolve(s *schema) *schema {
 	return s
 }
 
-// nameOf is what the type of a schema is called; "": it has no name of its own.
+// nameOf returns the type name of a schema, or "" if it is anonymous.
 func (a *api) nameOf(s *schema) string {
 	name := strings.TrimPrefix(s.Ref, references)
 	if s.Title != "" {
@@ -197,7 +197,7 @@ func (a *api) nameOf(s *schema) string {
 	return short
 }
 
-// value reads a type, and notes the objects in it. One without a name gets that of its place.
+// value converts a schema to a type, and registers the objects in it. An anonymous object is named after its place.
 func (a *api) value(s *schema, place string, answered bool) *value {
 	if name := a.nameOf(s); name != "" {
 		place = name
@@ -209,14 +209,14 @@ func (a *api) value(s *schema, place string, answered bool) *value {
 		v.of = a.value(s.Items, place+"Item", answered)
 	case s.Type == "string":
 		for _, word := range s.Enum {
-			v.words = append(v.words, fmt.Sprint(word))
+			v.enum = append(v.enum, fmt.Sprint(word))
 		}
 	case s.Type != "object":
 	case len(s.Properties) > 0:
 		v.name = place
-		if known := a.objects[place]; place != "Error" && (known == nil || answered && !known.answered) {
-			o := &object{name: place, answered: answered}
-			if s.Title == "" { // else it is about the field
+		if known := a.objects[place]; place != "Error" && (known == nil || answered && !known.inResponse) {
+			o := &object{name: place, inResponse: answered}
+			if s.Title == "" { // otherwise the description is that of the field
 				o.doc = s.Description
 			}
 			a.objects[place] = o

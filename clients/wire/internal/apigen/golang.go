@@ -41,8 +41,8 @@ func (o *operation) golang(w *bytes.Buffer) {
 	switch {
 	case o.stream:
 		results, how = "(io.ReadCloser, error)", "c.stream(ctx"
-	case o.answer != nil:
-		answer := o.answer.golang(true)
+	case o.response != nil:
+		answer := o.response.golang(true)
 		results, how = "("+answer+", error)", "ask["+answer+"](ctx, c"
 	}
 	fmt.Fprintf(w, "\n%sfunc (c *Client) %s(%s) %s {\nreturn %s, call{\n%s})\n}\n",
@@ -50,7 +50,7 @@ func (o *operation) golang(w *bytes.Buffer) {
 		name, params, results, how, o.goCall())
 }
 
-// goCall is the fields of a call of the package.
+// goCall returns the fields of the operation's backend.call literal.
 func (o *operation) goCall() string {
 	var args, query []string
 	for _, arg := range o.args {
@@ -67,7 +67,7 @@ func (o *operation) goCall() string {
 		when(o.asUser, "asUser: true,\n") + when(o.once, "once: true,\n") + when(o.queryID, "queryID: true,\n")
 }
 
-// query names the fields of the request that go into the URL.
+// query returns the names of the request fields that go into the URL.
 func (o *operation) query() (names []string) {
 	if o.request != nil {
 		for _, f := range o.request.fields {
@@ -93,10 +93,10 @@ func (o *object) golang(w *bytes.Buffer) {
 		if f.query {
 			tag = "-"
 		}
-		words := when(f.value.words != nil, "One of "+strings.Join(f.value.words, ", "))
+		words := when(f.value.enum != nil, "One of "+strings.Join(f.value.enum, ", "))
 		pointer := when(f.zeroCounts || f.value.kind == "object" && !f.required, "*")
 		fmt.Fprintf(w, "%s%s %s%s `json:%q`\n", wrap("//", sentences(f.doc, words)), pascal(f.name), pointer,
-			f.value.golang(o.answered), tag)
+			f.value.golang(o.inResponse), tag)
 	}
 	w.WriteString("}\n")
 }

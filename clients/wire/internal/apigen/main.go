@@ -1,4 +1,4 @@
-// Apigen writes the operations and types of the server packages, for Go and for TypeScript, from the OpenAPI document.
+// Apigen generates the operations and types of the Go and TypeScript server SDKs from the OpenAPI document.
 // Run it in the root of the repository.
 package main
 
@@ -26,13 +26,13 @@ func main() {
 	}
 }
 
-// generate returns the files by their names below root.
+// generate returns the contents of the generated files, by path relative to root.
 func generate(root string) (map[string][]byte, error) {
 	text, err := os.ReadFile(filepath.Join(root, source))
 	if err != nil {
 		return nil, err
 	}
-	a, err := read(text)
+	a, err := parseDocument(text)
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func generate(root string) (map[string][]byte, error) {
 	return map[string][]byte{"clients/go/backend/api.go": code, "clients/js/src/server/api.ts": a.typescript()}, err
 }
 
-// pascal makes a name as Go spells it of words such as client_id or set-status.
+// pascal converts a name such as client_id or set-status to an exported Go name.
 func pascal(words string) (name string) {
 	for _, w := range strings.FieldsFunc(strings.ToLower(words), func(r rune) bool { return r == '_' || r == '-' }) {
 		switch w {
@@ -55,7 +55,7 @@ func pascal(words string) (name string) {
 
 func camel(name string) string { return strings.ToLower(name[:1]) + name[1:] }
 
-// sentences joins those that are there, each with a full stop.
+// sentences joins the non-empty parts, and ends each with a period.
 func sentences(parts ...string) (text string) {
 	for _, p := range parts {
 		if p != "" {

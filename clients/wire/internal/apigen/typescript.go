@@ -74,8 +74,8 @@ func (o *operation) typescript(w *bytes.Buffer) {
 	switch {
 	case o.stream:
 		answer = "Response"
-	case o.answer != nil:
-		answer = o.answer.typescript()
+	case o.response != nil:
+		answer = o.response.typescript()
 	}
 	call := fmt.Sprintf("method: %q, path: %q", o.method, o.path) +
 		when(args != nil, ", args: ["+strings.Join(args, ", ")+"]") +
@@ -87,8 +87,8 @@ func (o *operation) typescript(w *bytes.Buffer) {
 		jsdoc("  ", o.doc), camel(o.name), params, answer, call, request)
 }
 
-// needs says whether a field must be there. The package makes the client id that a request lacks.
-func (o *object) needs(f field) bool { return f.required && (o.answered || f.name != "client_id") }
+// needs reports whether a field is required in TypeScript. A request's client ID is not, because the SDK generates it.
+func (o *object) needs(f field) bool { return f.required && (o.inResponse || f.name != "client_id") }
 
 func (o *object) typescript(w *bytes.Buffer) {
 	fmt.Fprintf(w, "\n%sexport interface %s {\n", jsdoc("", o.doc), o.name)
@@ -104,14 +104,14 @@ func (v *value) typescript() string {
 		return "Refusal"
 	case v.kind == "object":
 		return v.name
-	case v.kind == "array" && v.of.words != nil:
+	case v.kind == "array" && v.of.enum != nil:
 		return "(" + v.of.typescript() + ")[]"
 	case v.kind == "array":
 		return v.of.typescript() + "[]"
 	case v.kind == "map":
 		return "Record<string, " + v.of.typescript() + ">"
-	case v.words != nil:
-		return quoted(v.words, " | ")
+	case v.enum != nil:
+		return quoted(v.enum, " | ")
 	case v.kind == "integer":
 		return "number"
 	case v.kind == "":

@@ -17,7 +17,7 @@ const (
 	exception = "//copy:without "
 )
 
-// write returns the copies of a package.
+// write returns the source of a package's copies.go.
 func (m *module) write(dir string) ([]byte, error) {
 	p, err := m.load(dir)
 	if err != nil {
@@ -50,7 +50,7 @@ func (m *module) write(dir string) ([]byte, error) {
 	return format.Source(append([]byte(head), body.Bytes()...))
 }
 
-// copy appends the function that copies what two structs have alike, and returns the imports that it needs.
+// copy appends the function that copies the fields that two structs share, and returns the imports that it needs.
 func (m *module) copy(w *bytes.Buffer, f *file, fn *ast.FuncDecl, words []string) (imports []string, err error) {
 	at := fmt.Sprintf("%s: %s", f.name, fn.Name.Name)
 	if len(words) != 3 || words[1] != "from" && words[1] != "of" {
@@ -72,7 +72,7 @@ func (m *module) copy(w *bytes.Buffer, f *file, fn *ast.FuncDecl, words []string
 	}
 	name := strings.ToUpper(fn.Name.Name[:1]) + fn.Name.Name[1:]
 	fmt.Fprintf(w, "\nfunc copy%s(to *%s, from *%s) {\n", name, words[0], words[2])
-	byHand, err := done(fn)
+	byHand, err := handledFields(fn)
 	wrong := []error{err}
 	for i, side := range sides {
 		for _, x := range side {
@@ -98,8 +98,9 @@ func (m *module) copy(w *bytes.Buffer, f *file, fn *ast.FuncDecl, words []string
 	return imports, nil
 }
 
-// done are the fields that a function sets, and those that it reads. What its comment excepts is in both.
-func done(fn *ast.FuncDecl) (fields [2]map[string]bool, err error) {
+// handledFields returns the fields that a function sets, and those that it reads. Fields that a copy:without line names
+// are in both sets.
+func handledFields(fn *ast.FuncDecl) (fields [2]map[string]bool, err error) {
 	set, read := map[string]bool{}, map[string]bool{}
 	for _, c := range fn.Doc.List {
 		if text, ok := strings.CutPrefix(c.Text, exception); ok {
@@ -135,7 +136,7 @@ func done(fn *ast.FuncDecl) (fields [2]map[string]bool, err error) {
 	return [2]map[string]bool{set, read}, err
 }
 
-// get is how a field is read: of a message that may be nil, by its method.
+// get returns the selector that reads a field. For a protobuf message it is the getter, because the message may be nil.
 func (f field) get() string {
 	if f.message && !strings.HasPrefix(f.typ, "*") {
 		return "Get" + f.name + "()"
@@ -143,7 +144,7 @@ func (f field) get() string {
 	return f.name
 }
 
-// dir is where a package of this module is; "" if it is none.
+// dir returns the directory of an imported package, or "" if it is outside this module.
 func (m *module) dir(imported string) string {
 	in, ok := strings.CutPrefix(imported, "muster/")
 	if !ok {

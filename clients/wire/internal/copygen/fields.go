@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// module reads packages as they are asked for. It needs their syntax alone, so that it works while they do not build.
+// module loads packages on demand. It only parses them, so it works even while they do not compile.
 type module struct {
 	root     string
 	packages map[string]*pkg // by directory
@@ -31,10 +31,10 @@ type file struct {
 	pkg     *pkg
 }
 
-// field is one of a struct, or of one that it embeds.
+// field is a field of a struct, or of a struct that it embeds.
 type field struct {
 	name, typ string
-	message   bool // of a generated message
+	message   bool // the struct is a generated protobuf message
 }
 
 func (m *module) load(dir string) (*pkg, error) {
@@ -69,7 +69,7 @@ func (m *module) load(dir string) (*pkg, error) {
 	return p, nil
 }
 
-// fields are those of a struct that a file names.
+// fields returns the fields of the struct that name refers to in f.
 func (m *module) fields(f *file, name string) ([]field, error) {
 	p := f.pkg
 	if in, rest, ok := strings.Cut(name, "."); ok {
@@ -111,7 +111,7 @@ func (m *module) flat(f *file, s *ast.StructType) (all []field, err error) {
 			}
 			all = append(all, embedded...)
 		}
-		if local.MatchString(typ) { // a type of this package is not that of another with its name
+		if local.MatchString(typ) { // qualify local types, which differ from other packages' types of that name
 			typ = f.pkg.name + ": " + typ
 		}
 		for _, n := range x.Names {

@@ -1,13 +1,13 @@
-// Command copygen writes the copies between structs that say the same in two places, such as the core's claim and the
-// one on the line. The comment
+// Command copygen generates the code that copies fields between two structs that hold the same data, such as a claim in
+// an actor and in a message between nodes. Put directives like these on a function:
 //
 //	//copy:fields link.Claim from presence.Claim
-//	//copy:without Durable: all that is said here is
+//	//copy:without Durable: every claim in this message is durable
 //
-// at a function claimOut puts copyClaimOut into copies.go of its package, which copies each field that has one name and
-// type in both structs. The function calls it and does the rest: it has to set or read every other field itself, unless
-// a line says why there is none on the other side. So a field that was added in one place only is an error here, and in
-// the test of this package. With "of" for "from" the second struct may have more.
+// For a function claimOut, copygen writes copyClaimOut to the package's copies.go. It copies each field that has the
+// same name and type in both structs. claimOut calls it, and must itself set or read every other field, unless a
+// copy:without line explains why the field has no counterpart. A field that is added to only one struct therefore fails
+// both the generator and its test. With "of" instead of "from", the second struct can have extra fields.
 package main
 
 import (
@@ -22,7 +22,7 @@ import (
 	"strings"
 )
 
-// output is the file that each package has its copies in.
+// output is the name of the generated file in each package.
 const output = "copies.go"
 
 func main() {
@@ -38,7 +38,7 @@ func main() {
 	}
 }
 
-// generate returns what the files of copies of a module have to be.
+// generate returns the expected contents of all generated files in a module, by path.
 func generate(root string) (map[string][]byte, error) {
 	m := &module{root: root, packages: map[string]*pkg{}}
 	dirs := map[string]bool{}

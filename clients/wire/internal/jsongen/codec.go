@@ -51,7 +51,7 @@ func writeEnum(g *protogen.GeneratedFile, e *protogen.Enum) {
 	g.P()
 }
 
-// call names the encoder's and the decoder's function for a field.
+// call returns the names of the functions that encode and decode a field.
 func call(f *protogen.Field) (enc, dec string, err error) {
 	kind, list, opt := f.Desc.Kind(), f.Desc.IsList(), f.Desc.HasOptionalKeyword()
 	switch {

@@ -50,8 +50,7 @@ func main() {
 	})
 }
 
-// jsonName is the field's name on the wire: its json_name where the schema sets
-// one, else its name as it stands (snake_case).
+// jsonName returns the field's name on the wire: its json_name if the schema sets one, or else its snake_case name.
 func jsonName(f *protogen.Field) string {
 	name := string(f.Desc.Name())
 	if json := f.Desc.JSONName(); json != camel(name) {
@@ -60,7 +59,7 @@ func jsonName(f *protogen.Field) string {
 	return name
 }
 
-// camel is the json_name that protoc gives to a field whose schema sets none.
+// camel returns the json_name that protoc gives to a field whose schema sets none.
 func camel(name string) string {
 	words := strings.Split(name, "_")
 	for i, word := range words {
@@ -74,7 +73,7 @@ func camel(name string) string {
 // wordStart matches a capital letter inside a name.
 var wordStart = regexp.MustCompile(`\B[A-Z]`)
 
-// enumName is the wire's word for an enum value: lower case, without the enum's prefix.
+// enumName returns an enum value's name on the wire: lower case, without the enum's prefix.
 func enumName(e *protogen.Enum, v *protogen.EnumValue) string {
 	prefix := strings.ToUpper(wordStart.ReplaceAllString(string(e.Desc.Name()), "_$0")) + "_"
 	return strings.ToLower(strings.TrimPrefix(string(v.Desc.Name()), prefix))

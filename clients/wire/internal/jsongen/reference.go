@@ -17,7 +17,7 @@ var head string
 type reference struct {
 	g        *protogen.GeneratedFile
 	messages map[string]*protogen.Message
-	objects  []*protogen.Message // referred to, in order of first mention
+	objects  []*protogen.Message // the referenced messages, in order of first mention
 	words    []*protogen.Enum
 	listed   map[string]bool
 }

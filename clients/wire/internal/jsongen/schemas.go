@@ -8,7 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// schema is a JSON schema. One that refers to a message has nothing but its name.
+// schema is a JSON schema. A reference to a message has only the message's name.
 type schema struct {
 	Type        string             `json:"type,omitempty"`
 	Message     string             `json:"message,omitempty"`
