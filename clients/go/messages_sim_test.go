@@ -13,6 +13,7 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
+	"muster/lab/testkit/simtest"
 )
 
 // logWorld is a server with one room, where others write, too. It loses sockets, pushes and answers, doubles
@@ -47,19 +48,17 @@ func TestMessagesSim(t *testing.T) {
 		seeds = 10
 	}
 	total := map[string]int{}
-	for seed := range seeds {
+	simtest.Run(t, simtest.Options{Seeds: seeds, IgnoreShort: true}, func(t *testing.T, seed uint64) (_, _ string) {
 		bubble(t, func(t *testing.T, srv *server) {
 			w := &logWorld{
-				t: t, r: rand.New(rand.NewPCG(seed, 7)), epoch: 1, log: []string{"made"}, ids: map[string]int{},
+				t: t, r: rand.New(rand.NewPCG(seed-1, 7)), epoch: 1, log: []string{"made"}, ids: map[string]int{},
 				count: total,
 				sent:  map[string]*Sending{},
 			}
 			w.play(srv)
 		})
-		if t.Failed() {
-			t.Fatalf("seed %d", seed)
-		}
-	}
+		return "", "" // goroutines and jitter make each run different, so there is no trace to compare
+	})
 	for _, what := range []string{
 		"lost push", "double", "late", "cut", "cut after storing", "refused", "moving", "restore", "slow reader",
 		"left the loop",

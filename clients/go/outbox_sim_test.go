@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"muster/clients/wire"
+	"muster/lab/testkit/simtest"
 )
 
 // outboxWorld is a server's outbox with one reader, and an application that writes its position with what it made of
@@ -43,8 +44,10 @@ func TestOutboxSim(t *testing.T) {
 		seeds = 50
 	}
 	total := map[string]int{}
-	for seed := range seeds {
-		w := &outboxWorld{t: t, r: rand.New(rand.NewPCG(seed, 3)), seed: seed, seen: map[string]int{}, told: map[string]bool{}}
+	simtest.Run(t, simtest.Options{Seeds: seeds, IgnoreShort: true}, func(t *testing.T, seed uint64) (_, _ string) {
+		w := &outboxWorld{
+			t: t, r: rand.New(rand.NewPCG(seed-1, 3)), seed: seed, seen: map[string]int{}, told: map[string]bool{},
+		}
 		w.purge()
 		w.start()
 		steps := []struct {
@@ -74,12 +77,13 @@ func TestOutboxSim(t *testing.T) {
 				}
 			}
 			if t.Failed() {
-				return
+				return "", ""
 			}
 		}
 		w.settle()
 		w.o.stop()
-	}
+		return fmt.Sprint(w.last, w.head, w.acked, w.seen, w.told), ""
+	})
 	for _, name := range []string{"publish", "expire", "deliver", "lose", "again", "repeat", "process", "ack", "reconnect", "restart", "purge"} {
 		if total[name] == 0 {
 			t.Errorf("never happened: %s", name)
