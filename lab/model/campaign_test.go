@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"muster/clients/wire"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 var duration = flag.Duration("duration", time.Hour, "how long TestCampaign runs")
@@ -18,7 +18,7 @@ var duration = flag.Duration("duration", time.Hour, "how long TestCampaign runs"
 func TestCampaign(t *testing.T) {
 	const batch = 50
 	results := &results{}
-	seed, _, _ := injected.Seeds(t, 1)
+	seed, _, _ := simtest.Seeds(t, 1)
 	for end := time.Now().Add(*duration); time.Now().Before(end) && (*survey || !t.Failed()); seed += batch {
 		t.Run(fmt.Sprint("from_", seed), func(t *testing.T) {
 			results.playAll(t, startCluster(t), scenarios(seed, seed+batch-1, false))

@@ -79,7 +79,8 @@ type upload struct {
 
 func fileReserved(r *run, s *step) {
 	r.reveal(s.args, onlyUser(s.user, "access/unsent-file"))
-	req, _ := http.NewRequestWithContext(r.ctx, http.MethodPut, s.reply.str("url"), strings.NewReader(fileContent))
+	content := strings.NewReader(fileContent)
+	req, _ := http.NewRequestWithContext(r.t.Context(), http.MethodPut, s.reply.str("url"), content)
 	resp, err := r.cluster.http.Do(req)
 	if err != nil {
 		panic(outage(err.Error()))

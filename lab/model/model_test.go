@@ -15,8 +15,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"muster/cluster/injected"
 	"muster/lab/testkit"
+	"muster/lab/testkit/simtest"
 )
 
 var (
@@ -73,7 +73,7 @@ func scenarios(from, to uint64, brief bool) (all []scenario) {
 // A seed fixes the steps but not the timing of the server. So that the test gives the same result on any machine, a
 // violation fails it only if a second run of the scenario confirms it. TestCampaign reports every violation.
 func TestModel(t *testing.T) {
-	from, to, replay := injected.Seeds(t, briefSeeds)
+	from, to, replay := simtest.Seeds(t, briefSeeds)
 	brief := !*survey && !replay
 	results := &results{confirm: brief}
 	results.playAll(t, startCluster(t), scenarios(from, to, brief))
@@ -178,7 +178,7 @@ func playUndisturbed(t *testing.T, c *cluster, s scenario, configure func(*run))
 
 func newRun(t *testing.T, c *cluster, seed uint64) *run {
 	return &run{
-		ctx: t.Context(), cluster: c, app: uniqueName("app"), rand: rand.New(rand.NewPCG(seed, 0)),
+		t: t, cluster: c, app: uniqueName("app"), rand: rand.New(rand.NewPCG(seed, 0)),
 		stopAt: func(string) bool { return true }, patience: testkit.Timeout,
 		rewrite: func(request string) string { return request },
 		backend: &viewer{name: "the backend"}, stepNumber: 1, markers: map[string]*marker{},

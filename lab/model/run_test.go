@@ -1,22 +1,23 @@
 package model
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/wait"
 )
 
 // run is one seeded sequence of steps in an app of its own. Only one goroutine uses it.
 type run struct {
-	ctx     context.Context
+	t       *testing.T
 	cluster *cluster
 	app     string
 	rand    *rand.Rand
@@ -79,14 +80,14 @@ func (r *run) eventually(check string, problem func() string) {
 		patience = 0
 	}
 	var last string
-	if !poll(patience, func() bool { last = problem(); return last == "" }) {
+	if !wait.Within(patience, func() bool { last = problem(); return last == "" }) {
 		r.violate(check, "%s", last)
 	}
 }
 
 // await waits for something that the run cannot continue without.
 func (r *run) await(what string, condition func() bool) {
-	if !poll(testkit.Timeout, condition) {
+	if !wait.Within(testkit.Timeout, condition) {
 		r.violate("truth/no-progress", "timed out waiting for %s", what)
 		panic(stopped{})
 	}

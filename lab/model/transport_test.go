@@ -14,7 +14,10 @@ import (
 	"github.com/coder/websocket"
 	"github.com/golang-jwt/jwt/v5"
 
+	"muster/clients/wire"
 	"muster/lab/testkit"
+	"muster/lab/testkit/rawsocket"
+	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -37,7 +40,7 @@ func commandReply(method, text string) reply {
 // socket is a WebSocket. It keeps all pushes, so that they can be searched for markers.
 type socket struct {
 	*viewer
-	ws      *websocket.Conn
+	ws      *rawsocket.Conn
 	rewrite func(string) string
 	lastID  int
 	replies chan string // closed when the socket is
@@ -48,14 +51,11 @@ type socket struct {
 }
 
 func (r *run) dial(v *viewer, nodeIndex int) *socket {
-	ctx, cancel := context.WithTimeout(r.ctx, testkit.Timeout)
-	defer cancel()
-	options := &websocket.DialOptions{Subprotocols: []string{"muster.v1.json"}}
-	ws, _, err := websocket.Dial(ctx, r.cluster.nodes[nodeIndex].URL, options)
+	options := &websocket.DialOptions{Subprotocols: []string{wire.Subprotocol}}
+	ws, _, err := rawsocket.Dial(r.t, r.cluster.nodes[nodeIndex].URL, options)
 	if err != nil {
 		panic(outage(err.Error()))
 	}
-	ws.SetReadLimit(32 << 20)
 	s := &socket{viewer: v, ws: ws, rewrite: r.rewrite, replies: make(chan string, 64)}
 	r.sockets = append(r.sockets, s)
 	go s.read()
@@ -65,17 +65,14 @@ func (r *run) dial(v *viewer, nodeIndex int) *socket {
 func (s *socket) read() {
 	defer close(s.replies)
 	for {
-		_, frame, err := s.ws.Read(context.Background())
+		frame, err := s.ws.NextFrame(context.Background())
 		if err != nil {
 			return
 		}
 		for line := range strings.SplitSeq(string(frame), "\n") {
-			switch {
-			case line == "{}":
-				_ = s.ws.Write(context.Background(), websocket.MessageText, []byte(line)) // the next Read fails too
-			case strings.HasPrefix(line, `{"id":`):
+			if strings.HasPrefix(line, `{"id":`) {
 				s.replies <- line
-			default:
+			} else {
 				s.mu.Lock()
 				s.pushes = append(s.pushes, line)
 				s.mu.Unlock()
@@ -136,7 +133,7 @@ func (s *socket) call(method string, args object) reply {
 // withRetries repeats a request while the cluster is busy or a shard is moving.
 func withRetries(attempt func() reply) (p reply) {
 	unknown := "" // the last answer that left the outcome open
-	answered := poll(testkit.Timeout, func() bool {
+	answered := wait.Within(testkit.Timeout, func() bool {
 		p = attempt()
 		if !p.err.flag("retryable") || p.errorName() == "RATE_LIMITED" {
 			return true
@@ -156,25 +153,13 @@ func withRetries(attempt func() reply) (p reply) {
 	return p
 }
 
-// poll reports whether a condition held within the timeout.
-func poll(timeout time.Duration, condition func() bool) bool {
-	deadline := time.Now().Add(timeout)
-	for pause := time.Millisecond; !condition(); pause = min(2*pause, 200*time.Millisecond) {
-		if time.Now().After(deadline) {
-			return condition()
-		}
-		<-time.After(pause)
-	}
-	return true
-}
-
 // fetch makes one HTTP request. A nil body sends none.
 func (r *run) fetch(verb, url, bearer string, body object) (status int, text string) {
 	var content io.Reader
 	if body != nil {
 		content = strings.NewReader(encode(body))
 	}
-	req, err := http.NewRequestWithContext(r.ctx, verb, r.rewrite(url), content)
+	req, err := http.NewRequestWithContext(r.t.Context(), verb, r.rewrite(url), content)
 	if err != nil {
 		panic(err)
 	}
