@@ -3,13 +3,13 @@ package cluster
 import (
 	"testing"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // defect is the injected bug that set switches on. It must be found within so many seeds: by any checker, and by those
 // alone that see only what a user would.
-func defect(name, in string, set func(*simBugs), within, byUser uint64) injected.Bug {
-	try := func(outcomes bool) injected.Try {
+func defect(name, in string, set func(*simBugs), within, byUser uint64) simtest.Bug {
+	try := func(outcomes bool) simtest.Try {
 		return func(_ *testing.T, seed uint64) (checker, said string) {
 			b := simBugs{outcomes: outcomes}
 			set(&b)
@@ -19,10 +19,10 @@ func defect(name, in string, set func(*simBugs), within, byUser uint64) injected
 			return "", ""
 		}
 	}
-	return injected.Bug{Name: name, In: in, Within: within, Sample: 100, Try: try(false), Outcome: try(true), OutcomeWithin: byUser}
+	return simtest.Bug{Name: name, In: in, Within: within, Sample: 100, Try: try(false), Outcome: try(true), OutcomeWithin: byUser}
 }
 
-var defects = []injected.Bug{
+var defects = []simtest.Bug{
 	defect("ack before commit", "host", func(b *simBugs) { b.ackBeforeCommit = true }, 20, 20),
 	defect("disk never synced", "host", func(b *simBugs) { b.noSync = true }, 20, 200),
 	defect("answer before sync", "host", func(b *simBugs) { b.answerBeforeSync = true }, 20, 2000),
@@ -51,7 +51,7 @@ var inside = map[string]bool{
 }
 
 // TestBugs shows that every injected defect turns a checker red.
-func TestBugs(t *testing.T) { injected.Found(t, defects) }
+func TestBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }

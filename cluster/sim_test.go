@@ -6,33 +6,27 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // TestSim runs the seeds. Each 20th runs twice and must leave the same trace.
 func TestSim(t *testing.T) {
-	from, to, replay := injected.Seeds(t, 2000)
+	options := simtest.Options{Seeds: 2000, RepeatEvery: 20}
+	_, _, replay := simtest.Seeds(t, options.Seeds)
 	var total stats
-	run := func(seed uint64) bool {
-		s := simulate(seed, simBugs{}, replay)
+	ran := map[uint64]bool{}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
+		first := !ran[seed]
+		ran[seed] = true
+		s := simulate(seed, simBugs{}, replay && first)
+		if first {
+			total.add(s)
+		}
 		if s.failed() {
-			t.Errorf("seed %d: %s\nreplay: %s\n%s", seed, s.failure, injected.Replay(t, "cluster", seed), s.tail())
-			return false
+			failure = s.failure + "\n" + s.tail()
 		}
-		total.add(s)
-		if seed%20 == 0 {
-			if again := simulate(seed, simBugs{}, false); again.hash != s.hash {
-				t.Errorf("seed %d: trace %x, then %x: not deterministic", seed, s.hash, again.hash)
-				return false
-			}
-		}
-		return true
-	}
-	for seed := from; seed <= to; seed++ {
-		if !run(seed) {
-			return
-		}
-	}
+		return fmt.Sprint(s.hash), failure
+	})
 	t.Log(total)
 	total.complete(t)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // bugs break one rule each, at the border of the core; the checkers must notice.
@@ -100,7 +100,7 @@ var bugs = []bug{
 }
 
 // checkers are by what w.fail says.
-var checkers = injected.Checkers{
+var checkers = simtest.Checkers{
 	{Name: "ghost", Says: "is a ghost"}, {Name: "ghost", Says: "still sees"}, {Name: "settling", Says: "while settling"},
 	{Name: "false offline", Says: "is said to be offline"}, {Name: "false offline", Says: "goes offline but was there"},
 	{Name: "monotone presence", Says: "not raised"}, {Name: "convergence", Says: "but the truth is"}, {Name: "convergence", Says: "the core has others"}, {Name: "convergence", Says: "is on but the core does not know"},
@@ -111,17 +111,16 @@ var checkers = injected.Checkers{
 	{Name: "newest conn wins", Says: "an older try of its own"}, {Name: "events take turns", Says: "comes twice"}, {Name: "events take turns", Says: "the application was not told"},
 }
 
-func defect(b bug) injected.Bug {
-	return injected.Bug{Name: b.name, In: "core", Within: 60, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
-		if _, said := run(int64(seed), 250, b); said != "" {
-			said, _, _ = strings.Cut(said, "\n")
-			return checkers.Of(said), said
-		}
-		return "", ""
-	}}
+func defect(b bug) simtest.Bug {
+	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) {
+		trace, failure = run(int64(seed), 250, b)
+		failure, _, _ = strings.Cut(failure, "\n") // later lines could match another checker
+		return trace, failure
+	})
+	return simtest.Bug{Name: b.name, In: "core", Within: 60, Sample: 100, Try: try}
 }
 
-func defects() (all []injected.Bug) {
+func defects() (all []simtest.Bug) {
 	for _, b := range slices.Concat(bugs, ownedBugs) {
 		all = append(all, defect(b))
 	}
@@ -129,7 +128,7 @@ func defects() (all []injected.Bug) {
 }
 
 // TestSimTurnsRed shows that each turns a checker red.
-func TestSimTurnsRed(t *testing.T) { injected.Found(t, defects()) }
+func TestSimTurnsRed(t *testing.T) { simtest.Found(t, defects()) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects()) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects()) }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 var (
@@ -15,8 +15,6 @@ var (
 	simDevices = []string{"phone", "laptop", "tab"}
 	simEdges   = []string{"e1", "e2", "e3"}
 )
-
-type violation string
 
 // sim is one run: a world, a driver of random steps, and its trace.
 type sim struct {
@@ -47,7 +45,7 @@ func newSim(source rand.Source, b bug) *sim {
 	s.log = func(format string, args ...any) {
 		fmt.Fprintf(&s.trace, "%s "+format+"\n", append([]any{s.now.Format("15:04:05.000")}, args...)...)
 	}
-	s.fail = func(format string, args ...any) { panic(violation(fmt.Sprintf(format, args...))) }
+	s.fail = simtest.Fail
 	s.open()
 	for _, name := range simEdges {
 		s.start(name)
@@ -65,16 +63,8 @@ func run(seed int64, steps int, b bug) (trace, failure string) {
 
 func runFrom(source rand.Source, steps int, b bug) (trace, failure string) {
 	s := newSim(source, b)
-	defer func() {
-		trace = s.trace.String()
-		if v := recover(); v != nil {
-			bad, ok := v.(violation)
-			if !ok {
-				panic(v)
-			}
-			failure = string(bad)
-		}
-	}()
+	defer func() { trace = s.trace.String() }()
+	defer simtest.Recover(&failure)
 	for i := range steps {
 		s.log("step %d", i)
 		s.step()
@@ -322,17 +312,8 @@ func (s *sim) fault() {
 }
 
 func TestSim(t *testing.T) {
-	from, to, replay := injected.Seeds(t, 100)
-	for seed := from; seed <= to; seed++ {
-		trace, failure := run(int64(seed), 250, bug{})
-		if replay {
-			t.Log("\n" + trace)
-		}
-		if failure != "" {
-			t.Fatalf("seed %d: %s\nreplay: %s", seed, failure, injected.Replay(t, "actors/presence", seed))
-		}
-		if again, _ := run(int64(seed), 250, bug{}); again != trace {
-			t.Fatalf("seed %d: two runs differ", seed)
-		}
-	}
+	options := simtest.Options{Seeds: 100, RepeatEvery: 1}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return run(int64(seed), 250, bug{})
+	})
 }

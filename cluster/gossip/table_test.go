@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // naive says by the words of the documentation whether p is to be shown.
@@ -25,12 +25,14 @@ func naive(t *table, p process) bool {
 	return true
 }
 
-// history drives a table through random news and says what went wrong; "" if nothing did.
-func history(seed uint64, bug func(*table)) string {
+// history drives a table through random gossip. The trace is the final set of visible and departed members.
+func history(seed uint64, bug func(*table)) (trace, failure string) {
 	rng := rand.New(rand.NewPCG(seed, 2))
 	tab := newTable(Member{Node: 1, Name: "self", Incarnation: 1, Role: Core, Cluster: "c"})
 	now := time.Unix(1e9, 0)
 	shown, ended := map[process]Member{}, map[process]Status{}
+	defer func() { trace = fmt.Sprint(shown, ended) }()
+	defer simtest.Recover(&failure)
 	for step := range 200 {
 		now = now.Add(time.Duration(rng.IntN(1000)) * time.Millisecond)
 		n := uint64(rng.IntN(4))
@@ -53,14 +55,14 @@ func history(seed uint64, bug func(*table)) string {
 		departed, changed := tab.refresh(now)
 		for _, g := range departed {
 			if _, ok := shown[g.process()]; !ok {
-				return fmt.Sprintf("step %d: %s departed and was not there", step, g.Name)
+				simtest.Fail("step %d: %s departed and was not there", step, g.Name)
 			}
 			delete(shown, g.process())
 			ended[g.process()] = map[bool]Status{true: Left, false: Dead}[g.left]
 		}
 		for _, m := range tab.members() {
 			if ended[m.process()] == Left {
-				return fmt.Sprintf("step %d: %s came back", step, m.Name)
+				simtest.Fail("step %d: %s came back", step, m.Name)
 			}
 			shown[m.process()] = m
 			delete(ended, m.process())
@@ -72,45 +74,40 @@ func history(seed uint64, bug func(*table)) string {
 			}
 		}
 		if len(want) != len(shown) {
-			return fmt.Sprintf("step %d: shown %v, want %v", step, shown, want)
+			simtest.Fail("step %d: shown %v, want %v", step, shown, want)
 		}
 		for p := range want {
 			if tab.status(p) != Alive {
-				return fmt.Sprintf("step %d: %v is %v", step, p, tab.status(p))
+				simtest.Fail("step %d: %v is %v", step, p, tab.status(p))
 			}
 		}
 		for p, s := range ended {
 			if got := tab.status(p); got != s && (s != Dead || got != Left) { // a goodbye may follow
-				return fmt.Sprintf("step %d: %v is %v, want %v", step, p, tab.status(p), s)
+				simtest.Fail("step %d: %v is %v, want %v", step, p, tab.status(p), s)
 			}
 		}
 		if again, more := tab.refresh(now); len(again) > 0 || more || len(departed) > 0 && !changed {
-			return fmt.Sprintf("step %d: %v %v", step, again, more)
+			simtest.Fail("step %d: %v %v", step, again, more)
 		}
 	}
-	return ""
+	return trace, failure
 }
 
 func TestTableHistories(t *testing.T) {
-	for seed := range uint64(100) {
-		if wrong := history(seed, nil); wrong != "" {
-			t.Fatalf("seed %d: %s", seed, wrong)
-		}
-	}
+	options := simtest.Options{Seeds: 100, IgnoreShort: true}
+	simtest.Run(t, options, func(_ *testing.T, seed uint64) (trace, failure string) {
+		return history(seed-1, nil) // histories are numbered from 0
+	})
 }
 
-func defect(name string, bug func(*table)) injected.Bug {
-	checkers := injected.Checkers{{Name: "departure told", Says: "departed and was not there"}, {Name: "goodbye kept", Says: "came back"}, {Name: "members", Says: "shown"},
+func defect(name string, bug func(*table)) simtest.Bug {
+	checkers := simtest.Checkers{{Name: "departure told", Says: "departed and was not there"}, {Name: "goodbye kept", Says: "came back"}, {Name: "members", Says: "shown"},
 		{Name: "status", Says: " is "}, {Name: "stillness", Says: "step"}}
-	return injected.Bug{Name: name, In: "table", Within: 300, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
-		if said := history(seed, bug); said != "" {
-			return checkers.Of(said), said
-		}
-		return "", ""
-	}}
+	try := checkers.Try(func(_ *testing.T, seed uint64) (trace, failure string) { return history(seed, bug) })
+	return simtest.Bug{Name: name, In: "table", Within: 300, Sample: 100, Try: try}
 }
 
-var defects = []injected.Bug{
+var defects = []simtest.Bug{
 	defect("departed nodes forgotten", func(tab *table) { clear(tab.gone) }),
 	defect("departures not reported", func(tab *table) {
 		tab.visible = maps.Clone(tab.visible)
@@ -125,10 +122,10 @@ var defects = []injected.Bug{
 }
 
 // TestInjectedBugs shows that each turns a checker red.
-func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }
+func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }
 
 func TestGoneIsBounded(t *testing.T) {
 	tab := newTable(member(1, "self"))

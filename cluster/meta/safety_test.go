@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"muster/cluster"
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 	"muster/persistence"
 )
 
@@ -159,9 +159,8 @@ func (m *model) needs(g *modelGroup, node uint64) bool {
 
 // Under random faults, every node that passes the check could be destroyed without costing any group its majority.
 func TestStopCheckHistories(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
 	passed := 0
-	for seed := from; seed <= to; seed++ {
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
 		m := newModel(seed, 6, int(seed%3)*2, "")
 		for range 600 {
 			if m.step(); m.groups[0].leader == 0 {
@@ -181,7 +180,8 @@ func TestStopCheckHistories(t *testing.T) {
 				}
 			}
 		}
-	}
+		return m.fingerprint(), ""
+	})
 	if passed == 0 {
 		t.Error("no node ever passed the check")
 	}
@@ -189,8 +189,7 @@ func TestStopCheckHistories(t *testing.T) {
 
 // Shortfall restates the planner's rules. If it asked for more than the planner does, a node would never become ready.
 func TestShortfallHistories(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 20)
-	for seed := from; seed <= to; seed++ {
+	simtest.Run(t, simtest.Options{Seeds: 20}, func(t *testing.T, seed uint64) (trace, failure string) {
 		m := history(seed, "")
 		m.apart = [2]uint64{}
 		for range 3 {
@@ -202,5 +201,6 @@ func TestShortfallHistories(t *testing.T) {
 				t.Errorf("seed %d: node %d of a settled cluster: %q, %q", seed, id, shortfall, blockers)
 			}
 		}
-	}
+		return m.fingerprint(), ""
+	})
 }

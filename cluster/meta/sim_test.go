@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/cluster/injected"
+	"muster/lab/testkit/simtest"
 )
 
 // step is a second: faults, Raft, reports, a plan, agents.
@@ -417,23 +417,24 @@ func (m *model) active() (ids []uint64) {
 	return ids
 }
 
+// fingerprint stands in for a trace, because the model logs no steps. It draws a random number, so call it last.
+func (m *model) fingerprint() string { return fmt.Sprint(m.r.Uint64(), m.at.UnixMilli(), m.given) }
+
 func TestHistories(t *testing.T) {
-	from, to, _ := injected.Seeds(t, 60)
-	for seed := from; seed <= to; seed++ {
-		if m := history(seed, ""); len(m.wrong) > 0 {
-			t.Errorf("seed %d:\n%s", seed, strings.Join(m.wrong, "\n"))
-		}
-	}
+	simtest.Run(t, simtest.Options{Seeds: 60}, func(_ *testing.T, seed uint64) (trace, failure string) {
+		m := history(seed, "")
+		return m.fingerprint(), strings.Join(m.wrong, "\n")
+	})
 }
 
 // checkers are by what m.fail says.
-var checkers = injected.Checkers{{Name: "no hasty replacement", Says: "is replaced although"}, {Name: "I5 replica ids", Says: "I5"}, {Name: "I6 promotion", Says: "never caught up"},
+var checkers = simtest.Checkers{{Name: "no hasty replacement", Says: "is replaced although"}, {Name: "I5 replica ids", Says: "I5"}, {Name: "I6 promotion", Says: "never caught up"},
 	{Name: "I6 live majority", Says: "no live majority"}, {Name: "I6 one change", Says: "two changes at once"}, {Name: "committed entries", Says: "committed entries are lost"},
 	{Name: "I6 known before destroyed", Says: "before a majority knows"}, {Name: "voters stay", Says: "is destroyed"}, {Name: "voters stay", Says: "no voter remains"}, {Name: "pure plan", Says: "equal inputs"}, {Name: "plan is taken", Says: "a planned command is refused"},
 	{Name: "throttle", Says: "snapshots"}, {Name: "liveness", Says: "not converged"}, {Name: "liveness", Says: "has no leader"}, {Name: "stillness", Says: "it moves although"}}
 
-func defect(name, in, by string) injected.Bug {
-	return injected.Bug{Name: name, In: in, By: by, Within: 100, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
+func defect(name, in, by string) simtest.Bug {
+	return simtest.Bug{Name: name, In: in, By: by, Within: 100, Sample: 100, Try: func(_ *testing.T, seed uint64) (checker, said string) {
 		for _, wrong := range history(seed, name).wrong { // by, if it is among them
 			if checker == "" || checkers.Of(wrong) == by && checker != by {
 				checker, said = checkers.Of(wrong), wrong
@@ -443,7 +444,7 @@ func defect(name, in, by string) injected.Bug {
 	}}
 }
 
-var defects = []injected.Bug{
+var defects = []simtest.Bug{
 	defect("membership from gossip alone", "director", "no hasty replacement"),
 	defect("promote without catch-up", "host", "I6 promotion"),
 	defect("two changes at once", "planner, host", "I6 one change"),
@@ -453,7 +454,7 @@ var defects = []injected.Bug{
 }
 
 // TestInjectedBugs shows that each turns a checker red.
-func TestInjectedBugs(t *testing.T) { injected.Found(t, defects) }
+func TestInjectedBugs(t *testing.T) { simtest.Found(t, defects) }
 
 // TestVerification holds the table of docs/internals/verification.md to the list of defects.
-func TestVerification(t *testing.T) { injected.Table(t, defects) }
+func TestVerification(t *testing.T) { simtest.Table(t, defects) }

@@ -19,8 +19,8 @@ const (
 	head  = "\n|Bug|Component|Checker|First seed|Failing seeds|By outcome|\n|---|---|---|---|---|---|\n"
 )
 
-// row is one line of the table: name, in, package, checker, seed, share, outcome. The package stands once, in a
-// line above its rows.
+// row is one row of the table: bug, component, package, checker, first seed, failing seeds and outcome. The page shows
+// the package once, as a heading above its rows.
 type row [7]string
 
 // Table checks that docs/internals/verification.md lists the bugs of the package under test. With -update, it measures
@@ -43,7 +43,7 @@ func Table(t *testing.T, bugs []Bug) {
 	}
 }
 
-// stale says what is wrong with the rows of a package; "": nothing.
+// stale returns why a package's rows are out of date, or "" if they are current.
 func stale(rows []row, pkg string, bugs []Bug) string {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r[2] != pkg })
 	if len(rows) != len(bugs) {
@@ -63,7 +63,7 @@ func stale(rows []row, pkg string, bugs []Bug) string {
 	return ""
 }
 
-// module is the directory of the module, and that of the package under test in it.
+// module returns the module's root directory and the relative path of the package under test.
 func module(t *testing.T) (root, pkg string) {
 	dir, err := os.Getwd()
 	if err != nil {
@@ -83,7 +83,7 @@ func module(t *testing.T) (root, pkg string) {
 	return root, filepath.ToSlash(pkg)
 }
 
-// read cuts the page into what is before the table, its rows, and what is after it.
+// read splits the page into the text before the table, its rows, and the text after it.
 func read(t *testing.T, root string) (before string, rows []row, after string) {
 	b, err := os.ReadFile(filepath.Join(root, page))
 	if err != nil {

@@ -18,7 +18,7 @@ func TestPackages(t *testing.T) {
 			return err
 		}
 		b, err := os.ReadFile(path.Join(root, file))
-		if strings.Contains(string(b), "simtest.Table(t,") || strings.Contains(string(b), "injected.Table(t,") {
+		if strings.Contains(string(b), "simtest.Table(t,") {
 			want = append(want, path.Dir(file))
 		}
 		return err
