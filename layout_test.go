@@ -134,7 +134,7 @@ var rules = map[string]rule{
 	},
 	"persistence/packed": {},
 	"persistence": {
-		module: []string{"persistence/packed"},
+		module: []string{"persistence/packed", "internal/repeats"},
 		thirdParty: []string{
 			"github.com/cockroachdb/pebble/v2", "go.etcd.io/raft/v3/raftpb", "google.golang.org/protobuf",
 			"github.com/google/uuid", "github.com/klauspost/compress/zstd", "github.com/cespare/xxhash",
@@ -149,7 +149,6 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"},
 	},
 	"cluster/bootstrap": {},
-	"cluster/injected":  {module: []string{"lab/testkit/simtest"}},
 	"internal/nonblock": {},
 	"internal/codel":    {},
 	"internal/repeats":  {},
@@ -175,8 +174,8 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/standard-webhooks/standard-webhooks", "github.com/prometheus/client_golang"},
 	},
 	"node/push/queue": {
-		module:     []string{"actors/link", "clients/wire", "edge/hooks"},
-		thirdParty: []string{"github.com/prometheus/client_golang", "golang.org/x/time/rate"},
+		module:     []string{"actors/link", "clients/wire", "edge/hooks", "internal/repeats"},
+		thirdParty: []string{"github.com/prometheus/client_golang"},
 	},
 	"node/push/native": {
 		module:     []string{"clients/wire", "edge/auth", "node/push/queue", "edge/secret"},
@@ -190,10 +189,9 @@ var rules = map[string]rule{
 	"node/push/web/pushtest": {},
 	"edge/webpush/pushtest":  {module: []string{"node/push/web/pushtest"}},
 	"edge/filestore": {
-		module: []string{"actors/link", "clients/wire"},
+		module: []string{"actors/link", "clients/wire", "internal/repeats"},
 		thirdParty: []string{ // only the signer, which knows no default endpoint or credentials
 			"github.com/aws/aws-sdk-go-v2/aws", "github.com/prometheus/client_golang", "golang.org/x/sync",
-			"golang.org/x/time/rate",
 		},
 	},
 	"edge/pusher": {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"muster/internal/repeats"
 )
 
 // waitingFS is a file system that waits and retries while the process or the machine is at its limit of open files.
@@ -24,14 +26,13 @@ const (
 )
 
 func waitForFiles[T any](p waitingFS, open func() (T, error)) (T, error) {
-	warned := time.Time{}
+	warnings := repeats.Filter{Interval: warnInterval, MaxKeys: 1}
 	for wait := firstWait; ; wait = min(2*wait, maxWait) {
 		v, err := open()
 		if !errors.Is(err, syscall.EMFILE) && !errors.Is(err, syscall.ENFILE) {
 			return v, err
 		}
-		if time.Since(warned) > warnInterval {
-			warned = time.Now()
+		if _, ok := warnings.Allow(""); ok {
 			p.log.Warn("storage is blocked by the open file limit; raise the limit (LimitNOFILE, ulimit -n)",
 				"error", oneLine(err.Error()))
 		}

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"muster/clients/wire"
+	"muster/internal/repeats"
 )
 
 // needsName reports whether a method must be listed in caps by name, because wildcards do not grant it.
@@ -69,33 +70,19 @@ func checkCap(granted string) error {
 		granted, strings.Join(commandNames(), ", "))
 }
 
-// unknownCaps records the unknown caps that have been logged. Each is logged only once, because it recurs in every
-// token.
-type unknownCaps struct {
-	mu     sync.Mutex
-	logged map[string]bool
-}
-
-const maxUnknownCaps = 100
-
-// addIfNew records a cap and reports whether it is new. It returns false once the set is full.
-func (s *unknownCaps) addIfNew(granted string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.logged[granted] || len(s.logged) == maxUnknownCaps {
-		return false
-	}
-	if s.logged == nil {
-		s.logged = map[string]bool{}
-	}
-	s.logged[granted] = true
-	return true
+// newUnknownCapsFilter returns the filter that logs each unknown cap only once, because it recurs in every token.
+func newUnknownCapsFilter() *repeats.Filter {
+	return &repeats.Filter{Interval: repeats.Forever, MaxKeys: 100, Strict: true}
 }
 
 // logUnknownCaps warns about caps that grant no method.
 func (v *Verifier) logUnknownCaps(c *Claims) {
 	for _, granted := range c.Caps {
-		if err := checkCap(granted); err != nil && v.unknownCaps.addIfNew(granted) {
+		err := checkCap(granted)
+		if err == nil {
+			continue
+		}
+		if _, ok := v.unknownCaps.Allow(granted); ok {
 			v.cfg.Log.Warn("a token grants an unknown capability", "user", c.User, "error", err)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"muster/actors/presence"
+	"muster/internal/repeats"
 )
 
 // Leeway is the clock skew that is tolerated when checking exp, nbf and iat.
@@ -46,7 +47,7 @@ type Verifier struct {
 	validator   *jwt.Validator
 	jwks        *jwks                  // nil without URLs
 	header      atomic.Pointer[header] // the last valid header, cached because an issuer repeats it in every token
-	unknownCaps unknownCaps
+	unknownCaps *repeats.Filter
 }
 
 // header is the first segment of a token.
@@ -72,7 +73,10 @@ func New(ctx context.Context, cfg Config) (*Verifier, error) {
 	if cfg.Audience != "" {
 		options = append(options, jwt.WithAudience(cfg.Audience))
 	}
-	v := &Verifier{cfg: cfg, parser: jwt.NewParser(options...), validator: jwt.NewValidator(options...)}
+	v := &Verifier{
+		cfg: cfg, parser: jwt.NewParser(options...), validator: jwt.NewValidator(options...),
+		unknownCaps: newUnknownCapsFilter(),
+	}
 	if err := v.SetKeys(cfg.Keys); err != nil {
 		return nil, err
 	}

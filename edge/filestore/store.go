@@ -8,10 +8,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
-	"golang.org/x/time/rate"
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/internal/repeats"
 )
 
 const (
@@ -56,7 +56,7 @@ type Config struct {
 type Store struct {
 	*prometheus.CounterVec
 	cfg      Config
-	warnings rate.Sometimes
+	warnings repeats.Filter
 
 	batches chan batch
 	ctx     context.Context
@@ -71,7 +71,9 @@ type batch struct {
 
 // New starts a store. It sends no request, so a node starts even while its bucket is down.
 func New(cfg Config) *Store {
-	s := &Store{cfg: cfg, warnings: rate.Sometimes{Interval: time.Minute}, batches: make(chan batch, deleteBacklog)}
+	s := &Store{
+		cfg: cfg, warnings: repeats.Filter{Interval: time.Minute, MaxKeys: 1}, batches: make(chan batch, deleteBacklog),
+	}
 	s.CounterVec = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "muster_files_operations_total",
 		Help: "Operations on the file store, by operation and outcome. Only a local store sees uploads and downloads.",
@@ -176,7 +178,9 @@ func (s *Store) record(operation string, err error) error {
 		s.WithLabelValues(operation, "ok").Inc()
 	} else if s.ctx.Err() == nil {
 		s.WithLabelValues(operation, "error").Inc()
-		s.warnings.Do(func() { s.cfg.Log.Warn("file-store: operation failed", "operation", operation, "error", err) })
+		if _, ok := s.warnings.Allow(""); ok {
+			s.cfg.Log.Warn("file-store: operation failed", "operation", operation, "error", err)
+		}
 	}
 	return err
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"muster/edge/secret"
+	"muster/internal/repeats"
 )
 
 const (
@@ -76,7 +77,7 @@ func (c *Certificate) Watch(ctx context.Context) {
 	tick := time.NewTicker(reloadEvery)
 	defer tick.Stop()
 	var refused []byte // invalid content that has already been logged
-	var warned time.Time
+	warnings := repeats.Filter{Interval: warningEvery, MaxKeys: 1}
 	for {
 		select {
 		case <-ctx.Done():
@@ -86,8 +87,10 @@ func (c *Certificate) Watch(ctx context.Context) {
 			refused = nil
 		}
 		refused = c.reload(refused)
-		if now := time.Now(); c.Expires().Sub(now) < expiresSoon && now.Sub(warned) >= warningEvery {
-			warned = now
+		if time.Until(c.Expires()) >= expiresSoon {
+			continue
+		}
+		if _, ok := warnings.Allow(""); ok {
 			c.log.Warn("TLS certificate expires soon", "file", c.certFile, "expires", c.Expires())
 		}
 	}

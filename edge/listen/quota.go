@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"muster/internal/repeats"
 )
 
 // The number of file descriptors that each port leaves free for more important uses. A node is useless if its store
@@ -35,10 +37,14 @@ type Quotas struct{ Clients, API, Cluster *Quota }
 // NewQuotas returns the quotas of a process.
 func NewQuotas(log *slog.Logger) Quotas {
 	return Quotas{
-		Clients: &Quota{Port: "listen", left: leftByClients, log: log},
-		API:     &Quota{Port: "api-listen", left: leftByAPI, log: log},
-		Cluster: &Quota{Port: "cluster", left: leftByCluster, log: log},
+		Clients: newQuota("listen", leftByClients, log),
+		API:     newQuota("api-listen", leftByAPI, log),
+		Cluster: newQuota("cluster", leftByCluster, log),
 	}
+}
+
+func newQuota(port string, left int, log *slog.Logger) *Quota {
+	return &Quota{Port: port, left: left, log: log, warnings: repeats.Filter{Interval: warnInterval, MaxKeys: 1}}
 }
 
 // Quota decides which connections a port may keep. The kernel gives a new connection the lowest free descriptor, so a
@@ -48,16 +54,16 @@ type Quota struct {
 	Port    string
 	Refused atomic.Uint64
 
-	left        int
-	log         *slog.Logger
-	lastWarning atomic.Int64 // Unix seconds
+	left     int
+	log      *slog.Logger
+	warnings repeats.Filter
 
 	mu   sync.Mutex
 	idle map[net.Conn]struct{} // HTTP connections that are between requests
 }
 
 // warnInterval is the minimum time between warnings about rejected connections.
-const warnInterval = 10 // seconds
+const warnInterval = 10 * time.Second
 
 // Admit reports whether a newly accepted connection is within the quota. If it is not, Admit closes it.
 func (q *Quota) Admit(conn net.Conn) bool {
@@ -72,8 +78,8 @@ func (q *Quota) Admit(conn net.Conn) bool {
 		_ = t.SetLinger(0)
 	}
 	_ = conn.Close()
-	refused, now, warned := q.Refused.Add(1), time.Now().Unix(), q.lastWarning.Load()
-	if now-warned >= warnInterval && q.lastWarning.CompareAndSwap(warned, now) {
+	refused := q.Refused.Add(1)
+	if _, ok := q.warnings.Allow(""); ok {
 		q.log.Warn("rejecting connections because the process is near its open file limit; raise the limit "+
 			"(LimitNOFILE, ulimit -n)",
 			"port", q.Port, "refused", refused, "limit", limit)

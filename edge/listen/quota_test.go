@@ -8,8 +8,11 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 // Each port is refused more connections while files are left for what matters more.
@@ -60,6 +63,21 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	if q.Admit(next) || !next.ended || busy.ended {
 		t.Errorf("without an idle one: busy %v, new %v", busy, next)
 	}
+}
+
+func TestRejectionsAreLoggedOncePerInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		q := newQuota("listen", math.MaxInt32, slog.New(slog.NewTextHandler(&log, nil)))
+		for range 4 {
+			q.Admit(newEnded(t))
+			time.Sleep(warnInterval / 2)
+		}
+		got := log.String()
+		if strings.Count(got, "\n") != 2 || !strings.Contains(got, "refused=1") || !strings.Contains(got, "refused=3") {
+			t.Errorf("want warnings about the first and third rejections, got:\n%s", got)
+		}
+	})
 }
 
 // ended is a connection that knows whether it was closed.

@@ -3,9 +3,13 @@ package repeats
 
 import (
 	"maps"
+	"math"
 	"sync"
 	"time"
 )
+
+// Forever is the Interval of a Filter that allows each key only once.
+const Forever = time.Duration(math.MaxInt64)
 
 // Filter allows one line per key in each interval. It remembers at most MaxKeys keys, because peers choose them. It is
 // safe for concurrent use.
@@ -30,8 +34,9 @@ type line struct {
 func (f *Filter) Allow(key string) (omitted int, ok bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	now, previous := time.Now(), f.last[key]
-	if now.Sub(previous.at) < f.Interval {
+	now := time.Now()
+	previous, known := f.last[key]
+	if known && now.Sub(previous.at) < f.Interval {
 		previous.omitted++
 		f.last[key] = previous
 		return 0, false

@@ -36,3 +36,19 @@ func TestFilter(t *testing.T) {
 		})
 	}
 }
+
+func TestForever(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := Filter{Interval: Forever, MaxKeys: 2, Strict: true}
+		allowed := ""
+		for key := range strings.SplitSeq("aabcab", "") {
+			if _, ok := f.Allow(key); ok {
+				allowed += key
+			}
+			time.Sleep(10 * 365 * 24 * time.Hour)
+		}
+		if allowed != "ab" {
+			t.Errorf("allowed %q, want only the first line of the first two keys", allowed)
+		}
+	})
+}

@@ -12,11 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/hooks"
+	"muster/internal/repeats"
 )
 
 const (
@@ -37,7 +36,7 @@ type lane struct {
 	gate    *hooks.Gate
 	stopped atomic.Bool // since the last accepted push, a result had Stop
 	// Whatever goes wrong does so for many pushes, so each kind of message is logged once a minute.
-	logStop, logRejection, logRetry rate.Sometimes
+	logged repeats.Filter
 
 	badMu     sync.Mutex
 	badTokens map[device]rejection
@@ -50,7 +49,7 @@ type rejection struct {
 
 func newLane(s *Sender, service Service) *lane {
 	l := &lane{Sender: s, Service: service, Store: s.cfg.Store(service), gate: hooks.NewGate(Parallel)}
-	l.logStop.Interval, l.logRejection.Interval, l.logRetry.Interval = time.Minute, time.Minute, time.Minute
+	l.logged = repeats.Filter{Interval: time.Minute, MaxKeys: 8} // more than there are kinds of message
 	l.feed = hooks.NewShardFeed(l.Store, s.cfg.Log, l.openShard)
 	s.metrics[l.Family].add(l)
 	return l
@@ -202,21 +201,23 @@ func (l *lane) request(ctx context.Context, p *push) Result {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return Result{Outcome: Retrying}
 	}
-	log := func(limit *rate.Sometimes, write func(string, ...any), message string) {
-		limit.Do(func() { write(message, "service", l.Name, "outcome", r.Outcome, "answer", r.Answer) })
+	log := func(write func(string, ...any), message string) {
+		if _, ok := l.logged.Allow(message); ok {
+			write(message, "service", l.Name, "outcome", r.Outcome, "answer", r.Answer)
+		}
 	}
 	switch {
 	case r.Stop:
 		l.stopped.Store(true)
-		log(&l.logStop, l.cfg.Log.Error, "push: delivery is stopped; check the key, its options and the clock")
+		log(l.cfg.Log.Error, "push: delivery is stopped; check the key, its options and the clock")
 	case r.Outcome == Sent:
 		l.stopped.Store(false)
 	case r.Outcome == Gone:
 		l.cfg.Users.DropPushToken(p.App, p.User, p.to.Token, r.InvalidAt)
 	case r.Outcome == Retrying:
-		log(&l.logRetry, l.cfg.Log.Warn, "push: delivery failed")
+		log(l.cfg.Log.Warn, "push: delivery failed")
 	case r.Outcome == Refused || r.Outcome == BadToken:
-		log(&l.logRejection, l.cfg.Log.Warn, "push: a notification was rejected")
+		log(l.cfg.Log.Warn, "push: a notification was rejected")
 	}
 	l.noteRejection(p.hash, r)
 	return r
