@@ -19,7 +19,9 @@ namespace Muster {
 
 		readonly List<JsonValue> items;
 		readonly List<KeyValuePair<string, JsonValue>> members;
-		/// <summary>A string, or else how the value is written: a number keeps all of its digits.</summary>
+		/// <summary>
+		/// The content of a string, or the JSON text of another scalar, so a number keeps all its digits.
+		/// </summary>
 		internal readonly string Literal;
 
 		/// <summary>Creates an empty object.</summary>
@@ -75,7 +77,7 @@ namespace Muster {
 			return at;
 		}
 
-		/// <summary>This value after a JSON merge patch (RFC 7386). Neither of them changes.</summary>
+		/// <summary>Returns this value with a JSON merge patch (RFC 7386) applied. Neither input changes.</summary>
 		internal JsonValue Patched(JsonValue patch) {
 			if (patch.Kind != JsonKind.Object) return patch;
 			var after = new JsonValue(new List<KeyValuePair<string, JsonValue>>(Members));

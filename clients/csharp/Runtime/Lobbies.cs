@@ -8,7 +8,7 @@ namespace Muster {
 
 	/// <summary>Creates, finds and joins lobbies and parties, and tracks those that this client is in.</summary>
 	public sealed class Lobbies {
-		const int LineMs = 3000; // between two looks at a waiting line, whose seat is held for 15 s
+		const int LineMs = 3000; // how often to poll a waitlist; a free seat is held for 15 s
 
 		readonly MusterClient client;
 		readonly Loop loop;
@@ -134,10 +134,10 @@ namespace Muster {
 			var lobby = lobbies[state.Room] = Get(state.Room) ?? new Lobby(client, state);
 			lobby.Adopt(state);
 			var how = client.Rooms.Get(lobby.Id)?.How;
-			if (how == null || (how.SubscribeOnly && lobby.Me != null)) { // who only listens loses its seat
+			if (how == null || (how.SubscribeOnly && lobby.Me != null)) { // a subscriber would lose the seat
 				client.Enter(new RoomEnter { Room = lobby.Id, Info = how?.Info });
 			}
-			if (client.Rooms.LogOf(lobby.Id)?.Last > lobby.State.Head) lobby.Refresh(); // its log was being read before
+			if (client.Rooms.LogOf(lobby.Id)?.Last > lobby.State.Head) lobby.Refresh(); // the reply may be outdated
 			return lobby;
 		}
 

@@ -13,8 +13,8 @@ namespace Muster {
 	public sealed class Lobby {
 		readonly MusterClient client;
 		readonly Loop loop;
-		List<RoomMessage> since; // while a snapshot is on its way: the entries that have come
-		bool stale; // that snapshot may be too old already
+		List<RoomMessage> since; // the entries that arrive while a snapshot is being fetched
+		bool stale; // another snapshot is needed
 		string launch = "";
 
 		internal Lobby(MusterClient client, RoomState state) {
@@ -95,7 +95,7 @@ namespace Muster {
 		public async Task SetDataAsync(MemberData data) {
 			var own = data.Self != null && !data.Self.IsNull;
 			await loop.Result(Do(new LobbySeat { Room = Id, Data = data }));
-			if (own) Refresh(); // no entry tells of that
+			if (own) Refresh(); // log entries omit private data
 		}
 
 		/// <summary>Leaves the lobby and frees the seat.</summary>
@@ -129,7 +129,8 @@ namespace Muster {
 		/// <summary>Requests a new join token for the running game.</summary>
 		public Task<JoinToken> TokenAsync() => client.Sending.Call(new LobbyToken { Room = Id });
 
-		// For the owner. What is said under one term is refused in the next, however late it arrives.
+		// Owner commands. They carry the owner's term, so the server rejects one that arrives after the owner has
+		// changed.
 
 		/// <summary>Starts the countdown, or the ready check that precedes it. Owner only.</summary>
 		public Task StartAsync() => Do(new LobbyStart { Room = Id, Term = Status.Term, Seen = State.Head });
@@ -164,7 +165,9 @@ namespace Muster {
 
 		Task<T> Do<T>(Request<T> request) where T : Message => client.Sending.Call(request);
 
-		/// <summary>Takes an entry: as it is pushed, and in order from the log, which fills holes.</summary>
+		/// <summary>
+		/// Applies an entry: when it is pushed, and again from the log, because pushes can have gaps.
+		/// </summary>
 		internal void Take(RoomMessage entry, bool inOrder) {
 			if (LeftReason != null) return;
 			if (inOrder && entry.Edits == 0 && !entry.Body.IsNull) loop.Post(() => MessageReceived?.Invoke(entry));
@@ -174,7 +177,7 @@ namespace Muster {
 			var next = entry.Offset == before.Head + 1;
 			if (next) Become(Seating.Applied(before, entry, client.User), entry);
 			var own = entry.Members.Find(change => change.User == client.User);
-			// No entry tells of the owner's part of the document.
+			// Log entries omit the owner's part of the document, so only a snapshot has it.
 			var untold = before.Role != State.Role || (State.Role == "owner" && entry.RoomChange?.Document != null);
 			if (entry.Ended) Over(LeftReasons.Closed);
 			else if (own != null && own.Seat == null) Over(ReasonIn(entry, client.User));
@@ -183,7 +186,9 @@ namespace Muster {
 
 		internal void Take(CastPush cast) => loop.Post(() => CastReceived?.Invoke(cast));
 
-		/// <summary>Takes the reply to a join, so that an earlier departure in the log doesn't end the lobby.</summary>
+		/// <summary>
+		/// Applies the reply to a join, so that an earlier departure in the log doesn't end the lobby.
+		/// </summary>
 		internal void Adopt(RoomState state) {
 			if (state.Epoch == State.Epoch && state.Head > State.Head) Become(state);
 		}
@@ -209,7 +214,7 @@ namespace Muster {
 				if (stale) Refresh();
 			}, error => {
 				since = null;
-				if (error.Code != 0 && error.Name != ErrorNames.Refused) Refused(error); // or the next connect retries
+				if (error.Code != 0 && error.Name != ErrorNames.Refused) Refused(error); // else a reconnect retries
 			});
 		}
 
@@ -252,7 +257,7 @@ namespace Muster {
 			});
 		}
 
-		/// <summary>The server does not show it to this user any more.</summary>
+		/// <summary>Handles the user losing access to the lobby.</summary>
 		internal void Refused(MusterException error) =>
 			Over(error.Code == Codes.Expired ? LeftReasons.Closed : LeftReasons.Gone);
 

@@ -13,7 +13,7 @@ namespace Muster {
 
 	/// <summary>A command for <see cref="MusterClient.CallAsync"/>. TAnswer is the type of its reply.</summary>
 	public abstract class Request<TAnswer> : Message where TAnswer : Message {
-		const int MaxBytes = 65536 - 192; // of a frame, without its IDs, options and command name
+		const int MaxBytes = 65536 - 192; // the frame limit, minus room for the ID, options and method
 		const int MaxDepth = 32 - 1;
 
 		internal abstract string Method { get; }
@@ -21,8 +21,8 @@ namespace Muster {
 		internal abstract TAnswer AnswerIn(Reply reply);
 
 		/// <summary>
-		/// What is sent, whatever the caller changes later. Throws if the server would close the socket for it, and
-		/// again for each repetition.
+		/// Returns a copy to send, which later changes by the caller don't affect. Throws if the command is too large
+		/// or too deeply nested, because the server would close the socket on every retry.
 		/// </summary>
 		internal JsonValue Freeze() {
 			string text;

@@ -4,9 +4,9 @@ namespace Muster {
 	using System.Linq;
 	using Muster.Internal;
 
-	// Joins the parts, and tells each what happens to the connection.
+	// Connects the client's internal parts, and passes the connection's events to them.
 	public sealed partial class MusterClient {
-		const int DeafMs = 60000; // until a device asks again that the server had no room to register
+		const int DeafMs = 60000; // the retry delay if the server had no disk space to register the device
 
 		internal readonly MusterOptions Options;
 		internal readonly Loop Loop;
@@ -53,7 +53,8 @@ namespace Muster {
 		}
 
 		/// <summary>
-		/// Fills a connect, and returns what takes the parts of its answer. Plain: no users, no rooms.
+		/// Fills in a connect command, and returns a function that applies each part of its reply. With plain, it omits
+		/// all users and rooms.
 		/// </summary>
 		internal Action<ConnectReply> Declare(Connect connect, bool plain) {
 			connect.DeviceId = Options.DeviceId;
@@ -70,7 +71,7 @@ namespace Muster {
 			}
 			long? mark = null;
 			return part => {
-				mark = mark ?? view.Mark; // what the socket before said is older than the answer, or comes again
+				mark = mark ?? view.Mark; // pushes on the previous socket are older than the reply, or will be repeated
 				view.Take(part.Presences, part.Pending);
 				if (part.Outbox != null) outbox?.Take(part.Outbox);
 				if (!part.Done) return;
@@ -127,7 +128,7 @@ namespace Muster {
 		internal string DirectRoom(string user) =>
 			Conversations.FirstOrDefault(c => user != "" && c.User == user)?.Room ?? "";
 
-		/// <summary>Takes the reply to a write.</summary>
+		/// <summary>Applies the reply to a write.</summary>
 		internal void Applied(Write write, Reply reply) {
 			if (reply.Read != null) conversations.TakeReply(reply.Read);
 			if (reply.Scheduled != null || !write.Body["due"].IsNull) ReportStale(StaleData.Scheduled);
@@ -193,7 +194,7 @@ namespace Muster {
 			Loop.Post(() => MeChanged?.Invoke(self));
 		}
 
-		/// <summary>Takes the next entry of a log.</summary>
+		/// <summary>Handles the next entry of a log.</summary>
 		internal void Take(RoomMessage entry) {
 			conversations.Said(entry, true);
 			Lobbies.Get(entry.Room)?.Take(entry, true);
@@ -204,14 +205,16 @@ namespace Muster {
 			if (!Log.Blank(entry)) Loop.Post(() => MessageReceived?.Invoke(entry));
 		}
 
-		/// <summary>Takes a page of a log. One of another epoch may lack what a lobby has applied.</summary>
+		/// <summary>
+		/// Handles a page of a log. After an epoch change, the log may lack entries that a lobby has applied.
+		/// </summary>
 		internal void Take(HistoryReply page) {
 			receipts.Stands(page.Room, page.Epoch, page.Ticks, page.Head);
 			var lobby = Lobbies.Get(page.Room);
 			if (lobby != null && lobby.State.Epoch != page.Epoch) lobby.Refresh();
 		}
 
-		/// <summary>Takes how a room stands: something may have been missed there.</summary>
+		/// <summary>Applies a room's current state, and catches up if entries were missed.</summary>
 		internal void Take(Conversation c) {
 			if (c.Epoch == "") return;
 			receipts.Stands(c.Room, c.Epoch, c.Ticks, c.Head > c.Acked ? c.Head : 0);
@@ -219,13 +222,13 @@ namespace Muster {
 			Rooms.LogOf(c.Room)?.Compare(c);
 		}
 
-		/// <summary>Nothing that was told can be confirmed any more.</summary>
+		/// <summary>Marks the received data as stale, because the connection is lost.</summary>
 		internal void Lost() {
 			typists.EndAll();
 			view.Lose((ulong)ServerTime);
 		}
 
-		/// <summary>The connection is about to end: says what is owed.</summary>
+		/// <summary>Sends the pending acks and writes before the connection closes.</summary>
 		void Settle() {
 			outbox?.Ack();
 			Writes.Flush();

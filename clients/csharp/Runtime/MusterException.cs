@@ -21,7 +21,9 @@ namespace Muster {
 			: this(new ErrorReply { Name = name, Message = message, Retryable = retryable, Code = (uint)code },
 				cause) { }
 
-		/// <summary>The command was still waiting for its turn when its socket went: it is for the next one.</summary>
+		/// <summary>
+		/// Whether the command was not processed before its socket closed, so the next socket should send it.
+		/// </summary>
 		internal bool HeldBack;
 	}
 
@@ -36,9 +38,9 @@ namespace Muster {
 			public static bool Final(int code) => code >= 4500 && code <= 4999;
 			public static bool RefusesToken(int code) => code == Unauthorized || code == 4504;
 			public static bool EndsToken(int code) => RefusesToken(code) || code == TokenExpired || code == 4013;
-			/// <summary>The server, or a proxy before it, cannot read a frame.</summary>
+			/// <summary>Whether a close code means that the server or a proxy could not parse a frame.</summary>
 			public static bool Unreadable(int code) => code == 1007 || code == 1009 || code == 4001 || code == 4002;
-			/// <summary>A connect may be refused so for one of the many users and rooms that it names.</summary>
+			/// <summary>Whether a single user or room in a connect can cause this code.</summary>
 			public static bool RefusesWish(int code) => code == PermissionDenied || code == LimitExceeded ||
 				code == BadRequest || code == TooLarge || code == 4507 || Unreadable(code);
 		}

@@ -83,7 +83,7 @@ namespace Muster {
 				await client.Loop.Result(window.Jump(marked));
 				return marked;
 			}
-			var position = await client.Loop.Result(client.Sending.Call(new Read { Room = Id })); // writes nothing
+			var position = await client.Loop.Result(client.Sending.Call(new Read { Room = Id })); // only fetches
 			await client.Loop.Result(window.Jump(position.Unread > 0 ? position.Read + 1 : (ulong?)null));
 			while (position.Unread > 0) {
 				var unread = Messages.FirstOrDefault(
@@ -103,7 +103,8 @@ namespace Muster {
 		/// <summary>How many attempts to enter have been refused in a row.</summary>
 		internal int Refusals { get; private set; }
 		/// <summary>
-		/// While the names of a merged room are read: those known before, who stay until the last page.
+		/// While a merged room's occupants load: the known users whom no page has listed yet. The last page removes
+		/// them.
 		/// </summary>
 		internal HashSet<string> Unseen { get; private set; }
 
@@ -140,7 +141,7 @@ namespace Muster {
 		internal void ForgetVersion() => ver = null;
 		internal bool IsNewerThan(List<ulong> other) => Codec.Compare(ver, other) > 0;
 
-		/// <summary>Takes a whole list of occupants.</summary>
+		/// <summary>Replaces the occupants with a full list.</summary>
 		internal void Reset(List<ulong> ver, string mode, uint count, List<Occupant> all) {
 			this.ver = ver;
 			Mode = mode;
@@ -149,9 +150,7 @@ namespace Muster {
 			Take(Unseen != null ? new RoomPush() : Difference(all, occupants.Keys.Except(all.Select(o => o.User))));
 		}
 
-		/// <summary>
-		/// Takes a page of a merged room's names; false if it does not fit what the pushes have said.
-		/// </summary>
+		/// <summary>Applies a page of a merged room's occupants. Returns false if the page is outdated.</summary>
 		internal bool Page(RoomWindowReply page) {
 			if (page.Mode != "merged" || page.Ver.Count == 0 || Codec.Compare(page.Ver, ver) < 0) return false;
 			Unseen.ExceptWith(page.Occupants.Select(o => o.User));
@@ -160,7 +159,7 @@ namespace Muster {
 			return true;
 		}
 
-		/// <summary>Takes a push; false if it is not newer than what is known.</summary>
+		/// <summary>Applies a pushed change. Returns false if the push is outdated.</summary>
 		internal bool Apply(RoomPush push) {
 			if (push.Ver.Count > 0 && Codec.Compare(push.Ver, ver) <= 0) return false;
 			if (push.All) {

@@ -28,7 +28,7 @@ namespace Muster.Internal {
 
 		void RequestBatch() {
 			var link = client.Session.Link;
-			waiting.RemoveWhere(log => link == null || !log.NeedsRequest(link)); // a connect compares all logs again
+			waiting.RemoveWhere(log => link == null || !log.NeedsRequest(link)); // reconnects recheck all logs
 			var batch = waiting.Take(MaxRooms).ToList();
 			waiting.ExceptWith(batch);
 			busy = batch.Count > 0;

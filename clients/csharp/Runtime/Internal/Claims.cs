@@ -2,14 +2,14 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 	using System.Linq;
 
-	/// <summary>The claims that belong to the session, to be set again if another session has to begin.</summary>
+	/// <summary>The status claims that end with the session. The client sets them again in a new session.</summary>
 	sealed class Claims {
-		const ulong SessionTtlMs = 300000; // a claim of a longer life belongs to the user
+		const ulong SessionTtlMs = 300000; // a claim that lasts longer belongs to the user, not to the session
 		const long MinTtlMs = 10000;
 
 		sealed class Kept {
 			public Claim Claim;
-			public long Until; // by the server's clock; 0: as long as the session
+			public long Until; // the expiry on the server's clock, or 0 for none
 			public bool Lost;
 		}
 
@@ -25,7 +25,7 @@ namespace Muster.Internal {
 			if (command is Status status && status.State != "invisible") kept.Remove("manual");
 		}
 
-		/// <summary>Notes a command that the server has taken.</summary>
+		/// <summary>Records a command that the server has accepted.</summary>
 		public void Note(Message command) {
 			Release(command);
 			if (command is Claim claim) Hold(claim);
@@ -44,12 +44,12 @@ namespace Muster.Internal {
 
 		public void Clear() => kept.Clear();
 
-		/// <summary>The session has begun anew: they are lost until the server has taken them again.</summary>
+		/// <summary>Marks all claims as lost, because a new session may have begun without them.</summary>
 		public void Lose() {
 			foreach (var one in kept.Values) one.Lost = true;
 		}
 
-		/// <summary>Takes the list of those in force.</summary>
+		/// <summary>Reconciles the tracked claims with the server's active claims.</summary>
 		public void See(List<Claim> inForce) {
 			foreach (var one in kept.Values.ToList()) {
 				if (inForce.Any(c => c.Id == one.Claim.Id)) one.Lost = false; // perhaps another device has set it

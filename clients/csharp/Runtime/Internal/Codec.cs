@@ -5,17 +5,19 @@ namespace Muster.Internal {
 	using System.Linq;
 	using System.Text;
 
-	/// <summary>Whether a command is sent again until it is answered.</summary>
+	/// <summary>Whether and how a command is retried until it has a reply.</summary>
 	enum Repeat { Never, AsItIs, UnderOneId }
 
-	/// <summary>What the generated codec reads and writes fields with. A wrong kind is a FormatException.</summary>
+	/// <summary>
+	/// Field readers and writers for the generated codec. A value of the wrong JSON type throws a FormatException.
+	/// </summary>
 	static class Codec {
 		public static bool Has(JsonValue json) => !Of(json, JsonKind.Object).IsNull;
 		public static bool Bool(JsonValue json) => Of(json, JsonKind.Bool).AsBool;
 		public static string String(JsonValue json) => Of(json, JsonKind.String).AsString;
 		public static uint Uint32(JsonValue json) => (uint)Whole(json, uint.MaxValue);
 		public static ulong Uint64(JsonValue json) => Whole(json, ulong.MaxValue);
-		/// <summary>The number of an enum's word; 0 for that of a newer server.</summary>
+		/// <summary>Returns the index of an enum's name, or 0 for an unknown name from a newer server.</summary>
 		public static int Word(JsonValue json, string[] words) => Math.Max(Array.IndexOf(words, String(json)), 0);
 
 		public static List<T> List<T>(JsonValue json, Func<JsonValue, T> read) {
@@ -51,7 +53,7 @@ namespace Muster.Internal {
 			throw new FormatException($"expected a whole number up to {most}");
 		}
 
-		// Zero values are left out, but for those of optional fields.
+		// Zero values are omitted, except in optional fields.
 
 		public static void Put(JsonValue json, string name, JsonValue value) {
 			if (value != null && !value.IsNull) json[name] = value;
@@ -83,17 +85,17 @@ namespace Muster.Internal {
 			if (list != null && list.Count > 0) json[name] = new JsonValue(list.Select(write));
 		}
 
-		/// <summary>A copy that shares lists and parts with the message.</summary>
+		/// <summary>Returns a shallow copy of a message.</summary>
 		public static T Copy<T>(this T message) where T : Message => (T)message.Clone();
 
-		/// <summary>Orders two versions [term, version]; a missing one is older than any.</summary>
+		/// <summary>Compares two [term, version] pairs. A missing version is older than any other.</summary>
 		public static int Compare(List<ulong> a, List<ulong> b) {
 			var terms = Part(a, 0).CompareTo(Part(b, 0));
 			return terms != 0 ? terms : Part(a, 1).CompareTo(Part(b, 1));
 		}
 		static ulong Part(List<ulong> ver, int i) => ver != null && i < ver.Count ? ver[i] : 0;
 
-		/// <summary>As many of the first items as fit into a frame.</summary>
+		/// <summary>Returns as many of the first items as fit in one frame.</summary>
 		public static List<T> Portion<T>(IEnumerable<T> items, int most = 1000, int bytes = 24576) {
 			var some = new List<T>();
 			foreach (var item in items) {

@@ -4,8 +4,8 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// The user's conversations: listed at each connect, and counted on from there with all that is pushed. When pushes
-	/// and answers do not fit together the conversation is fetched again, with a Read that has no offset.
+	/// The user's conversation list. It is loaded on each connection, and then updated from pushes. If pushes and
+	/// replies are inconsistent, the conversation is fetched again with a Read that has no offset.
 	/// </summary>
 	sealed class ConversationList {
 		const int RefreshMs = 1000; // between two rounds of fetching stale conversations
@@ -17,9 +17,10 @@ namespace Muster.Internal {
 		readonly Dictionary<string, ulong> postponed = new Dictionary<string, ulong>();
 		readonly HashSet<string> rejected = new HashSet<string>();
 		readonly HashSet<string> reported = new HashSet<string>(); // rooms for which this client has sent a Read
-		// Since the last connect; the settings are those that were pushed.
+		// The next four are reset on each connect. pushedSettings holds the settings that pushes have reported.
 		readonly HashSet<string> listed = new HashSet<string>(), gone = new HashSet<string>();
-		readonly Dictionary<string, ulong> early = new Dictionary<string, ulong>(); // first offsets heard before listed
+		// First offsets pushed during a load.
+		readonly Dictionary<string, ulong> early = new Dictionary<string, ulong>();
 		readonly Dictionary<string, ConversationSettings> set = new Dictionary<string, ConversationSettings>();
 		IReadOnlyList<Conversation> sorted;
 		bool listing, resting, showing;
@@ -66,7 +67,7 @@ namespace Muster.Internal {
 			}
 			listing = false;
 			foreach (var room in rows.Keys.Except(listed).Except(early.Keys).ToList()) Drop(room);
-			// Those that moved to the top meanwhile are on no page.
+			// Conversations that moved to the top during the load are on no page.
 			foreach (var room in early.Keys.ToList()) Refresh(room);
 			Changed();
 		}
@@ -94,7 +95,7 @@ namespace Muster.Internal {
 			var heard = early.TryGetValue(c.Room, out var first);
 			var counted = !listed.Add(c.Room);
 			early.Remove(c.Room);
-			if (c.Large) client.Rooms.Unfollow(c.Room); // its entries are for those who enter it
+			if (c.Large) client.Rooms.Unfollow(c.Room); // only occupants receive its entries
 			else client.Rooms.Follow(c.Room, c.Epoch, known?.Head ?? (heard ? first - 1 : listing ? c.Head : c.Read));
 			client.Take(c);
 			if (heard) client.Rooms.LogOf(c.Room)?.Missed();
@@ -115,7 +116,9 @@ namespace Muster.Internal {
 			Changed();
 		}
 
-		/// <summary>Counts an entry: as it is pushed and, as some may be missing then, when the log gives it.</summary>
+		/// <summary>
+		/// Counts an entry: when it is pushed, and again when the log delivers it, because pushes can have gaps.
+		/// </summary>
 		public void Said(RoomMessage entry, bool inOrder) {
 			if (!listed.Contains(entry.Room)) {
 				if (listing && !inOrder && !early.ContainsKey(entry.Room)) early[entry.Room] = entry.Offset;
@@ -124,7 +127,7 @@ namespace Muster.Internal {
 			var known = rows.Find(entry.Room);
 			if (known == null || entry.Offset <= known.Head) return;
 			if (entry.Offset == known.Head + 1) Change(entry.Room, now => Count(now, entry));
-			else if (inOrder) Refresh(entry.Room); // the log does not have them any more
+			else if (inOrder) Refresh(entry.Room); // the entries in between have expired
 			if (entry.Deleted && entry.Edits > known.Read) Refresh(entry.Room); // it may have counted as unread
 		}
 
@@ -148,7 +151,7 @@ namespace Muster.Internal {
 			if (entry.Mentions.Contains(client.User) || entry.Mentions.Contains("room")) now.Mentions++;
 		}
 
-		/// <summary>Notes how far the user has read a room; without an offset: all of it.</summary>
+		/// <summary>Marks a room as read up to an offset, by default entirely.</summary>
 		public void Read(string room, ulong? offset) {
 			var known = rows.Find(room);
 			var to = offset ?? known?.Head ?? client.Rooms.LogOf(room)?.Last;
@@ -193,7 +196,7 @@ namespace Muster.Internal {
 			if (error.Code != Codes.UnknownTarget) client.Report(error);
 		});
 
-		/// <summary>Takes the reply to a Read.</summary>
+		/// <summary>Applies the reply to a Read.</summary>
 		public void TakeReply(Conversation c) {
 			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) Stands(c, null);
 		}

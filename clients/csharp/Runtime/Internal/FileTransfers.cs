@@ -15,7 +15,7 @@ namespace Muster.Internal {
 			origin = (server.Scheme == "wss" ? "https://" : "http://") + server.Authority;
 		}
 
-		/// <summary>A single node returns only a path.</summary>
+		/// <summary>Makes a URL absolute, because a single node returns only a path.</summary>
 		public string Resolve(string url) => url.StartsWith("/", StringComparison.Ordinal) ? origin + url : url;
 
 		public async Task<Attachment> Upload(Upload request, byte[] data, Action<long, long> progress,

@@ -3,7 +3,7 @@ namespace Muster.Internal {
 	using System.Text;
 
 	static class JsonWriter {
-		/// <summary>Throws a FormatException if the value nests deeper than it may.</summary>
+		/// <summary>Returns JSON text. Throws a FormatException if the value nests deeper than depth.</summary>
 		public static string Write(JsonValue value, int depth) => Write(new StringBuilder(), value, depth).ToString();
 
 		static StringBuilder Write(StringBuilder text, JsonValue value, int depth) {
@@ -27,7 +27,7 @@ namespace Muster.Internal {
 				if (c == '"' || c == '\\') text.Append('\\').Append(c);
 				else if (c < ' ') text.Append("\\u").Append(((int)c).ToString("x4"));
 				else if (char.IsSurrogatePair(value, i)) text.Append(c).Append(value[++i]);
-				else text.Append(char.IsSurrogate(c) ? '\ufffd' : c); // the server refuses half an emoji
+				else text.Append(char.IsSurrogate(c) ? '\ufffd' : c); // the server rejects a lone surrogate
 			}
 			return text.Append('"');
 		}

@@ -3,15 +3,15 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 	using System.Linq;
 
-	/// <summary>One socket: commands and their answers, and the watchdog.</summary>
+	/// <summary>Wraps one socket. It matches replies to commands, and detects an unresponsive server.</summary>
 	sealed class Link {
 		public const int AnswerMs = 10000;
 		const int PingLateMs = 1000;
-		const int AliveMs = 2000; // for any answer, once the server is doubted
-		const int MaxCalls = 2000; // that wait for their turn or their answer
+		const int AliveMs = 2000; // how long a liveness check waits for any frame
+		const int MaxCalls = 2000; // the limit of commands that wait to be sent or answered
 		const int MaxFrames = 2048; // in one Update
 
-		// There may be many of these, and they do not hold up what the user does.
+		// Commands that come in large numbers, and must not delay interactive ones.
 		static readonly string[] bulkMethods = { "watch", "room.leave", "cast" };
 
 		/// <summary>A command that is waiting for the rate limit or for its reply.</summary>
@@ -22,16 +22,16 @@ namespace Muster.Internal {
 			public string Options = ""; // fields beside the ID, each followed by a comma
 			public JsonValue Body;
 			public bool Bulk, Urgent;
-			public int Round; // of the overload, when the command was sent
-			public bool Sent; // and not refused for the rate
-			public Func<Reply, bool> Take; // true: that was the last part
+			public int Round; // Overload.Round when the command was sent
+			public bool Sent; // false again after the server has rate limited it
+			public Func<Reply, bool> Take; // handles a reply, and returns true for its last part
 			public Action<MusterException> Failed;
 			public Wait Timer;
 
-			/// <summary>What a BUSY may be limited to.</summary>
+			/// <summary>The room, or else the method. A BUSY error may apply to just one scope.</summary>
 			public string Scope => Body["room"].IsNull ? Method : Body["room"].AsString;
 
-			/// <summary>Lets the command go even while the client backs off.</summary>
+			/// <summary>Allows the command to be sent even while the client backs off.</summary>
 			public void Hurry() {
 				Urgent = true;
 				Link.pace.Go();
@@ -51,15 +51,15 @@ namespace Muster.Internal {
 		readonly Pace pace;
 		readonly SortedDictionary<ulong, Pending> calls = new SortedDictionary<ulong, Pending>();
 		ulong lastId;
-		long heard, said; // when the last frame came, and went
-		long silentAt; // once the server is doubted: when it is given up
+		long heard, said; // when the last frame was received and sent
+		long silentAt; // the deadline of the running liveness check, or 0
 		bool gone;
 
-		/// <summary>The longest time between two pings; 0 until the server has taken connect.</summary>
+		/// <summary>The longest time between server pings. It is 0 until the server has accepted connect.</summary>
 		public long PingMs;
-		/// <summary>What the server said before it closed.</summary>
+		/// <summary>The reason that the server gave before it closed the socket.</summary>
 		public DisconnectPush Parting;
-		/// <summary>A newer socket of this client has asked for the session.</summary>
+		/// <summary>Whether a newer socket of this client is taking over the session.</summary>
 		public bool Followed;
 		/// <summary>Whether the WebSocket handshake has succeeded.</summary>
 		public bool Opened { get; private set; }
@@ -72,9 +72,9 @@ namespace Muster.Internal {
 			heard = loop.Now;
 		}
 
-		/// <summary>Takes what has come. What follows from a frame is done before the next one is looked at.</summary>
+		/// <summary>Processes the received frames. Each frame's callbacks run before the next frame is read.</summary>
 		public void Poll() {
-			var state = socket.State; // first: a frame may come just before the close
+			var state = socket.State; // read it first, because a frame may arrive just before the close
 			if (state == SocketState.Open && !Opened) {
 				Opened = true;
 				heard = loop.Now;
@@ -88,7 +88,7 @@ namespace Muster.Internal {
 				heard = loop.Now;
 				silentAt = 0;
 				foreach (var line in frame.Split('\n')) Take(line);
-				if (PingMs > 0 && heard - said >= PingMs + PingLateMs) Write("{}"); // the ping is stuck behind data
+				if (PingMs > 0 && heard - said >= PingMs + PingLateMs) Write("{}"); // a ping is stuck behind data
 				loop.Run();
 			}
 			if (state == SocketState.Closed) End(socket.CloseCode, socket.CloseReason ?? "");
@@ -96,9 +96,9 @@ namespace Muster.Internal {
 			else if (loop.Now - heard >= (PingMs > 0 ? PingMs + PingLateMs : AnswerMs)) Doubt(PingMs > 0 ? AliveMs : 0);
 		}
 
-		/// <summary>Something may have happened to the connection: if nothing comes for 2 s it is lost.</summary>
+		/// <summary>Checks that the connection is alive, and closes it unless a frame arrives within 2 s.</summary>
 		public void Check() {
-			if (!Opened || PingMs > 0) Doubt(AliveMs); // in between, the server may take its time
+			if (!Opened || PingMs > 0) Doubt(AliveMs); // not while connect is pending, which can be slow
 		}
 
 		void Doubt(long ms) {
@@ -107,10 +107,10 @@ namespace Muster.Internal {
 			if (PingMs > 0) session.AskTime(this);
 		}
 
-		/// <summary>Sends a command that has no answer.</summary>
+		/// <summary>Sends a command that has no reply.</summary>
 		public void Tell<T>(Request<T> request) where T : Message => Write($"{{\"{request.Method}\":{request}}}");
 
-		/// <summary>Sends what is of the moment, unless the rate has no room for it.</summary>
+		/// <summary>Sends a transient command, such as typing, or drops it if the rate limit is exhausted.</summary>
 		public void Offer<T>(Request<T> request) where T : Message {
 			if (pace.Slip()) Tell(request);
 		}
@@ -121,8 +121,9 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Sends a command in its turn. The answer is given while its frame is read, an error later. With last, the
-		/// answer comes in parts. A bulk command does not delay the others.
+		/// Sends a command when the rate limit allows. answered runs while the reply's frame is read, and failed runs
+		/// afterward. If the reply has several parts, last identifies the final one. A bulk command does not delay
+		/// others.
 		/// </summary>
 		public void Call<T>(Request<T> request, Action<T> answered, Action<MusterException> failed,
 			Func<T, bool> last = null, JsonValue body = null, bool bulk = false) where T : Message {
@@ -145,7 +146,7 @@ namespace Muster.Internal {
 			call.Link = this;
 			call.Urgent = Rules.SkipsBackoff(call.Method);
 			call.Subject = SubjectOf(call.Method, call.Body);
-			// A command must not overtake an earlier one about its subject, so it waits in the same lane.
+			// A command must not overtake an earlier one with the same subject, so it waits in the same queue.
 			var earlier = call.Subject == null ? null : calls.Values.LastOrDefault(c => c.Subject == call.Subject);
 			call.Bulk = earlier?.Bulk ?? (call.Bulk || bulkMethods.Contains(call.Method));
 			if (gone) Fail(call, Lost(true));
@@ -160,7 +161,10 @@ namespace Muster.Internal {
 			return Rules.LastWins(method) ? method.Split('.')[0] + " " + about : null;
 		}
 
-		/// <summary>A game may cast in each frame: of those with one key that wait, the latest is left.</summary>
+		/// <summary>
+		/// Replaces an unsent cast that has the same key, and returns whether there was one. A game may cast in every
+		/// frame, and only the latest matters.
+		/// </summary>
 		bool Replaces(Pending cast) {
 			if (cast.Method != "cast" || cast.Subject == null) return false;
 			var old = calls.Values.FirstOrDefault(c => !c.Sent && c.Method == "cast" && c.Subject == cast.Subject);
@@ -172,13 +176,14 @@ namespace Muster.Internal {
 			return true;
 		}
 
-		/// <summary>Gives a call a new id, so that an answer to the old one counts for nothing.</summary>
+		/// <summary>Queues a call under a new ID, so that a reply to its old ID is ignored.</summary>
 		void Queue(Pending call) {
 			Forget(call);
 			var id = call.Id = ++lastId;
 			call.Sent = false;
 			calls[id] = call;
-			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id, 0); // these cannot wait
+			// These skip the queue.
+			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id, 0);
 			else pace.Run(round => Ask(id, round), call.Bulk, () => call.Urgent);
 		}
 
@@ -230,8 +235,8 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Says a command again that was not looked at, and behind it the later ones about its subject: they may have
-		/// overtaken it.
+		/// Resends a rate-limited command after a delay. Later commands with the same subject may have overtaken it, so
+		/// they are resent too.
 		/// </summary>
 		void Again(Pending call, long ms) {
 			if (call.Subject == null) {
@@ -251,7 +256,7 @@ namespace Muster.Internal {
 			session.Lost(this, code, reason);
 		}
 
-		/// <summary>Closes the socket and reports nothing.</summary>
+		/// <summary>Closes the socket without notifying the session.</summary>
 		public void Discard(int code = 0) {
 			if (gone) return;
 			gone = true;

@@ -14,7 +14,7 @@ namespace Muster.Internal {
 		static readonly string[] placeholderFields = { "room", "offset", "at", "count", "reload" };
 
 		readonly MusterClient client;
-		readonly SortedDictionary<ulong, RoomMessage> ahead = new SortedDictionary<ulong, RoomMessage>(); // of a gap
+		readonly SortedDictionary<ulong, RoomMessage> ahead = new SortedDictionary<ulong, RoomMessage>(); // after a gap
 		ulong? last; // the offset of the last entry delivered; null until the latest page has arrived
 		ulong lastAt; // when that entry was written
 		ulong head; // the highest offset seen
@@ -46,7 +46,7 @@ namespace Muster.Internal {
 		/// <summary>Whether an entry is a message, even a deleted one.</summary>
 		public static bool IsMessage(RoomMessage entry) => entry.Edits == 0 && (!entry.Body.IsNull || entry.Deleted);
 
-		/// <summary>Returns the offsets that changed with an entry although it doesn't describe how, or null.</summary>
+		/// <summary>Returns the range of earlier offsets that an entry makes outdated, or null.</summary>
 		public Reload RewrittenBy(RoomMessage entry) {
 			if (entry.Reload != null || client.Session.Revision >= 1) return entry.Reload;
 			var rewrites = entry.Erased || entry.Members.Any(member => member.Erased != "") ||
@@ -61,9 +61,9 @@ namespace Muster.Internal {
 			Window = null;
 		}
 
-		/// <summary>Takes a pushed entry. It can arrive before the reply to entering the room.</summary>
+		/// <summary>Applies a pushed entry. It can arrive before the reply to entering the room.</summary>
 		public void Push(RoomMessage entry) {
-			if (entry.Offset <= last && entry.At <= lastAt) return; // a repeat; a newer one is from another epoch
+			if (entry.Offset <= last && entry.At <= lastAt) return; // a duplicate; a later time means a new epoch
 			var fetch = fetchNextReactions && entry.Reacted.Count > 0 && Window != null;
 			if (!fetch && reading == null && entry.Offset == last + 1) {
 				Deliver(new List<RoomMessage> { entry }, entry.Offset, 0);
@@ -139,7 +139,7 @@ namespace Muster.Internal {
 		public void ReadFailed(Link link, MusterException error) {
 			if (ended || link != client.Session.Link) return;
 			if (error.Code == Codes.UnknownTarget || error.Code == Codes.Expired) {
-				if (Window == null) return; // the conversation list reports that
+				if (Window == null) return; // the conversation list handles this
 				Window.Clear();
 				if (!accessChecked) {
 					accessChecked = true;
@@ -173,7 +173,7 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Continues in the epoch of a page. Entries after its Began were lost, and their offsets are used again.
+		/// Switches to the epoch of a page. Entries after its Began were lost, and their offsets are used again.
 		/// Returns whether the cursor has moved back.
 		/// </summary>
 		public bool ChangeEpoch(HistoryReply page) {

@@ -7,8 +7,8 @@ namespace Muster.Internal {
 	using System.Threading.Tasks;
 
 	/// <summary>
-	/// All that waits: timers, events and async methods. Update asks each whether its time has come, so everything runs
-	/// on that thread, with or without a SynchronizationContext. Hence the rule: await nothing but this loop.
+	/// Schedules timers, events and async methods. Update polls each for whether it is due, so everything runs on
+	/// Update's thread, with or without a SynchronizationContext. Code in the client must await only this loop.
 	/// </summary>
 	sealed class Loop {
 		static readonly Func<bool> always = () => true;
@@ -19,10 +19,10 @@ namespace Muster.Internal {
 
 		public Loop(IClock clock) { Clock = clock ?? new SystemClock(); }
 
-		/// <summary>What durations are counted in.</summary>
+		/// <summary>The monotonic time in milliseconds. Use it for durations.</summary>
 		public long Now => Clock.Monotonic;
 
-		/// <summary>Runs what is due, in the order in which it began to wait, until nothing is.</summary>
+		/// <summary>Runs the due continuations, oldest first, until none is due.</summary>
 		public void Run() {
 			for (var again = true; again;) {
 				again = false;
@@ -45,7 +45,7 @@ namespace Muster.Internal {
 			return wait;
 		}
 
-		/// <summary>Goes on with a task that nobody awaits.</summary>
+		/// <summary>Calls done or failed on the loop when a task ends.</summary>
 		public void Then<T>(Task<T> task, Action<T> done, Action<MusterException> failed) =>
 			When(() => task.IsCompleted, () => {
 				if (task.Exception?.InnerException is MusterException error) failed(error);
@@ -57,13 +57,15 @@ namespace Muster.Internal {
 		public Wait<T> Result<T>(Task<T> task, CancellationToken cancel = default(CancellationToken)) =>
 			new Wait<T>(this, task, cancel);
 
-		/// <summary>Tells whether a time has passed since this call.</summary>
+		/// <summary>Returns a function that reports whether ms have passed since this call.</summary>
 		public Func<bool> Passed(long ms) {
 			var at = Now + ms;
 			return () => Now >= at;
 		}
 
-		/// <summary>Before try n: the server's delay, plus a random time up to 200 ms · 2^n and 20 s.</summary>
+		/// <summary>
+		/// Returns the delay before attempt n: retryAfterMs plus a random time of up to 200 ms · 2^n, capped at 20 s.
+		/// </summary>
 		public long Backoff(int n, ulong retryAfterMs = 0) =>
 			(long)retryAfterMs + Jitter(Math.Min(20000, 200 << Math.Min(n, 16)));
 		public int Jitter(int most) => 1 + random.Next(most);
@@ -100,7 +102,7 @@ namespace Muster.Internal {
 		}
 	}
 
-	/// <summary>A task that can be awaited on the loop, on whichever thread it ends.</summary>
+	/// <summary>Awaits a task on the loop, regardless of which thread completes it.</summary>
 	sealed class Wait<T> : Wait {
 		readonly Task<T> task;
 

@@ -46,7 +46,7 @@ namespace Muster.Internal {
 		public ulong First { get; private set; }
 		public bool HasNewer => loaded && To < log.Last;
 
-		/// <summary>Starts with the page with which the log starts.</summary>
+		/// <summary>Loads the window from the log's first page.</summary>
 		public void Start(HistoryReply latest) {
 			Replace(latest, latest.More);
 			Publish();
@@ -195,7 +195,7 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Takes the log's entries in the range after..end. Those up to fetchedTo come from a page, and the others were
+		/// Adds the log's entries in the range after..end. Those up to fetchedTo come from a page, and the others were
 		/// pushed.
 		/// </summary>
 		public void Add(List<RoomMessage> added, ulong after, ulong end, ulong fetchedTo) {
@@ -209,7 +209,7 @@ namespace Muster.Internal {
 		bool Invalidates(RoomMessage entry) {
 			var range = log.RewrittenBy(entry);
 			if (range == null || range.To == 0 || (loaded && entry.Offset <= loadedAtHead)) return false;
-			// Without older pages, the window also stands for the fact that there are none.
+			// If there are no older pages, a change before the window may have added some.
 			return journals.Count > 0 || (range.From <= To && (range.To >= from || !room.More));
 		}
 
@@ -255,7 +255,7 @@ namespace Muster.Internal {
 			}).ToList();
 		}
 
-		/// <summary>Takes a reaction of this user, from any of their devices.</summary>
+		/// <summary>Applies a reaction of this user, from any of their devices.</summary>
 		public void Take(Reacted own) {
 			if (ownReactions.Count >= Capacity) ownReactions.Clear();
 			ownReactions[own.Offset] = own;
@@ -274,7 +274,10 @@ namespace Muster.Internal {
 			foreach (var entry in entries.Where(entry => entry.Open)) Reread(entry.Offset);
 		}
 
-		/// <summary>If this fails, the next chunk tries again, and the stream's last entry has all the text.</summary>
+		/// <summary>
+		/// Fetches a streamed message again. If this fails, the next chunk retries, and the stream's last entry has the
+		/// whole text anyway.
+		/// </summary>
 		void Reread(ulong offset) {
 			var link = client.Session.Link;
 			if (link == null || !rereading.Add(offset)) return;
@@ -285,7 +288,7 @@ namespace Muster.Internal {
 			}, error => rereading.Remove(offset));
 		}
 
-		/// <summary>Takes the oldest readable offset, which was current when the log had the given head.</summary>
+		/// <summary>Removes the entries before first, which was the oldest readable offset at the given head.</summary>
 		public void Trim(ulong first, ulong head = ulong.MaxValue) => Apply(() => {
 			if (head >= loadedAtHead) DropBelow(first);
 		});

@@ -8,15 +8,15 @@ namespace Muster.Internal {
 	using System.Threading.Tasks;
 
 	/// <summary>
-	/// .NET's WebSocket. It is the only part that runs on other threads, and meets the rest in queues.
+	/// Wraps .NET's WebSocket. It runs on other threads, and exchanges frames with the client through queues.
 	/// </summary>
 	sealed class NetSocket : ISocket {
 		const int MaxFrame = 32 << 20;
-		const int MaxWaiting = 1024; // frames that Update has not taken; then the server has to wait
+		const int MaxWaiting = 1024; // the limit of frames that wait for Update; reading pauses when it is reached
 		const int FarewellMs = 2000;
 
 		readonly ConcurrentQueue<string> incoming = new ConcurrentQueue<string>();
-		readonly ConcurrentQueue<string> outgoing = new ConcurrentQueue<string>(); // null: close
+		readonly ConcurrentQueue<string> outgoing = new ConcurrentQueue<string>(); // null closes the socket
 		readonly SemaphoreSlim room = new SemaphoreSlim(MaxWaiting), unsent = new SemaphoreSlim(0);
 		readonly CancellationTokenSource over = new CancellationTokenSource();
 		volatile SocketState state = SocketState.Opening;
@@ -91,7 +91,7 @@ namespace Muster.Internal {
 				}
 				await socket.CloseOutputAsync(WebSocketCloseStatus.EndpointUnavailable, "", over.Token);
 			} catch (Exception) {
-				over.CancelAfter(FarewellMs); // the reader may still learn why
+				over.CancelAfter(FarewellMs); // the reader may still receive the close code
 			}
 		}
 	}

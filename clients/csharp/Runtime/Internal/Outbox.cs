@@ -5,23 +5,23 @@ namespace Muster.Internal {
 	using System.Threading.Tasks;
 
 	/// <summary>
-	/// The user's outbox as this device reads it. The server gives an entry at least once, the handler gets it once:
-	/// what has been given is dropped by its offset.
+	/// Reads the user's outbox on this device. The server delivers at least once, and this class drops duplicates by
+	/// offset, so the handler receives each entry once.
 	/// </summary>
 	sealed class Outbox {
 		const int AckMs = 1000, AckEntries = 64;
-		const int Window = 512; // deliveries that may wait for the handler; the server has at most 256 on the way
+		const int Window = 512; // the limit of queued deliveries; the server has at most 256 in flight
 
 		readonly MusterClient client;
-		readonly Queue<Delivery> queue = new Queue<Delivery>(); // the first one may be in the handler's hands
+		readonly Queue<Delivery> queue = new Queue<Delivery>(); // the handler may be processing the first
 		string epoch;
-		ulong given; // the offset of the last one queued
+		ulong given; // the offset of the last queued delivery
 		bool any; // the next entry may have any offset
-		int resets; // in the queue: what is before them counts for nothing
-		ulong done; // processed
-		ulong acked; // known to the server to be done
-		ulong told; // the highest offset given on this link: the server takes no ack beyond
-		Wait timer; // of the ack
+		int resets; // the resets in the queue; offsets before a reset must not be acknowledged
+		ulong done; // the last offset that was processed
+		ulong acked; // the last offset that was acknowledged
+		ulong told; // the highest offset received on this link; the server rejects a higher ack
+		Wait timer; // for the next ack
 		int tries;
 		bool running;
 		bool signedOut; // the next connect may be another user's, whose entries the position must not acknowledge
@@ -33,7 +33,7 @@ namespace Muster.Internal {
 			any = given == 0;
 		}
 
-		/// <summary>That the server learns the position is an ack.</summary>
+		/// <summary>Returns the position to send in connect, which also acknowledges it.</summary>
 		public OutboxPosition Declare() =>
 			signedOut ? new OutboxPosition() : new OutboxPosition { Epoch = epoch, Offset = done };
 
@@ -54,7 +54,7 @@ namespace Muster.Internal {
 			Run();
 		}
 
-		/// <summary>Queues what is new in what the server says.</summary>
+		/// <summary>Queues the new items of an outbox push.</summary>
 		public void Take(OutboxPush push) {
 			if (push.Reset || (epoch != "" && push.Epoch != epoch)) {
 				epoch = push.Epoch;
@@ -65,13 +65,13 @@ namespace Muster.Internal {
 			}
 			epoch = push.Epoch;
 			told = Math.Max(told, Math.Max(push.Gap?.To ?? 0, push.Entries.LastOrDefault()?.Offset ?? 0));
-			if (push.Entries.FirstOrDefault()?.Offset <= done) { // the server does not know that this is done
+			if (push.Entries.FirstOrDefault()?.Offset <= done) { // the server has missed an ack
 				acked = Math.Min(acked, push.Entries[0].Offset - 1);
 				Owe();
 			}
 			if (push.Gap != null && !Skip(push.Gap)) return;
 			foreach (var entry in push.Entries.Where(entry => entry.Offset > given)) {
-				if ((!any && entry.Offset != given + 1) || queue.Count >= Window) return; // it comes again
+				if ((!any && entry.Offset != given + 1) || queue.Count >= Window) return; // it will be resent
 				given = entry.Offset;
 				any = false;
 				Add(new Delivery { Entry = entry });
@@ -84,7 +84,7 @@ namespace Muster.Internal {
 			if (gap.From > next && !any) return false;
 			given = gap.To;
 			any = false;
-			if (next == 1 && gap.Reason == "acked") return true; // before this device's time
+			if (next == 1 && gap.Reason == "acked") return true; // the gap predates this device
 			gap.From = Math.Max(gap.From, next);
 			Add(new Delivery { Gap = gap });
 			return true;
@@ -138,7 +138,7 @@ namespace Muster.Internal {
 
 		void Owe() => timer = timer ?? client.Loop.After(AckMs, Ack);
 
-		/// <summary>Says how far it is done with. Without a connection the next connect does.</summary>
+		/// <summary>Acknowledges the processed entries. Without a connection, the next connect does that.</summary>
 		public void Ack() {
 			timer?.Stop();
 			timer = null;

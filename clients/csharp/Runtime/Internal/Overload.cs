@@ -17,7 +17,7 @@ namespace Muster.Internal {
 
 		public Overload(Loop loop) { this.loop = loop; }
 
-		/// <summary>Counts the waits. Commands sent before the last one began say nothing new.</summary>
+		/// <summary>Counts the waits. A reply from an earlier round reveals nothing new about the load.</summary>
 		public int Round { get; private set; }
 		/// <summary>Whether commands must wait now.</summary>
 		public bool Waiting => probing && loop.Now < until;
@@ -25,7 +25,9 @@ namespace Muster.Internal {
 		/// <summary>Notes that a command was sent, which is a probe if the client is backing off.</summary>
 		public void Sent() => until = loop.Now + ProbeMs;
 
-		/// <summary>Takes the answer to a command of that round, and returns whether it ends the backoff.</summary>
+		/// <summary>
+		/// Records the reply to a command of the given round, and returns whether it ends the backoff.
+		/// </summary>
 		public bool Record(int round, string scope, ErrorReply error) {
 			var wasProbing = probing;
 			if (error?.Code != Codes.Busy) {

@@ -4,8 +4,8 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// Sends at the server's rate: 20 commands a second and 50 at once, unless it says to slow down. It holds commands
-	/// back while the server is overloaded.
+	/// Limits the client to the server's command rate, by default 20 per second with bursts of 50. It also delays
+	/// commands while the server is overloaded.
 	/// </summary>
 	sealed class Pace {
 		sealed class Waiting {
@@ -15,12 +15,12 @@ namespace Muster.Internal {
 
 		readonly Loop loop;
 		readonly Overload overload;
-		readonly List<Waiting> few = new List<Waiting>(), many = new List<Waiting>(); // they take turns
-		long each = 55; // ms
-		long burst = 40; // the rest is for what cannot wait
-		long full; // when so many may go at once again
+		readonly List<Waiting> few = new List<Waiting>(), many = new List<Waiting>(); // sending alternates between them
+		long each = 55; // between two commands
+		long burst = 40; // leaves the rest of the server's burst for transient commands
+		long full; // when the token bucket will be full again
 		long pausedUntil;
-		long slipped = -1000; // when the last one went that could not wait
+		long slipped = -1000; // when the last transient command was sent
 		bool turn;
 
 		public Pace(Loop loop) {
@@ -29,15 +29,15 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Runs send now or later, in order. It takes the round of the overload, and returns whether it has sent
-		/// anything. One of many does not hold up the others, and an urgent one does not wait for an overload to end.
+		/// Runs send now or later, in order. send receives the overload round, and returns whether it has sent
+		/// anything. A bulk command does not delay others, and an urgent one does not wait for an overload to end.
 		/// </summary>
 		public void Run(Func<int, bool> send, bool oneOfMany, Func<bool> urgent) {
 			(oneOfMany ? many : few).Add(new Waiting { Send = send, Urgent = urgent });
 			Go();
 		}
 
-		/// <summary>Runs those whose time has come.</summary>
+		/// <summary>Sends the commands that are due.</summary>
 		public void Go() {
 			while (few.Count + many.Count > 0 && Free()) {
 				turn = !turn;
@@ -56,12 +56,14 @@ namespace Muster.Internal {
 			return next;
 		}
 
-		/// <summary>Takes the answer to a command of the given round. A backoff does not end with a burst.</summary>
+		/// <summary>
+		/// Records the reply to a command of the given round. When a backoff ends, sending resumes without a burst.
+		/// </summary>
 		public void Record(int round, string scope, ErrorReply error) {
 			if (overload.Record(round, scope, error)) Pause(0);
 		}
 
-		/// <summary>Whether one that cannot wait may go now. One a second may, ahead of the others.</summary>
+		/// <summary>Returns whether a transient command may be sent now. One per second may bypass the queue.</summary>
 		public bool Slip() {
 			if (!Free() && loop.Now - slipped < 1000) return false;
 			slipped = loop.Now;
@@ -75,13 +77,13 @@ namespace Muster.Internal {
 			return now >= pausedUntil && full + each - now <= burst * each;
 		}
 
-		/// <summary>The server takes nothing for a time, and few at once then.</summary>
+		/// <summary>Stops sending for a time, and then resumes without a burst.</summary>
 		public void Pause(long ms) {
 			pausedUntil = loop.Now + ms;
 			full = Math.Max(full, loop.Now + burst * each);
 		}
 
-		/// <summary>The server takes less than that.</summary>
+		/// <summary>Halves the rate and the burst, because the server's limit is lower than assumed.</summary>
 		public void Slower() {
 			each = Math.Min(each * 2, 1000);
 			burst = Math.Max(burst / 2, 1);

@@ -3,7 +3,7 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 	using System.Linq;
 
-	/// <summary>Says what this device has got of rooms that have receipts, and keeps what the others have.</summary>
+	/// <summary>Keeps the ticks of the rooms that have receipts, and acknowledges what this device receives.</summary>
 	sealed class Receipting {
 		const int AckMs = 1000, AckRooms = 100;
 
@@ -17,7 +17,7 @@ namespace Muster.Internal {
 
 		public Ticks Get(string room) => ticks.Find(room);
 
-		/// <summary>Takes how a room stands. One that has lost an ack says so here.</summary>
+		/// <summary>Applies a room's current ticks. unacked is an offset that still needs an ack, or 0.</summary>
 		public void Stands(string room, string epoch, Ticks now, ulong unacked) {
 			if (now == null) {
 				ticks.Remove(room);
@@ -47,7 +47,9 @@ namespace Muster.Internal {
 			acking = true;
 		}
 
-		/// <summary>What is owed without a connection is said when the next one tells how the room stands.</summary>
+		/// <summary>
+		/// Sends the pending acks. Without a connection, they wait until the next one reports the rooms.
+		/// </summary>
 		void Ack() {
 			var link = client.Session.Link;
 			acking = link != null && owed.Count > 0;
@@ -60,7 +62,7 @@ namespace Muster.Internal {
 			});
 		}
 
-		/// <summary>Another user is connected.</summary>
+		/// <summary>Forgets all ticks, because the user has changed.</summary>
 		public void Clear() {
 			epochs.Clear();
 			ticks.Clear();

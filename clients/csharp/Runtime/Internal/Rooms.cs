@@ -4,19 +4,19 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// The rooms that the application wants to be in, what the server was told of them, and their logs.
+	/// The rooms that the application has entered, the requests that were sent for them, and their logs.
 	/// </summary>
 	sealed class Rooms {
-		const int SpreadMs = 2; // for each name that is known, before they are read again: all clients do at once
+		const int SpreadMs = 2; // jitter per known occupant, because all of a room's clients reload its list at once
 		const int OnScreenRooms = 8; // the most recently entered rooms load ahead of the others
 		const int FirstRetryMs = 500, MaxRetryMs = 10000; // between attempts to enter a refused room
 
 		readonly MusterClient client;
 		readonly Dictionary<string, Room> rooms = new Dictionary<string, Room>();
-		readonly Dictionary<string, Log> logs = new Dictionary<string, Log>(); // of those that last, …
-		readonly HashSet<string> followed = new HashSet<string>(); // … also if the user only belongs to them
+		readonly Dictionary<string, Log> logs = new Dictionary<string, Log>(); // for persistent rooms
+		readonly HashSet<string> followed = new HashSet<string>(); // conversations, which always have a log
 		readonly Dictionary<string, RoomEnter> told = new Dictionary<string, RoomEnter>(); // on this link
-		readonly HashSet<string> left = new HashSet<string>(); // where the server may still have us
+		readonly HashSet<string> left = new HashSet<string>(); // rooms whose leave is not confirmed yet
 		readonly List<Room> visible = new List<Room>();
 		long sequence;
 
@@ -77,7 +77,7 @@ namespace Muster.Internal {
 			TellLeft(Session.Link, id);
 		}
 
-		/// <summary>The user belongs to a room: what is said there after an offset is told, entered or not.</summary>
+		/// <summary>Delivers a conversation's entries after an offset, even if the room is not entered.</summary>
 		public void Follow(string id, string epoch, ulong after) {
 			followed.Add(id);
 			if (!logs.ContainsKey(id)) logs[id] = new Log(client, id, epoch, after);
@@ -136,11 +136,11 @@ namespace Muster.Internal {
 			foreach (var data in which) client.ReportStale(data, id);
 		}
 
-		/// <summary>Reports all of a room's data.</summary>
+		/// <summary>Reports all of a room's data as stale.</summary>
 		public void ReportStale(string id) =>
 			ReportStale(id, StaleData.Pins, StaleData.Members, StaleData.RoomState, StaleData.Threads);
 
-		/// <summary>Takes the next entry of a room's log.</summary>
+		/// <summary>Handles the next entry of a room's log.</summary>
 		public void Take(RoomMessage entry, bool rewrites) {
 			if (rewrites) ReportStale(entry.Room);
 			if (entry.PinsChanged || entry.Edits != 0) ReportStale(entry.Room, StaleData.Pins);
@@ -164,7 +164,7 @@ namespace Muster.Internal {
 		void TellLeft(Link link, string id) {
 			link?.Call(new RoomLeave { Room = id }, done => left.Remove(id), error => {
 				if (error.Retryable) Session.Amiss(link, error, () => RetryLeave(link, id));
-				else left.Remove(id); // it cannot have us
+				else left.Remove(id); // the session cannot be in the room
 			});
 		}
 
@@ -175,7 +175,9 @@ namespace Muster.Internal {
 			if (room != null) Reenter(id); // the leave may undo an enter that is in flight
 		}
 
-		/// <summary>Takes the answer to an enter, unless the wish is another one by now.</summary>
+		/// <summary>
+		/// Applies the reply to entering a room, unless the application has changed its options since.
+		/// </summary>
 		void Entered(Link link, RoomEnter how, RoomEnterReply reply) {
 			var room = how == null ? null : rooms.Find(how.Room);
 			if (room == null || room.How != how || link != Session.Link) return;
@@ -186,7 +188,7 @@ namespace Muster.Internal {
 			room.Admit();
 			if (!how.EnterOnly) logs.Find(room.Id)?.PushesMissed();
 			ReportStale(room.Id);
-			if (reply.Ver.Count == 0) return; // who is there is not known yet: a push lists everybody
+			if (reply.Ver.Count == 0) return; // the occupants are not known yet, and a push will list them
 			if (room.IsNewerThan(reply.Ver)) { // pushes have overtaken the reply
 				client.Loop.After(client.Loop.Backoff(1), () => Reenter(room.Id));
 				return;
@@ -219,7 +221,7 @@ namespace Muster.Internal {
 			if (push.All) logs.Find(push.Room)?.PushesMissed(); // the room has moved to another node
 		}
 
-		/// <summary>Reads the names of a merged room until the last page, or until another list begins.</summary>
+		/// <summary>Loads the occupants of a merged room page by page, until the server starts another list.</summary>
 		void CallRoll(Room room) {
 			var unseen = room.Unseen;
 			if (unseen == null) return;

@@ -3,7 +3,7 @@ namespace Muster.Internal {
 
 	/// <summary>What the schema declares about each command. The tables are generated into Wire.g.cs.</summary>
 	static partial class Rules {
-		/// <summary>Whether a command never waits for an overload to end. Its answer says nothing about one.</summary>
+		/// <summary>Whether a command is sent during an overload. Its reply does not affect the backoff.</summary>
 		public static bool SkipsBackoff(string method) => skipsBackoff.Contains(method);
 		/// <summary>Whether a command must stay in order for each subject when it is rate limited.</summary>
 		public static bool LastWins(string method) => lastWins.Contains(method);

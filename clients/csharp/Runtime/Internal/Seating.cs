@@ -3,11 +3,11 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// A snapshot of a lobby and the entries after its head are the next snapshot: see testdata/lobby.
+	/// Applies log entries to a lobby's snapshot to get the next snapshot. clients/testdata/lobby has examples.
 	/// </summary>
 	static class Seating {
 		/// <summary>
-		/// How a lobby stands for a user after its next entry. What has not changed is the same object.
+		/// Returns a lobby's state for a user after the next log entry. Unchanged parts keep their object identity.
 		/// </summary>
 		public static RoomState Applied(RoomState state, RoomMessage entry, string user) {
 			var now = state.Copy();

@@ -72,7 +72,7 @@ namespace Muster.Internal {
 				try {
 					return await loop.Result(Attempt(request, body, last), cancel);
 				} catch (MusterException e) when (e.HeldBack || (repeats && e.Retryable)) {
-					// The first closes can be due to another command.
+					// Another command in flight may have caused the close, so allow three.
 					if (e.Name == ErrorNames.Unreadable && ++unreadable == 3) throw;
 					rested = loop.Passed(e.HeldBack ? 0 : loop.Backoff(tries++, e.Reply.RetryAfterMs));
 				}

@@ -1,36 +1,39 @@
 namespace Muster.Internal {
 	using System;
 
-	/// <summary>Stays connected: opens sockets, decides what follows when one is lost, and knows the time.</summary>
+	/// <summary>
+	/// Keeps the client connected. It opens sockets, decides whether and when to reconnect after losing one, and tracks
+	/// the server's time.
+	/// </summary>
 	sealed class Session {
-		const int SteadyMs = 10000; // a link that lived so long starts the back-off anew
-		const int JumpMs = 2000; // what a slow frame, and clocks that are set a little, do not reach
+		const int SteadyMs = 10000; // a link that lasts this long resets the backoff
+		const int JumpMs = 2000; // more than a slow frame or a small clock adjustment
 
 		readonly MusterClient client;
 		readonly Loop loop;
 		readonly Uri url;
 		readonly Pace pace;
 		readonly Token token;
-		Link next; // being opened
-		object dial; // while its token is fetched
+		Link next; // the link that is being opened
+		object dial; // identifies the dial that is waiting for a token
 		Wait timer; // for the next dial
 		int tries;
-		bool ordered; // the server has said how long to wait
-		bool plain; // the last connect was refused, and perhaps not for itself
+		bool ordered; // the server has requested the current delay
+		bool plain; // the next connect omits subscriptions, because one may have made the last fail
 		bool failureReported; // since the last connection
 		string id = "";
 		ulong attempt;
 		long welcomedAt;
-		long serverAhead; // of the monotonic clock
+		long serverAhead; // the server's time minus the monotonic clock
 		long lastNow, lastWall; // at the last Update
 		int jumps, jumpsBeforeConnect;
 
-		/// <summary>Answers commands; null while there is no connection.</summary>
+		/// <summary>The established connection, or null while disconnected.</summary>
 		public Link Link { get; private set; }
 		public Connection Connection { get; private set; } = new Connection(ConnectionState.Idle);
 		/// <summary>How many tokens in a row were refused.</summary>
 		public int Refusals { get; private set; }
-		/// <summary>The clocks have not jumped since the server has said its time.</summary>
+		/// <summary>Whether ServerTime is reliable: no clock has jumped since the server reported its time.</summary>
 		public bool KnowsTime { get; private set; }
 
 		/// <summary>The protocol revision of the server. Before revision 1, it cannot withdraw a write.</summary>
@@ -61,15 +64,15 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// Sleep, and a clock that is set forward, look the same from here: the server says which it was. No duration
-		/// is counted by the wall clock.
+		/// Detects a jump of the wall clock. Sleep and a clock change look the same, so the client asks the server for
+		/// the time. Durations never use the wall clock.
 		/// </summary>
 		public void NoticeJump() {
 			long passed = loop.Now - lastNow, shown = loop.Clock.Wall - lastWall;
 			lastNow += passed;
 			lastWall += shown;
 			var jumped = Math.Abs(shown - passed) >= JumpMs;
-			if (jumped || passed >= JumpMs) loop.Post(Check); // a game that was paused may have lost its socket, too
+			if (jumped || passed >= JumpMs) loop.Post(Check); // a paused game may have lost its socket too
 			if (!jumped) return;
 			jumps++;
 			KnowsTime = false;
@@ -77,8 +80,8 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>
-		/// The network may be another one, or the machine have slept: a socket that does not answer soon is replaced,
-		/// and no delay is sat out that the server did not order.
+		/// Reacts to a possible network change or sleep. It replaces a socket that does not respond quickly, and skips
+		/// any backoff that the server did not request.
 		/// </summary>
 		public void Check() {
 			tries = 0;
@@ -148,13 +151,13 @@ namespace Muster.Internal {
 		ISocket OpenDefaultSocket() => new NetSocket(url);
 #endif
 
-		/// <summary>Takes a new socket after a time. The present one serves until then.</summary>
+		/// <summary>Opens a new socket after a delay. The current socket stays in use until then.</summary>
 		public void Redial(long ms) {
 			timer?.Stop();
 			timer = loop.After(ms, Dial);
 		}
 
-		/// <summary>Says all that this session wants, in one frame.</summary>
+		/// <summary>Sends connect, which declares the session's whole desired state in one frame.</summary>
 		public void Opened(Link link) {
 			if (Link != null) Link.Followed = true;
 			jumpsBeforeConnect = jumps;
@@ -166,7 +169,7 @@ namespace Muster.Internal {
 				take(part);
 			}, error => {
 				if (link.PingMs > 0) return;
-				client.Claims.Lose(); // perhaps the session has begun anew, and only the answer is lost
+				client.Claims.Lose(); // the server may have started a new session, if only the reply was lost
 				link.Parting = link.Parting ?? new DisconnectPush {
 					Code = error.Reply.Code, Reason = error.Reply.Message, Reconnect = error.Retryable,
 					RetryAfterMs = error.Reply.RetryAfterMs,
@@ -178,7 +181,7 @@ namespace Muster.Internal {
 
 		void Welcome(Link link, Connect connect, ConnectReply reply) {
 			link.PingMs = reply.PingMs > 0 ? (long)reply.PingMs : 20000;
-			Link?.Discard(); // make before break: the new socket is there
+			Link?.Discard(); // close the old socket only now that the new one is ready
 			Link = link;
 			next = null;
 			id = reply.SessionId;
@@ -188,7 +191,7 @@ namespace Muster.Internal {
 			welcomedAt = loop.Now;
 			timer?.Stop();
 			if (jumps == jumpsBeforeConnect) SetTime(reply.ServerAt);
-			else AskTime(link); // the answer may have waited for long
+			else AskTime(link); // the time in the reply may be outdated
 			token.RenewBefore(reply.ExpAt);
 			Become(ConnectionState.Connected);
 			client.Welcome(connect, reply);
@@ -215,14 +218,14 @@ namespace Muster.Internal {
 			if (parting?.Code > 0) code = (int)parting.Code;
 			if (!string.IsNullOrEmpty(parting?.Reason)) reason = parting.Reason;
 			if (opening && !link.Opened) reason = ReportConnectFailure(reason);
-			if (code == Codes.TooFast && !opening) pace.Slower(); // a connect gets that code for BUSY, too
+			if (code == Codes.TooFast && !opening) pace.Slower(); // while connecting, this code can also mean BUSY
 			if (Codes.EndsToken(code) && next == null) token.Current = null;
 			plain = opening && !plain && Codes.RefusesWish(code);
 
-			// The next token may be good, and a socket of this very client may have taken the session.
+			// Retry if a new token may work, or if this client's own newer socket has taken over the session.
 			var again = Codes.EndsToken(code) || (code == Codes.Replaced && link.Followed) ||
 				(parting?.Reconnect ?? !Codes.Final(code));
-			if (plain) Dial(); // then each wish is refused by itself
+			if (plain) Dial(); // the subscriptions then follow as commands, and fail individually
 			else if (again) Retry(code, reason, parting?.RetryAfterMs ?? 0);
 			else if (!opening || Link == null) End(code, reason);
 		}
@@ -253,7 +256,9 @@ namespace Muster.Internal {
 			client.Lost();
 		}
 
-		/// <summary>It is over until Begin. A session that is kept can be resumed while its grace runs.</summary>
+		/// <summary>
+		/// Closes the session until the next Begin. With keep, it can be resumed during its grace period.
+		/// </summary>
 		public void End(int code = 0, string reason = "", bool keep = true) {
 			if (!keep) id = "";
 			if (!Begun) return;
@@ -268,9 +273,11 @@ namespace Muster.Internal {
 				new MusterException("REFUSED", reason, code: code));
 		}
 
-		/// <summary>A wish was refused: it is tried again if that can help, else the application hears of it.</summary>
+		/// <summary>
+		/// Handles a failed request for a subscription: calls again after a backoff, or reports a final error.
+		/// </summary>
 		public void Amiss(Link link, MusterException error, Action again) {
-			if (link != Link) return; // the next connect declares it all
+			if (link != Link) return; // the next connection requests everything again
 			if (!error.Retryable) {
 				Report(error);
 				return;

@@ -4,7 +4,7 @@ namespace Muster.Internal {
 	using System.Linq;
 	using System.Threading.Tasks;
 
-	/// <summary>The token in use, and the next one in time.</summary>
+	/// <summary>Holds the current token, and fetches the next one before it expires.</summary>
 	sealed class Token {
 		const int MaxLength = 8192;
 
@@ -13,9 +13,9 @@ namespace Muster.Internal {
 		readonly Loop loop;
 		List<string> denied = new List<string>(); // the subscriptions that the last refresh took away
 		Wait renewal;
-		int renewals; // so that one that was stopped knows it
+		int renewals; // incremented by Stop, which invalidates a running renewal
 
-		/// <summary>null: fetch one.</summary>
+		/// <summary>The token in use, or null if one must be fetched.</summary>
 		public string Current;
 
 		public Token(Func<Task<string>> source, Session session, Loop loop) {
@@ -36,15 +36,15 @@ namespace Muster.Internal {
 				throw new MusterException("NO_TOKEN", e.Message, true, cause: e);
 			}
 			if (!string.IsNullOrEmpty(token) && token.Length <= MaxLength) return token;
-			// such as a hotel's page
+			// The function may have fetched something else, such as a captive portal's page.
 			throw new MusterException("NO_TOKEN", "the token function did not return a token", true);
 		}
 
-		/// <summary>Fetches the next token before this one ends, by the server's clock.</summary>
+		/// <summary>Schedules a refresh before the token expires. expiresAt is on the server's clock.</summary>
 		public void RenewBefore(ulong expiresAt) {
 			Stop();
 			var left = (long)expiresAt - session.ServerTime;
-			if (left <= 0) return; // it has no end, or the server closes with 4013
+			if (left <= 0) return; // it never expires, or it has expired and the server will close with 4013
 			var at = session.ServerTime + Math.Max(1000, left - Math.Min(60000, left / 2));
 			var mine = renewals;
 			renewal = loop.When(() => session.ServerTime >= at, () => loop.Then(Renew(mine), next => {
@@ -70,7 +70,7 @@ namespace Muster.Internal {
 			return reply.ExpAt;
 		}
 
-		/// <summary>None is fetched while there is no connection.</summary>
+		/// <summary>Cancels the scheduled refresh, because the connection is closed.</summary>
 		public void Stop() {
 			renewals++;
 			renewal?.Stop();

@@ -3,13 +3,13 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 	using System.Linq;
 
-	/// <summary>Who is composing something: others, to us or in a room, and this user.</summary>
+	/// <summary>Tracks other users' typing indicators, and throttles this user's own.</summary>
 	sealed class Typists {
 		const int TellMs = 3000;
 
-		readonly Dictionary<string, Action> others = new Dictionary<string, Action>(); // what ends it
+		readonly Dictionary<string, Action> others = new Dictionary<string, Action>(); // each action ends an indicator
 		readonly Dictionary<string, Wait> timers = new Dictionary<string, Wait>();
-		readonly Dictionary<string, Wait> own = new Dictionary<string, Wait>(); // until it may be said again
+		readonly Dictionary<string, Wait> own = new Dictionary<string, Wait>(); // throttle timers
 		readonly Loop loop;
 		readonly Action<TypingPush> changed;
 
@@ -18,7 +18,9 @@ namespace Muster.Internal {
 			this.changed = changed;
 		}
 
-		/// <summary>Whether the server is to be told that this user types, or has stopped.</summary>
+		/// <summary>
+		/// Records that this user is typing or has stopped, and returns whether to send that to the server.
+		/// </summary>
 		public bool News(Typing typing) {
 			var key = typing.Room + "\n" + typing.User;
 			var told = own.Find(key);

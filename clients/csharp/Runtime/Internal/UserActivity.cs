@@ -2,17 +2,17 @@ namespace Muster.Internal {
 	using System;
 
 	/// <summary>
-	/// Whether the user is there: the last input, whether the game is seen, and what the server knows.
+	/// Tracks the user's last input and whether the game is in the background, and reports both to the server.
 	/// </summary>
 	sealed class UserActivity {
 		const int TellMs = 30000;
 		const int AttentiveMs = 60000; // how long after their last input the user is assumed to be looking
 
 		readonly MusterClient client;
-		long at; // of the last input
-		long toldAt; // of the last one that the server knows
-		long declaredAt; // of the last one before the last connect
-		bool away; // by a command, and no input since
+		long at; // the time of the last input
+		long toldAt; // the time of the last input that was reported to the server
+		long declaredAt; // the time of the input that the last connect reported
+		bool away; // set by a command, until the next input
 		bool background;
 
 		public UserActivity(MusterClient client) {
@@ -20,7 +20,9 @@ namespace Muster.Internal {
 			at = client.Loop.Now;
 		}
 
-		/// <summary>Notes a command, of which the server knows; a reconnect has to say how long ago it was.</summary>
+		/// <summary>
+		/// Records a command that counts as input. The server sees the command, but a reconnect needs its time.
+		/// </summary>
 		public void Note(Message command) {
 			if (command is Activity activity && activity.Away) {
 				away = true;
@@ -32,7 +34,7 @@ namespace Muster.Internal {
 			}
 		}
 
-		/// <summary>Notes input that is no command, and tells of it at most once in 30 s.</summary>
+		/// <summary>Records input that causes no command, and reports it at most once every 30 s.</summary>
 		public void Input() {
 			at = client.Loop.Now;
 			away = false;
@@ -44,7 +46,7 @@ namespace Muster.Internal {
 			client.Session.Link?.Tell(new Activity());
 		}
 
-		/// <summary>A time has passed that the monotonic clock has not counted.</summary>
+		/// <summary>Accounts for time asleep, which the monotonic clock has not counted.</summary>
 		public void Slept(long ms) {
 			at -= ms;
 			toldAt -= ms;
@@ -70,7 +72,7 @@ namespace Muster.Internal {
 			connect.Inactive = background;
 		}
 
-		/// <summary>Tells what has changed since that connect was sent.</summary>
+		/// <summary>Reports the changes since connect was sent.</summary>
 		public void Connected(Link link, Connect connect) {
 			toldAt = away ? at - TellMs : declaredAt;
 			if (connect.Inactive != background) link.Tell(new ClientState { Inactive = background });

@@ -3,17 +3,17 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 	using System.Linq;
 
-	/// <summary>What is known of the watched users.</summary>
+	/// <summary>The presence of the watched users.</summary>
 	sealed class View {
 		sealed class Row {
 			public Presence Shown;
 			public List<ulong> Ver;
-			public long Seen; // the mark of the last news
-			public bool Contact; // not asked for by name
+			public long Seen; // the value of Mark at the last update
+			public bool Contact; // watched as a contact, not by ID
 		}
 
 		readonly Dictionary<string, Row> rows = new Dictionary<string, Row>();
-		readonly bool follows; // contacts come and go by themselves: the server says who is watched, and who no longer
+		readonly bool follows; // whether the server adds and removes the user's contacts automatically
 		readonly Action<Presence, Presence> changed;
 
 		public View(bool follows, Action<Presence, Presence> changed) {
@@ -21,7 +21,9 @@ namespace Muster.Internal {
 			this.changed = changed;
 		}
 
-		/// <summary>Counts news: what has a greater mark than a question is newer than that.</summary>
+		/// <summary>
+		/// Counts updates. A row whose mark is greater than a request's was updated after that request was sent.
+		/// </summary>
 		public long Mark { get; private set; }
 		public IEnumerable<Presence> All => rows.Values.Select(row => row.Shown);
 		public IEnumerable<string> Named => rows.Where(row => !row.Value.Contact).Select(row => row.Key);
@@ -34,7 +36,7 @@ namespace Muster.Internal {
 			else rows[user] = new Row { Shown = Unknown(user) };
 		}
 
-		/// <summary>Who may be a contact stays until the server has said.</summary>
+		/// <summary>Stops watching a user. A possible contact stays until the server confirms the removal.</summary>
 		public void Remove(string user) {
 			var row = rows.Find(user);
 			if (row != null && follows && row.Shown.State != State.Unknown) row.Contact = true;
@@ -46,7 +48,9 @@ namespace Muster.Internal {
 			return rows.Find(user);
 		}
 
-		/// <summary>The server watches a user no longer, unless it is wanted by name again.</summary>
+		/// <summary>
+		/// Removes a user whom the server no longer watches, unless the application watches them by ID.
+		/// </summary>
 		void Gone(string user) {
 			var row = rows.Find(user);
 			if (row == null || !row.Contact) return;
@@ -54,7 +58,7 @@ namespace Muster.Internal {
 			changed(Unknown(user), row.Shown);
 		}
 
-		/// <summary>Takes a pushed view; one that is not newer than what is known is dropped.</summary>
+		/// <summary>Applies pushed presence, and drops outdated versions.</summary>
 		public void Push(Presence p) {
 			if (follows && p.State == State.Unknown && !p.Stale) {
 				Gone(p.User);
@@ -63,16 +67,16 @@ namespace Muster.Internal {
 			var row = RowOf(p.User);
 			if (row == null) return;
 			if (p.Stale && p.State == State.Unknown) {
-				Doubt(row, p.AsOfAt); // the node cannot vouch for what it told before
+				Doubt(row, p.AsOfAt); // the node can no longer confirm the presence that it sent earlier
 				return;
 			}
 			var order = p.Ver.Count > 0 ? Codec.Compare(p.Ver, row.Ver) : 1;
-			var shown = row.Shown; // without ver it is offline because a snapshot left it out
+			var shown = row.Shown; // no Ver means offline, inferred from a snapshot
 			var confirms = order == 0 && (shown.Ver.Count == 0 || p.Stale != shown.Stale);
 			if (order > 0 || confirms || shown.State == State.Unknown) Put(row, p);
 		}
 
-		/// <summary>Takes a part of the answer to a question about several users.</summary>
+		/// <summary>Applies one part of a reply about several users.</summary>
 		public void Take(List<Presence> presences, List<string> pending) {
 			foreach (var p in presences) {
 				if (follows && p.State == State.Unknown) {
@@ -90,7 +94,7 @@ namespace Muster.Internal {
 			}
 		}
 
-		/// <summary>That answer is complete: those of whom nothing was said since the mark are offline.</summary>
+		/// <summary>Completes a reply: requested users who have had no update since the mark are offline.</summary>
 		public void Done(List<string> asked, long mark) {
 			foreach (var user in asked) {
 				var row = rows.Find(user);
@@ -98,12 +102,12 @@ namespace Muster.Internal {
 			}
 		}
 
-		/// <summary>Contacts of whom nothing was said since the mark are none any more.</summary>
+		/// <summary>Removes the contacts who have had no update since the mark.</summary>
 		public void DropContacts(long mark) {
 			foreach (var row in rows.Where(row => row.Value.Seen <= mark).ToList()) Gone(row.Key);
 		}
 
-		/// <summary>The connection is gone: nothing known can be confirmed.</summary>
+		/// <summary>Marks all known presence as stale after the connection is lost.</summary>
 		public void Lose(ulong now) {
 			foreach (var row in rows.Values) {
 				row.Ver = null; // a server that was restored from a backup has lower versions
@@ -129,7 +133,7 @@ namespace Muster.Internal {
 		}
 
 		void Put(Row row, Presence p) {
-			if (p.State == State.Unspecified) p.State = State.Unknown; // a word of a newer server
+			if (p.State == State.Unspecified) p.State = State.Unknown; // an unknown value from a newer server
 			row.Seen = ++Mark;
 			if (p.Ver.Count > 0) row.Ver = p.Ver;
 			var before = row.Shown;

@@ -3,15 +3,15 @@ namespace Muster.Internal {
 	using System.Linq;
 
 	/// <summary>
-	/// Tells the server whom the application wants to watch. Each connect declares them; those who do not fit in it,
-	/// or come later, follow as commands.
+	/// Sends the application's watched users to the server. Each connect declares them, and those who do not fit or are
+	/// added later follow as commands.
 	/// </summary>
 	sealed class Watching {
 		readonly Session session;
 		readonly Loop loop;
 		readonly View view;
-		readonly HashSet<string> unasked = new HashSet<string>(); // whom the server is to forget
-		HashSet<string> asked = new HashSet<string>(); // whom it was asked to watch
+		readonly HashSet<string> unasked = new HashSet<string>(); // users whose watch has yet to be removed
+		HashSet<string> asked = new HashSet<string>(); // users whom the server was asked to watch
 		bool syncing;
 
 		public Watching(Session session, Loop loop, View view) {
@@ -41,7 +41,7 @@ namespace Muster.Internal {
 			Sync();
 		}
 
-		/// <summary>In the next Update, so that many calls make one command.</summary>
+		/// <summary>Sends the changes in the next Update, so that many calls become one command.</summary>
 		void Sync() {
 			if (syncing) return;
 			syncing = true;
@@ -81,7 +81,7 @@ namespace Muster.Internal {
 			}, part => part.Done);
 		}
 
-		/// <summary>Finds the one that cannot be watched, so that it does not keep out the others.</summary>
+		/// <summary>Bisects a rejected batch, so that one invalid ID does not block the others.</summary>
 		void Sift(Link link, List<string> users, MusterException error) {
 			if (users.Count > 1) {
 				Ask(link, users.Take(users.Count / 2).ToList());

@@ -103,7 +103,7 @@ namespace Muster.Internal {
 		public string FrameOptions =>
 			(Cancelled ? "\"cancel\":true," : "") + (Epoch != "" ? $"\"epoch\":{(JsonValue)Epoch}," : "");
 
-		/// <summary>Whether a restored write has lost its purpose.</summary>
+		/// <summary>Whether a restored write has expired.</summary>
 		public bool IsObsolete(long now) {
 			var applies = TakesSeat || rules.ExpiresIf.Length == 0 || rules.ExpiresIf.Any(Has);
 			if (Cancelled || !applies || Has(rules.ExpiresUnless)) return false;

@@ -6,9 +6,9 @@ namespace Muster.Internal {
 	using System.Threading.Tasks;
 
 	/// <summary>
-	/// Applies every write once and in order. A write is sent only when all earlier writes that it depends on have a
-	/// final result, and it is retried under one ID until it has its own. The store, if there is one, learns of a write
-	/// before the call returns, and of its ID before the server does.
+	/// Applies every write once and in order. A write is sent only after all earlier writes that it depends on have a
+	/// final result, and it is retried with the same ID until it has one too. With a store, a write is saved before the
+	/// call returns, and its ID is saved before it is sent.
 	/// </summary>
 	sealed class WriteQueue {
 		const int MaxPerTarget = 500, MaxWrites = 10000;
@@ -188,7 +188,7 @@ namespace Muster.Internal {
 			}
 			write.Attempt = null;
 			write.Uncertain |= !error.HeldBack;
-			// The first closes can be due to another command.
+			// Another command in flight may have caused the close, so allow three.
 			var unreadable = error.Name == ErrorNames.Unreadable && ++write.UnreadableCloses == 3;
 			if (!error.Retryable || error.Code == Codes.OutboxFull || unreadable) {
 				Remove(write);
