@@ -11,7 +11,7 @@ import { rolldown } from "rolldown";
 const here = fileURLToPath(new URL(".", import.meta.url));
 const built = new Map();
 
-// The libraries of muster.server.* are in it, so that pages that use the package install nothing for them.
+// muster.server.* bundles its libraries, so that the package has no dependencies. Their licenses go in its banner.
 const licences = ["jose/LICENSE.md", "standardwebhooks/LICENSE", "standardwebhooks/dist/THIRD_PARTY_LICENSES"]
   .map((file) => `/*! ${file}\n\n${readFileSync(join(here, "node_modules", file), "utf8")}*/`)
   .join("\n");

@@ -54,14 +54,15 @@ self.addEventListener("push", (event) => {
   try {
     message = event.data.json();
   } catch {
-    return; // not Muster's, so another listener's
+    return; // not a Muster push; another listener may handle it
   }
   if (!message?.notification?.tag?.startsWith("muster:")) return;
   const { title, body, icon, tag, navigate, data } = message.notification;
-  // Also while a page is visible: browsers punish a push that shows nothing, and the server has seen who is there.
+  // Show it even if a page is visible. Browsers penalize a push that shows nothing, and the server has already checked
+  // who is active.
   const show = async () => {
     const [shown] = await self.registration.getNotifications({ tag }).catch(() => []);
-    const renotify = shown?.data?.offset !== data.offset; // a push may come twice
+    const renotify = shown?.data?.offset !== data.offset; // a push may be delivered twice
     const speaks = self.muster.token && data.room;
     const actions = Object.entries(speaks ? self.muster.actions : {})
       .filter(([, title]) => title)
@@ -69,7 +70,7 @@ self.addEventListener("push", (event) => {
     const options = { body, icon, tag, renotify, actions, data: { ...data, navigate } };
     await self.registration.showNotification(title, options);
     await self.navigator.setAppBadge?.(message.app_badge).catch(() => {});
-    // If this fails, the sender sees it delivered when the page connects.
+    // If the ack fails, the message is marked as delivered when the page next connects.
     if (speaks) await self.muster.call("ack", { rooms: [{ room: data.room, offset: data.offset }] }).catch(() => {});
   };
   event.waitUntil(show());
@@ -108,7 +109,7 @@ self.addEventListener("notificationclick", (event) => {
   const open = async () => {
     const url = new URL(navigate, self.location.href);
     const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
-    // Another query may be another account. The room alone may differ.
+    // Match the query too, because it may select an account. Only the room parameter may differ.
     const query = [...url.searchParams].filter(([, value]) => value !== (about.room ?? ""));
     const same = ({ pathname, searchParams }) =>
       pathname === url.pathname && query.every(([name, value]) => searchParams.get(name) === value);
@@ -117,7 +118,7 @@ self.addEventListener("notificationclick", (event) => {
     page.postMessage({ muster: about });
     return page.focus();
   };
-  // What the server has not taken is shown again, with what the user has typed.
+  // If the command fails, show the notification again, with the text that the user typed.
   const { title, body, icon, tag, actions, data } = event.notification;
   const again = () =>
     self.registration.showNotification(title, { body: `⚠ ${event.reply || body}`, icon, tag, actions, data });
@@ -125,5 +126,5 @@ self.addEventListener("notificationclick", (event) => {
     event.waitUntil(self.muster.call("read", { room: about.room, offset: about.offset }).catch(again));
   else if (event.action === "muster:reply" && event.reply)
     event.waitUntil(self.muster.answer(about, event.reply).catch(again));
-  else event.waitUntil(open()); // also where a notification has no field for text
+  else event.waitUntil(open()); // also for a reply, if the notification has no text field
 });

@@ -20,7 +20,7 @@ export class BlockList {
   #host: BlockHost;
   #enabled: boolean;
   #blocked: Set<string> | undefined; // undefined until loaded
-  #pushed: wire.ContactRow[] | undefined; // the changes that arrive during a load, which a page may predate
+  #pushed: wire.ContactRow[] | undefined; // changes pushed during a load, which its pages may not include
   #loading: Promise<void> | undefined;
 
   constructor(enabled: boolean, host: BlockHost) {

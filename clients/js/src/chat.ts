@@ -22,7 +22,7 @@ const ROOM_COPIES = ["pins", "members", "state", "threads"] as const;
 export interface ChatObserver {
   entryDelivered(entry: wire.RoomMessage): void;
   epochSeen(room: string, epoch: string): void;
-  /** The messages of a room have changed, or without a room the conversation list. */
+  /** A room's messages have changed. Without `room`, the conversation list has changed. */
   chatChanged(room?: string): void;
 }
 
@@ -81,11 +81,12 @@ export class Chat implements LogsHost, ConversationHost, BlockHost {
     return this.logs.get(this.roomOf(place))?.view?.room.messages ?? this.#unsent.list(place);
   }
 
-  // What the server sends.
+  // Data from the server.
 
   push(push: wire.Push): void {
     const { logs, conversations } = this;
-    if (push.room?.all && this.subscriptions.room(push.room.room)) logs.get(push.room.room)?.catchUp(); // it has moved
+    // A full list of occupants means that the room has moved to another node, so pushes may have been missed.
+    if (push.room?.all && this.subscriptions.room(push.room.room)) logs.get(push.room.room)?.catchUp();
     for (const entry of push.messages ?? []) {
       const { room, from } = entry;
       if (from && isMessage(entry)) this.#client.typists.end(from, room);
@@ -246,7 +247,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost {
     return log.jump(Math.min(read + 1, marked), (m) => unread(m) && !this.blocks.hides(room, m));
   }
 
-  // Copies that the application keeps.
+  // Data that the application caches.
 
   #invalidateRoom(room: string, copies: readonly Stale["what"][], offset?: number): void {
     if (!this.logs.get(room)?.view) return;

@@ -38,10 +38,10 @@ export class Claims {
   lose(): void {
     for (const held of this.#held.values()) held.lost = true;
   }
-  /** Compares the claims with those that the server has. */
+  /** Reconciles the tracked claims with the server's active claims. */
   compare(active: wire.Claim[] | undefined): void {
     for (const [id, held] of this.#held) {
-      if (active?.some((c) => c.id === id)) held.lost = false; // if another device has set it, that is newer
+      if (active?.some((c) => c.id === id)) held.lost = false; // the server's version wins
       else if (!held.lost) this.#held.delete(id); // it was ended elsewhere
     }
   }

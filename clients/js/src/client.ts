@@ -67,7 +67,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     return new SafeStore(store, this.#options.storagePrefix ?? "muster.", (error) => this.error(error));
   }
   protected deviceChanged(named: boolean): void {
-    if (!named) this.claims.clear(); // they stay with the session, which goes on in a copy of this tab
+    if (!named) this.claims.clear(); // the claims belong to the session, which a duplicate of this tab now owns
   }
   get hidden(): boolean {
     return hidden(this.#options.appState);
@@ -103,7 +103,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.writes.flush();
     this.session.end(new MusterError({ name: "CLOSED", message: "the client was closed" }), { state: "closed" }, code);
   }
-  /** Discards everything that the server has told the current user. What the application wants stays. */
+  /** Discards all data received for the current user. The application's watches and rooms stay. */
   protected forgetUser(): void {
     this.#facade.me = null;
     this.claims.clear();
@@ -177,7 +177,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     };
     let mark: number | undefined;
     const apply = (part: wire.ConnectReply) => {
-      mark ??= this.view.mark; // what the previous socket pushed is older than the reply, or is pushed again
+      mark ??= this.view.mark; // pushes on the previous socket are older than the reply, or will be repeated
       this.view.snapshot(watch, part, mark, true);
     };
     return [fields, apply];

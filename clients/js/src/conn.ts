@@ -20,27 +20,27 @@ export type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch">;
 export type Params<M extends Method> = NonNullable<wire.Command[M]>;
 export type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 
-/** @internal What the server said before it closed. */
+/** @internal The reason that the server gave before it closed the socket. */
 export type Parting = Partial<wire.DisconnectPush>;
 
-/** @internal Who is told of what happens on a {@link Conn}. */
+/** @internal Receives the events of a {@link Conn}. */
 export interface Listener {
   open(conn: Conn): void;
   push(conn: Conn, push: wire.Push): void;
-  /** The answer to a ping. */
+  /** Returns the command that answers the server's ping. */
   pong(conn: Conn): wire.Command;
-  /** An error that is no answer. */
+  /** Reports an error that belongs to no pending call. */
   stray(error: MusterError): void;
   lost(conn: Conn, code: number, reason: string): void;
 }
 
 /** @internal */
 export interface CallOptions {
-  /** The command is one of many, such as entering 100 rooms, and must not hold up what the user is waiting for. */
+  /** The command is part of bulk work, such as entering 100 rooms, and must not delay interactive commands. */
   background?: boolean;
-  /** Asked whenever the rate limiter releases the command. If it returns false, the command is dropped. */
+  /** Called when the rate limiter releases the command. If it returns false, the command is dropped. */
   wanted?: () => boolean;
-  /** Asked while the client backs off. If it returns true, the command is sent all the same. */
+  /** Called while the client backs off. If it returns true, the command is sent despite the backoff. */
   urgent?: () => boolean;
   /** Fields to send beside `id`. */
   envelope?: { epoch?: string | undefined; cancel?: boolean | undefined };
@@ -50,57 +50,61 @@ interface Call extends CallOptions {
   method: Method;
   text: string;
   subject: string;
-  scope: string; // the room, or else the method: what a BUSY may be limited to
-  round?: number | undefined; // of the Overload, when the command was sent, unless it is exempt
-  sent?: boolean; // and not refused for the rate
+  scope: string; // the room, or else the method; a BUSY error may apply to just one scope
+  round?: number | undefined; // Overload.round when the command was sent; unset if it skips the backoff
+  sent?: boolean; // false again after the server has rate limited it
   resolve(reply: object): void;
   reject(error: MusterError): void;
   onPart: ((part: never) => void) | undefined;
   timer?: ReturnType<typeof setTimeout>;
 }
 
-/** @internal How long an answer may take. */
+/** @internal The timeout for a reply. */
 export const ANSWER_MS = 10_000;
-/** @internal Close codes that follow what the server, or a proxy before it, cannot read. */
+/** @internal The close codes for a frame that the server or a proxy cannot parse. */
 export const UNREADABLE = [1007, 1009, 4001, 4002];
-/** @internal The close code for more commands than the server takes. */
+/** @internal The close code for exceeding the server's rate limit. */
 export const TOO_FAST = 4008;
 const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
-// answers that pushes build on: onPart has them at once, a promise only after the rest of their frame
+// Later pushes depend on the replies to these commands, so callers receive them synchronously through onPart. A promise
+// would resolve only after the rest of the frame has been handled.
 const WHOLE: Method[] = ["room.enter", "lobby.list"];
 const PING_MS = 1_000; // how late a ping may be
-const ALIVE_MS = 2_000; // for any answer, once the server is doubted
+const ALIVE_MS = 2_000; // how long a liveness check waits for any frame
 
-/** What a command sets, so that the last one about it counts; "": nothing. */
+/** Returns a key for the state that a last-write-wins command sets, or "" for any other command. */
 function subjectOf(method: Method, params: object | undefined): string {
   const { user, room, id } = (params ?? {}) as Record<string, unknown>;
   return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
 
-/** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
+/**
+ * @internal The error of a command that the rate limit had delayed when its socket closed. Resend it on the next
+ * socket.
+ */
 export class HeldBack extends MusterError {}
 
-/** @internal One socket: commands and their replies, and the watchdog. */
+/** @internal Wraps one socket. It matches replies to commands, and detects an unresponsive server. */
 export class Conn {
   #ws: Socket;
   #on: Listener;
   #pace: Pace;
   #calls = new Map<number, Call>();
   #id = 0;
-  #pings = 0; // the longest time between two, once welcome
-  #heard = 0; // when the last frame came
-  #spoke = 0; // when the last one went
-  #dog?: ReturnType<typeof setTimeout>; // until the next one
+  #pings = 0; // the longest time between server pings; 0 until connected
+  #heard = 0; // when the last frame was received
+  #spoke = 0; // when the last frame was sent
+  #dog?: ReturnType<typeof setTimeout>; // fires if the next frame is late
   #doubted = false;
-  asked = new Set<string>(); // users the server was asked to watch
-  unasked = new Set<string>(); // those it is to forget
-  // rooms the server was asked to let us in: the params of room.enter, by id
+  asked = new Set<string>(); // users whom the client has asked the server to watch
+  unasked = new Set<string>(); // users whose watch the client has yet to remove
+  // The rooms that the client has asked to enter, with the parameters of `room.enter`.
   entered = new Map<string, wire.RoomEnter | undefined>();
   inactive = false;
-  inputAt = 0; // the last input that the server was told on connect
-  followed = false; // a newer socket of this client has asked for the session
-  openedAt = 0; // when the connect reply came
+  inputAt = 0; // the time of the last user input that `connect` reported
+  followed = false; // a newer socket of this client is taking over the session
+  openedAt = 0; // when the reply to `connect` arrived
   parting: Parting | null = null;
   /** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
   cause = "";
@@ -126,14 +130,14 @@ export class Conn {
     this.#hear();
   }
 
-  /** From now on the server is doubted when a ping is missing. */
+  /** Starts expecting a ping at this interval. A missing ping triggers a liveness check. */
   expectPings(ms: number): void {
     this.#pings = ms || 20_000;
     this.#hear();
   }
   /**
-   * Starts the wait for the next frame. As a frame starts it, browsers keep to the time in hidden tabs, too;
-   * timers that timers start run there once a minute.
+   * Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once
+   * a minute if another timer did.
    */
   #hear(): void {
     this.#heard = Date.now();
@@ -144,16 +148,16 @@ export class Conn {
     clearTimeout(this.#dog);
     this.#dog = setTimeout(then, ms);
   }
-  /** Something may have happened to the connection: if nothing comes for 2 s it is lost. */
+  /** Checks that the connection is alive, and closes it unless a frame arrives within 2 s. */
   check(): void {
     const opening = this.#ws.readyState === 0;
-    if (opening || this.#pings) this.#doubt(); // in between, the server may take its time
+    if (opening || this.#pings) this.#doubt(); // not while `connect` is pending, which can be slow
   }
   #doubt(): void {
     if (this.#doubted) return;
     this.#doubted = true;
     const silent = () => this.end(4012, "the server stopped responding");
-    // little or none after sleep, or with a late timer
+    // After sleep or a late timer, little or no time may be left.
     const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
     if (left <= 0) return silent();
     this.#wait(Math.min(left, ALIVE_MS), silent);
@@ -168,7 +172,7 @@ export class Conn {
     if (why) this.#on.stray(why);
     else this.#write(text);
   }
-  /** Sends what is of the moment, unless the rate has no room for it. */
+  /** Sends a transient command, such as `typing`, or drops it if the rate limit is exhausted. */
   offer(command: wire.Command): void {
     if (this.#pace.slip()) this.send(command);
   }
@@ -178,8 +182,8 @@ export class Conn {
   }
 
   /**
-   * Sends a command. With onPart the answer may come in parts, each given to it, the
-   * last one marked done; otherwise the promise has the one reply.
+   * Sends a command and resolves to its reply. With `onPart`, the reply may arrive in parts: each is passed to
+   * `onPart`, and the last one has `done` set.
    */
   call<M extends Method>(
     method: M,
@@ -193,13 +197,13 @@ export class Conn {
     if (why) return Promise.reject(why);
     const subject = subjectOf(method, params);
     return new Promise((resolve, reject) => {
-      // Commands about one subject wait in one lane, so that they stay in order.
+      // Commands with the same subject use the same queue, so that they stay in order.
       const earlier = subject && [...this.#calls.values()].find((call) => !call.sent && call.subject === subject);
       const background = (earlier || options)?.background;
       const scope = (params as { room?: string } | undefined)?.room ?? method;
       const call = { ...options, background, method, text, subject, scope, resolve, reject, onPart } as Call;
       this.#calls.set(id, call);
-      if (method === "connect") this.#ask(id); // for which the server waits 5 s
+      if (method === "connect") this.#ask(id); // skips the queue, because the server waits only 5 s for it
       else this.#queue(id, call);
     });
   }
@@ -212,12 +216,15 @@ export class Conn {
   flush(): void {
     this.#pace.go();
   }
-  /** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
+  /**
+   * Resends a rate-limited command after a delay. Later commands with the same subject may have overtaken it, so they
+   * are resent too.
+   */
   #repeat(first: number, subject: string, ms: number): void {
     this.#pace.pause(ms);
     for (const [old, call] of [...this.#calls]) {
       if (old < first || call.subject !== subject) continue;
-      const id = ++this.#id; // an answer to the old one counts for nothing
+      const id = ++this.#id; // so that a reply to the old ID is ignored
       this.#settle(old, () => this.#calls.set(id, { ...call, text: encode({ ...JSON.parse(call.text), id }) }));
       this.#queue(id, call);
     }
@@ -236,7 +243,7 @@ export class Conn {
     return true;
   }
 
-  /** Another socket follows: gives back the commands that wait for their turn, or all. */
+  /** Rejects the unsent calls, or all calls, with HeldBack, so that they are resent on the next socket. */
   handOver(all = false): void {
     const held = new HeldBack({ name: "DISCONNECTED", message: "the connection was lost", retryable: true });
     for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
@@ -250,8 +257,8 @@ export class Conn {
   }
 
   /**
-   * Closes the socket and reports nothing. Browsers refuse to say 1001 for a page; it
-   * is what they send themselves when the page goes.
+   * Closes the socket without notifying the listener. Browsers reject the close code 1001 from a script, but send it
+   * themselves when the page unloads.
    */
   discard(code?: number, unreadable = ""): void {
     clearTimeout(this.#dog);
@@ -292,9 +299,9 @@ export class Conn {
         );
       }
     }
-    // frames come and no ping does: it waits behind them, and the server for its answer
+    // A ping may be stuck behind a backlog of frames. Answer it in advance, so that the server does not time out.
     if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
-    this.#pace.go(); // in hidden tabs timers are late
+    this.#pace.go(); // the rate limiter's own timer runs late in hidden tabs
   }
   #message(m: wire.Reply): void {
     if (m.id) this.#answer(m.id, m);
@@ -308,7 +315,7 @@ export class Conn {
     if (!call) return;
     const { error } = m;
     if (call.round && error?.code !== RATE_LIMITED) this.#pace.record(call.round, call.scope, error);
-    if (error?.code === RATE_LIMITED && this.openedAt) { // it was not looked at
+    if (error?.code === RATE_LIMITED && this.openedAt) { // the server has not processed the command
       call.sent = false;
       const ms = error.retry_after_ms ?? 1_000;
       if (call.subject) return this.#repeat(id, call.subject, ms);
@@ -316,8 +323,8 @@ export class Conn {
       call.timer = setTimeout(() => this.#queue(id, call), ms);
       return;
     }
-    if (error && call.method === "connect") this.cause = error.message; // the close that follows has only a name
-    if (error?.code === BAD_REQUEST && call.method === "connect") { // the close that follows would say to come back
+    if (error && call.method === "connect") this.cause = error.message; // the close frame has only a name
+    if (error?.code === BAD_REQUEST && call.method === "connect") { // the close code would ask for a retry
       this.#settle(id, (c) => c.reject(new MusterError(error)));
       this.parting = { code: error.code, reason: error.message ?? "", reconnect: false };
       return this.end(error.code);

@@ -12,7 +12,7 @@ import type { WriteData } from "./writes.js";
 
 const UNKNOWN_TARGET = 102;
 const REFETCH_MS = 1_000; // between two requests for stale conversations
-const MAX_MENTIONS = 100; // the server counts no more of one kind
+const MAX_MENTIONS = 100; // the server's limit for each kind of mention
 const ALL_READ = { unread: 0, unread_visible: 0, mentions: 0 };
 const LEGACY_KEY = "read"; // where earlier releases saved read positions
 
@@ -87,12 +87,12 @@ export class Conversations {
   #enabled: boolean;
   #rows = new Map<string, Row>();
   #list: readonly Conversation[] | undefined = Object.freeze([]);
-  #withoutLast = new WeakMap<Conversation, Conversation>(); // so that such a copy keeps its identity
+  #withoutLast = new WeakMap<Conversation, Conversation>(); // caches the copies without `last`, for a stable identity
   #notifying = false;
   #clock = 0;
   #loadAt = 0; // when the latest load of the list began
   #moved = new Set<string>(); // rooms with new entries since then, which may have moved to a loaded page
-  #early: Map<string, number> | undefined = new Map(); // until the first list is complete: the offset before any push
+  #early: Map<string, number> | undefined = new Map(); // during the first load: each room's offset before any push
   #legacyReads: Record<string, [epoch: string, offset: number]> = {};
   #stale = new Set<string>();
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -185,7 +185,7 @@ export class Conversations {
     try {
       let before = page ? this.#applyPage(page, began) : await fetchPage();
       while (before) before = await fetchPage(before);
-      // Start at the top again until the rooms that have moved there are listed, or no more of them turn up.
+      // Rooms with new entries move to the top. Reload from there until they are all listed, or no progress is made.
       for (let last = ""; current() && unlisted() && unlisted() !== last; ) {
         last = unlisted();
         do before = await fetchPage(before || undefined);
@@ -225,7 +225,7 @@ export class Conversations {
       this.#refetchStale();
     }, REFETCH_MS);
     for (const room of this.#stale) {
-      conn.call("read", { room, offset: 0 }, undefined, { background: true }).then( // which changes nothing
+      conn.call("read", { room, offset: 0 }, undefined, { background: true }).then( // offset 0 only fetches
         (c) => conn === this.#host.session.conn && this.#update(c),
         (error) => error.retryable && this.get(room) && this.#invalidate(room),
       );
@@ -284,14 +284,14 @@ export class Conversations {
     const { room, offset, from, from_erased, at, count, preview, deleted, edits, mentions = [] } = entry;
     const row = this.#row(room);
     const { shown } = row;
-    if (!shown || row.confirmedAt < this.#loadAt) { // the list will describe it
+    if (!shown || row.confirmedAt < this.#loadAt) { // the load will include it
       row.uncounted = Math.max(row.uncounted ?? 0, offset);
       this.#moved.add(room);
       if (!this.#early?.has(room)) this.#early?.set(room, offset - 1);
       return;
     }
     if (offset <= shown.head) return;
-    if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : undefined; // the rest has expired
+    if (offset > shown.head + 1) return delivered ? this.#invalidate(room) : undefined; // entries have expired
     const next = { ...shown, head: offset };
     const { user } = this.#host.writes;
     if (edits && edits === shown.last?.offset) next.last = withFields(shown.last, { preview, deleted });

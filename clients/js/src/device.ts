@@ -3,18 +3,20 @@ import type { Store } from "./storage.js";
 import { Tab } from "./tab.js";
 import type * as wire from "./wire.js";
 
-/** Where the application reads the id of the session. */
+/** The public object on which the application reads the session ID. */
 type Shown = { sessionId: string };
 
-/** @internal Which device and session this client is, also if the application names one device in several tabs. */
+/**
+ * @internal Manages the client's device ID and session ID, including when several tabs use the same `deviceId` option.
+ */
 export class Device {
-  #named: string | undefined; // by the application
+  #named: string | undefined; // the `deviceId` option
   #shown: Shown;
   #changed: (named: boolean) => void;
-  #bound = false; // to the device that the application names, by a server of before: one tab at a time is connected
+  #bound = false; // an older server binds the token to `deviceId`, so only one tab can connect at a time
   readonly tab: Tab;
 
-  /** @param changed It is another device now: one that the application has named, or one that nobody knows. */
+  /** @param changed Called when the device ID changes, with whether the new ID comes from the `deviceId` option. */
   constructor(store: Store, named: string | undefined, shown: Shown, changed: (named: boolean) => void) {
     this.tab = new Tab(store);
     this.#named = named;
@@ -26,22 +28,22 @@ export class Device {
   get id(): string {
     return this.#named && !this.tab.is(this.#named) ? this.#named : this.tab.device;
   }
-  /** Settles which device this is. Only one without a name has to be waited for: it asks the other tabs. */
+  /** Determines the device ID. Without the `deviceId` option, it asks the other tabs and returns a promise. */
   claim(): Promise<void> | undefined {
     if (!this.#named) return this.tab.claim();
-    if (!this.tab.is(this.#named)) this.tab.renew(this.#named); // the stored session is that of another device
+    if (!this.tab.is(this.#named)) this.tab.renew(this.#named); // the saved session belongs to another device
     return undefined;
   }
   /** Resumes the saved session, unless it belongs to another tab that shares the storage. */
   recall(): void {
     this.#shown.sessionId = (this.tab.get("device") === this.tab.device && this.tab.get("session")) || "";
   }
-  /** Stores the session; "": there is none. */
+  /** Saves the session ID, or "" for no session. */
   keep(session: string): void {
     this.#shown.sessionId = session;
     this.#save("");
   }
-  /** Leaves the device and its session to the next page. */
+  /** Releases the device and its session, so that the next page in this tab can resume them. */
   release(): void {
     this.tab.release();
     this.#save("1");
@@ -53,19 +55,22 @@ export class Device {
     this.tab.set("free", free);
   }
 
-  /** What connect says of it. */
+  /** Returns the fields of `connect` that identify the device and session. */
   declare(): Pick<wire.Connect, "device_id" | "session_id" | "attempt"> {
     if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
     return { device_id: this.id, session_id: this.#shown.sessionId || undefined, attempt: this.tab.attempt() };
   }
-  /** A connect was refused. */
+  /** Handles a rejected `connect`. */
   refused(reason: string): void {
     if (reason === "the token is for another device") this.#bound = true;
   }
-  /** Another client has this session. Returns when to go on with a new one: "later" is when the page is seen. */
+  /**
+   * Handles another client taking over the session. Returns when to start a new session: "later" means when the page
+   * becomes visible.
+   */
   replaced(): "now" | "later" {
     if (this.#bound) return "later";
-    this.become(this.#named && Tab.beside(this.#named)); // the application has given its id to another tab: both live
+    this.become(this.#named && Tab.beside(this.#named)); // another tab has the same ID, so use a different one
     return hidden() && !this.#named ? "later" : "now";
   }
   /** Starts over as another device, by default one with a new ID. */

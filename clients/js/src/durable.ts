@@ -13,7 +13,7 @@ import { WriteQueue } from "./writes.js";
 
 const MAX_SAVED = 500; // writes of one user
 const MAX_REMEMBERED = 500; // notes, finished keys and replaced IDs
-const POLL_MS = 1_000; // between two looks at a shared storage
+const POLL_MS = 1_000; // how often to poll a shared storage
 const TAKE_OVER_MS = 2_000; // after which a tab sends another tab's write
 const READ_MS = 1_000; // between two `read` commands for a room
 const ID_AGE_MS = 300_000; // lobbies accept IDs for 10 minutes
@@ -26,7 +26,7 @@ export interface DurableOptions extends WriteOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** @internal */
+/** @internal maps a permanently rejected ID to the ID that a retry uses */
 export interface DurableHost extends WriteHost, UndoContext {
   readonly store: SafeStore;
   readonly device: { readonly id: string };
@@ -41,7 +41,7 @@ interface DurableWrite extends Write {
   adopted?: boolean;
   /** The ID that the application may have seen before it changed. */
   firstId?: string;
-  /** The client's state when it created the write without knowing the user. Such a write is not saved. */
+  /** Set if the user was unknown when the write was created, to the client's state then. Such a write is not saved. */
   unconfirmed?: "closed" | "connecting" | undefined;
 }
 
@@ -312,7 +312,7 @@ export class DurableQueue extends WriteQueue {
     }
     this.#nextUser = undefined;
     for (const write of this.list) write.unconfirmed = undefined;
-    if (this.#owner && this.#owner !== user) { // the guess was wrong: take this page's writes to the right queue
+    if (this.#owner && this.#owner !== user) { // the guess was wrong: move this page's writes to the right queue
       const { writes, notes } = this.#saved.read(this.#owner);
       const [own, adopted] = [this.list.filter((w) => !w.adopted), this.list.filter((w) => w.adopted)];
       this.#saved.write(this.#owner, { writes: writes.filter((s) => !own.some((w) => w.data.key === s.key)), notes });
@@ -328,15 +328,15 @@ export class DurableQueue extends WriteQueue {
     clearInterval(this.#poll);
     this.#poll = undefined;
     super.stop(code);
-    // These are the writes of a user who never connected, and the owner may be the next to connect.
+    // Drop the writes of a different user who never connected, because the queue's owner may connect next.
     const removed = this.list.filter((w) => this.#nextUser === "other" && w.unconfirmed);
     this.list = this.list.filter((w) => !removed.includes(w));
     this.#nextUser = this.#owner ? "unknown" : undefined;
     for (const { data } of removed) this.#host.queueChanged(data);
   }
   /**
-   * What the application wrote after calling `connect` is for the user who connects, so it stays. A write from while
-   * the client was closed could be either user's, so it fails.
+   * Writes added after the application called `connect` belong to the connecting user, so they stay. A write added
+   * while the client was closed could belong to either user, so it fails.
    */
   override clear(signedOut: boolean): void {
     const kept = this.list.filter((w) => !signedOut && w.unconfirmed === "connecting" && w.callers.length);

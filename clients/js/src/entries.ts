@@ -1,6 +1,6 @@
 import type * as wire from "./wire.js";
 
-// What log entries and chunks mean for the messages on screen. Applying one twice has no further effect.
+// Applies log entries and chunks to the messages on screen. Applying the same one twice has no further effect.
 
 const PLACEHOLDER_FIELDS = ["room", "offset", "at", "count", "reload"];
 const utf8 = new TextEncoder();
@@ -34,7 +34,7 @@ export function withFields<M extends object>(message: M, fields: Partial<wire.Ro
   return copy as M;
 }
 
-/** @internal Returns a message after an entry, or the same object if the entry concerns other messages. */
+/** @internal Returns a message with an entry applied, or the same object if the entry does not affect it. */
 export function amended<M extends wire.RoomMessage>(m: M, entry: wire.RoomMessage, pushed: boolean): M {
   const { edits, body, preview, text, deleted, edited_at, reply_to, reply_number = 0 } = entry;
   if (edits === m.offset) {
@@ -44,7 +44,7 @@ export function amended<M extends wire.RoomMessage>(m: M, entry: wire.RoomMessag
   if (reply_to === m.offset && reply_number > (m.replies ?? 0)) return { ...m, replies: reply_number };
   const now = entry.reacted?.find((r) => r.offset === m.offset);
   if (!now) return m;
-  const mine = (key: string) => pushed && m.reactions?.some((r) => r.key === key && r.mine); // a push never sets it
+  const mine = (key: string) => pushed && m.reactions?.some((r) => r.key === key && r.mine); // pushes lack `mine`
   return withFields(m, { reactions: now.reactions?.map((r) => (mine(r.key) ? { ...r, mine: true } : r)) });
 }
 

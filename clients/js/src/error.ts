@@ -29,5 +29,5 @@ export class MusterError extends Error {
   }
 }
 
-/** @internal What was thrown, as an error: a function of the application's may throw anything. */
+/** @internal Casts a thrown value to an error. It is unchecked: an application callback may throw anything. */
 export const asError = (thrown: unknown): MusterError => thrown as MusterError;

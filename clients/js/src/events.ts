@@ -9,7 +9,7 @@ import type { Entry, Message } from "./unsent.js";
 import type { Contact, PresenceChange } from "./view.js";
 import type * as wire from "./wire.js";
 
-/** The `detail` of the `stale` event: which of the data that you have fetched yourself you should fetch again. */
+/** The `detail` of the `stale` event. It names data that has changed, which you should fetch again if you use it. */
 export interface Stale {
   /** `state` is the reply to `room.get`. */
   what: "contacts" | "scheduled" | "pins" | "members" | "state" | "threads" | "notifications";

@@ -7,7 +7,7 @@ import { messageId } from "./tab.js";
 import type { Place } from "./unsent.js";
 import type * as wire from "./wire.js";
 
-const MAX_ATTEMPTS = 8; // of a PUT while connected. A browser reports a missing CORS rule as a network failure.
+const MAX_ATTEMPTS = 8; // per upload, while connected. Browsers report a CORS error as a network failure.
 const RENEW_MS = 60_000; // before a URL expires
 const ALREADY_STORED = 412;
 const TEMPORARY = [0, 408, 409, 429]; // and 5xx
@@ -50,7 +50,7 @@ export class Files {
     this.#session = session;
   }
 
-  /** A single node returns only a path. React Native's `URL` cannot resolve one. */
+  /** Makes a URL absolute, because a single node returns only a path. React Native's `URL` cannot do this. */
   #resolve(url: string): string {
     const [origin = ""] = /^https?:\/\/[^/?#]*/.exec(this.#session.url.replace(/^ws/, "http")) ?? [];
     return url.startsWith("/") ? origin + url : url;
@@ -63,7 +63,7 @@ export class Files {
     if (typeof data?.size !== "number")
       throw new MusterError({ code: 107, name: "BAD_REQUEST", message: "upload: the data must be a Blob or a File" });
     const controller = new AbortController();
-    let reason: unknown; // React Native's signals have none
+    let reason: unknown; // React Native's signals have no `reason`
     const abort = (why: unknown) => {
       reason = why;
       controller.abort();

@@ -2,7 +2,7 @@ import { MusterError } from "./error.js";
 import type * as wire from "./wire.js";
 
 const FRAME = 65_536; // bytes
-const DEPTH = 32; // of a command
+const DEPTH = 32; // the nesting limit of a command
 const WATCH = { ids: 1_000, bytes: 32_768 }; // per frame
 
 /** Parses a text frame into its messages, one JSON object per line. Invalid lines are skipped. */
@@ -14,15 +14,15 @@ export function decode(frame: unknown): wire.Reply[] {
       const m = JSON.parse(line);
       if (m && typeof m === "object" && !Array.isArray(m)) out.push(m);
     } catch {
-      // A server newer than this client may say what it does not understand.
+      // Skip the line, which may come from a newer server.
     }
   }
   return out;
 }
 
 /**
- * @internal The text of a command. Of an emoji that was cut in two U+FFFD is sent, as browsers do with text
- * everywhere else: the server refuses half a character, which JSON.stringify writes as an escape.
+ * @internal Encodes a command as JSON. Like browsers, it replaces a lone surrogate (half of an emoji) with U+FFFD,
+ * because the server rejects the escape that JSON.stringify writes for it.
  */
 export const encode = (command: object): string =>
   JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => (half ? "\ufffd" : found));
@@ -34,8 +34,8 @@ const nested = (value: unknown): number =>
   value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
 
 /**
- * @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each
- * repetition.
+ * @internal Returns an error if a command is too large or too deeply nested. Sending it would make the server close the
+ * socket, on every retry.
  */
 export function fault(text: string, what: string): MusterError | undefined {
   if (text.length * 3 > FRAME && size(text) > FRAME)

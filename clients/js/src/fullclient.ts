@@ -21,7 +21,7 @@ import type * as wire from "./wire.js";
 import type { Fields, Write, WriteData } from "./writes.js";
 
 const ON_SCREEN = 3; // the most recently entered rooms, which load first
-const REGISTER_AGAIN_MS = 60_000; // if the server had no disk space to register the device for the outbox
+const REGISTER_AGAIN_MS = 60_000; // the retry delay if the server had no disk space to register the device
 
 /** Splits the files of a message into IDs to send and attachments to display. A retry keeps those of `failed`. */
 function splitFiles(given: SendOptions["files"], failed: Message | undefined) {

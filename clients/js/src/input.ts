@@ -3,21 +3,24 @@ import type * as wire from "./wire.js";
 
 const ACTIVITY_MS = 30_000;
 
-/** @internal Whether the user is there: the last input, whether the page is seen, and what the server knows of both. */
+/** @internal Tracks the user's last input and the page's visibility, and reports both to the server. */
 export class Input {
   #conn: () => Conn | null;
   #hidden: () => boolean;
   #at = Date.now();
   /** Set by `away`, until the next input. */
   isAway = false;
-  #toldAt = 0; // the last input that the server knows
+  #toldAt = 0; // the time of the last input that was reported to the server
 
   constructor(conn: () => Conn | null, hidden: () => boolean) {
     this.#conn = conn;
     this.#hidden = hidden;
   }
 
-  /** Notes what the user did. Of a command the server knows; a reconnect has to say how long ago it was. */
+  /**
+   * Records user input without reporting it. The server sees the command that it causes, but a reconnect needs its
+   * time.
+   */
   note(): void {
     this.#at = Date.now();
     this.isAway = false;
@@ -26,7 +29,7 @@ export class Input {
   get idleMs(): number {
     return Math.max(0, Date.now() - this.#at);
   }
-  /** Notes input that is no command, and tells of it at most once in 30 s. */
+  /** Records input that causes no command, and reports it at most once every 30 s. */
   activity(): void {
     this.note();
     const conn = this.#conn();
@@ -40,7 +43,7 @@ export class Input {
     this.#toldAt = 0;
     this.isAway = true;
   }
-  /** The page may have been hidden or shown. */
+  /** Reports the page's visibility if it has changed. */
   visibility(): void {
     const conn = this.#conn();
     if (!conn || conn.inactive === this.#hidden()) return;
@@ -48,7 +51,7 @@ export class Input {
     conn.send({ client_state: { inactive: this.#hidden() } });
   }
 
-  /** What connect says of it. */
+  /** Returns the activity fields of `connect`. */
   declare(conn: Conn): Pick<wire.Connect, "idle_ms" | "away" | "inactive"> {
     conn.inactive = this.#hidden();
     conn.inputAt = this.#at;
@@ -58,11 +61,11 @@ export class Input {
       inactive: conn.inactive || undefined,
     };
   }
-  /** The server has taken that connect. */
+  /** Records that the server has accepted the fields from `declare`. */
   declared(conn: Conn): void {
     this.#toldAt = conn.inputAt;
   }
-  /** Tells what has changed since that connect was sent. */
+  /** Reports the changes since `connect` was sent. */
   catchUp(conn: Conn): void {
     this.visibility();
     if (this.#at > conn.inputAt) this.#tell(conn);

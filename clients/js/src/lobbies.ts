@@ -8,7 +8,7 @@ import { abortable } from "./retry.js";
 import { Tickets } from "./tickets.js";
 import type * as wire from "./wire.js";
 
-const LINE_MS = 3_000; // between two looks at a waiting line, whose seat is held for 15 s
+const LINE_MS = 3_000; // how often to poll a waitlist; a free seat is held for 15 s
 
 /** Selects the lobbies to list. See LobbyList in docs/reference/protocol.md. */
 export type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
@@ -59,7 +59,7 @@ export class Lobbies<Body = unknown> {
       if (signal?.aborted) client.write("room.quit", { room: state.room }).catch(() => {}); // the lobby may be gone
       throw error;
     }
-    if (!state.role && !state.lobby) // the reply to a retry has the current state
+    if (!state.role && !state.lobby) // a retry returns the current state
       throw new MusterError({ name: "LEFT", message: "the user has joined the lobby, but has already left it again" });
     return this.#hold(state);
   }
@@ -118,8 +118,9 @@ export class Lobbies<Body = unknown> {
     const lobby = known ?? new Lobby<Body>(this.#muster, this.#client, state, () => this.forget(state.room));
     this.#lobbies.set(lobby.id, lobby);
     const { position, params } = this.#client.subscriptions.room(lobby.id) ?? this.#muster.enter(lobby.id);
-    if (params.subscribe_only && lobby.me) this.#muster.enter(lobby.id, { info: params.info }); // or the seat is lost
-    if (known || (position && position.offset > (state.head ?? 0))) lobby.refresh(); // the log may be past the reply
+    // A member who only subscribes would lose the seat.
+    if (params.subscribe_only && lobby.me) this.#muster.enter(lobby.id, { info: params.info });
+    if (known || (position && position.offset > (state.head ?? 0))) lobby.refresh(); // the reply may be outdated
     return lobby;
   }
   /** Returns a lobby that this client is in, or undefined. */

@@ -33,8 +33,8 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   #muster: LobbyChat;
   #client: Host;
   #onLeft: () => void;
-  #since: wire.RoomMessage[] | undefined; // while a snapshot is on its way: the entries that have come
-  #stale = false; // that snapshot may be too old already
+  #since: wire.RoomMessage[] | undefined; // the entries that arrive while a snapshot is being fetched
+  #stale = false; // another snapshot is needed
   #launch: string | undefined;
   readonly id: string;
   /** The lobby's complete state. Every change replaces the object. */
@@ -138,7 +138,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     return request(this.#client.session, "lobby.token", { room: this.id });
   }
 
-  // For the owner. What is said under one term is refused in the next, however late it arrives.
+  // Owner commands. They carry the owner's term, so the server rejects one that arrives after the owner has changed.
 
   /** Starts the countdown, or the ready check that precedes it. Pass `cancel` to stop either. Owner only. */
   start(how: Without<"lobby.start"> = {}): Promise<void> {
@@ -180,17 +180,19 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     const own = entry.members?.find((change) => change.user === this.#muster.user);
     if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
     if (entry.ended) return this.over("closed");
-    if (own && !own.seat) return this.over(own.reason ?? "gone"); // the log cannot be read any more
-    const gap = entry.offset > head + 1 && !pushed; // the log no longer has the entries between
-    // no entry tells of the owner's part of the document
+    if (own && !own.seat) return this.over(own.reason ?? "gone"); // the user can no longer read the log
+    const gap = entry.offset > head + 1 && !pushed; // the entries in between have expired
+    // Log entries omit the owner's part of the document, so only a snapshot has it.
     const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
     if (gap || untold || entry.erased || entry.reload) this.refresh();
   }
-  /** @internal In another epoch, the log may lack entries that were applied. */
+  /** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
   checkEpoch(epoch: string): void {
     if (epoch !== this.state.epoch) this.refresh();
   }
-  /** @internal Fetches the snapshot that a closed client, or one with a restricted token, could not. */
+  /**
+   * @internal Fetches the snapshot if an earlier attempt failed because the client was closed or its token restricted.
+   */
   resume(): void {
     if (this.#stale) this.refresh();
   }
@@ -239,7 +241,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     );
   }
 
-  /** @internal The server does not show it to this user any more. */
+  /** @internal Handles the user losing access to the lobby. */
   refused({ name }: MusterError): void {
     // This error is about the token. The seat may still exist, and a later token may show it again.
     if (name === "PERMISSION_DENIED") this.#stale = true;

@@ -35,7 +35,7 @@ export interface LogHost {
 export class Log {
   #host: LogHost;
   #cursorAt = 0; // when the entry at the cursor was written
-  #head = 0; // the highest offset heard of
+  #head = 0; // the highest offset known to exist
   #ahead = new Map<number, wire.RoomMessage>();
   #reactionsUnsure = false; // the push about one of the user's own reactions may have been missed
   #waiting: (() => void)[] = []; // for the window to load
@@ -68,7 +68,7 @@ export class Log {
     this.view = { room, window };
     this.#setPosition();
   }
-  /** Stops showing the log. The cursor goes on if the room is one of the user's conversations. */
+  /** Stops showing the log. The cursor keeps advancing if the room is one of the user's conversations. */
   close(): void {
     this.view?.window.clear();
     this.view = undefined;
@@ -97,7 +97,7 @@ export class Log {
     const { offset, at } = entry;
     const { cursor } = this;
     if (cursor !== undefined && offset === cursor + 1 && !this.behind && !this.reading) return this.#advance([entry]);
-    if (cursor !== undefined && offset <= cursor && at <= this.#cursorAt) return; // a newer one is from a new epoch
+    if (cursor !== undefined && offset <= cursor && at <= this.#cursorAt) return; // a later time means a new epoch
     this.#head = Math.max(this.#head, offset);
     if (this.view && this.#ahead.size < MAX_AHEAD) this.#ahead.set(offset, entry);
     if (cursor !== undefined && (!this.reading || offset <= cursor)) this.catchUp();

@@ -132,7 +132,7 @@ export class Logs {
     if (waiting.length >= BATCH.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH.max));
     else for (const log of waiting) this.#fetchOne(conn, log);
   }
-  /** Marks a log as being read, and returns the function that takes the result. */
+  /** Marks a log as being read, and returns the function that handles the result. */
   #begin(conn: Conn, log: Log): (page: wire.HistoryReply | undefined, error?: MusterError) => void {
     const after = log.readAfter;
     this.#due.delete(log);

@@ -31,7 +31,7 @@ function rejectUnsent(): Promise<never> {
   return Promise.reject(new MusterError({ code: 102, name: "UNKNOWN_TARGET", message }));
 }
 
-const FOREVER_MS = 8.64e15; // the last time that a Date can be
+const FOREVER_MS = 8.64e15; // the largest value of a Date
 
 /**
  * A connection to Muster for one user on one device. See {@link MusterEvents} for its events. `Body` is the type of
@@ -337,7 +337,7 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   profile(user: string | undefined): wire.Profile | undefined {
     return this.#client.profiles.get(user);
   }
-  /** Calls a listener with a user's profile and with each change. Returns a function that stops. */
+  /** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
   watchProfile(user: string, listener: ProfileListener): () => void {
     return this.#client.profiles.watch(user, listener);
   }
@@ -406,7 +406,7 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
   }
   /** Unregisters this device from push, and from the outbox until it connects again. */
   forgetDevice(): Promise<wire.Empty> {
-    this.#client.ack(); // what only this device has is done with
+    this.#client.ack(); // first acknowledge the entries that this device has processed
     return this.#client.write("device", { forget: true });
   }
 

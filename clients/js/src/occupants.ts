@@ -4,7 +4,7 @@ import { type Room, type RoomChange, difference } from "./room.js";
 import type { SubscriptionHost, Subscriptions } from "./subscriptions.js";
 import type * as wire from "./wire.js";
 
-const SPREAD_MS = 2; // for each known occupant, because all clients of a room reload its list at the same time
+const SPREAD_MS = 2; // jitter per known occupant, because all of a room's clients reload its list at once
 
 /** Applies a page of occupants, unless it is older than what the pushes have reported. */
 function applyPage(room: Room, { mode, ver, occupants = [], more }: wire.RoomWindowReply): RoomChange | undefined {

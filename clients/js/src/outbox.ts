@@ -30,7 +30,7 @@ export interface Delivery {
 }
 
 const ACK = { ms: 1_000, entries: 64 };
-const WINDOW = 512; // deliveries that may wait for the handler; the server has at most 256 on the way
+const WINDOW = 512; // the limit of queued deliveries; the server has at most 256 in flight
 
 /**
  * Returns a {@link PositionStore} backed by a Storage. A crash between `handle` and `save` delivers the entry again.
@@ -42,7 +42,7 @@ export function positionIn(storage: Store | undefined, key: string) {
       try {
         return JSON.parse(storage?.getItem(key) || "null");
       } catch {
-        return null; // forbidden, or spoiled: from the oldest entry kept
+        return null; // the storage is blocked or corrupt, so start at the oldest entry
       }
     },
     save: (position: Position): void => storage?.setItem(key, JSON.stringify(position)),
@@ -58,22 +58,22 @@ export class Outbox {
   #handle: (delivery: Delivery) => unknown;
   #store: PositionStore;
   #on: { ack(): void; error(e: unknown): void };
-  #queue: { era: number; delivery: Delivery }[] = []; // the first one may be in the handler's hands
-  #given: Position = { epoch: "", offset: 0 }; // of the last one queued
+  #queue: { era: number; delivery: Delivery }[] = []; // the handler may be processing the first one
+  #given: Position = { epoch: "", offset: 0 }; // the position of the last queued delivery
   #any = true; // the next entry may have any offset
-  #strange = false; // the server does not know the position of this device
-  #era = 0; // resets so far
-  #done = 0; // offset processed and saved in this era
-  #acked = 0; // offset that the server knows to be done
-  #fresh = 0; // processed since the last ack
-  #named = 0; // offset that the last connect named
-  #conn: unknown; // that the server gave something on last
-  #told = 0; // the highest offset given on it: the server takes no ack beyond
-  #timer?: ReturnType<typeof setTimeout>; // of the ack
-  #again?: ReturnType<typeof setTimeout>; // of the next try
+  #strange = false; // the server has no position for this device
+  #era = 0; // counts resets and discards
+  #done = 0; // the last offset that was processed and saved in this era
+  #acked = 0; // the last offset that was acknowledged
+  #fresh = 0; // deliveries processed since the last ack
+  #named = 0; // the offset that the last `connect` sent
+  #conn: unknown; // the connection that last delivered outbox data
+  #told = 0; // the highest offset received on it; the server rejects a higher ack
+  #timer?: ReturnType<typeof setTimeout>; // for the next ack
+  #again?: ReturnType<typeof setTimeout>; // for the next attempt after the handler has failed
   #tries = 0;
   #running = false;
-  #saved = true; // the last position
+  #saved = true; // whether the last save succeeded
   #stopped = true;
 
   /** @param on `ack` is called when it is time to send {@link Outbox#owed}. */
@@ -98,7 +98,10 @@ export class Outbox {
     this.#stopped = false;
     void this.#run();
   }
-  /** Storage that is forbidden holds no position. After another failure there may be one, and entries come twice. */
+  /**
+   * Loads the position. Blocked storage counts as empty. Other errors are thrown, because ignoring a saved position
+   * would deliver entries twice.
+   */
   async #load(): Promise<Position | null | undefined> {
     try {
       return await this.#store.load();
@@ -124,7 +127,7 @@ export class Outbox {
     this.#era++;
   }
 
-  /** @internal The position that was loaded is spoiled: from the oldest entry kept. */
+  /** @internal Discards an invalid saved position, and restarts at the oldest retained entry. */
   forget(): void {
     this.#given = { epoch: "", offset: 0 };
     this.#done = this.#acked = 0;
@@ -140,7 +143,7 @@ export class Outbox {
   /** Returns the position to send in `connect`, which also acknowledges it. */
   declare(): wire.OutboxPosition {
     this.#named = this.#strange ? 0 : this.#done;
-    if (this.#strange) return {}; // what was given already is dropped
+    if (this.#strange) return {}; // `take` drops the entries that were already queued
     return this.#done
       ? { epoch: this.#given.epoch, offset: this.#done }
       : this.#given.epoch
@@ -166,7 +169,7 @@ export class Outbox {
     this.#strange = false;
     if (conn !== this.#conn) {
       this.#conn = conn;
-      this.#told = this.#acked = this.#named; // what the one before was given and told does not count here
+      this.#told = this.#acked = this.#named; // what the previous connection received no longer counts
     }
     if (reset || (this.#given.epoch && epoch !== this.#given.epoch)) {
       this.#given = { epoch, offset: 0 };
@@ -177,7 +180,7 @@ export class Outbox {
     } else this.#given.epoch ||= epoch;
     this.#told = Math.max(this.#told, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
     const first = entries[0]?.offset;
-    if (first !== undefined && first <= this.#done) { // the server does not know that this is done
+    if (first !== undefined && first <= this.#done) { // the server has missed an ack
       this.#acked = Math.min(this.#acked, first - 1);
       this.#owe();
     }
@@ -185,8 +188,8 @@ export class Outbox {
     for (const entry of entries) {
       const { offset } = entry;
       if (!(offset > this.#given.offset)) continue;
-      if (!this.#any && offset !== this.#given.offset + 1) return; // what is missing comes again
-      if (this.#queue.length >= WINDOW) return; // and so does this
+      if (!this.#any && offset !== this.#given.offset + 1) return; // the server will resend the missing entries
+      if (this.#queue.length >= WINDOW) return; // the server will resend this entry
       this.#given.offset = offset;
       this.#any = false;
       this.#add({ entry });
@@ -197,7 +200,7 @@ export class Outbox {
     const next = this.#given.offset + 1;
     if (!(to >= next)) return true;
     if (from > next && !this.#any) return false;
-    const before = next === 1 && reason === "acked"; // this device's time
+    const before = next === 1 && reason === "acked"; // the gap predates this device
     this.#given.offset = to;
     this.#any = false;
     if (!before) this.#add({ gap: { from: Math.max(from, next), to, reason } });
@@ -214,7 +217,7 @@ export class Outbox {
       for (let next = this.#queue[0]; next && !this.#stopped; next = this.#queue[0]) {
         const { era, delivery } = next;
         await this.#handle(delivery);
-        if (next !== this.#queue[0]) continue; // discarded meanwhile
+        if (next !== this.#queue[0]) continue; // it was discarded while the handler ran
         this.#queue.shift();
         this.#tries = 0;
         await this.#save(delivery.position);
@@ -229,8 +232,8 @@ export class Outbox {
     }
   }
   /**
-   * A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be
-   * saved.
+   * Saves the position. A failure does not redeliver the entry: the position stays in memory, and the next save may
+   * succeed.
    */
   async #save(position: Position): Promise<void> {
     try {
@@ -246,7 +249,7 @@ export class Outbox {
     this.#owe();
     if (this.#fresh >= ACK.entries) this.#on.ack();
   }
-  /** Sees to it that an ack follows before long. */
+  /** Schedules an ack, unless one is scheduled already. */
   #owe(): void {
     if (++this.#fresh > 1) return;
     clearTimeout(this.#timer);

@@ -16,7 +16,7 @@ export class Overload {
   #jitter = 0;
   #until = 0; // by performance.now(), which does not jump
   #suspect = ""; // the scope whose BUSY began the last wait
-  /** Counts the waits. Commands that were sent before the last one began say nothing new about the server. */
+  /** Counts the waits. A reply to a command from an earlier round reveals nothing new about the server's load. */
   round = 1;
 
   /** Returns how long commands must still wait. */
@@ -27,7 +27,7 @@ export class Overload {
   sent(): void {
     this.#until = performance.now() + PROBE_MS;
   }
-  /** Takes the answer to a command that was sent in `round`, and returns whether it ends the backoff. */
+  /** Records the reply to a command that was sent in `round`, and returns whether it ends the backoff. */
   record(round: number, scope: string, error?: wire.Reply["error"]): boolean {
     const probing = this.#probing;
     const current = round === this.round;

@@ -2,34 +2,34 @@ import { Overload } from "./overload.js";
 import type * as wire from "./wire.js";
 
 interface Waiting {
-  /** Returns whether it has sent anything. */
+  /** Sends the command, and returns false if it was dropped instead. */
   send(round: number): boolean;
-  /** Whether the command may go while the client backs off. */
+  /** Returns whether the command may be sent during a backoff. */
   urgent?: (() => boolean) | undefined;
 }
 
 /**
- * @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise,
- * and holds commands back while the server is overloaded.
+ * @internal Limits the client to the server's command rate, by default 20 per second with bursts of 50. It also delays
+ * commands while the server is overloaded.
  */
 export class Pace {
-  #each = 55; // ms
-  #burst = 40; // the rest is for what cannot wait
-  #full = 0; // when so many may go at once again
+  #each = 55; // between two commands
+  #burst = 40; // leaves the rest of the server's burst for transient commands
+  #full = 0; // when the token bucket will be full again
   #pause = { from: 0, ms: 0 };
-  #slipped = 0; // when the last one went that could not wait
+  #slipped = 0; // when the last transient command was sent
   #overload = new Overload();
   #queue: Waiting[] = [];
-  #many: Waiting[] = []; // take turns with those
+  #many: Waiting[] = []; // alternates with #queue
   #turn = false;
   #timer?: ReturnType<typeof setTimeout>;
 
-  /** Sends a command now or later, in order. One of many does not hold up the others. */
+  /** Sends a command now or later, in order. Background commands have their own queue, so they don't delay others. */
   run(command: Waiting, many?: boolean): void {
     (many ? this.#many : this.#queue).push(command);
     this.go();
   }
-  /** Runs those whose time has come. */
+  /** Sends the commands that are due, and sets a timer for the rest. */
   go(): void {
     clearTimeout(this.#timer);
     while (this.#queue.length || this.#many.length) {
@@ -48,18 +48,18 @@ export class Pace {
       if (!next.urgent?.()) this.#overload.sent();
     }
   }
-  /** Takes the answer to a command that was sent in `round`. A backoff does not end with a burst. */
+  /** Records the reply to a command that was sent in `round`. When a backoff ends, sending resumes without a burst. */
   record(round: number, scope: string, error?: wire.Reply["error"]): void {
     if (this.#overload.record(round, scope, error)) this.pause(0);
   }
-  /** Whether one that cannot wait may go now. One a second may, ahead of the others. */
+  /** Returns whether a transient command may be sent now. One per second may bypass the queue. */
   slip(): boolean {
     if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1_000) return false;
     this.#slipped = Date.now();
     this.#full += this.#each;
     return true;
   }
-  /** How long it is until the next one may go. */
+  /** Returns the time until the next command may be sent. */
   #wait(): number {
     const now = Date.now();
     const most = this.#burst * this.#each;
@@ -67,12 +67,12 @@ export class Pace {
     const { from, ms } = this.#pause;
     return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
   }
-  /** The server takes nothing for a time, and few at once then. */
+  /** Stops sending for a time, and then resumes without a burst. */
   pause(ms: number): void {
     this.#pause = { from: Date.now(), ms };
     this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
   }
-  /** The server takes less than that. */
+  /** Halves the rate and the burst, because the server's limit is lower than assumed. */
   slower(): void {
     this.#each = Math.min(this.#each * 2, 1_000);
     this.#burst = Math.max(Math.floor(this.#burst / 2), 1);

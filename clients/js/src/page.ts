@@ -1,15 +1,15 @@
 const INPUT = ["pointerdown", "pointermove", "keydown", "wheel", "touchstart"];
 const TICK_MS = 5_000;
 
-/** Who is told of what happens to the page that a client is in. In Node nothing does. */
+/** Receives the events of the page that the client runs in. In Node, there are none. */
 export interface Reader {
-  /** The user gave input. Unset: the application says so itself. */
+  /** Called on user input. It is unset if the application reports activity itself. */
   input?: (() => void) | undefined;
-  /** The page was hidden, or is seen again. */
+  /** The page was hidden or shown. */
   visibility(): void;
-  /** The network may have changed, or the machine have slept. */
+  /** The network may have changed, or the machine may have slept. */
   change(): void;
-  /** The page goes: for good, or it may be back. */
+  /** The page is unloading. If `kept` is set, it may return from the back/forward cache. */
   hide(kept: boolean): void;
   back(): void;
 }
@@ -46,12 +46,12 @@ export function listen(reader: Reader, signal: AbortSignal, app?: AppState): voi
   if (globalThis.document) watchClock(() => reader.change(), signal);
 }
 
-/** Sees that the machine has slept: the clock has gone on without the timers. */
+/** Calls `slept` when the clock has advanced much further than the timers, which means that the machine slept. */
 function watchClock(slept: () => void, signal: AbortSignal): void {
   let last = Date.now();
   const timer = setInterval(() => {
     const now = Date.now();
-    if (now - last > 2 * TICK_MS && !hidden()) slept(); // in hidden tabs timers are late anyway
+    if (now - last > 2 * TICK_MS && !hidden()) slept(); // timers are always late in hidden tabs
     last = now;
   }, TICK_MS);
   signal.addEventListener("abort", () => clearInterval(timer), { once: true });

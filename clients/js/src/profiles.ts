@@ -155,7 +155,7 @@ export class ProfileCache {
     }
   }
   async #rejected(watches: Watches, users: string[], unwatch: string[], error: MusterError): Promise<void> {
-    if (error.code === BAD_REQUEST && users.length > 1) { // bisect, so that one invalid ID does not keep out the others
+    if (error.code === BAD_REQUEST && users.length > 1) { // bisect to isolate the invalid ID
       if (unwatch.length) await this.#request(watches, [], unwatch);
       await this.#request(watches, users.slice(0, users.length >> 1), []);
       return this.#request(watches, users.slice(users.length >> 1), []);

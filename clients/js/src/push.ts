@@ -38,7 +38,7 @@ export interface Notified {
   unread: number;
 }
 
-/** @internal Who a {@link Push} works for. */
+/** @internal The client that a {@link Push} belongs to. */
 export interface PushOwner {
   user(): string;
   device(): string;
@@ -47,8 +47,8 @@ export interface PushOwner {
   error(error: unknown): void;
 }
 
-const CONFIRM_MS = 24 * 3_600_000; // the server drops what nobody has confirmed for long
-const SUBSCRIBER = "push"; // the user who wants pushes in this browser
+const CONFIRM_MS = 24 * 3_600_000; // the server drops subscriptions that stay unconfirmed
+const SUBSCRIBER = "push"; // the storage key for the user who has subscribed in this browser
 
 const supported = (): boolean =>
   !!globalThis.navigator?.serviceWorker && "PushManager" in globalThis && "Notification" in globalThis;
@@ -64,7 +64,7 @@ export class Push {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #told: PushState = "off";
 
-  /** @internal @param store is shared by the tabs */
+  /** @internal @param store A store that all tabs share. */
   constructor(options: PushOptions | undefined, session: Session, store: Store, owner: PushOwner) {
     this.#options = supported() ? options : undefined;
     this.#session = session;
@@ -101,11 +101,11 @@ export class Push {
   async unsubscribe(): Promise<void> {
     if (!this.#options) return;
     await this.#alone(() => this.#end());
-    // If this is not heard, the push service tells the server with the next push.
+    // If this command is lost, the server learns from the push service at the next push.
     this.#session.conn?.call("device", {}).catch(() => {});
   }
 
-  /** @internal Who signs out leaves no messages ringing for the next user of the browser. */
+  /** @internal Unsubscribes on sign-out, so that the browser's next user does not see this user's notifications. */
   bye(): void {
     if (this.state !== "on") return;
     this.#session.conn?.send({ device: {} });
@@ -125,21 +125,24 @@ export class Push {
     this.seen();
   }
 
-  /** @internal The page may be seen now: what notifications say it shows better. */
+  /** @internal Closes Muster's notifications if the page is visible, because it now shows their content. */
   seen(): void {
     if (!this.#options || hidden()) return;
-    this.#tell(); // another tab or the browser's settings may have changed it
+    this.#tell(); // another tab or the browser's settings may have changed the state
     if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
   }
 
-  /** @internal Browsers drop subscriptions and servers change keys without a word, so each connect compares. */
+  /**
+   * @internal Registers the subscription again. It runs on each connect, because browsers drop subscriptions and
+   * servers change keys without notice.
+   */
   confirm(failures = 0): void {
     if (!this.#options || !this.#session.conn) return;
     this.#confirmIn(CONFIRM_MS);
     this.#alone(async () => {
       const subscriber = this.#store.getItem(SUBSCRIBER);
       if (!subscriber) return;
-      if (subscriber !== this.#owner.user()) await this.#end(); // the browser has changed hands
+      if (subscriber !== this.#owner.user()) await this.#end(); // another user has signed in
       else if (Notification.permission === "granted") await this.#register();
     }).catch((error: MusterError) => {
       if (error.retryable) this.#confirmIn(backoff(failures, error.retryAfterMs), failures + 1);
@@ -160,11 +163,11 @@ export class Push {
     let subscription = await pushManager.getSubscription();
     const madeWith = String(new Uint8Array(subscription?.options.applicationServerKey ?? new ArrayBuffer(0)));
     if (subscription && madeWith !== String(key)) {
-      await subscription.unsubscribe(); // or the browser refuses the other key
+      await subscription.unsubscribe(); // the browser would reject the new key otherwise
       subscription = null;
     }
     subscription ??= await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey: key });
-    if (user !== this.#owner.user()) return; // who has come meanwhile has not asked for it
+    if (user !== this.#owner.user()) return; // the new user has not opted in
     const { endpoint, keys } = subscription.toJSON();
     const url = this.#url();
     const token = JSON.stringify({ endpoint, keys, vapid, url });
@@ -184,7 +187,7 @@ export class Push {
     }
   }
 
-  /** With the subscription ends what still waits for it at the push service. */
+  /** Ends the subscription, which also discards the pushes that wait at the push service. */
   async #end(): Promise<void> {
     const subscription = await (await this.#registration()).pushManager.getSubscription();
     await subscription?.unsubscribe();
@@ -203,7 +206,7 @@ export class Push {
     return href.replace("%7Broom%7D", "{room}");
   }
 
-  /** A worker has no memory but its URL. */
+  /** Returns the worker to register. Its settings go in its URL, because a worker keeps no other state. */
   #workerToBe(): NonNullable<PushOptions["worker"]> {
     const { worker = "/muster-sw.js", tokenUrl, actions } = this.#options ?? {};
     if (typeof worker !== "string" || !tokenUrl) return worker;
@@ -221,7 +224,7 @@ export class Push {
     return this.#worker;
   }
 
-  /** One change at a time, over all tabs: or one would register what another has just ended. */
+  /** Runs one subscription change at a time across all tabs, so that no tab registers what another has just ended. */
   #alone(change: () => Promise<void>): Promise<void> {
     const done = this.#turn.then(() => (navigator.locks ? navigator.locks.request("muster.push", change) : change()));
     this.#turn = done.catch(() => {});
@@ -236,7 +239,10 @@ export class Push {
 const failure = (error: unknown): MusterError =>
   error instanceof MusterError ? error : new MusterError({ name: "PUSH_FAILED", message: asError(error).message });
 
-/** A scope of its own leaves the application's service worker in its place; only an active worker can subscribe. */
+/**
+ * Registers the worker and waits until it is active, which subscribing requires. It has its own scope, so that it does
+ * not replace the application's service worker.
+ */
 async function activeWorker(worker: NonNullable<PushOptions["worker"]>): Promise<ServiceWorkerRegistration> {
   const registration = (await (typeof worker === "string"
     ? navigator.serviceWorker.register(worker, { scope: new URL("muster-push/", new URL(worker, location.href)).href })

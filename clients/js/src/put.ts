@@ -1,7 +1,7 @@
 import { reasonOf } from "./retry.js";
 import type * as wire from "./wire.js";
 
-const STALL_MS = 60_000; // without progress, after which an attempt fails
+const STALL_MS = 60_000; // an attempt fails after this long without progress
 
 /** @internal One attempt to store a file's bytes. */
 export interface Put {

@@ -81,7 +81,7 @@ export function subjectsOf({ method, params }: WriteData): [needs: unknown[], ho
   ];
 }
 
-/** @internal Returns whether a write that another page has saved has lost its purpose. */
+/** @internal Returns whether a write that another page has saved has expired. */
 export function isObsolete({ method, params, local, takesSeat, at, cancelled }: WriteData, now: number): boolean {
   if (local && now - at > DAY_MS) return true;
   const { expiry, expiresIf, expiresUnless } = rulesOf(method);

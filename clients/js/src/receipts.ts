@@ -3,7 +3,7 @@ import type { MusterError } from "./error.js";
 import type * as wire from "./wire.js";
 
 const ACK_MS = 1_000; // between two frames
-const ACK_ROOMS = 100; // in one
+const ACK_ROOMS = 100; // the limit per frame
 const NONE = Object.freeze({ delivered: 0, read: 0 });
 
 /** The offsets up to which all other members who share receipts have received and read a room. They only increase. */
@@ -16,7 +16,8 @@ export interface Ticks {
 export class Receipts {
   #conn: () => Conn | null;
   #changed: (room: string, ticks: Ticks) => void;
-  #rooms = new Map<string, { epoch?: string; ticks: Ticks }>(); // without an epoch, only a push has named the room
+  // `epoch` is unset if the room is only known from a push.
+  #rooms = new Map<string, { epoch?: string; ticks: Ticks }>();
   #owed = new Map<string, number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
@@ -65,13 +66,13 @@ export class Receipts {
       if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
     });
   }
-  /** The client was closed: it goes on to show the ticks, and the next connect says what is owed. */
+  /** Stops acknowledging when the client closes. The ticks stay, and the next connection finds the missing acks. */
   end(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#owed.clear();
   }
-  /** Another user is connected. */
+  /** Forgets all ticks, because the user has changed. */
   clear(): void {
     this.end();
     for (const room of [...this.#rooms.keys()]) this.remove(room);

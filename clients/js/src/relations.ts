@@ -8,7 +8,7 @@ type Caller = Pick<Session, "call">;
 
 const BLOCK = { ids: 100, bytes: 32_768 }; // per frame
 
-/** Reads the relations of the user, page by page. */
+/** Fetches all pages of the user's contacts, requests and blocks. */
 export async function listContacts(muster: Caller): Promise<wire.ContactRow[]> {
   const all: wire.ContactRow[] = [];
   for (;;) {
@@ -19,7 +19,7 @@ export async function listContacts(muster: Caller): Promise<wire.ContactRow[]> {
   }
 }
 
-/** Blocks or unblocks as many users as there is room for. The error names the others. */
+/** Blocks or unblocks users. At the block limit, the error lists the users who did not fit. */
 export async function setBlocks(writes: WriteQueue, change: "add" | "remove", users: string[]): Promise<void> {
   const parts = portions(users, BLOCK).map((part) => writes.add("block", { [change]: part }));
   let over: MusterError | undefined;

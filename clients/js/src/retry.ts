@@ -20,11 +20,11 @@ export function verdict(code: number, canRefresh: boolean): "retry" | "renew" | 
   return code >= 4500 && code <= 4999 ? "final" : "retry";
 }
 
-/** @internal Why a signal has aborted. Those of React Native do not say. */
+/** @internal Returns a signal's abort reason, or an AbortError in React Native, whose signals have none. */
 export const reasonOf = (signal: AbortSignal): unknown =>
   signal.reason ?? Object.assign(new Error("aborted"), { name: "AbortError" });
 
-/** @internal A promise that rejects when the signal aborts. */
+/** @internal Wraps a promise so that it rejects when the signal aborts. */
 export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (!signal) return promise;
   return new Promise((resolve, reject) => {

@@ -20,7 +20,10 @@ export class Room<Body = unknown> {
   count = 0;
   /** How a persistent room reports its occupants, which depends on its size. */
   mode: wire.RoomPush["mode"] = undefined;
-  /** @internal While the names of a merged room are read: those known before, who stay until the last page. */
+  /**
+   * @internal While a merged room's occupants load: the known users whom no page has listed yet. The last page removes
+   * them.
+   */
   unseen: Set<string> | undefined = undefined;
   ver: number[] | undefined = undefined;
   /** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */

@@ -2,14 +2,14 @@ import type { SafeStore } from "./storage.js";
 import type * as wire from "./wire.js";
 import type { WriteData } from "./writes.js";
 
-const LEGACY_KEY = "unsent"; // earlier releases saved only messages, those of all users in one list
+const LEGACY_KEY = "unsent"; // older releases saved only messages, in one list for all users
 
 /** @internal Tells the author of a write that another tab has finished it. */
 export interface Note {
   key: WriteData["key"];
   /** The ID that the write was sent with. */
   id: string | undefined;
-  /** `applied` is only for an empty reply. For any other, the author sends the write again to get it. */
+  /** `applied` is set only for an empty reply. To get any other reply, the author sends the write again. */
   outcome?: "applied" | "cancelled" | undefined;
 }
 

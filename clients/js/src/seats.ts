@@ -1,6 +1,6 @@
 import type * as wire from "./wire.js";
 
-// A snapshot of a lobby and the entries after its head are the next snapshot. clients/testdata/lobby has examples.
+// Applies log entries to a lobby's snapshot to get the next snapshot. clients/testdata/lobby has examples.
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -8,7 +8,7 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 /** @internal Returns a value after a JSON merge patch (RFC 7386). */
 export function patched(value: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch;
-  const fields = new Map(Object.entries(isObject(value) ? value : {})); // an object would heed __proto__
+  const fields = new Map(Object.entries(isObject(value) ? value : {})); // a Map is safe against `__proto__` keys
   for (const [key, change] of Object.entries(patch)) {
     if (change === null) fields.delete(key);
     else fields.set(key, patched(fields.get(key), change));

@@ -8,11 +8,11 @@ import type { Transport, Transports } from "./transports.js";
 import type * as wire from "./wire.js";
 
 const PROTOCOL = "muster.v1.json";
-const REFUSED = [101, 4504]; // the token
+const REFUSED = [101, 4504]; // the token was rejected
 const EXPIRED = [109, 4013];
 const SUBSCRIPTION_ERRORS = [103, 106, 107, 125, 4507, ...UNREADABLE]; // one user or room can cause these
-const WRONG_URL = /(response:|HTTP) ([23]..|40[045]|410)/; // a server answers there, and it is not Muster
-const STEADY_MS = 10_000; // a conn that lived so long starts the back-off anew
+const WRONG_URL = /(response:|HTTP) ([23]..|40[045]|410)/; // the URL leads to a server that is not Muster
+const STEADY_MS = 10_000; // a connection that lasts this long resets the backoff
 
 /**
  * The connection state. While `waiting`, the client retries at `retry_at`. Once `closed`, it does not reconnect.
@@ -29,9 +29,12 @@ export interface Connection {
 
 export type SocketClass = new (url: string, protocols: string[]) => Socket;
 
-/** @internal Whom a {@link Session} serves. */
+/** @internal The client that a {@link Session} belongs to. */
 export interface Owner {
-  /** What connect says beside the token, and who takes the parts of its answer. Plain: no users, no rooms. */
+  /**
+   * Returns the fields of `connect` other than the token, and a function that applies each part of the reply. With
+   * `plain`, it omits all users and rooms.
+   */
   declare(conn: Conn, plain: boolean): [Omit<wire.Connect, "token">, (part: wire.ConnectReply) => void];
   welcome(conn: Conn, reply: wire.ConnectReply): void;
   push(conn: Conn, push: wire.Push): void;
@@ -40,44 +43,46 @@ export interface Owner {
   dialing?(token: string): void;
   /** The session has a new token, which forbids the commands in `denied`. */
   refreshed(conn: Conn, denied: string[]): void;
-  /** Nothing that was told can be confirmed any more. */
+  /** The connection is lost, so the data received on it is now stale. */
   lost(): void;
-  /** A connect failed. Perhaps the session has begun anew, and only the answer that says so is lost. */
+  /** A `connect` has failed. The server may still have started a new session, if only the reply was lost. */
   doubt(error: MusterError): void;
-  /** Drops what was stored, if a connect was refused for that; true: the next one may succeed. */
-  mend?(reason: string): boolean;
   /**
-   * Another client has this session. Returns whether to go on with a new one at once, or when the page is looked at.
+   * Discards saved data that caused a rejected `connect`. Returns whether it did, in which case a retry may succeed.
    */
+  mend?(reason: string): boolean;
+  /** Another client has taken over the session. Returns whether to start a new one now, or when the page is visible. */
   replaced(): "now" | "later";
-  /** It is over, until connect is called again. */
+  /** The session has ended, and stays closed until the next call to `connect`. */
   ended(code?: number): void;
   say(connection: Connection): void;
   error(error: unknown): void;
 }
 
-/** @internal Stays connected: opens sockets, and decides what follows when one is lost. */
+/**
+ * @internal Keeps the client connected. It opens sockets, and decides whether and when to reconnect after losing one.
+ */
 export class Session {
   #owner: Owner;
   #socket: SocketClass | undefined;
   #url: string | undefined;
   #token: Token;
   #transports: Transports | undefined; // without it, only WebSockets are used
-  #next: Conn | { discard(code?: number): void } | null = null; // being opened
+  #next: Conn | { discard(code?: number): void } | null = null; // the socket that is being opened
   #timer?: ReturnType<typeof setTimeout>; // for the next dial
   #pace = new Pace();
   #tries = 0;
-  #ends = 0; // how often it was closed
-  #refusals = 0; // of tokens, in a row
+  #ends = 0; // counts the calls to `end`
+  #refusals = 0; // consecutive rejected tokens
   #unreachable: number | undefined = 0; // attempts that reached no server; undefined once one has connected
   #causes = new Set<string>(); // why the transports of this attempt failed
-  #plain = false; // the last connect was refused, and perhaps not for itself
-  #waiting: { resolve(): void; reject(error: Error): void }[] = []; // for the connection
-  #clock: { server_at: number; at: number } | null = null; // the server's clock when performance.now() was at
-  /** Answers commands. */
+  #plain = false; // the next `connect` omits subscriptions, because one may have made the last fail
+  #waiting: { resolve(): void; reject(error: Error): void }[] = []; // callers that wait for a connection
+  #clock: { server_at: number; at: number } | null = null; // the server's time, and performance.now() at that moment
+  /** The established connection, or null while disconnected. */
   conn: Conn | null = null;
   connection: Connection = { state: "idle" };
-  /** That of conn, or of the last one. */
+  /** The transport of the current or last connection. */
   transport: Transport = "websocket";
 
   constructor(owner: Owner, token: TokenSource, socket?: SocketClass, url?: string, transports?: Transports) {
@@ -92,7 +97,7 @@ export class Session {
     this.connection = Object.freeze(connection);
     this.#owner.say(connection);
   }
-  /** Whether it is connected, or on its way. */
+  /** Whether the client is connected or trying to connect. */
   get begun(): boolean {
     return this.connection.state !== "idle" && this.connection.state !== "closed";
   }
@@ -109,7 +114,7 @@ export class Session {
     if (this.#next || this.connection.state === "closed") return;
     const { state, reason } = this.connection;
     if (!this.conn && state !== "connecting") this.say({ state: "connecting", reason });
-    const placeholder = (this.#next = { discard() {} }); // one dial at a time, also while the token comes
+    const placeholder = (this.#next = { discard() {} }); // prevents another dial while the token is fetched
     try {
       const token = this.#token.current ?? (await this.#token.fetch());
       if (this.#next !== placeholder) return;
@@ -136,14 +141,14 @@ export class Session {
       this.#retry(0, String(asError(error).message), 0);
     }
   }
-  /** Takes a new socket after a time, unless that is not needed any more. The present one serves until then. */
+  /** Opens a new socket after a delay, unless `needless` returns true by then. The current socket stays in use. */
   redial(ms: number, needless = () => false): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => needless() || this.dial(), ms);
   }
   /**
-   * The network may be another one, or the machine have slept: a socket that does not answer soon is replaced,
-   * and no delay is sat out that the server did not order.
+   * Reacts to a possible network change or sleep. It replaces a socket that does not respond quickly, and skips any
+   * backoff that the server did not request.
    */
   check(): void {
     this.#tries = 0;
@@ -152,7 +157,7 @@ export class Session {
     if (this.connection.state === "waiting" && !this.connection.ordered) void this.dial();
   }
 
-  /** Says all that this session wants, in one frame. */
+  /** Sends `connect`, which declares the session's whole desired state in one frame. */
   async #open(conn: Conn, token: string, transport: Transport): Promise<void> {
     if (this.conn) this.conn.followed = true;
     const [wants, take] = this.#owner.declare(conn, this.#plain);
@@ -184,7 +189,7 @@ export class Session {
     conn.revision = reply.revision ?? 0;
     conn.expectPings(reply.ping_ms);
     this.conn?.handOver();
-    this.conn?.discard(); // make before break: the new socket is there
+    this.conn?.discard(); // close the old socket only now that the new one is ready
     this.conn = conn;
     this.#next = null;
     this.#refusals = 0;
@@ -230,19 +235,19 @@ export class Session {
     if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
-    if (code === TOO_FAST && !opening) this.#pace.slower(); // a connect gets that code for BUSY, too
+    if (code === TOO_FAST && !opening) this.#pace.slower(); // while connecting, this code can also mean BUSY
     this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
-    if (this.#plain) return void this.dial(); // then each subscription is refused by itself
+    if (this.#plain) return void this.dial(); // the subscriptions then follow as commands, and fail individually
     const refused = REFUSED.includes(code);
     if (refused || EXPIRED.includes(code)) {
       this.#token.current = null;
-      // the next one may be good: keys change, and a token may be from elsewhere
+      // A new token may work: the keys may have rotated, or this token was meant for another server.
       if (this.#token.refreshable) what = "retry";
     }
     if (refused && what === "retry") this.#unauthorized(code, reason);
-    if (what === "renew" && (this.#next || this.conn)) return; // a newer socket of this very client has the session
-    if (what === "renew" && conn.followed) what = "retry"; // one that did not get through to us
-    // for check
+    if (what === "renew" && (this.#next || this.conn)) return; // this client's newer socket took over
+    if (what === "renew" && conn.followed) what = "retry"; // this client's newer socket took over and then failed
+    // With "later", `check` reconnects when the page becomes visible.
     if (what === "renew" && this.#owner.replaced() === "later") return this.say({ state: "waiting", code, reason });
     if (what === "final") return opening && this.conn ? undefined : this.#final(code, reason);
     this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
@@ -262,7 +267,10 @@ export class Session {
     for (const { reject } of this.#waiting.splice(0)) reject(error);
   }
 
-  /** Who waits for the connection may have to sign in first, and hears of it. It is tried again all the same. */
+  /**
+   * Reports a rejected token. After three in a row, it rejects the waiting callers, because the user may have to sign
+   * in. The client keeps retrying.
+   */
   #unauthorized(code: number, message: string): void {
     const error = new MusterError({ code, name: "UNAUTHORIZED", message, retryable: true });
     this.#owner.error(error);
@@ -292,7 +300,7 @@ export class Session {
     this.say(connection);
   }
 
-  /** Lets go of the sockets and timers, without deciding what comes next. */
+  /** Closes the sockets and stops the timers, without changing the connection state. */
   drop(code?: number): void {
     clearTimeout(this.#timer);
     this.#token.drop();
@@ -308,7 +316,7 @@ export class Session {
     const { code, reason } = this.connection;
     if (!this.begun) throw new MusterError({ code, name: "NOT_CONNECTED", message: reason || "call connect first" });
   }
-  /** Resolves once connected; with limit it rejects after 10 s. */
+  /** Resolves once connected. With `limit`, it rejects after 10 s. */
   up(limit = true): Promise<void> {
     if (this.conn) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -328,7 +336,7 @@ export class Session {
     });
   }
   async call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
-    while (!this.conn) await this.up(); // it may be gone before this goes on
+    while (!this.conn) await this.up(); // the connection may be lost again before this resumes
     const [conn, ends] = [this.conn, this.#ends];
     try {
       const reply = await conn.call(method, params, onPart);
@@ -341,27 +349,27 @@ export class Session {
   }
 }
 
-/** Why there will never be a socket. */
+/** An error that no retry can fix, such as an invalid URL. */
 class Hopeless extends MusterError {}
 
 function open(Socket: SocketClass, url: string): Socket {
   try {
     const socket = new Socket(url, [PROTOCOL]);
     if (globalThis.navigator?.product === "ReactNative") {
-      // Its close without a code says 1000, the goodbye that ends a session: this one is to be resumed.
+      // React Native closes with 1000 by default, which would end the session. With 1001, it can be resumed.
       const close = socket.close.bind(socket);
       socket.close = (code = 1001) => close(code);
     }
     return socket;
   } catch (error) {
-    const { name, message } = asError(error); // SecurityError: ws from a page of https
+    const { name, message } = asError(error); // SecurityError means a ws: URL on an https: page
     throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({ name: "BAD_URL", message }) : error;
   }
 }
 
-/** Node has a WebSocket since version 22; before that, the package ws is one. */
+/** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket(): Promise<SocketClass> {
-  const name = "ws"; // not for bundlers
+  const name = "ws"; // a variable, so that bundlers don't resolve the import
   try {
     return (await import(/* @vite-ignore */ /* webpackIgnore: true */ name)).WebSocket;
   } catch {

@@ -5,14 +5,14 @@ export interface Store {
   removeItem(key: string): void;
 }
 
-/** @internal Keeps strings in a store, and in memory what that does not take: it may be full, forbidden or missing. */
+/** @internal Wraps a store that may be full, blocked or missing. Values that it cannot save stay in memory. */
 export class SafeStore implements Store {
   #store: Store | undefined;
   #prefix: string;
   #memory = new Map<string, string>();
   #failed: (error: unknown) => void;
 
-  /** @param failed is told once, after its caller had the time to listen */
+  /** @param failed Called with the first error only, in a microtask so that the caller can add listeners first. */
   constructor(store: () => Store | undefined, prefix: string, failed: (error: unknown) => void) {
     this.#failed = failed;
     this.#store = this.#try(store);
@@ -23,10 +23,10 @@ export class SafeStore implements Store {
   }
   setItem(key: string, value: string): void {
     if (this.keep(key, value)) return void this.#memory.delete(key);
-    this.removeItem(key); // or a reload would bring back what was there before
+    this.removeItem(key); // otherwise a reload would restore the old value
     this.#memory.set(key, value);
   }
-  /** Keeps a text in the store alone; what does not fit leaves there what was before. Returns whether it fit. */
+  /** Saves a value without the fallback to memory, and returns whether that worked. On failure, the old value stays. */
   keep(key: string, value: string): boolean {
     return !!this.#try(() => {
       this.#store?.setItem(this.#prefix + key, value);

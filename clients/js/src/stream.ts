@@ -4,14 +4,14 @@ import { backoff } from "./retry.js";
 import type * as wire from "./wire.js";
 
 const FRAME = { lines: 64, bytes: 65_536 };
-const TRY_MS = 5_000; // for one POST; the next may reach another node
-const CLOSES: Record<number, number> = { 101: 4504, 109: 4013 }; // how a socket ends for the errors of tokens
+const TRY_MS = 5_000; // the timeout of one POST; a retry may reach another node
+const CLOSES: Record<number, number> = { 101: 4504, 109: 4013 }; // maps token errors to close codes
 
-/** @internal The address of HTTP that lies beside that of the WebSocket. */
+/** @internal Returns the URL of an HTTP endpoint on the same server as a WebSocket URL. */
 export const beside = (url: string, name: string): string =>
   url.replace(/^ws/, "http").replace(/(\/v1\/ws|\/)?(\?.*)?$/, `/v1/${name}$2`);
 
-/** @internal A socket made of server-sent events and POSTs: see docs/reference/sse.md. */
+/** @internal Implements a socket with server-sent events and POST requests. See docs/reference/sse.md. */
 export class Stream implements Socket {
   readyState = 0;
   onopen: (() => void) | null = null;
@@ -21,7 +21,7 @@ export class Stream implements Socket {
   #url: string;
   #token: () => string;
   #key = "";
-  #lines: string[] = []; // wait for the POST that is under way
+  #lines: string[] = []; // commands that wait for the next POST
   #frames = 0;
   #posting: Promise<void> | null = null;
   #over = new AbortController();
@@ -39,7 +39,7 @@ export class Stream implements Socket {
     this.#lines.push(line);
     this.#posting ??= this.#postAll();
   }
-  /** What was sent arrives first, as with a WebSocket: a goodbye, for one. */
+  /** Closes the stream after the pending commands, such as `bye`, have been sent, as a WebSocket does. */
   close(): void {
     this.readyState = 3;
     void Promise.resolve(this.#posting).then(() => this.#over.abort());
@@ -76,9 +76,9 @@ export class Stream implements Socket {
     } else if (!name && data) this.onmessage?.({ data });
   }
 
-  /** One POST at a time keeps the order. What is sent meanwhile goes together. */
+  /** Sends one POST at a time, which keeps the order. Commands that arrive meanwhile are batched into the next. */
   async #postAll(): Promise<void> {
-    await Promise.resolve(); // and so does what is sent in one go
+    await Promise.resolve(); // also batch the commands of the current task
     while (this.#lines.length && !this.#over.signal.aborted) await this.#post(this.#nextFrame());
     this.#posting = null;
   }
@@ -87,14 +87,14 @@ export class Stream implements Socket {
     const beyond = this.#lines.findIndex((line, i) => (bytes += size(line) + 1) > FRAME.bytes || i === FRAME.lines);
     return this.#lines.splice(0, beyond < 0 ? FRAME.lines : beyond).join("\n");
   }
-  /** By its number the server takes a frame once, however often it comes. */
+  /** Posts a frame, and retries temporary errors. The server deduplicates frames by their number. */
   async #post(body: string): Promise<void> {
     const numbered = { "Muster-Stream": this.#key, "Muster-Frame": String(++this.#frames) };
     const until = Date.now() + ANSWER_MS;
     for (let n = 0; !this.#over.signal.aborted; n++) {
       const error = await this.#try(body, numbered);
       if (!error) return;
-      if (error.name === "EXPIRED") return; // the stream's last events, which say why, may be on their way still
+      if (error.name === "EXPIRED") return; // the stream may still deliver the reason for the close
       const code = CLOSES[error.code ?? 0];
       if (code) {
         this.onmessage?.({ data: JSON.stringify({ push: { disconnect: { code, reason: error.message } } }) });
@@ -109,11 +109,11 @@ export class Stream implements Socket {
     const timer = setTimeout(() => late.abort(), TRY_MS);
     try {
       const headers = { ...numbered, Authorization: `Bearer ${this.#token()}` };
-      const keepalive = this.readyState === 3 && size(body) < 1_024; // a goodbye outlives the page
+      const keepalive = this.readyState === 3 && size(body) < 1_024; // lets `bye` outlive the page
       const response = await fetch(this.#url, { method: "POST", headers, body, keepalive, signal: late.signal });
       return response.status === 204 ? undefined : { retryable: response.status >= 500, ...(await response.json()) };
     } catch {
-      return { retryable: true }; // of the network, or a proxy's own words
+      return { retryable: true }; // a network error, or a proxy's response that is not JSON
     } finally {
       clearTimeout(timer);
     }

@@ -11,7 +11,7 @@ export async function appendAll(
   chunks: AsyncIterable<string> | Iterable<string>,
 ): Promise<void> {
   let [at, unsent, busy, failed] = [0, "", false, false];
-  const next = () => unsent.slice(0, CHUNK).replace(/[\ud800-\udbff]$/, ""); // half a character waits for the rest
+  const next = () => unsent.slice(0, CHUNK).replace(/[\ud800-\udbff]$/, ""); // don't split a surrogate pair
   const drain = async () => {
     busy = true;
     for (let text = next(); text; text = next()) {

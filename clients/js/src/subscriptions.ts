@@ -59,7 +59,7 @@ export class Subscriptions {
   #host: SubscriptionHost;
   #rooms = new Map<string, Room>();
   #refused = new Map<string, Refusal>();
-  #left = new Set<string>(); // rooms that the server may still have the session in
+  #left = new Set<string>(); // rooms that the client has left, but the server may not know yet
   #syncing = false;
 
   constructor(host: SubscriptionHost) {
@@ -102,7 +102,7 @@ export class Subscriptions {
     return !!this.#host.recentRooms?.includes(id);
   }
 
-  /** Returns what `connect` subscribes to. A plain `connect` has nothing, because one item may have made it fail. */
+  /** Returns the subscriptions for `connect`. With `plain` there are none, because one may have made it fail. */
   declare(conn: Conn, plain: boolean): { watch: string[]; rooms: wire.RoomEnter[] } {
     const first = (this.#rooms.size > IN_CONNECT.ids && this.#host.recentRooms) || [];
     const wanted = [...new Set([...first, ...this.#rooms.keys()])].flatMap((id) => this.room(id)?.params ?? []);
@@ -156,7 +156,7 @@ export class Subscriptions {
         conn.asked.delete(user);
         this.#host.view.remove(user);
         this.#host.error(invalid("watch", user, error.message));
-      } else { // bisect, so that one invalid ID does not keep out the others
+      } else { // bisect to isolate the invalid ID
         this.#addWatches(conn, add.slice(0, add.length >> 1));
         this.#addWatches(conn, add.slice(add.length >> 1));
       }
@@ -221,7 +221,7 @@ export class Subscriptions {
     if ([BAD_REQUEST, TOO_LARGE, LIMIT_EXCEEDED].includes(code)) this.leave(id);
     else {
       if (before) this.#host.session.conn?.entered.delete(id);
-      else this.#left.add(id); // the server may still have the session there with earlier options
+      else this.#left.add(id); // the session may still be in the room with its earlier options
       clearTimeout(before?.timer);
       const tries = (before?.tries ?? 0) + 1;
       const ms = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 1.5 ** (tries - 1)) * Math.max(1, this.#refused.size / 10);
@@ -253,7 +253,7 @@ export class Subscriptions {
   stop(): void {
     for (const { timer } of this.#refused.values()) clearTimeout(timer);
   }
-  /** Forgets what the server told the previous user. The rooms stay wanted. */
+  /** Discards the previous user's occupants and refusals. The rooms stay wanted. */
   clear(): void {
     for (const room of [...this.#rooms.values()]) {
       const wasRefused = this.#forgetRefusal(room.id);

@@ -1,11 +1,11 @@
 import type { Store } from "./storage.js";
 
-const DUPLICATE_MS = 300; // how long a tab waits for another to say that it has the same device id
+const DUPLICATE_MS = 300; // how long a tab waits for another tab to report the same device ID
 
-/** @internal 128 random bits in hex. crypto.randomUUID would need a secure context. */
+/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 export function newId(): string {
   const bytes = new Uint8Array(16);
-  // React Native has no crypto. Ids are no secrets: they only have to differ from the user's others.
+  // React Native has no crypto. Math.random is enough, because IDs are not secret and need only be unique per user.
   const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
   return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
 }
@@ -16,10 +16,12 @@ export function messageId(ms: number): string {
   return hex.replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
 
-/** @internal The time of a UUIDv7, in Unix ms. */
+/** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
 export const messageTime = (id: string): number => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
 
-/** @internal What outlives a page in its tab: device id, session id, attempt. A copied tab gets an id of its own. */
+/**
+ * @internal Stores the device ID, session ID and attempt number across reloads. A duplicated tab gets a new device ID.
+ */
 export class Tab {
   #store: Store;
   #channel: BroadcastChannel | undefined;
@@ -27,7 +29,7 @@ export class Tab {
   #asking = false;
   #taken = false;
   device: string;
-  renewed = false; // it was another device before
+  renewed = false; // the device ID has replaced an earlier one
 
   constructor(store: Store) {
     this.#store = store;
@@ -40,22 +42,22 @@ export class Tab {
     if (value) this.#store.setItem(key, value);
     else this.#store.removeItem(key);
   }
-  /** A number above that of every try before; the highest attempt of a session wins. */
+  /** Returns an attempt number above all earlier ones. The server gives the session to the highest attempt. */
   attempt(): number {
     const next = Number(this.get("attempt")) + 1;
     const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
     this.set("attempt", String(n));
     return n;
   }
-  /** Whether this tab is the device that the application names, or one that {@link Tab#beside} it. */
+  /** Returns whether this tab's device ID is `named`, or was derived from it by {@link Tab#beside}. */
   is(named: string): boolean {
     return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
   }
-  /** An id for a tab whose application gives the same one to others. */
+  /** Returns a unique device ID for a tab whose `deviceId` option is also used by other tabs. */
   static beside(named: string): string {
     return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
   }
-  /** Starts over as another device, by default one that nobody knows. */
+  /** Switches to another device ID, by default a new one, and discards the session. */
   renew(device = newId()): void {
     this.renewed = this.device !== "";
     this.device = device;
@@ -64,9 +66,8 @@ export class Tab {
   }
 
   /**
-   * Settles which device this tab is: the stored one, if the page before in this tab let
-   * go of it (a reload), or if no other tab answers that it is that device. If one does,
-   * this tab is a copy of it.
+   * Determines this tab's device ID. It keeps the saved ID if the previous page released it (a reload), or if no other
+   * tab reports using it. Otherwise this tab is a duplicate, and gets a new ID.
    */
   async claim(): Promise<void> {
     const free = this.get("free");
@@ -87,17 +88,17 @@ export class Tab {
     try {
       channel = this.#channel = new BroadcastChannel("muster.device");
     } catch {
-      return undefined; // there is none, or it is forbidden as storage is
+      return undefined; // BroadcastChannel is missing or blocked
     }
     channel.onmessage = ({ data }) => {
       if (data.ask === this.device && (!this.#asking || this.#nonce < data.nonce))
         channel.postMessage({ taken: data.nonce });
       if (data.taken === this.#nonce) this.#taken = true;
     };
-    (channel as { unref?(): void }).unref?.(); // Node's would keep the process
+    (channel as { unref?(): void }).unref?.(); // an open channel would keep Node from exiting
     return channel;
   }
-  /** Stops answering for the device. */
+  /** Stops answering other tabs' questions about the device ID. */
   release(): void {
     this.#channel?.close();
     this.#channel = undefined;

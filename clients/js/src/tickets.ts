@@ -34,14 +34,15 @@ export class Tickets {
     const { tickets = [], ended = [] } = mine;
     for (const ticket of this.open) {
       if (tickets.some(({ pool, id }) => pool === ticket.pool && id === ticket.id)) continue;
-      const reason = ticket.until <= session.serverTime() ? "expired" : "gone"; // unless the server still knows it
+      // Guess the reason, in case the server has forgotten the ticket.
+      const reason = ticket.until <= session.serverTime() ? "expired" : "gone";
       const last = ended.find(({ pool, id }) => pool === ticket.pool && id === ticket.id);
       this.#set({ ...ticket, state: "ended", reason, ...last }, askedAt, askedAt);
     }
     for (const ticket of tickets) this.apply(ticket, askedAt);
     return mine;
   }
-  /** Applies a push, or the reply to a request from an earlier time. */
+  /** Applies a pushed ticket, or the reply to a request that was sent at `askedAt`. */
   apply(ticket: wire.Ticket, askedAt = this.#clock): void {
     this.#set(ticket, askedAt, ++this.#clock);
   }

@@ -1,14 +1,14 @@
 import { ANSWER_MS } from "./conn.js";
 import { MusterError } from "./error.js";
 
-const MAX = 8_192; // characters that the server takes
+const MAX = 8_192; // the server's limit for a token, in characters
 
 /** A JWT, or a function that fetches one. */
 export type TokenSource = string | (() => string | Promise<string>);
 
-/** @internal The token in use, and the next one in time. */
+/** @internal Holds the current token, and fetches the next one before it expires. */
 export class Token {
-  /** null: {@link Token#fetch} one. */
+  /** The token in use. If it is null, call {@link Token#fetch}. */
   current: string | null = null;
   #source: TokenSource;
   #timer?: ReturnType<typeof setTimeout>;
@@ -33,15 +33,15 @@ export class Token {
     const asked = (async () => {
       const token: unknown = await source();
       if (typeof token === "string" && token && token.length <= MAX) return token;
-      // such as a hotel's page
+      // The function may have fetched something else, such as a captive portal's page.
       throw new MusterError({ name: "BAD_TOKEN", message: "the token function returned no token", retryable: true });
     })();
     return Promise.race([asked, late]).finally(() => clearTimeout(timer));
   }
 
   /**
-   * Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one
-   * lasts.
+   * Schedules a refresh before the token expires in `left` ms. It passes the new token to `use`, which returns that
+   * token's remaining lifetime.
    */
   renewIn(
     left: number | undefined,
@@ -60,12 +60,12 @@ export class Token {
         this.renewIn(await use(token), use, failed);
       } catch (error) {
         failed(error);
-        // else the server closes with 4013
+        // Retry if there is time. Otherwise the server closes the socket with 4013 when the token expires.
         if (drops === this.#drops && left - wait > 2_000) this.renewIn(left - wait, use, failed);
       }
     }, wait);
   }
-  /** Fetches none while there is no connection. */
+  /** Cancels the scheduled refresh, because the connection is closed. */
   drop(): void {
     this.#drops++;
     clearTimeout(this.#timer);

@@ -6,25 +6,25 @@ export type Transport = "websocket" | "sse";
 
 const PROBE_MS = { min: 10_000, max: 300_000 };
 
-/** React Native's fetch answers when the body has ended. */
+/** Returns whether fetch can stream a response. React Native's resolves only after the whole body has arrived. */
 const streams = (): boolean => typeof Response === "function" && "body" in Response.prototype;
 
 /**
- * @internal Chooses the transport. An attempt begins with the one that has worked last, and goes on with the other if
- * the server says nothing by it.
+ * @internal Chooses the transport. Each connection attempt starts with the transport that last worked, and tries the
+ * other if the server does not respond.
  */
 export class Transports {
   #auto: boolean;
   #first: Transport;
-  #other = false; // the attempt has come to it
-  #probes = 0; // since a WebSocket has worked
+  #other = false; // this attempt has fallen back to the other transport
+  #probes = 0; // probes since a WebSocket last worked
   #stop = () => {};
 
   constructor(wanted: Transport | "auto") {
     this.#auto = wanted === "auto";
     this.#first = wanted === "sse" ? wanted : "websocket";
   }
-  /** That of the next socket. */
+  /** The transport for the next socket. */
   get next(): Transport {
     if (!this.#other) return this.#first;
     return this.#first === "sse" ? "websocket" : "sse";
@@ -33,12 +33,14 @@ export class Transports {
   openStream(url: string, token: () => string): Socket {
     return new Stream(beside(url, "sse"), token);
   }
-  /** A socket has not come to a session. Returns whether the attempt goes on at once. */
+  /** Records that a socket failed to connect. Returns whether to try the other transport immediately. */
   failed(answered: boolean): boolean {
     this.#other = this.#auto && !answered && !this.#other && streams();
     return this.#other;
   }
-  /** The session is there. From a stream it goes `back` when a WebSocket opens again. */
+  /**
+   * Records a successful connection. On server-sent events, it keeps probing WebSockets and calls `back` if one opens.
+   */
   worked(transport: Transport, open: () => Promise<Socket>, back: () => void): void {
     this.drop();
     this.#first = transport;

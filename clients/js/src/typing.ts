@@ -11,10 +11,10 @@ export interface TypingEvent {
 const TYPING_MS = 3_000;
 const keyOf = (user = "", room = "") => `${room}\n${user}`;
 
-/** @internal Who is composing something: others, to us or in a room, and this user. */
+/** @internal Tracks other users' typing indicators, and throttles this user's own. */
 export class Typists {
-  #others = new Map<string, ReturnType<typeof setTimeout>>(); // timer of its end
-  #own = new Map<string, number>(); // when last said
+  #others = new Map<string, ReturnType<typeof setTimeout>>(); // the expiry timer of each indicator
+  #own = new Map<string, number>(); // when each of this user's indicators was last sent
   #emit: (event: TypingEvent) => void;
 
   constructor(emit: (event: TypingEvent) => void) {
@@ -23,7 +23,7 @@ export class Typists {
   has(user: string, room: string): boolean {
     return this.#others.has(keyOf(user, room));
   }
-  /** Whether the server is to be told that this user types, or has stopped. */
+  /** Records that this user is typing or has stopped, and returns whether to send that to the server. */
   news({ user, room, stop }: wire.Typing): boolean {
     const key = keyOf(user, room);
     if (stop) return this.#own.delete(key);

@@ -20,8 +20,8 @@ export interface PresenceChange {
 interface Row {
   presence: Presence;
   ver?: number[] | undefined;
-  seen: number; // the tick of the last news
-  contact?: boolean; // not asked for by name
+  seen: number; // the value of #tick at the last update
+  contact?: boolean; // watched as a contact, not by ID
 }
 
 /** All or part of a reply about several users. */
@@ -60,7 +60,7 @@ export class View {
     if (this.follows && !this.has(user)) this.#users.set(user, { presence: unknown(user), seen: 0, contact: true });
     return this.#users.get(user);
   }
-  /** The server watches a user no longer, unless it is wanted by name again. */
+  /** Removes a user whom the server no longer watches, unless the application watches them by ID. */
   #gone(user: string): void {
     const row = this.#users.get(user);
     if (!row?.contact) return;
@@ -94,12 +94,12 @@ export class View {
       const row = this.#row(p.user);
       if (!row) continue;
       if (p.stale && p.state === "unknown") {
-        // The node cannot vouch for what it told before.
+        // The node can no longer confirm the presence that it sent earlier.
         if (row.presence.state !== "unknown") this.#put(row, { ...row.presence, stale: true, as_of_at: p.as_of_at });
         continue;
       }
       const order = p.ver ? compare(p.ver, row.ver) : 1;
-      const { state, ver, stale } = row.presence; // without ver it is offline because a snapshot left it out
+      const { state, ver, stale } = row.presence; // no `ver` means offline, inferred from a snapshot
       if (order > 0 || state === "unknown" || (order === 0 && (!ver || !!p.stale !== stale))) this.#put(row, p);
     }
   }

@@ -5,7 +5,7 @@ import type * as wire from "./wire.js";
 
 const CAPACITY = 500; // entries, in addition to those that the application has asked for
 const MAX_PAGE = 100;
-const ENOUGH = 25; // messages, after which one load of older entries stops
+const ENOUGH = 25; // a load of older entries stops after this many messages
 const MAX_PAGES = 40; // per load; only long runs of entries that are not messages need more than two
 
 /** @internal */
@@ -58,7 +58,7 @@ export class MessageWindow {
   #stale = new Set<number>();
   #refreshing = false;
   #replay: (() => void)[] | undefined; // set while a page is in flight
-  #version = 0; // changes when pages in flight become useless
+  #version = 0; // incremented to invalidate the pages in flight
   #tasks: Promise<unknown> = Promise.resolve();
   #older: Promise<unknown> | undefined;
   #newer: Promise<unknown> | undefined;

@@ -9,7 +9,7 @@ import type * as wire from "./wire.js";
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 
-/** @internal The fields of a command that the client looks at. */
+/** @internal The fields of a command that the client reads. */
 export interface Fields {
   client_id?: string;
   change_id?: string;
@@ -76,9 +76,9 @@ export interface WriteHost {
 }
 
 /**
- * @internal
- * The queue of all commands that change something. It sends a write only when the earlier ones have a final result, and
- * retries it under one ID until it has its own. `DurableQueue` extends it. See docs/internals/writing-an-sdk.md.
+ * @internal The queue of all commands that change something. It sends a write only after the earlier ones have a final
+ * result, and retries it with the same ID until it has one too. `DurableQueue` extends it. See
+ * docs/internals/writing-an-sdk.md.
  */
 export class WriteQueue {
   #host: WriteHost;
@@ -116,7 +116,7 @@ export class WriteQueue {
     this.#flushing = [];
   }
 
-  /** Fixes the ID of a write before its first attempt. */
+  /** Assigns the ID of a write before its first attempt. */
   protected prepare({ data }: Write): void {
     data.params.client_id ||= messageId(this.#host.session.serverTime());
     data.tried = true;

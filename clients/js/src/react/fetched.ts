@@ -7,7 +7,7 @@ import type { FilesView, ListView, SearchView, ThreadsView } from "./views.js";
 // The sources whose data the hooks fetch themselves, because the client keeps no current copy.
 
 const DEBOUNCE_MS = 300;
-const RENEW_MS = 30_000; // the client's cache answers until a minute before the URLs expire
+const RENEW_MS = 30_000; // the client caches URLs until a minute before they expire
 const IDLE: ListView = { loading: false, more: false, loadMore() {}, error: undefined };
 
 /** Calls `connected` now and after each connect, and resets a list when its user signs out or is replaced. */

@@ -1,18 +1,18 @@
 import type { Muster, MusterEvents, PresenceChange, RoomOptions } from "../index.js";
 
-/** Something that components show: how to get it from the client, and to let go of it. */
+/** A value that components render, and how to subscribe to it on the client. */
 export interface Source<T> {
-  /** Sources with one key are the same thing. */
+  /** Sources with the same key share one subscription. */
   key: unknown;
-  /** What is shown before it has begun, and on a server. */
+  /** The value before the subscription starts, and during server-side rendering. */
   empty: T;
-  /** How its holder wants to be in the room. */
+  /** The options with which this holder wants to enter the room. */
   wish?: RoomOptions;
   begin(hub: Hub, show: (value: T) => void): Begun;
 }
 interface Begun {
   end(): void;
-  /** Told the wishes of all holders, oldest first, whenever they change. */
+  /** Called with the room options of all holders, oldest first, whenever they change. */
   want?(wishes: RoomOptions[]): void;
 }
 interface Topic {
@@ -24,7 +24,9 @@ interface Topic {
 
 export const userKey = (user: string): string => `user ${user}`;
 
-/** What the components of one client hold. A source begins with its first holder, and ends after its last. */
+/**
+ * Shares one client's subscriptions among components. A source starts with its first holder and ends after its last.
+ */
 export class Hub {
   static #all = new WeakMap<Muster, Hub>();
   #topics = new Map<unknown, Topic>();
@@ -37,14 +39,14 @@ export class Hub {
   }
   private constructor(muster: Muster) {
     this.muster = muster;
-    // One listener for all users: with one each, the first answer about n of them would cost n² calls.
+    // One listener serves all users. With a listener per user, a reply about n users would cost n² calls.
     listen(muster, ["enter", "update", "leave"], (c: PresenceChange) => this.#show(userKey(c.user), c.presence));
   }
 
   value<T>(source: Source<T>): T {
     return (this.#topics.get(source.key)?.value as T | undefined) ?? source.empty;
   }
-  /** Keeps a source going until the function that it returns is called. */
+  /** Subscribes to a source, and returns a function that unsubscribes. */
   hold<T>(source: Source<T>, changed = () => {}): () => void {
     const { key, wish = {} } = source;
     const topic: Topic = this.#topics.get(key) ?? { empty: source.empty, holders: new Set() };
@@ -55,7 +57,8 @@ export class Hub {
     this.#settle(key);
     return () => {
       topic.holders.delete(holder);
-      // React ends effects and begins the next ones in one go, in strict mode all of them: the server is not to hear.
+      // React cleans up and reruns effects synchronously, and strict mode does so for all of them. Waiting for a
+      // microtask avoids unsubscribing and resubscribing on the server.
       queueMicrotask(() => this.#settle(key));
     };
   }
@@ -74,7 +77,7 @@ export class Hub {
   }
 }
 
-/** Whether two values are the same, or lists or plain objects of such. What the client has not changed is the same. */
+/** Compares arrays and plain objects deeply. It is fast for unchanged data, which keeps its identity. */
 function alike(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;
@@ -84,14 +87,14 @@ function alike(a: unknown, b: unknown): boolean {
 const plain = (value: unknown): value is Record<string, unknown> =>
   Array.isArray(value) || (!!value && Object.getPrototypeOf(value) === Object.prototype);
 
-/** Gives the `detail` of events to a function, until the one that it returns is called. */
+/** Calls a function with the `detail` of each event, and returns a function that removes the listener. */
 export function listen<T>(target: EventTarget, types: string[], take: (detail: T) => void): () => void {
   const listener = (event: Event) => take((event as CustomEvent<T>).detail);
   for (const type of types) target.addEventListener(type, listener);
   return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
 
-/** A part of the client that is there anyway, and that events report. */
+/** Returns a source for state that the client always keeps. It reads the state again after each of the events. */
 export function part<T>(events: (keyof MusterEvents)[], empty: T, read: (muster: Muster) => T): Source<T> {
   return {
     key: events[0],

@@ -25,7 +25,10 @@ export function MusterProvider({ client, children }: {
 }): ReactElement {
   return createElement(Context.Provider, { value: client as Muster }, createElement(Connect), children);
 }
-/** A first child, as its effect runs before those of the others, which may call the client; a parent's runs after. */
+/**
+ * Connects the client. It is the first child, so that its effect runs before those of components that call the client.
+ * An effect in the provider would run after them.
+ */
 function Connect(): null {
   useSource(sources.connected);
   return null;
@@ -174,13 +177,13 @@ function useSources<T>(wanted: Source<T>[]): readonly T[] {
   return useSyncExternalStore(subscribe, now, atFirst);
 }
 
-/** Sources as React wants them: `now` is the same list until one of them has changed. */
+/** Adapts sources to `useSyncExternalStore`. `now` returns the same array until a source changes. */
 function store<T>(hub: Hub, wanted: Source<T>[]) {
   const empty = wanted.map((source) => source.empty);
   let last = empty;
   return {
     subscribe(changed: () => void) {
-      let due = false; // `now` goes through all: once for a frame about many, not for each of them
+      let due = false; // `now` reads every source, so notify React once for a whole frame
       const soon = () => {
         if (!due) queueMicrotask(() => ((due = false), changed()));
         due = true;

@@ -7,14 +7,14 @@ export const NONE: readonly never[] = Object.freeze([]);
 const nothing = () => {};
 export const all = (...ends: (() => void)[]) => ({ end: () => ends.forEach((end) => end()) });
 
-/** What a hook shows while it is not told what to. */
+/** Returns a constant source, for a hook whose argument is undefined. */
 export const unset = <T>(empty: T): Source<T> => ({ key: undefined, empty, begin: () => all() });
 
 export const connected: Source<undefined> = {
   key: "connected",
   empty: undefined,
   begin({ muster }) {
-    muster.connect().catch(nothing); // `connection` says why
+    muster.connect().catch(nothing); // `connection` reports the error
     return all(() => muster.close());
   },
 };
@@ -22,14 +22,14 @@ export const connection = part<Connection>(["state"], { state: "idle" }, (muster
 export const self = part<wire.Self | undefined>(["self", "state"], undefined, (muster) => muster.me ?? undefined);
 export const conversations = part<readonly Conversation[]>(["conversations"], NONE, (muster) => muster.conversations);
 
-/** The hub shows its changes. */
+/** Watches a user. The hub's shared listener delivers the changes. */
 export function presence(user: string): Source<Presence> {
   return {
     key: userKey(user),
     empty: { user, state: "unknown", stale: false },
     begin({ muster }, show) {
       muster.watch(user);
-      const known = muster.presence(user); // as a contact
+      const known = muster.presence(user); // a contact may be known already
       if (known) show(known);
       return all(() => muster.unwatch(user));
     },
@@ -96,7 +96,7 @@ export function typing(where: { room: string } | { user: string } | undefined): 
       const look = () => show((typists = typists.filter((one) => muster.isTyping(one, id))));
       look();
       return all(
-        user ? hub.hold(presence(user)) : hub.hold(room(id, { subscribe_only: true })), // nobody else is told
+        user ? hub.hold(presence(user)) : hub.hold(room(id, { subscribe_only: true })), // only subscribers see typing
         listen(muster, ["typing"], (event: MusterEvents["typing"]) => {
           if (event.room !== id || (user && event.user !== user)) return;
           typists = [...new Set(typists).add(event.user)];
@@ -125,7 +125,7 @@ export function conversation(of: string | { user: string } | undefined): Source<
         show({ room: at, messages: muster.messages(of), more, newer, ticks: muster.ticks(at ?? ""), error });
       };
       const find = () => {
-        const now = id ?? muster.conversations.find((c) => c.user === user)?.room; // two have none before a message
+        const now = id ?? muster.conversations.find((c) => c.user === user)?.room; // no room until the first message
         if (now === at) return;
         leave();
         at = now;
@@ -145,7 +145,7 @@ export function conversation(of: string | { user: string } | undefined): Source<
   };
 }
 
-/** Of `useLobby`: a lobby that the client is in, as opposed to a way into one. */
+/** Returns whether the argument of `useLobby` is a joined lobby, rather than an ID or join options. */
 const isLobby = (to: unknown): to is Lobby => to instanceof EventTarget;
 
 export function lobby(to: Lobby | string | JoinOptions | undefined): Source<LobbyView> {

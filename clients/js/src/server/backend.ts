@@ -35,10 +35,13 @@ import { ApiError, newClientId, passing } from "./call.js";
 import { Caller, sleep } from "./caller.js";
 import type { CallOptions } from "./operation.js";
 
-/** How soon follow asks again when it has read all. */
+/** How long `follow` waits before it polls again after it has caught up. */
 const pollMs = 200;
 
-/** Goes over the items of one page after the other. `next` says them, and what changes in the request for more. */
+/**
+ * Iterates over the items of all pages. `next` returns a page's items, and the request fields for the following page or
+ * false after the last.
+ */
 async function* pages<R, T>(first: R, next: (request: R) => Promise<[T[] | undefined, Partial<R> | false]>) {
   for (let request = first; ; ) {
     const [items, more] = await next(request);
@@ -66,7 +69,7 @@ export class Backend extends Caller {
         if (failed[0]?.error) throw new ApiError(failed[0].error);
       }, options);
     } catch (e) {
-      if (!results || !(e instanceof ApiError)) throw e; // else they say who was served
+      if (!results || !(e instanceof ApiError)) throw e; // otherwise the results have each user's error
     }
     return { results: results ?? [] };
   }

@@ -35,15 +35,15 @@ export const newClientId = (): string => messageId(Date.now());
 
 const bad = (message: string) => new ApiError({ code: 107, name: "BAD_REQUEST", message });
 
-/** @internal An id that is the same to the server as to the caller. */
+/** @internal Returns whether a value is a non-empty string or a safe integer, which the server will read unchanged. */
 export const isId = (id: unknown): boolean => (typeof id === "string" ? id !== "" : Number.isSafeInteger(id));
 
-/** @internal What each try of a call sends. `as` is in whose name. */
+/** @internal Builds the request that every attempt of a call sends. `as` is the user on whose behalf it runs. */
 export function encode(call: Call, request: object | undefined, as: { user: string } | undefined, queryId?: string) {
   const args = [...(call.args ?? [])];
   const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
     const arg = args.shift() as string;
-    // It would be the path of another operation, or of a user called "undefined".
+    // Such an argument would produce the path of another operation, or of a user called "undefined".
     if (!isId(arg) || arg === "." || arg === "..") throw bad(`${call.path}: ${name} cannot be ${JSON.stringify(arg)}`);
     return encodeURIComponent(arg);
   });
@@ -53,7 +53,8 @@ export function encode(call: Call, request: object | undefined, as: { user: stri
     if (fields[name] != null && fields[name] !== false) query.set(name, String(fields[name]));
     delete fields[name];
   }
-  const [unknown] = call.body ? [] : Object.keys(fields); // such as user, which would leave the application's rights
+  // Ignoring a field such as `user` would run the call with the backend's permissions.
+  const [unknown] = call.body ? [] : Object.keys(fields);
   if (unknown) throw bad(`${call.method} ${call.path} has no field ${unknown}`);
   if (as) {
     if (!isId(as.user)) throw bad("as: the user ID is empty");
@@ -79,13 +80,13 @@ export const rejectsId = (e: unknown): boolean =>
   e.name === "BAD_REQUEST" &&
   /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
 
-/** @internal Reads an answer. */
+/** @internal Returns the JSON of a response, or throws its error. */
 export async function decode(response: Response): Promise<unknown> {
   const text = await response.text();
   let said: Refusal | undefined;
   try {
     said = JSON.parse(text);
-  } catch {} // a proxy's page
+  } catch {} // not JSON, such as a proxy's error page
   if (response.status === 204 || (response.ok && said !== undefined)) return said;
   if (said?.code && said.name) throw new ApiError(said);
   throw new ApiError({
@@ -97,10 +98,10 @@ export async function decode(response: Response): Promise<unknown> {
   });
 }
 
-/** @internal Whether a failure is likely to be over soon. An outbox stays full until its user comes. */
+/** @internal Returns whether an error is likely to end soon. OUTBOX_FULL is not: it lasts until the user connects. */
 export const passing = (e?: { name: string; retryable?: boolean }): boolean =>
   !!e?.retryable && e.name !== "OUTBOX_FULL";
 
-/** @internal Whether a request that has failed is known not to have been done. */
+/** @internal Returns whether a failed request certainly had no effect. */
 export const undone = (e: ApiError): boolean =>
   e.name === "RATE_LIMITED" || (e.cause as { cause?: { code?: string } })?.cause?.code === "ECONNREFUSED";

@@ -19,10 +19,10 @@ export interface BackendOptions {
 
 const firstPause = 50;
 const lastPause = 2000;
-/** A little more than a server gives itself, so that a frozen node leaves time for the next. */
+/** The timeout of one attempt. It is just above the server's own, so that a frozen node leaves time to try the next. */
 const tryTimeout = 12_000;
 
-/** @internal Rejects with the reason of the signal. */
+/** @internal Waits for a time. Rejects with the signal's reason if it aborts. */
 export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const end = () => {
@@ -80,7 +80,7 @@ export class Caller extends Operations {
             ? cause
             : new ApiError({ code: 0, name: "UNREACHABLE", message, retryable: true }, { cause });
         if (clientId) e.clientId = clientId;
-        // Calls that fail together move on by one.
+        // Concurrent calls that fail on the same address advance the index only once.
         if (passing(e) && e.name !== "RATE_LIMITED" && this.#current.index === at)
           this.#current.index = (at + 1) % urls.length;
         throw e;
@@ -136,7 +136,10 @@ export class Caller extends Operations {
     }, options);
   }
 
-  /** @internal Tries until it succeeds, fails in a way that is not worth another try, or the time is over. */
+  /**
+   * @internal Retries an attempt until it succeeds, fails with an error that should not be retried, or the deadline
+   * passes.
+   */
   protected async persist<T>(
     attempt: (leftMs: number) => Promise<T>,
     options: CallOptions | undefined,

@@ -15,7 +15,7 @@ export interface Seen {
 /** Returns an in-memory {@link Seen} that holds the last `most` IDs. */
 export function recent(most: number): Seen {
   const ids = new Set<string>();
-  const oldest = ids.values(); // it goes on over those that are added later
+  const oldest = ids.values(); // a Set's iterator also visits values that are added later
   return {
     has: (id) => ids.has(id),
     add: (id) => ids.add(id).size > most && ids.delete(oldest.next().value as string),
@@ -66,7 +66,7 @@ export class Webhook {
   #key: Key;
   #options: WebhookOptions;
   #seen: Seen;
-  /** The shards of which a batch is being handled. */
+  /** The shards that have a batch in progress. */
   #busy = new Set<number>();
 
   /** `secret` is a value from the `webhook-secret` setting. */
@@ -93,7 +93,7 @@ export class Webhook {
     } catch {
       return 401;
     }
-    // A new leader, or one that has waited too long, sends again what may still be handled here.
+    // After a timeout or a leader change, Muster resends a batch that may still be in progress here.
     if (this.#busy.has(batch.shard)) return 409;
     this.#busy.add(batch.shard);
     try {
