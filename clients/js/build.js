@@ -19,15 +19,16 @@ const licences = ["jose/LICENSE.md", "standardwebhooks/LICENSE", "standardwebhoo
 // The presence-only client is minified, including the names below. They belong to internal classes, and must not be
 // names in the public API, the protocol, the storage or the platform.
 const INTERNAL = `
-  admitted asked assertStarted back background become begin begun beside bytes callers cancelled catchUp cause change
-  check compare conn current declare declared delay deviceChanged dial dialing discard doubt drop emit endAll ended
-  entered envelope expectPings failed failures finish flush followed follows forgetUser go handOver hidden hide idleMs
-  ids input inputAt is isAway keep lateReply left list listen lose lost mark mend merge method named news note offer
-  onPart onScreen open openStore openStream openedAt parting pause paused persistent pong prepare pump recall
-  recentRooms record redial reenter refreshable refreshed refuse refused release renew renewIn renewed replaced report
-  requestWatch restore restricted retry retryRefused roomChanged run say scope seen selfAt sent serverTime session
-  settled slip slower snapshot start store stray subject subscriptions sync tab timer track tried tries typists unasked
-  unreadable unseen up urgent view visibility visibilityChanged wanted welcome worked writes
+  admitted allowTransient asked assertStarted back background become begin begun beside bytes callers cancelled catchUp
+  cause change check closeNotice compare conn connectFailed current declare declared delay deviceChanged dial dialing
+  discard discardInvalid drop emit endAll ended entered envelope expectPings failed failures finish flush followed
+  follows forgetUser go handOver hidden hide idleMs ids input inputAt is isAway keep lateReply left list listen lose
+  lost mark merge method named note offer onPart onScreen open openStore openStream openedAt pause paused persistent
+  pong prepare pump recall recentRooms record redial reenter refreshable refreshed refuse refused release renew renewIn
+  renewed replaced report requestWatch restore restricted retry retryRefused roomChanged run scope seen selfAt sent
+  serverTime session setConnection settled shouldSend slowDown snapshot start store strayError subject subscriptions
+  sync tab timer track tried tries typists unasked unreadable unseen up urgent view visibility visibilityChanged wanted
+  welcome worked writes
 `;
 const minify = { mangleProps: { include: new RegExp(`^(${INTERNAL.trim().split(/\s+/).join("|")})$`) } };
 

@@ -118,7 +118,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost {
     const { room, offset, members, changed, edits } = entry;
     this.conversations.count(entry, true);
     this.#client.entryDelivered(entry);
-    if (entry.body !== undefined) this.receipts.got(room, offset);
+    if (entry.body !== undefined) this.receipts.markReceived(room, offset);
     if (outdatedBy(entry)) this.#invalidateRoom(room, ROOM_COPIES);
     if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
     if (members || changed) this.#invalidateRoom(room, ["state"]);

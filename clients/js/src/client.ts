@@ -114,7 +114,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
   typing({ stop, ...target }: wire.Typing): void {
     if (!stop) this.input.note();
     const typing = { ...target, stop: stop || undefined };
-    if (this.typists.news(typing)) this.session.conn?.offer({ typing });
+    if (this.typists.shouldSend(typing)) this.session.conn?.offer({ typing });
   }
 
   protected listen(signal: AbortSignal): void {
@@ -126,7 +126,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
         this.device.release();
         this.writes.flush();
         this.session.drop(kept ? undefined : 1001);
-        this.session.say({ state: "idle" });
+        this.session.setConnection({ state: "idle" });
       },
       back: () => {
         this.#facade.connect().catch(() => {});
@@ -193,7 +193,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.device.keep(session_id);
     this.input.declared(conn);
     this.writes.start(user);
-    this.session.say({ state: "connected" });
+    this.session.setConnection({ state: "connected" });
     this.#applySelf(self);
     for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
     this.claims.restore(this.writes, (error) => this.error(error));
@@ -245,7 +245,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.typists.endAll();
     this.view.lose(Date.now());
   }
-  doubt({ message }: MusterError): void {
+  connectFailed({ message }: MusterError): void {
     this.claims.lose();
     this.device.refused(message);
   }
@@ -258,7 +258,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
     this.subscriptions.stop();
     this.device.release();
   }
-  say(connection: Connection): void {
+  setConnection(connection: Connection): void {
     this.emit("state", connection);
   }
 }

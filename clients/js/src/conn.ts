@@ -1,5 +1,5 @@
 import { MusterError } from "./error.js";
-import { decode, encode, fault } from "./frame.js";
+import { decode, encode, checkLimits } from "./frame.js";
 import type { Pace } from "./pace.js";
 import { LAST_WINS, SKIPS_BACKOFF } from "./rules.js";
 import type * as wire from "./wire.js";
@@ -21,7 +21,7 @@ export type Params<M extends Method> = NonNullable<wire.Command[M]>;
 export type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 
 /** @internal The reason that the server gave before it closed the socket. */
-export type Parting = Partial<wire.DisconnectPush>;
+export type CloseNotice = Partial<wire.DisconnectPush>;
 
 /** @internal Receives the events of a {@link Conn}. */
 export interface Listener {
@@ -30,7 +30,7 @@ export interface Listener {
   /** Returns the command that answers the server's ping. */
   pong(conn: Conn): wire.Command;
   /** Reports an error that belongs to no pending call. */
-  stray(error: MusterError): void;
+  strayError(error: MusterError): void;
   lost(conn: Conn, code: number, reason: string): void;
 }
 
@@ -69,7 +69,7 @@ const BAD_REQUEST = 107;
 const RATE_LIMITED = 111;
 // Later pushes depend on the replies to these commands, so callers receive them synchronously through onPart. A promise
 // would resolve only after the rest of the frame has been handled.
-const WHOLE: Method[] = ["room.enter", "lobby.list"];
+const SYNC_REPLIES: Method[] = ["room.enter", "lobby.list"];
 const PING_MS = 1_000; // how late a ping may be
 const ALIVE_MS = 2_000; // how long a liveness check waits for any frame
 
@@ -88,15 +88,15 @@ export class HeldBack extends MusterError {}
 /** @internal Wraps one socket. It matches replies to commands, and detects an unresponsive server. */
 export class Conn {
   #ws: Socket;
-  #on: Listener;
+  #listener: Listener;
   #pace: Pace;
   #calls = new Map<number, Call>();
   #id = 0;
-  #pings = 0; // the longest time between server pings; 0 until connected
-  #heard = 0; // when the last frame was received
-  #spoke = 0; // when the last frame was sent
-  #dog?: ReturnType<typeof setTimeout>; // fires if the next frame is late
-  #doubted = false;
+  #pingIntervalMs = 0; // the longest time between server pings; 0 until connected
+  #receivedAt = 0; // when the last frame was received
+  #sentAt = 0; // when the last frame was sent
+  #watchdog?: ReturnType<typeof setTimeout>; // fires if the next frame is late
+  #probing = false;
   asked = new Set<string>(); // users whom the client has asked the server to watch
   unasked = new Set<string>(); // users whose watch the client has yet to remove
   // The rooms that the client has asked to enter, with the parameters of `room.enter`.
@@ -105,7 +105,7 @@ export class Conn {
   inputAt = 0; // the time of the last user input that `connect` reported
   followed = false; // a newer socket of this client is taking over the session
   openedAt = 0; // when the reply to `connect` arrived
-  parting: Parting | null = null;
+  closeNotice: CloseNotice | null = null;
   /** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
   cause = "";
   /** The protocol revision of the server. It is 0 for servers that predate the field. */
@@ -116,68 +116,68 @@ export class Conn {
   constructor(ws: Socket, pace: Pace, on: Listener) {
     this.#ws = ws;
     this.#pace = pace;
-    this.#on = on;
+    this.#listener = on;
     ws.onopen = () => {
-      this.#hear();
+      this.#resetWatchdog();
       on.open(this);
     };
-    ws.onmessage = (e: MessageEvent) => this.#frame(e.data);
+    ws.onmessage = (e: MessageEvent) => this.#onFrame(e.data);
     ws.onclose = (e: CloseEvent) => this.end(e.code, e.reason);
     // a close follows. Never unset: an error that nobody takes ends a program with the package ws
     ws.onerror = (e?: ErrorEvent) => {
       this.cause ||= e?.message || e?.error?.code || "";
     };
-    this.#hear();
+    this.#resetWatchdog();
   }
 
   /** Starts expecting a ping at this interval. A missing ping triggers a liveness check. */
   expectPings(ms: number): void {
-    this.#pings = ms || 20_000;
-    this.#hear();
+    this.#pingIntervalMs = ms || 20_000;
+    this.#resetWatchdog();
   }
   /**
    * Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once
    * a minute if another timer did.
    */
-  #hear(): void {
-    this.#heard = Date.now();
-    this.#doubted = false;
-    this.#wait(this.#pings ? this.#pings + PING_MS : ANSWER_MS, () => this.#doubt());
+  #resetWatchdog(): void {
+    this.#receivedAt = Date.now();
+    this.#probing = false;
+    this.#setWatchdog(this.#pingIntervalMs ? this.#pingIntervalMs + PING_MS : ANSWER_MS, () => this.#probe());
   }
-  #wait(ms: number, then: () => void): void {
-    clearTimeout(this.#dog);
-    this.#dog = setTimeout(then, ms);
+  #setWatchdog(ms: number, then: () => void): void {
+    clearTimeout(this.#watchdog);
+    this.#watchdog = setTimeout(then, ms);
   }
   /** Checks that the connection is alive, and closes it unless a frame arrives within 2 s. */
   check(): void {
     const opening = this.#ws.readyState === 0;
-    if (opening || this.#pings) this.#doubt(); // not while `connect` is pending, which can be slow
+    if (opening || this.#pingIntervalMs) this.#probe(); // not while `connect` is pending, which can be slow
   }
-  #doubt(): void {
-    if (this.#doubted) return;
-    this.#doubted = true;
+  #probe(): void {
+    if (this.#probing) return;
+    this.#probing = true;
     const silent = () => this.end(4012, "the server stopped responding");
     // After sleep or a late timer, little or no time may be left.
-    const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
+    const left = this.#pingIntervalMs + ANSWER_MS - (Date.now() - this.#receivedAt);
     if (left <= 0) return silent();
-    this.#wait(Math.min(left, ALIVE_MS), silent);
-    if (this.#pings) this.call("ping", {}).catch(() => {});
+    this.#setWatchdog(Math.min(left, ALIVE_MS), silent);
+    if (this.#pingIntervalMs) this.call("ping", {}).catch(() => {});
   }
   forget(user: string): void {
     if (this.asked.delete(user)) this.unasked.add(user);
   }
   send(command: wire.Command): void {
     const text = encode(command);
-    const why = fault(text, Object.keys(command).join());
-    if (why) this.#on.stray(why);
+    const why = checkLimits(text, Object.keys(command).join());
+    if (why) this.#listener.strayError(why);
     else this.#write(text);
   }
   /** Sends a transient command, such as `typing`, or drops it if the rate limit is exhausted. */
   offer(command: wire.Command): void {
-    if (this.#pace.slip()) this.send(command);
+    if (this.#pace.allowTransient()) this.send(command);
   }
   #write(text: string): void {
-    this.#spoke = Date.now();
+    this.#sentAt = Date.now();
     if (this.#ws.readyState === 1) this.#ws.send(text);
   }
 
@@ -193,7 +193,7 @@ export class Conn {
   ): Promise<Answer<M>> {
     const id = ++this.#id;
     const text = encode({ id, [method]: params, ...options?.envelope });
-    const why = fault(text, method);
+    const why = checkLimits(text, method);
     if (why) return Promise.reject(why);
     const subject = subjectOf(method, params);
     return new Promise((resolve, reject) => {
@@ -203,13 +203,13 @@ export class Conn {
       const scope = (params as { room?: string } | undefined)?.room ?? method;
       const call = { ...options, background, method, text, subject, scope, resolve, reject, onPart } as Call;
       this.#calls.set(id, call);
-      if (method === "connect") this.#ask(id); // skips the queue, because the server waits only 5 s for it
+      if (method === "connect") this.#transmit(id); // skips the queue, because the server waits only 5 s for it
       else this.#queue(id, call);
     });
   }
   #queue(id: number, { background, method, urgent }: Call): void {
     const exempt = SKIPS_BACKOFF.includes(method);
-    const send = (round: number) => this.#ask(id, exempt ? undefined : round);
+    const send = (round: number) => this.#transmit(id, exempt ? undefined : round);
     this.#pace.run({ send, urgent: exempt ? () => true : urgent }, background);
   }
   /** Sends the waiting commands that have become urgent. */
@@ -220,7 +220,7 @@ export class Conn {
    * Resends a rate-limited command after a delay. Later commands with the same subject may have overtaken it, so they
    * are resent too.
    */
-  #repeat(first: number, subject: string, ms: number): void {
+  #resend(first: number, subject: string, ms: number): void {
     this.#pace.pause(ms);
     for (const [old, call] of [...this.#calls]) {
       if (old < first || call.subject !== subject) continue;
@@ -229,7 +229,7 @@ export class Conn {
       this.#queue(id, call);
     }
   }
-  #ask(id: number, round?: number): boolean {
+  #transmit(id: number, round?: number): boolean {
     const call = this.#calls.get(id);
     if (!call || call.wanted?.() === false) {
       this.#calls.delete(id);
@@ -253,7 +253,7 @@ export class Conn {
   end(code: number, reason = ""): void {
     this.handOver(code === TOO_FAST);
     this.discard(undefined, UNREADABLE.includes(code) ? `connection closed with code ${code} ${reason}` : "");
-    this.#on.lost(this, code, reason);
+    this.#listener.lost(this, code, reason);
   }
 
   /**
@@ -261,7 +261,7 @@ export class Conn {
    * themselves when the page unloads.
    */
   discard(code?: number, unreadable = ""): void {
-    clearTimeout(this.#dog);
+    clearTimeout(this.#watchdog);
     const ws = this.#ws;
     ws.onopen = ws.onmessage = ws.onclose = null;
     try {
@@ -285,13 +285,13 @@ export class Conn {
     how(call);
   }
 
-  #frame(data: unknown): void {
-    this.#hear();
+  #onFrame(data: unknown): void {
+    this.#resetWatchdog();
     for (const m of decode(data)) {
       try {
-        this.#message(m);
+        this.#onMessage(m);
       } catch (error) {
-        this.#on.stray(
+        this.#listener.strayError(
           new MusterError({
             name: "BAD_MESSAGE",
             message: `invalid message from the server: ${(error as Error).message}`,
@@ -300,17 +300,18 @@ export class Conn {
       }
     }
     // A ping may be stuck behind a backlog of frames. Answer it in advance, so that the server does not time out.
-    if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
+    if (this.#pingIntervalMs && Date.now() - this.#sentAt >= this.#pingIntervalMs + PING_MS)
+      this.send(this.#listener.pong(this));
     this.#pace.go(); // the rate limiter's own timer runs late in hidden tabs
   }
-  #message(m: wire.Reply): void {
-    if (m.id) this.#answer(m.id, m);
-    else if (m.push) this.#on.push(this, m.push);
-    else if (m.error) this.#on.stray(new MusterError(m.error));
-    else if (!Object.keys(m).length) this.send(this.#on.pong(this));
+  #onMessage(m: wire.Reply): void {
+    if (m.id) this.#onReply(m.id, m);
+    else if (m.push) this.#listener.push(this, m.push);
+    else if (m.error) this.#listener.strayError(new MusterError(m.error));
+    else if (!Object.keys(m).length) this.send(this.#listener.pong(this));
   }
 
-  #answer(id: number, m: wire.Reply): void {
+  #onReply(id: number, m: wire.Reply): void {
     const call = this.#calls.get(id);
     if (!call) return;
     const { error } = m;
@@ -318,7 +319,7 @@ export class Conn {
     if (error?.code === RATE_LIMITED && this.openedAt) { // the server has not processed the command
       call.sent = false;
       const ms = error.retry_after_ms ?? 1_000;
-      if (call.subject) return this.#repeat(id, call.subject, ms);
+      if (call.subject) return this.#resend(id, call.subject, ms);
       clearTimeout(call.timer);
       call.timer = setTimeout(() => this.#queue(id, call), ms);
       return;
@@ -326,12 +327,12 @@ export class Conn {
     if (error && call.method === "connect") this.cause = error.message; // the close frame has only a name
     if (error?.code === BAD_REQUEST && call.method === "connect") { // the close code would ask for a retry
       this.#settle(id, (c) => c.reject(new MusterError(error)));
-      this.parting = { code: error.code, reason: error.message ?? "", reconnect: false };
+      this.closeNotice = { code: error.code, reason: error.message ?? "", reconnect: false };
       return this.end(error.code);
     }
     if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
     const body: object & { done?: boolean } = m[call.method] ?? {};
     call.onPart?.(body as never);
-    if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
+    if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
   }
 }

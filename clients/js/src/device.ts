@@ -4,23 +4,23 @@ import { Tab } from "./tab.js";
 import type * as wire from "./wire.js";
 
 /** The public object on which the application reads the session ID. */
-type Shown = { sessionId: string };
+type SessionHolder = { sessionId: string };
 
 /**
  * @internal Manages the client's device ID and session ID, including when several tabs use the same `deviceId` option.
  */
 export class Device {
   #named: string | undefined; // the `deviceId` option
-  #shown: Shown;
+  #facade: SessionHolder;
   #changed: (named: boolean) => void;
   #bound = false; // an older server binds the token to `deviceId`, so only one tab can connect at a time
   readonly tab: Tab;
 
   /** @param changed Called when the device ID changes, with whether the new ID comes from the `deviceId` option. */
-  constructor(store: Store, named: string | undefined, shown: Shown, changed: (named: boolean) => void) {
+  constructor(store: Store, named: string | undefined, shown: SessionHolder, changed: (named: boolean) => void) {
     this.tab = new Tab(store);
     this.#named = named;
-    this.#shown = shown;
+    this.#facade = shown;
     this.#changed = changed;
     this.recall();
   }
@@ -36,11 +36,11 @@ export class Device {
   }
   /** Resumes the saved session, unless it belongs to another tab that shares the storage. */
   recall(): void {
-    this.#shown.sessionId = (this.tab.get("device") === this.tab.device && this.tab.get("session")) || "";
+    this.#facade.sessionId = (this.tab.get("device") === this.tab.device && this.tab.get("session")) || "";
   }
   /** Saves the session ID, or "" for no session. */
   keep(session: string): void {
-    this.#shown.sessionId = session;
+    this.#facade.sessionId = session;
     this.#save("");
   }
   /** Releases the device and its session, so that the next page in this tab can resume them. */
@@ -51,14 +51,14 @@ export class Device {
   /** Saves all three values together, because other tabs overwrite them if they share the storage. */
   #save(free: string): void {
     this.tab.set("device", this.tab.device);
-    this.tab.set("session", this.#shown.sessionId);
+    this.tab.set("session", this.#facade.sessionId);
     this.tab.set("free", free);
   }
 
   /** Returns the fields of `connect` that identify the device and session. */
   declare(): Pick<wire.Connect, "device_id" | "session_id" | "attempt"> {
     if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
-    return { device_id: this.id, session_id: this.#shown.sessionId || undefined, attempt: this.tab.attempt() };
+    return { device_id: this.id, session_id: this.#facade.sessionId || undefined, attempt: this.tab.attempt() };
   }
   /** Handles a rejected `connect`. */
   refused(reason: string): void {
@@ -76,7 +76,7 @@ export class Device {
   /** Starts over as another device, by default one with a new ID. */
   become(device?: string): void {
     this.tab.renew(device);
-    this.#shown.sessionId = "";
+    this.#facade.sessionId = "";
     this.#changed(!!device);
   }
 }

@@ -37,7 +37,7 @@ const nested = (value: unknown): number =>
  * @internal Returns an error if a command is too large or too deeply nested. Sending it would make the server close the
  * socket, on every retry.
  */
-export function fault(text: string, what: string): MusterError | undefined {
+export function checkLimits(text: string, what: string): MusterError | undefined {
   if (text.length * 3 > FRAME && size(text) > FRAME)
     return new MusterError({ code: 125, name: "TOO_LARGE", message: `${what}: the command is larger than 64 KiB` });
   const deep = text.split(/[[{]/, DEPTH + 2).length > DEPTH + 1 && nested(JSON.parse(text)) > DEPTH;

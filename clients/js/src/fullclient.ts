@@ -201,7 +201,7 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
     this.webPush.seen();
     this.reader.check();
   }
-  mend(reason: string): boolean {
+  discardInvalid(reason: string): boolean {
     const field = /^connect\.(\w+)/.exec(reason)?.[1];
     const { deviceId } = this.#options;
     if (field === "outbox" && this.#outbox) this.#outbox.forget();

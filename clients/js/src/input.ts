@@ -10,7 +10,7 @@ export class Input {
   #at = Date.now();
   /** Set by `away`, until the next input. */
   isAway = false;
-  #toldAt = 0; // the time of the last input that was reported to the server
+  #reportedAt = 0; // the time of the last input that was reported to the server
 
   constructor(conn: () => Conn | null, hidden: () => boolean) {
     this.#conn = conn;
@@ -33,14 +33,15 @@ export class Input {
   activity(): void {
     this.note();
     const conn = this.#conn();
-    if (conn && Math.abs(this.#at - this.#toldAt) >= ACTIVITY_MS) this.#tell(conn); // the clock may have been set back
+    // The difference is negative if the clock was set back.
+    if (conn && Math.abs(this.#at - this.#reportedAt) >= ACTIVITY_MS) this.#report(conn);
   }
-  #tell(conn: Conn): void {
-    this.#toldAt = this.#at;
+  #report(conn: Conn): void {
+    this.#reportedAt = this.#at;
     conn.send({ activity: {} });
   }
   away(): void {
-    this.#toldAt = 0;
+    this.#reportedAt = 0;
     this.isAway = true;
   }
   /** Reports the page's visibility if it has changed. */
@@ -63,11 +64,11 @@ export class Input {
   }
   /** Records that the server has accepted the fields from `declare`. */
   declared(conn: Conn): void {
-    this.#toldAt = conn.inputAt;
+    this.#reportedAt = conn.inputAt;
   }
   /** Reports the changes since `connect` was sent. */
   catchUp(conn: Conn): void {
     this.visibility();
-    if (this.#at > conn.inputAt) this.#tell(conn);
+    if (this.#at > conn.inputAt) this.#report(conn);
   }
 }

@@ -8,7 +8,7 @@ import { abortable } from "./retry.js";
 import { Tickets } from "./tickets.js";
 import type * as wire from "./wire.js";
 
-const LINE_MS = 3_000; // how often to poll a waitlist; a free seat is held for 15 s
+const WAITLIST_POLL_MS = 3_000; // how often to poll a waitlist; a free seat is held for 15 s
 
 /** Selects the lobbies to list. See LobbyList in docs/reference/protocol.md. */
 export type LobbyQuery = Omit<wire.LobbyList, "watch" | "end">;
@@ -19,7 +19,7 @@ export class Lobbies<Body = unknown> {
   #client: Host;
   #lobbies = new Map<string, Lobby<Body>>();
   #lists = new Map<string, { query: LobbyQuery; show(page: wire.LobbyPage): void }>();
-  #listed = 0;
+  #lastWatchId = 0;
   #tickets: Tickets;
 
   /** @internal */
@@ -31,7 +31,7 @@ export class Lobbies<Body = unknown> {
 
   /** Creates a lobby and takes its first seat. The kind's defaults or `settings.lobby` must define its seats. */
   async create({ signal, ...how }: CreateOptions): Promise<Lobby<Body>> {
-    return this.#hold(await this.#client.write("room.create", how, { signal, local: true, takesSeat: true }));
+    return this.#track(await this.#client.write("room.create", how, { signal, local: true, takesSeat: true }));
   }
   /**
    * Takes a seat in a lobby, or returns to the user's existing seat. Select the lobby by ID (also for an invite),
@@ -48,7 +48,7 @@ export class Lobbies<Body = unknown> {
       while (state.place || state.asking) {
         const { room, asking } = state;
         onPlace?.(state.place ?? 0);
-        await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
+        await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
         if (user !== this.#muster.user) throw new MusterError({ name: "CLOSED", message: "the user has changed" });
         if (asking) state = await request(client.session, "room.get", { room }, signal);
         else state = await client.write("room.join", how, options);
@@ -61,11 +61,11 @@ export class Lobbies<Body = unknown> {
     }
     if (!state.role && !state.lobby) // a retry returns the current state
       throw new MusterError({ name: "LEFT", message: "the user has joined the lobby, but has already left it again" });
-    return this.#hold(state);
+    return this.#track(state);
   }
   /** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */
   async attach(room: string): Promise<Lobby<Body>> {
-    return this.#hold(await request(this.#client.session, "room.get", { room }));
+    return this.#track(await request(this.#client.session, "room.get", { room }));
   }
   /** Lists the user's seats in lobbies that belong to a group, and their tickets. Call it at startup to rejoin. */
   mine(): Promise<wire.LobbyMineReply> {
@@ -78,10 +78,10 @@ export class Lobbies<Body = unknown> {
   }
   /** Calls `show` with the first page now and whenever it changes. Returns a function that stops watching. */
   watch(query: LobbyQuery, show: (page: wire.LobbyPage) => void): () => void {
-    const watch = String(++this.#listed);
+    const watch = String(++this.#lastWatchId);
     this.#lists.set(watch, { query, show });
     const { session } = this.#client;
-    if (session.conn) this.#ask(session.conn, watch);
+    if (session.conn) this.#watchList(session.conn, watch);
     return () => {
       if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
     };
@@ -91,12 +91,12 @@ export class Lobbies<Body = unknown> {
       .call("lobby.list", { watch, end: true })
       .catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
   }
-  #ask(conn: Conn, watch: string): void {
+  #watchList(conn: Conn, watch: string): void {
     const list = this.#lists.get(watch);
     if (!list) return;
     conn
       .call("lobby.list", { ...list.query, watch }, (page) => this.#lists.get(watch)?.show(page))
-      .catch((error) => this.#client.retry(conn, error, () => this.#ask(conn, watch)));
+      .catch((error) => this.#client.retry(conn, error, () => this.#watchList(conn, watch)));
   }
 
   /** Starts matchmaking, alone or with a `party`. Every queued user receives `ticket` events. */
@@ -112,7 +112,7 @@ export class Lobbies<Body = unknown> {
     return this.#tickets.open;
   }
 
-  #hold(state: wire.RoomState): Lobby<Body> {
+  #track(state: wire.RoomState): Lobby<Body> {
     if (!state.lobby) throw new TypeError(`${state.room} is not a lobby`);
     const known = this.get(state.room);
     const lobby = known ?? new Lobby<Body>(this.#muster, this.#client, state, () => this.forget(state.room));
@@ -145,7 +145,7 @@ export class Lobbies<Body = unknown> {
   }
   /** @internal */
   connected(conn: Conn): void {
-    for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+    for (const watch of this.#lists.keys()) this.#watchList(conn, watch);
     for (const lobby of this.#lobbies.values()) lobby.resume();
     this.#tickets.connected();
   }

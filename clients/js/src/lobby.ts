@@ -33,7 +33,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   #muster: LobbyChat;
   #client: Host;
   #onLeft: () => void;
-  #since: wire.RoomMessage[] | undefined; // the entries that arrive while a snapshot is being fetched
+  #buffered: wire.RoomMessage[] | undefined; // the entries that arrive while a snapshot is being fetched
   #stale = false; // another snapshot is needed
   #launch: string | undefined;
   readonly id: string;
@@ -54,7 +54,7 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
     this.#onLeft = onLeft;
     this.id = state.room;
     this.state = state;
-    this.#launched();
+    this.#checkLaunch();
   }
 
   /** The lobby's phase, join code, game address and other status fields. */
@@ -78,25 +78,25 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   until(holds: (lobby: Lobby<Body>) => unknown): Promise<void> {
     return new Promise((resolve, reject) => {
       const done = new AbortController();
-      const look = () => {
+      const check = () => {
         if (holds(this)) resolve();
         else if (this.left) reject(new MusterError({ name: "LEFT", message: `left ${this.id} (${this.left})` }));
         else return;
         done.abort();
       };
-      for (const type of ["change", "messages", "left"]) this.addEventListener(type, look, { signal: done.signal });
-      look();
+      for (const type of ["change", "messages", "left"]) this.addEventListener(type, check, { signal: done.signal });
+      check();
     });
   }
 
   /** Moves to a seat of another type, such as a team or `spectator`. The owner can pass a list of atomic moves. */
   move(to: string | NonNullable<wire.LobbySeat["moves"]>): Promise<void> {
     const what = typeof to === "string" ? { moves: [{ type: to }] } : { moves: to, term: this.status.term };
-    return this.#do("lobby.seat", what);
+    return this.#write("lobby.seat", what);
   }
   /** Applies JSON merge patches to the user's seat data. Everyone sees `public`, and only this user sees `self`. */
   async setData(data: NonNullable<wire.LobbySeat["data"]>): Promise<void> {
-    await this.#do("lobby.seat", { data });
+    await this.#write("lobby.seat", { data });
     if (data.self !== undefined) this.refresh();
   }
   /**
@@ -104,11 +104,11 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
    * rules or the user's team, and {@link Lobby#state} does not show that yet.
    */
   ready(ready = true): Promise<void> {
-    return this.#do("lobby.ready", { ready, seen: this.state.head });
+    return this.#write("lobby.ready", { ready, seen: this.state.head });
   }
   /** Leaves the lobby and frees the seat. */
   async quit(): Promise<void> {
-    await this.#do("room.quit", {}).catch((error) => {
+    await this.#write("room.quit", {}).catch((error) => {
       if (!this.left) throw error;
     });
     this.over("left");
@@ -127,11 +127,11 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   }
   /** Allows users to join, and sends an invite to their outboxes. */
   invite(users: string[], how: Without<"lobby.invite", "users"> = {}): Promise<void> {
-    return this.#do("lobby.invite", { users, ...how });
+    return this.#write("lobby.invite", { users, ...how });
   }
   /** Reserves seats for all of the users, or for none if they don't all fit. */
   reserve(users: string[], how: Without<"lobby.reserve", "users"> = {}): Promise<void> {
-    return this.#do("lobby.reserve", { users, ...how });
+    return this.#write("lobby.reserve", { users, ...how });
   }
   /** Requests a new join token for the running game. */
   token(): Promise<Answer<"lobby.token">> {
@@ -142,22 +142,22 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
 
   /** Starts the countdown, or the ready check that precedes it. Pass `cancel` to stop either. Owner only. */
   start(how: Without<"lobby.start"> = {}): Promise<void> {
-    return this.#do("lobby.start", { term: this.status.term, seen: this.state.head, ...how });
+    return this.#write("lobby.start", { term: this.status.term, seen: this.state.head, ...how });
   }
   kick(user: string, how: Without<"room.remove", "users"> = {}): Promise<void> {
-    return this.#do("room.remove", { term: this.status.term, users: [user], ...how });
+    return this.#write("room.remove", { term: this.status.term, users: [user], ...how });
   }
   /** Updates the lobby's `settings`, such as `{ lobby: { locked: true } }`, and its `document`. */
   set(change: Without<"room.set">): Promise<void> {
-    return this.#do("room.set", { term: this.status.term, ...change });
+    return this.#write("room.set", { term: this.status.term, ...change });
   }
   /** Transfers ownership to another member. */
   handOver(user: string): Promise<void> {
-    return this.#do("lobby.owner", { term: this.status.term, user });
+    return this.#write("lobby.owner", { term: this.status.term, user });
   }
   /** Closes the lobby for everyone. */
   async close(): Promise<void> {
-    await this.#do("room.end", {});
+    await this.#write("room.end", {});
     this.over("closed");
   }
   /**
@@ -165,26 +165,26 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
    * for backfill, or `end` the game.
    */
   serve(what: Without<"lobby.server"> = {}): Promise<void> {
-    return this.#do("lobby.server", { launch: this.status.launch, ...what });
+    return this.#write("lobby.server", { launch: this.status.launch, ...what });
   }
 
-  async #do<M extends Repeatable>(method: M, params: Without<M>): Promise<void> {
+  async #write<M extends Repeatable>(method: M, params: Without<M>): Promise<void> {
     await this.#client.write(method, { ...params, room: this.id } as never);
   }
 
   /** @internal Applies an entry: when it is pushed, and again from the log, because pushes can have gaps. */
   apply(entry: wire.RoomMessage, pushed: boolean): void {
-    this.#since?.push(entry);
+    this.#buffered?.push(entry);
     const { head = 0, role } = this.state;
     if (entry.offset <= head || this.left) return;
     const own = entry.members?.find((change) => change.user === this.#muster.user);
-    if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
+    if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
     if (entry.ended) return this.over("closed");
     if (own && !own.seat) return this.over(own.reason ?? "gone"); // the user can no longer read the log
     const gap = entry.offset > head + 1 && !pushed; // the entries in between have expired
     // Log entries omit the owner's part of the document, so only a snapshot has it.
-    const untold = role !== this.state.role || (role === "owner" && entry.changed?.document);
-    if (gap || untold || entry.erased || entry.reload) this.refresh();
+    const hasHiddenChange = role !== this.state.role || (role === "owner" && entry.changed?.document);
+    if (gap || hasHiddenChange || entry.erased || entry.reload) this.refresh();
   }
   /** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
   checkEpoch(epoch: string): void {
@@ -200,37 +200,37 @@ export class Lobby<Body = unknown> extends Target<LobbyEvents<Body>> {
   /** @internal Fetches a snapshot. */
   refresh(): void {
     this.#stale = true;
-    if (!this.#since) void this.#fetch();
+    if (!this.#buffered) void this.#fetch();
   }
   async #fetch(): Promise<void> {
     try {
       while (this.#stale && !this.left) {
         this.#stale = false;
-        this.#since = [];
+        this.#buffered = [];
         let state = await request(this.#client.session, "room.get", { room: this.id });
         if (!state.lobby) return this.over("gone");
-        for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) {
+        for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) {
           if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
         }
-        if (!this.left) this.#become(state);
+        if (!this.left) this.#setState(state);
       }
     } catch (error) {
       if (asError(error).code && this.#client.session.begun) this.refused(asError(error));
       else this.#stale = true;
     } finally {
-      this.#since = undefined;
+      this.#buffered = undefined;
     }
   }
 
-  #become(state: wire.RoomState, entry?: wire.RoomMessage): void {
+  #setState(state: wire.RoomState, entry?: wire.RoomMessage): void {
     const before = this.status.went_at;
     this.state = state;
     this.emit("change", { state, entry });
     const { went, went_at } = this.status;
     if (went && went_at !== before) this.emit("went", { room: went });
-    this.#launched();
+    this.#checkLaunch();
   }
-  #launched(): void {
+  #checkLaunch(): void {
     const { phase, launch } = this.status;
     if (phase !== "in_game" || launch === this.#launch || !this.me) return;
     this.#launch = launch;

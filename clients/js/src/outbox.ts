@@ -59,18 +59,18 @@ export class Outbox {
   #store: PositionStore;
   #on: { ack(): void; error(e: unknown): void };
   #queue: { era: number; delivery: Delivery }[] = []; // the handler may be processing the first one
-  #given: Position = { epoch: "", offset: 0 }; // the position of the last queued delivery
-  #any = true; // the next entry may have any offset
-  #strange = false; // the server has no position for this device
+  #queued: Position = { epoch: "", offset: 0 }; // the position of the last queued delivery
+  #anyOffset = true; // the next entry may have any offset
+  #newDevice = false; // the server has no position for this device
   #era = 0; // counts resets and discards
   #done = 0; // the last offset that was processed and saved in this era
   #acked = 0; // the last offset that was acknowledged
-  #fresh = 0; // deliveries processed since the last ack
-  #named = 0; // the offset that the last `connect` sent
+  #unacked = 0; // deliveries processed since the last ack
+  #declared = 0; // the offset that the last `connect` sent
   #conn: unknown; // the connection that last delivered outbox data
-  #told = 0; // the highest offset received on it; the server rejects a higher ack
+  #received = 0; // the highest offset received on it; the server rejects a higher ack
   #timer?: ReturnType<typeof setTimeout>; // for the next ack
-  #again?: ReturnType<typeof setTimeout>; // for the next attempt after the handler has failed
+  #retryTimer?: ReturnType<typeof setTimeout>; // for the next attempt after the handler has failed
   #tries = 0;
   #running = false;
   #saved = true; // whether the last save succeeded
@@ -89,10 +89,10 @@ export class Outbox {
 
   /** Loads the position on the first call, then starts or resumes calling the handler. */
   async start(): Promise<void> {
-    if (this.#era === 0 && !this.#given.epoch) {
+    if (this.#era === 0 && !this.#queued.epoch) {
       const { epoch = "", offset = 0 } = (await this.#load()) ?? {};
-      this.#given = { epoch, offset };
-      this.#any = !offset;
+      this.#queued = { epoch, offset };
+      this.#anyOffset = !offset;
       this.#done = this.#acked = offset;
     }
     this.#stopped = false;
@@ -114,40 +114,40 @@ export class Outbox {
   }
   stop(): void {
     this.#stopped = true;
-    this.#fresh = 0;
+    this.#unacked = 0;
     clearTimeout(this.#timer);
-    clearTimeout(this.#again);
+    clearTimeout(this.#retryTimer);
   }
 
   /** @internal Drops the deliveries that the handler has not processed, because their user has gone. */
   discard(): void {
     this.#queue = [];
-    this.#given.offset = this.#done;
-    this.#any = true;
+    this.#queued.offset = this.#done;
+    this.#anyOffset = true;
     this.#era++;
   }
 
   /** @internal Discards an invalid saved position, and restarts at the oldest retained entry. */
   forget(): void {
-    this.#given = { epoch: "", offset: 0 };
+    this.#queued = { epoch: "", offset: 0 };
     this.#done = this.#acked = 0;
-    this.#any = true;
-    void this.#save({ ...this.#given });
+    this.#anyOffset = true;
+    void this.#save({ ...this.#queued });
   }
 
   /** Keeps the current position, but treats the next connection as a new device. */
   move(): void {
-    this.#strange = this.#any = true;
+    this.#newDevice = this.#anyOffset = true;
   }
 
   /** Returns the position to send in `connect`, which also acknowledges it. */
   declare(): wire.OutboxPosition {
-    this.#named = this.#strange ? 0 : this.#done;
-    if (this.#strange) return {}; // `take` drops the entries that were already queued
+    this.#declared = this.#newDevice ? 0 : this.#done;
+    if (this.#newDevice) return {}; // `take` drops the entries that were already queued
     return this.#done
-      ? { epoch: this.#given.epoch, offset: this.#done }
-      : this.#given.epoch
-        ? { epoch: this.#given.epoch }
+      ? { epoch: this.#queued.epoch, offset: this.#done }
+      : this.#queued.epoch
+        ? { epoch: this.#queued.epoch }
         : {};
   }
   /** Returns whether the server has sent any outbox data on a connection. */
@@ -157,57 +157,57 @@ export class Outbox {
   /** Returns the acknowledgment that the caller should send now, or undefined if none is due. */
   owed(): wire.Ack | undefined {
     clearTimeout(this.#timer);
-    this.#fresh = 0;
-    const outbox = Math.min(this.#done, this.#told);
+    this.#unacked = 0;
+    const outbox = Math.min(this.#done, this.#received);
     if (outbox <= this.#acked) return undefined;
     this.#acked = outbox;
-    return { outbox, epoch: this.#given.epoch };
+    return { outbox, epoch: this.#queued.epoch };
   }
 
   /** Queues the new items of an outbox push. */
   take({ epoch = "", reset, gap, entries = [] }: Partial<wire.OutboxPush>, conn?: unknown): void {
-    this.#strange = false;
+    this.#newDevice = false;
     if (conn !== this.#conn) {
       this.#conn = conn;
-      this.#told = this.#acked = this.#named; // what the previous connection received no longer counts
+      this.#received = this.#acked = this.#declared; // what the previous connection received no longer counts
     }
-    if (reset || (this.#given.epoch && epoch !== this.#given.epoch)) {
-      this.#given = { epoch, offset: 0 };
-      this.#done = this.#acked = this.#told = this.#fresh = 0;
+    if (reset || (this.#queued.epoch && epoch !== this.#queued.epoch)) {
+      this.#queued = { epoch, offset: 0 };
+      this.#done = this.#acked = this.#received = this.#unacked = 0;
       this.#era++;
-      this.#any = true;
+      this.#anyOffset = true;
       this.#add({ reset: true });
-    } else this.#given.epoch ||= epoch;
-    this.#told = Math.max(this.#told, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
+    } else this.#queued.epoch ||= epoch;
+    this.#received = Math.max(this.#received, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
     const first = entries[0]?.offset;
     if (first !== undefined && first <= this.#done) { // the server has missed an ack
       this.#acked = Math.min(this.#acked, first - 1);
-      this.#owe();
+      this.#scheduleAck();
     }
-    if (gap && !this.#skip(gap)) return;
+    if (gap && !this.#skipGap(gap)) return;
     for (const entry of entries) {
       const { offset } = entry;
-      if (!(offset > this.#given.offset)) continue;
-      if (!this.#any && offset !== this.#given.offset + 1) return; // the server will resend the missing entries
+      if (!(offset > this.#queued.offset)) continue;
+      if (!this.#anyOffset && offset !== this.#queued.offset + 1) return; // the server will resend the missing entries
       if (this.#queue.length >= WINDOW) return; // the server will resend this entry
-      this.#given.offset = offset;
-      this.#any = false;
+      this.#queued.offset = offset;
+      this.#anyOffset = false;
       this.#add({ entry });
     }
     void this.#run();
   }
-  #skip({ from, to, reason }: wire.OutboxGap): boolean {
-    const next = this.#given.offset + 1;
+  #skipGap({ from, to, reason }: wire.OutboxGap): boolean {
+    const next = this.#queued.offset + 1;
     if (!(to >= next)) return true;
-    if (from > next && !this.#any) return false;
+    if (from > next && !this.#anyOffset) return false;
     const before = next === 1 && reason === "acked"; // the gap predates this device
-    this.#given.offset = to;
-    this.#any = false;
+    this.#queued.offset = to;
+    this.#anyOffset = false;
     if (!before) this.#add({ gap: { from: Math.max(from, next), to, reason } });
     return true;
   }
   #add(delivery: Omit<Delivery, "position">): void {
-    this.#queue.push({ era: this.#era, delivery: { position: { ...this.#given }, ...delivery } });
+    this.#queue.push({ era: this.#era, delivery: { position: { ...this.#queued }, ...delivery } });
   }
 
   async #run(): Promise<void> {
@@ -224,8 +224,8 @@ export class Outbox {
         if (era === this.#era) this.#finished(delivery.position.offset);
       }
     } catch (error) {
-      clearTimeout(this.#again);
-      if (!this.#stopped) this.#again = setTimeout(() => this.#run(), backoff(this.#tries++));
+      clearTimeout(this.#retryTimer);
+      if (!this.#stopped) this.#retryTimer = setTimeout(() => this.#run(), backoff(this.#tries++));
       this.#on.error(error);
     } finally {
       this.#running = false;
@@ -246,12 +246,12 @@ export class Outbox {
   }
   #finished(offset: number): void {
     this.#done = offset;
-    this.#owe();
-    if (this.#fresh >= ACK.entries) this.#on.ack();
+    this.#scheduleAck();
+    if (this.#unacked >= ACK.entries) this.#on.ack();
   }
   /** Schedules an ack, unless one is scheduled already. */
-  #owe(): void {
-    if (++this.#fresh > 1) return;
+  #scheduleAck(): void {
+    if (++this.#unacked > 1) return;
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
   }

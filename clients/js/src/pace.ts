@@ -13,38 +13,38 @@ interface Waiting {
  * commands while the server is overloaded.
  */
 export class Pace {
-  #each = 55; // between two commands
+  #intervalMs = 55; // between two commands
   #burst = 40; // leaves the rest of the server's burst for transient commands
-  #full = 0; // when the token bucket will be full again
+  #fullAt = 0; // when the token bucket will be full again
   #pause = { from: 0, ms: 0 };
-  #slipped = 0; // when the last transient command was sent
+  #transientAt = 0; // when the last transient command was sent
   #overload = new Overload();
   #queue: Waiting[] = [];
-  #many: Waiting[] = []; // alternates with #queue
+  #background: Waiting[] = []; // alternates with #queue
   #turn = false;
   #timer?: ReturnType<typeof setTimeout>;
 
   /** Sends a command now or later, in order. Background commands have their own queue, so they don't delay others. */
-  run(command: Waiting, many?: boolean): void {
-    (many ? this.#many : this.#queue).push(command);
+  run(command: Waiting, background?: boolean): void {
+    (background ? this.#background : this.#queue).push(command);
     this.go();
   }
   /** Sends the commands that are due, and sets a timer for the rest. */
   go(): void {
     clearTimeout(this.#timer);
-    while (this.#queue.length || this.#many.length) {
+    while (this.#queue.length || this.#background.length) {
       const held = this.#overload.delay();
       const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
-      const wait = Math.max(this.#wait(), urgent < 0 ? held : 0);
+      const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
       if (wait > 0) {
         this.#timer = setTimeout(() => this.go(), wait);
         return;
       }
       this.#turn = !this.#turn;
-      const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
+      const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
       const next = urgent < 0 ? (first.shift() ?? second.shift()) : this.#queue.splice(urgent, 1)[0];
       if (!next?.send(this.#overload.round)) continue;
-      this.#full += this.#each;
+      this.#fullAt += this.#intervalMs;
       if (!next.urgent?.()) this.#overload.sent();
     }
   }
@@ -53,28 +53,28 @@ export class Pace {
     if (this.#overload.record(round, scope, error)) this.pause(0);
   }
   /** Returns whether a transient command may be sent now. One per second may bypass the queue. */
-  slip(): boolean {
-    if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1_000) return false;
-    this.#slipped = Date.now();
-    this.#full += this.#each;
+  allowTransient(): boolean {
+    if (this.#waitMs() > 0 && Math.abs(Date.now() - this.#transientAt) < 1_000) return false;
+    this.#transientAt = Date.now();
+    this.#fullAt += this.#intervalMs;
     return true;
   }
   /** Returns the time until the next command may be sent. */
-  #wait(): number {
+  #waitMs(): number {
     const now = Date.now();
-    const most = this.#burst * this.#each;
-    this.#full = Math.min(Math.max(this.#full, now), now + most); // the clock may have jumped
+    const most = this.#burst * this.#intervalMs;
+    this.#fullAt = Math.min(Math.max(this.#fullAt, now), now + most); // the clock may have jumped
     const { from, ms } = this.#pause;
-    return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+    return Math.max(this.#fullAt + this.#intervalMs - now - most, now < from ? 0 : from + ms - now);
   }
   /** Stops sending for a time, and then resumes without a burst. */
   pause(ms: number): void {
     this.#pause = { from: Date.now(), ms };
-    this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
+    this.#fullAt = Math.max(this.#fullAt, Date.now() + this.#burst * this.#intervalMs);
   }
   /** Halves the rate and the burst, because the server's limit is lower than assumed. */
-  slower(): void {
-    this.#each = Math.min(this.#each * 2, 1_000);
+  slowDown(): void {
+    this.#intervalMs = Math.min(this.#intervalMs * 2, 1_000);
     this.#burst = Math.max(Math.floor(this.#burst / 2), 1);
   }
 }

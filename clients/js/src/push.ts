@@ -60,9 +60,9 @@ export class Push {
   #store: Store;
   #owner: PushOwner;
   #worker: Promise<ServiceWorkerRegistration> | undefined;
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastChange: Promise<unknown> = Promise.resolve();
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #told: PushState = "off";
+  #reportedState: PushState = "off";
 
   /** @internal @param store A store that all tabs share. */
   constructor(options: PushOptions | undefined, session: Session, store: Store, owner: PushOwner) {
@@ -70,7 +70,7 @@ export class Push {
     this.#session = session;
     this.#store = store;
     this.#owner = owner;
-    this.#told = this.state;
+    this.#reportedState = this.state;
   }
 
   /**
@@ -89,18 +89,18 @@ export class Push {
     if (!this.#options)
       throw new MusterError({ name: "UNSUPPORTED", message: "the push option is not set, or Web Push is unavailable" });
     if ((await Notification.requestPermission()) !== "granted") {
-      this.#tell();
+      this.#reportState();
       throw new MusterError({ name: "NOT_ALLOWED", message: "the user has not allowed notifications" });
     }
     await this.#session.up();
-    await this.#alone(() => this.#register());
+    await this.#runExclusive(() => this.#register());
     this.#confirmIn(CONFIRM_MS);
   }
 
   /** Stops pushes to this browser. Works without a connection. */
   async unsubscribe(): Promise<void> {
     if (!this.#options) return;
-    await this.#alone(() => this.#end());
+    await this.#runExclusive(() => this.#end());
     // If this command is lost, the server learns from the push service at the next push.
     this.#session.conn?.call("device", {}).catch(() => {});
   }
@@ -109,7 +109,7 @@ export class Push {
   bye(): void {
     if (this.state !== "on") return;
     this.#session.conn?.send({ device: {} });
-    this.#alone(() => this.#end()).catch((error) => this.#owner.error(error));
+    this.#runExclusive(() => this.#end()).catch((error) => this.#owner.error(error));
   }
 
   /** @internal */
@@ -128,7 +128,7 @@ export class Push {
   /** @internal Closes Muster's notifications if the page is visible, because it now shows their content. */
   seen(): void {
     if (!this.#options || hidden()) return;
-    this.#tell(); // another tab or the browser's settings may have changed the state
+    this.#reportState(); // another tab or the browser's settings may have changed the state
     if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
   }
 
@@ -139,7 +139,7 @@ export class Push {
   confirm(failures = 0): void {
     if (!this.#options || !this.#session.conn) return;
     this.#confirmIn(CONFIRM_MS);
-    this.#alone(async () => {
+    this.#runExclusive(async () => {
       const subscriber = this.#store.getItem(SUBSCRIBER);
       if (!subscriber) return;
       if (subscriber !== this.#owner.user()) await this.#end(); // another user has signed in
@@ -207,7 +207,7 @@ export class Push {
   }
 
   /** Returns the worker to register. Its settings go in its URL, because a worker keeps no other state. */
-  #workerToBe(): NonNullable<PushOptions["worker"]> {
+  #workerToRegister(): NonNullable<PushOptions["worker"]> {
     const { worker = "/muster-sw.js", tokenUrl, actions } = this.#options ?? {};
     if (typeof worker !== "string" || !tokenUrl) return worker;
     const url = new URL(worker, location.href);
@@ -217,7 +217,7 @@ export class Push {
   }
 
   #registration(): Promise<ServiceWorkerRegistration> {
-    this.#worker ??= activeWorker(this.#workerToBe()).catch((error) => {
+    this.#worker ??= activeWorker(this.#workerToRegister()).catch((error) => {
       this.#worker = undefined;
       throw error;
     });
@@ -225,14 +225,15 @@ export class Push {
   }
 
   /** Runs one subscription change at a time across all tabs, so that no tab registers what another has just ended. */
-  #alone(change: () => Promise<void>): Promise<void> {
-    const done = this.#turn.then(() => (navigator.locks ? navigator.locks.request("muster.push", change) : change()));
-    this.#turn = done.catch(() => {});
-    return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#tell());
+  #runExclusive(change: () => Promise<void>): Promise<void> {
+    const run = () => (navigator.locks ? navigator.locks.request("muster.push", change) : change());
+    const done = this.#lastChange.then(run);
+    this.#lastChange = done.catch(() => {});
+    return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#reportState());
   }
 
-  #tell(): void {
-    if (this.#told !== this.state) this.#owner.changed((this.#told = this.state));
+  #reportState(): void {
+    if (this.#reportedState !== this.state) this.#owner.changed((this.#reportedState = this.state));
   }
 }
 

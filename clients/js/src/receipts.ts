@@ -36,7 +36,7 @@ export class Receipts {
     if ((this.#rooms.get(room)?.epoch ?? epoch) !== epoch) this.remove(room);
     this.#rooms.set(room, { epoch, ticks: this.get(room) ?? NONE });
     this.push({ ...ticks, room });
-    if (head > acked) this.got(room, head);
+    if (head > acked) this.markReceived(room, head);
   }
   push({ room = "", delivered = 0, read = 0 }: wire.Ticks): void {
     const known = this.#rooms.get(room) ?? { ticks: NONE };
@@ -51,7 +51,7 @@ export class Receipts {
     this.#rooms.delete(room);
     if (had !== NONE) this.#changed(room, NONE);
   }
-  got(room: string, offset: number): void {
+  markReceived(room: string, offset: number): void {
     if (!this.#rooms.has(room)) return;
     this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
     this.#timer ??= setTimeout(() => this.#ack(), 0);
@@ -63,7 +63,7 @@ export class Receipts {
     if (!conn || !rooms.length) return;
     for (const { room } of rooms) this.#owed.delete(room);
     conn.call("ack", { rooms }).catch(({ retryable }: MusterError) => {
-      if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
+      if (retryable) for (const { room, offset } of rooms) this.markReceived(room, offset);
     });
   }
   /** Stops acknowledging when the client closes. The ticks stay, and the next connection finds the missing acks. */

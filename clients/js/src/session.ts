@@ -46,16 +46,16 @@ export interface Owner {
   /** The connection is lost, so the data received on it is now stale. */
   lost(): void;
   /** A `connect` has failed. The server may still have started a new session, if only the reply was lost. */
-  doubt(error: MusterError): void;
+  connectFailed(error: MusterError): void;
   /**
    * Discards saved data that caused a rejected `connect`. Returns whether it did, in which case a retry may succeed.
    */
-  mend?(reason: string): boolean;
+  discardInvalid?(reason: string): boolean;
   /** Another client has taken over the session. Returns whether to start a new one now, or when the page is visible. */
   replaced(): "now" | "later";
   /** The session has ended, and stays closed until the next call to `connect`. */
   ended(code?: number): void;
-  say(connection: Connection): void;
+  setConnection(connection: Connection): void;
   error(error: unknown): void;
 }
 
@@ -93,9 +93,9 @@ export class Session {
     this.#url = url;
   }
 
-  say(connection: Connection): void {
+  setConnection(connection: Connection): void {
     this.connection = Object.freeze(connection);
-    this.#owner.say(connection);
+    this.#owner.setConnection(connection);
   }
   /** Whether the client is connected or trying to connect. */
   get begun(): boolean {
@@ -106,14 +106,14 @@ export class Session {
   }
   begin(): void {
     this.#tries = 0;
-    this.say({ state: "connecting" });
+    this.setConnection({ state: "connecting" });
   }
 
   async dial(): Promise<void> {
     clearTimeout(this.#timer);
     if (this.#next || this.connection.state === "closed") return;
     const { state, reason } = this.connection;
-    if (!this.conn && state !== "connecting") this.say({ state: "connecting", reason });
+    if (!this.conn && state !== "connecting") this.setConnection({ state: "connecting", reason });
     const placeholder = (this.#next = { discard() {} }); // prevents another dial while the token is fetched
     try {
       const token = this.#token.current ?? (await this.#token.fetch());
@@ -130,13 +130,13 @@ export class Session {
         open: (conn) => this.#open(conn, token, transport),
         push: (conn, push) => this.#push(conn, push),
         pong: (conn) => this.#owner.pong(conn),
-        stray: (error) => this.#owner.error(error),
+        strayError: (error) => this.#owner.error(error),
         lost: (conn, code, reason) => this.#lost(conn, code, reason),
       });
     } catch (error) {
       if (this.#next !== placeholder) return;
       this.#next = null;
-      if (error instanceof Hopeless) return this.end(error, { state: "closed", reason: error.message });
+      if (error instanceof FatalError) return this.end(error, { state: "closed", reason: error.message });
       this.#owner.error(error);
       this.#retry(0, String(asError(error).message), 0);
     }
@@ -169,9 +169,9 @@ export class Session {
     } catch (thrown) {
       if (conn.openedAt) return;
       const error = asError(thrown);
-      this.#owner.doubt(error);
+      this.#owner.connectFailed(error);
       if (conn !== this.#next) return;
-      conn.parting ??= {
+      conn.closeNotice ??= {
         code: error.code,
         reason: error.message,
         reconnect: error.retryable,
@@ -212,8 +212,8 @@ export class Session {
 
   #push(conn: Conn, push: wire.Push): void {
     this.#owner.push(conn, push);
-    if (push.disconnect) conn.parting = push.disconnect;
-    if (push.session_revoked) conn.parting = { code: 4505, reason: push.session_revoked.reason, reconnect: false };
+    if (push.disconnect) conn.closeNotice = push.disconnect;
+    if (push.session_revoked) conn.closeNotice = { code: 4505, reason: push.session_revoked.reason, reconnect: false };
     if (push.reconnect) this.redial(push.reconnect.retry_after_ms ?? 0);
   }
 
@@ -225,17 +225,17 @@ export class Session {
       if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
       this.#owner.lost();
     } else return;
-    const part = conn.parting;
+    const part = conn.closeNotice;
     const answered = !!part?.code || (code >= 4000 && code !== 4012); // the client reports silence as 4012
     if (opening && !answered) this.#causes.add(conn.cause || part?.reason || reason);
     if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
     if (part) [code, reason] = [part.code || code, (opening && conn.cause) || part.reason || reason];
     if (opening && !answered) reason = this.#explainUnreachable();
     this.#causes.clear();
-    if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
+    if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
     let what = verdict(code, this.#token.refreshable);
     if (part && what !== "renew" && part.reconnect !== undefined) what = part.reconnect ? "retry" : "final";
-    if (code === TOO_FAST && !opening) this.#pace.slower(); // while connecting, this code can also mean BUSY
+    if (code === TOO_FAST && !opening) this.#pace.slowDown(); // while connecting, this code can also mean BUSY
     this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
     if (this.#plain) return void this.dial(); // the subscriptions then follow as commands, and fail individually
     const refused = REFUSED.includes(code);
@@ -248,7 +248,8 @@ export class Session {
     if (what === "renew" && (this.#next || this.conn)) return; // this client's newer socket took over
     if (what === "renew" && conn.followed) what = "retry"; // this client's newer socket took over and then failed
     // With "later", `check` reconnects when the page becomes visible.
-    if (what === "renew" && this.#owner.replaced() === "later") return this.say({ state: "waiting", code, reason });
+    if (what === "renew" && this.#owner.replaced() === "later")
+      return this.setConnection({ state: "waiting", code, reason });
     if (what === "final") return opening && this.conn ? undefined : this.#final(code, reason);
     this.#retry(code, reason, part?.retry_after_ms, refused ? 2 ** Math.min(this.#refusals++, 4) : 1);
   }
@@ -277,11 +278,11 @@ export class Session {
     if (this.#refusals >= 2) this.#rejectWaiting(error);
   }
 
-  #retry(code: number, reason: string, retryAfterMs?: number, slower = 1): void {
-    const delay = backoff(this.#tries++, retryAfterMs) * slower;
+  #retry(code: number, reason: string, retryAfterMs?: number, factor = 1): void {
+    const delay = backoff(this.#tries++, retryAfterMs) * factor;
     this.redial(delay);
     if (!this.conn && !this.#next)
-      this.say({ state: "waiting", code, reason, retry_at: Date.now() + delay, ordered: !!retryAfterMs });
+      this.setConnection({ state: "waiting", code, reason, retry_at: Date.now() + delay, ordered: !!retryAfterMs });
   }
 
   #final(code: number, reason: string): void {
@@ -297,7 +298,7 @@ export class Session {
     this.#owner.ended(connection.code);
     this.drop(code);
     this.#rejectWaiting(error);
-    this.say(connection);
+    this.setConnection(connection);
   }
 
   /** Closes the sockets and stops the timers, without changing the connection state. */
@@ -350,7 +351,7 @@ export class Session {
 }
 
 /** An error that no retry can fix, such as an invalid URL. */
-class Hopeless extends MusterError {}
+class FatalError extends MusterError {}
 
 function open(Socket: SocketClass, url: string): Socket {
   try {
@@ -363,7 +364,7 @@ function open(Socket: SocketClass, url: string): Socket {
     return socket;
   } catch (error) {
     const { name, message } = asError(error); // SecurityError means a ws: URL on an https: page
-    throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({ name: "BAD_URL", message }) : error;
+    throw name === "SyntaxError" || name === "SecurityError" ? new FatalError({ name: "BAD_URL", message }) : error;
   }
 }
 
@@ -374,12 +375,13 @@ async function nodeSocket(): Promise<SocketClass> {
     return (await import(/* @vite-ignore */ /* webpackIgnore: true */ name)).WebSocket;
   } catch {
     const message = "WebSocket is not available: install the ws package or set options.WebSocket";
-    throw new Hopeless({ name: "NO_WEBSOCKET", message });
+    throw new FatalError({ name: "NO_WEBSOCKET", message });
   }
 }
 
 function ownUrl(): string {
-  if (!globalThis.location) throw new Hopeless({ name: "BAD_URL", message: "set options.url outside a browser page" });
+  if (!globalThis.location)
+    throw new FatalError({ name: "BAD_URL", message: "set options.url outside a browser page" });
   const { protocol, host } = globalThis.location;
   return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }

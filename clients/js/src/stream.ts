@@ -24,7 +24,7 @@ export class Stream implements Socket {
   #lines: string[] = []; // commands that wait for the next POST
   #frames = 0;
   #posting: Promise<void> | null = null;
-  #over = new AbortController();
+  #abort = new AbortController();
 
   constructor(url: string, token: () => string) {
     this.#url = url;
@@ -42,29 +42,29 @@ export class Stream implements Socket {
   /** Closes the stream after the pending commands, such as `bye`, have been sent, as a WebSocket does. */
   close(): void {
     this.readyState = 3;
-    void Promise.resolve(this.#posting).then(() => this.#over.abort());
+    void Promise.resolve(this.#posting).then(() => this.#abort.abort());
   }
   #end(code: number, reason = ""): void {
     this.readyState = 3;
-    this.#over.abort();
+    this.#abort.abort();
     this.onclose?.({ code, reason });
   }
 
   /** Reads the stream until it ends. Resolves to the HTTP status if the response was not a stream of Muster. */
   async #listen(): Promise<string> {
     const headers = { Accept: "text/event-stream" };
-    const response = await fetch(this.#url, { headers, cache: "no-store", signal: this.#over.signal });
+    const response = await fetch(this.#url, { headers, cache: "no-store", signal: this.#abort.signal });
     if (!response.ok || !response.body) return `HTTP ${response.status}`;
     const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
     let rest = "";
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       const events = (rest + decoder.decode(part.value, { stream: true })).split("\n\n");
       rest = events.pop() ?? "";
-      for (const event of events) this.#take(event);
+      for (const event of events) this.#onEvent(event);
     }
     return this.#key ? "" : `HTTP ${response.status}`;
   }
-  #take(event: string): void {
+  #onEvent(event: string): void {
     const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
     if (this.readyState === 3) return;
     if (name === "stream") {
@@ -79,7 +79,7 @@ export class Stream implements Socket {
   /** Sends one POST at a time, which keeps the order. Commands that arrive meanwhile are batched into the next. */
   async #postAll(): Promise<void> {
     await Promise.resolve(); // also batch the commands of the current task
-    while (this.#lines.length && !this.#over.signal.aborted) await this.#post(this.#nextFrame());
+    while (this.#lines.length && !this.#abort.signal.aborted) await this.#post(this.#nextFrame());
     this.#posting = null;
   }
   #nextFrame(): string {
@@ -91,8 +91,8 @@ export class Stream implements Socket {
   async #post(body: string): Promise<void> {
     const numbered = { "Muster-Stream": this.#key, "Muster-Frame": String(++this.#frames) };
     const until = Date.now() + ANSWER_MS;
-    for (let n = 0; !this.#over.signal.aborted; n++) {
-      const error = await this.#try(body, numbered);
+    for (let n = 0; !this.#abort.signal.aborted; n++) {
+      const error = await this.#attemptPost(body, numbered);
       if (!error) return;
       if (error.name === "EXPIRED") return; // the stream may still deliver the reason for the close
       const code = CLOSES[error.code ?? 0];
@@ -104,7 +104,7 @@ export class Stream implements Socket {
       await new Promise((again) => setTimeout(again, backoff(Math.min(n, 2), error.retry_after_ms)));
     }
   }
-  async #try(body: string, numbered: Record<string, string>): Promise<Partial<wire.Error> | undefined> {
+  async #attemptPost(body: string, numbered: Record<string, string>): Promise<Partial<wire.Error> | undefined> {
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), TRY_MS);
     try {

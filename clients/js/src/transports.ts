@@ -16,7 +16,7 @@ const streams = (): boolean => typeof Response === "function" && "body" in Respo
 export class Transports {
   #auto: boolean;
   #first: Transport;
-  #other = false; // this attempt has fallen back to the other transport
+  #fellBack = false; // this attempt has fallen back to the other transport
   #probes = 0; // probes since a WebSocket last worked
   #stop = () => {};
 
@@ -26,7 +26,7 @@ export class Transports {
   }
   /** The transport for the next socket. */
   get next(): Transport {
-    if (!this.#other) return this.#first;
+    if (!this.#fellBack) return this.#first;
     return this.#first === "sse" ? "websocket" : "sse";
   }
   /** Opens a socket of server-sent events, given the URL of the WebSocket. */
@@ -35,8 +35,8 @@ export class Transports {
   }
   /** Records that a socket failed to connect. Returns whether to try the other transport immediately. */
   failed(answered: boolean): boolean {
-    this.#other = this.#auto && !answered && !this.#other && streams();
-    return this.#other;
+    this.#fellBack = this.#auto && !answered && !this.#fellBack && streams();
+    return this.#fellBack;
   }
   /**
    * Records a successful connection. On server-sent events, it keeps probing WebSockets and calls `back` if one opens.
@@ -48,7 +48,7 @@ export class Transports {
     else if (this.#auto) this.#probeLater(open, back);
   }
   drop(): void {
-    this.#other = false;
+    this.#fellBack = false;
     this.#stop();
   }
 

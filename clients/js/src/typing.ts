@@ -24,7 +24,7 @@ export class Typists {
     return this.#others.has(keyOf(user, room));
   }
   /** Records that this user is typing or has stopped, and returns whether to send that to the server. */
-  news({ user, room, stop }: wire.Typing): boolean {
+  shouldSend({ user, room, stop }: wire.Typing): boolean {
     const key = keyOf(user, room);
     if (stop) return this.#own.delete(key);
     const now = Date.now();

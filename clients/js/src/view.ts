@@ -61,7 +61,7 @@ export class View {
     return this.#users.get(user);
   }
   /** Removes a user whom the server no longer watches, unless the application watches them by ID. */
-  #gone(user: string): void {
+  #removeContact(user: string): void {
     const row = this.#users.get(user);
     if (!row?.contact) return;
     const previous = row.presence;
@@ -88,7 +88,7 @@ export class View {
   push(presences: wire.Presence[]): void {
     for (const p of presences) {
       if (this.follows && p.state === "unknown" && !p.stale) {
-        this.#gone(p.user);
+        this.#removeContact(p.user);
         continue;
       }
       const row = this.#row(p.user);
@@ -111,7 +111,7 @@ export class View {
   snapshot(asked: string[], part: Part, mark: number, whole = false): void {
     for (const p of part.presences ?? []) {
       if (this.follows && p.state === "unknown") {
-        this.#gone(p.user);
+        this.#removeContact(p.user);
         continue;
       }
       const row = this.#row(p.user);
@@ -130,7 +130,7 @@ export class View {
       const row = this.#users.get(user);
       if (row && row.seen <= mark) this.#put(row, { user, state: "offline" });
     }
-    if (whole) for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#gone(user);
+    if (whole) for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#removeContact(user);
   }
 
   /** Marks all known presence as stale after the connection is lost. */
@@ -145,7 +145,7 @@ export class View {
   clear(): void {
     for (const [user, row] of [...this.#users]) {
       row.ver = undefined;
-      if (row.contact) this.#gone(user);
+      if (row.contact) this.#removeContact(user);
       else this.#put(row, unknown(user));
     }
   }

@@ -71,18 +71,18 @@ export class Hub {
   }
   #show(key: unknown, value: unknown): void {
     const topic = this.#topics.get(key);
-    if (!topic || alike(topic.value ?? topic.empty, value)) return;
+    if (!topic || deepEqual(topic.value ?? topic.empty, value)) return;
     topic.value = value;
     for (const { changed } of [...topic.holders]) changed();
   }
 }
 
 /** Compares arrays and plain objects deeply. It is fast for unchanged data, which keeps its identity. */
-function alike(a: unknown, b: unknown): boolean {
+function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;
   const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => key in b && alike(a[key], b[key]));
+  return keys.length === Object.keys(b).length && keys.every((key) => key in b && deepEqual(a[key], b[key]));
 }
 const plain = (value: unknown): value is Record<string, unknown> =>
   Array.isArray(value) || (!!value && Object.getPrototypeOf(value) === Object.prototype);

@@ -171,10 +171,10 @@ function useSource<T>(source: Source<T>): T {
 
 function useSources<T>(wanted: Source<T>[]): readonly T[] {
   const hub = Hub.of(useMuster());
-  const said = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
+  const signature = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
   // biome-ignore lint/correctness/useExhaustiveDependencies: each render makes sources anew; these tell them apart
-  const { subscribe, now, atFirst } = useMemo(() => store(hub, wanted), [hub, said, wanted[0]?.key]);
-  return useSyncExternalStore(subscribe, now, atFirst);
+  const { subscribe, now, initial } = useMemo(() => store(hub, wanted), [hub, signature, wanted[0]?.key]);
+  return useSyncExternalStore(subscribe, now, initial);
 }
 
 /** Adapts sources to `useSyncExternalStore`. `now` returns the same array until a source changes. */
@@ -195,6 +195,6 @@ function store<T>(hub: Hub, wanted: Source<T>[]) {
       if (wanted.some((source, i) => hub.value(source) !== last[i])) last = wanted.map((source) => hub.value(source));
       return last;
     },
-    atFirst: () => empty,
+    initial: () => empty,
   };
 }

@@ -53,7 +53,7 @@ export function room(id: string | undefined, wish: RoomOptions = {}): Source<Roo
     empty,
     wish,
     begin({ muster }, show) {
-      const look = (error?: MusterError) => {
+      const update = (error?: MusterError) => {
         const { occupants, count = 0, mode } = muster.room(id) ?? {};
         show({ occupants: [...(occupants?.values() ?? [])], count, mode, error });
       };
@@ -69,12 +69,12 @@ export function room(id: string | undefined, wish: RoomOptions = {}): Source<Roo
       const enterAgain = ({ room, what }: Stale) => {
         if (room !== id || what !== "state" || muster.room(id)) return;
         want(wanted);
-        look();
+        update();
       };
-      look();
+      update();
       return {
         ...all(
-          listen(muster, ["room"], (event: RoomEvent) => event.room === id && look(event.error)),
+          listen(muster, ["room"], (event: RoomEvent) => event.room === id && update(event.error)),
           listen(muster, ["stale"], enterAgain),
           () => seated() || muster.leave(id),
         ),
@@ -93,14 +93,14 @@ export function typing(where: { room: string } | { user: string } | undefined): 
     begin(hub, show) {
       const { muster } = hub;
       let typists = user ? [user] : [...(muster.room(id)?.occupants.keys() ?? [])];
-      const look = () => show((typists = typists.filter((one) => muster.isTyping(one, id))));
-      look();
+      const update = () => show((typists = typists.filter((one) => muster.isTyping(one, id))));
+      update();
       return all(
         user ? hub.hold(presence(user)) : hub.hold(room(id, { subscribe_only: true })), // only subscribers see typing
         listen(muster, ["typing"], (event: MusterEvents["typing"]) => {
           if (event.room !== id || (user && event.user !== user)) return;
           typists = [...new Set(typists).add(event.user)];
-          look();
+          update();
         }),
       );
     },
@@ -119,7 +119,7 @@ export function conversation(of: string | { user: string } | undefined): Source<
       const { muster } = hub;
       let at: string | undefined;
       let leave = nothing;
-      const look = () => {
+      const update = () => {
         const { more = false, newer = false } = muster.room(at ?? "") ?? {};
         const { error } = hub.value(room(at));
         show({ room: at, messages: muster.messages(of), more, newer, ticks: muster.ticks(at ?? ""), error });
@@ -129,15 +129,15 @@ export function conversation(of: string | { user: string } | undefined): Source<
         if (now === at) return;
         leave();
         at = now;
-        leave = hub.hold(room(at), look);
-        look();
+        leave = hub.hold(room(at), update);
+        update();
       };
       find();
-      look();
+      update();
       return all(
         listen(muster, ["conversations"], find),
         listen(muster, ["messages", "ticks", "stale"], (about: { room?: string; user?: string }) => {
-          if ((at && about.room === at) || (user && about.user === user)) look();
+          if ((at && about.room === at) || (user && about.user === user)) update();
         }),
         () => leave(),
       );
@@ -158,12 +158,12 @@ export function lobby(to: Lobby | string | JoinOptions | undefined): Source<Lobb
     begin({ muster }, show) {
       const gone = new AbortController();
       const follow = (lobby: Lobby) => {
-        const look = () => {
+        const update = () => {
           const { state, status, seats, me, left } = lobby;
           show({ lobby, state, status, seats, me, left });
         };
-        look();
-        for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
+        update();
+        for (const type of ["change", "left"]) lobby.addEventListener(type, update, { signal: gone.signal });
       };
       // Cancelling a join gives up the seat, which unmounting must not do. So a join in flight runs to its end.
       const cancel = new AbortController();

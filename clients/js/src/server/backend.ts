@@ -31,7 +31,7 @@ import type {
   SearchRoomRequest,
   ThreadsRequest,
 } from "./api.js";
-import { ApiError, newClientId, passing } from "./call.js";
+import { ApiError, newClientId, isTransient } from "./call.js";
 import { Caller, sleep } from "./caller.js";
 import type { CallOptions } from "./operation.js";
 
@@ -63,8 +63,8 @@ export class Backend extends Caller {
     try {
       await this.persist(async () => {
         const next = (await super.publish(rest, options)).results;
-        results = results?.map((r) => (passing(r.error) && next.shift()) || r) ?? next;
-        const failed = results.filter((r) => passing(r.error));
+        results = results?.map((r) => (isTransient(r.error) && next.shift()) || r) ?? next;
+        const failed = results.filter((r) => isTransient(r.error));
         rest.users = failed.map((r) => r.user);
         if (failed[0]?.error) throw new ApiError(failed[0].error);
       }, options);

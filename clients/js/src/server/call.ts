@@ -83,12 +83,12 @@ export const rejectsId = (e: unknown): boolean =>
 /** @internal Returns the JSON of a response, or throws its error. */
 export async function decode(response: Response): Promise<unknown> {
   const text = await response.text();
-  let said: Refusal | undefined;
+  let parsed: Refusal | undefined;
   try {
-    said = JSON.parse(text);
+    parsed = JSON.parse(text);
   } catch {} // not JSON, such as a proxy's error page
-  if (response.status === 204 || (response.ok && said !== undefined)) return said;
-  if (said?.code && said.name) throw new ApiError(said);
+  if (response.status === 204 || (response.ok && parsed !== undefined)) return parsed;
+  if (parsed?.code && parsed.name) throw new ApiError(parsed);
   throw new ApiError({
     code: 0,
     name: "UNREACHABLE",
@@ -99,9 +99,9 @@ export async function decode(response: Response): Promise<unknown> {
 }
 
 /** @internal Returns whether an error is likely to end soon. OUTBOX_FULL is not: it lasts until the user connects. */
-export const passing = (e?: { name: string; retryable?: boolean }): boolean =>
+export const isTransient = (e?: { name: string; retryable?: boolean }): boolean =>
   !!e?.retryable && e.name !== "OUTBOX_FULL";
 
 /** @internal Returns whether a failed request certainly had no effect. */
-export const undone = (e: ApiError): boolean =>
+export const hadNoEffect = (e: ApiError): boolean =>
   e.name === "RATE_LIMITED" || (e.cause as { cause?: { code?: string } })?.cause?.code === "ECONNREFUSED";

@@ -1,5 +1,5 @@
 import { Operations, type UploadReply } from "./api.js";
-import { ApiError, decode, encode, passing, rejectsId, undone } from "./call.js";
+import { ApiError, decode, encode, isTransient, rejectsId, hadNoEffect } from "./call.js";
 import type { Call, CallOptions } from "./operation.js";
 
 /** Options for `new Backend`. */
@@ -81,13 +81,13 @@ export class Caller extends Operations {
             : new ApiError({ code: 0, name: "UNREACHABLE", message, retryable: true }, { cause });
         if (clientId) e.clientId = clientId;
         // Concurrent calls that fail on the same address advance the index only once.
-        if (passing(e) && e.name !== "RATE_LIMITED" && this.#current.index === at)
+        if (isTransient(e) && e.name !== "RATE_LIMITED" && this.#current.index === at)
           this.#current.index = (at + 1) % urls.length;
         throw e;
       }
     };
     try {
-      return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+      return await this.persist(attempt, options, (e) => isTransient(e) && (!call.once || hadNoEffect(e)));
     } catch (e) {
       if (generated && rejectsId(e)) return this.call({ ...call, id: false }, request, options);
       throw e;
@@ -143,14 +143,14 @@ export class Caller extends Operations {
   protected async persist<T>(
     attempt: (leftMs: number) => Promise<T>,
     options: CallOptions | undefined,
-    worth: (e: ApiError) => boolean = passing,
+    shouldRetry: (e: ApiError) => boolean = isTransient,
   ): Promise<T> {
     const end = Date.now() + (this.#options.timeoutMs ?? 30_000);
     for (let pause = firstPause; ; pause = Math.min(2 * pause, lastPause)) {
       try {
         return await attempt(end - Date.now());
       } catch (e) {
-        if (!(e instanceof ApiError) || this.#options.noRetry || !worth(e)) throw e;
+        if (!(e instanceof ApiError) || this.#options.noRetry || !shouldRetry(e)) throw e;
         const wait = e.retryAfterMs + (pause * (1 + Math.random())) / 2;
         if (Date.now() + wait >= end) throw e;
         await sleep(wait, options?.signal);
