@@ -37,7 +37,7 @@ function decode(frame) {
 const encode = (command) => JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => half ? "�" : found);
 const size = (text) => new TextEncoder().encode(text).length;
 const nested = (value) => value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
-function fault(text, what) {
+function checkLimits(text, what) {
 	if (text.length * 3 > FRAME$1 && size(text) > FRAME$1) return new MusterError({
 		code: 125,
 		name: "TOO_LARGE",
@@ -605,7 +605,7 @@ var Lobby = class extends Target {
 	#muster;
 	#client;
 	#onLeft;
-	#since;
+	#buffered;
 	#stale = false;
 	#launch;
 	id;
@@ -618,7 +618,7 @@ var Lobby = class extends Target {
 		this.#onLeft = onLeft;
 		this.id = state.room;
 		this.state = state;
-		this.#launched();
+		this.#checkLaunch();
 	}
 	get status() {
 		return this.state.lobby;
@@ -635,7 +635,7 @@ var Lobby = class extends Target {
 	until(holds) {
 		return new Promise((resolve, reject) => {
 			const done = new AbortController();
-			const look = () => {
+			const check = () => {
 				if (holds(this)) resolve();
 				else if (this.left) reject(new MusterError({
 					name: "LEFT",
@@ -648,8 +648,8 @@ var Lobby = class extends Target {
 				"change",
 				"messages",
 				"left"
-			]) this.addEventListener(type, look, { signal: done.signal });
-			look();
+			]) this.addEventListener(type, check, { signal: done.signal });
+			check();
 		});
 	}
 	move(to) {
@@ -657,20 +657,20 @@ var Lobby = class extends Target {
 			moves: to,
 			term: this.status.term
 		};
-		return this.#do("lobby.seat", what);
+		return this.#write("lobby.seat", what);
 	}
 	async setData(data) {
-		await this.#do("lobby.seat", { data });
+		await this.#write("lobby.seat", { data });
 		if (data.self !== void 0) this.refresh();
 	}
 	ready(ready = true) {
-		return this.#do("lobby.ready", {
+		return this.#write("lobby.ready", {
 			ready,
 			seen: this.state.head
 		});
 	}
 	async quit() {
-		await this.#do("room.quit", {}).catch((error) => {
+		await this.#write("room.quit", {}).catch((error) => {
 			if (!this.left) throw error;
 		});
 		this.over("left");
@@ -690,13 +690,13 @@ var Lobby = class extends Target {
 		}).catch(refused);
 	}
 	invite(users, how = {}) {
-		return this.#do("lobby.invite", {
+		return this.#write("lobby.invite", {
 			users,
 			...how
 		});
 	}
 	reserve(users, how = {}) {
-		return this.#do("lobby.reserve", {
+		return this.#write("lobby.reserve", {
 			users,
 			...how
 		});
@@ -705,58 +705,58 @@ var Lobby = class extends Target {
 		return request(this.#client.session, "lobby.token", { room: this.id });
 	}
 	start(how = {}) {
-		return this.#do("lobby.start", {
+		return this.#write("lobby.start", {
 			term: this.status.term,
 			seen: this.state.head,
 			...how
 		});
 	}
 	kick(user, how = {}) {
-		return this.#do("room.remove", {
+		return this.#write("room.remove", {
 			term: this.status.term,
 			users: [user],
 			...how
 		});
 	}
 	set(change) {
-		return this.#do("room.set", {
+		return this.#write("room.set", {
 			term: this.status.term,
 			...change
 		});
 	}
 	handOver(user) {
-		return this.#do("lobby.owner", {
+		return this.#write("lobby.owner", {
 			term: this.status.term,
 			user
 		});
 	}
 	async close() {
-		await this.#do("room.end", {});
+		await this.#write("room.end", {});
 		this.over("closed");
 	}
 	serve(what = {}) {
-		return this.#do("lobby.server", {
+		return this.#write("lobby.server", {
 			launch: this.status.launch,
 			...what
 		});
 	}
-	async #do(method, params) {
+	async #write(method, params) {
 		await this.#client.write(method, {
 			...params,
 			room: this.id
 		});
 	}
 	apply(entry, pushed) {
-		this.#since?.push(entry);
+		this.#buffered?.push(entry);
 		const { head = 0, role } = this.state;
 		if (entry.offset <= head || this.left) return;
 		const own = entry.members?.find((change) => change.user === this.#muster.user);
-		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
+		if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
 		const gap = entry.offset > head + 1 && !pushed;
-		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
-		if (gap || untold || entry.erased || entry.reload) this.refresh();
+		const hasHiddenChange = role !== this.state.role || role === "owner" && entry.changed?.document;
+		if (gap || hasHiddenChange || entry.erased || entry.reload) this.refresh();
 	}
 	checkEpoch(epoch) {
 		if (epoch !== this.state.epoch) this.refresh();
@@ -766,26 +766,26 @@ var Lobby = class extends Target {
 	}
 	refresh() {
 		this.#stale = true;
-		if (!this.#since) this.#fetch();
+		if (!this.#buffered) this.#fetch();
 	}
 	async #fetch() {
 		try {
 			while (this.#stale && !this.left) {
 				this.#stale = false;
-				this.#since = [];
+				this.#buffered = [];
 				let state = await request(this.#client.session, "room.get", { room: this.id });
 				if (!state.lobby) return this.over("gone");
-				for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
-				if (!this.left) this.#become(state);
+				for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
+				if (!this.left) this.#setState(state);
 			}
 		} catch (error) {
 			if (asError(error).code && this.#client.session.begun) this.refused(asError(error));
 			else this.#stale = true;
 		} finally {
-			this.#since = void 0;
+			this.#buffered = void 0;
 		}
 	}
-	#become(state, entry) {
+	#setState(state, entry) {
 		const before = this.status.went_at;
 		this.state = state;
 		this.emit("change", {
@@ -794,9 +794,9 @@ var Lobby = class extends Target {
 		});
 		const { went, went_at } = this.status;
 		if (went && went_at !== before) this.emit("went", { room: went });
-		this.#launched();
+		this.#checkLaunch();
 	}
-	#launched() {
+	#checkLaunch() {
 		const { phase, launch } = this.status;
 		if (phase !== "in_game" || launch === this.#launch || !this.me) return;
 		this.#launch = launch;
@@ -2190,7 +2190,7 @@ var Receipts = class {
 			...ticks,
 			room
 		});
-		if (head > acked) this.got(room, head);
+		if (head > acked) this.markReceived(room, head);
 	}
 	push({ room = "", delivered = 0, read = 0 }) {
 		const known = this.#rooms.get(room) ?? { ticks: NONE };
@@ -2207,7 +2207,7 @@ var Receipts = class {
 		this.#rooms.delete(room);
 		if (had !== NONE) this.#changed(room, NONE);
 	}
-	got(room, offset) {
+	markReceived(room, offset) {
 		if (!this.#rooms.has(room)) return;
 		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
 		this.#timer ??= setTimeout(() => this.#ack(), 0);
@@ -2222,7 +2222,7 @@ var Receipts = class {
 		if (!conn || !rooms.length) return;
 		for (const { room } of rooms) this.#owed.delete(room);
 		conn.call("ack", { rooms }).catch(({ retryable }) => {
-			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
+			if (retryable) for (const { room, offset } of rooms) this.markReceived(room, offset);
 		});
 	}
 	end() {
@@ -2390,7 +2390,7 @@ var Chat = class {
 		const { room, offset, members, changed, edits } = entry;
 		this.conversations.count(entry, true);
 		this.#client.entryDelivered(entry);
-		if (entry.body !== void 0) this.receipts.got(room, offset);
+		if (entry.body !== void 0) this.receipts.markReceived(room, offset);
 		if (outdatedBy(entry)) this.#invalidateRoom(room, ROOM_COPIES);
 		if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
 		if (members || changed) this.#invalidateRoom(room, ["state"]);
@@ -2658,14 +2658,14 @@ function watchClock(slept, signal) {
 // src/device.ts
 var Device = class {
 	#named;
-	#shown;
+	#facade;
 	#changed;
 	#bound = false;
 	tab;
 	constructor(store, named, shown, changed) {
 		this.tab = new Tab(store);
 		this.#named = named;
-		this.#shown = shown;
+		this.#facade = shown;
 		this.#changed = changed;
 		this.recall();
 	}
@@ -2677,10 +2677,10 @@ var Device = class {
 		if (!this.tab.is(this.#named)) this.tab.renew(this.#named);
 	}
 	recall() {
-		this.#shown.sessionId = this.tab.get("device") === this.tab.device && this.tab.get("session") || "";
+		this.#facade.sessionId = this.tab.get("device") === this.tab.device && this.tab.get("session") || "";
 	}
 	keep(session) {
-		this.#shown.sessionId = session;
+		this.#facade.sessionId = session;
 		this.#save("");
 	}
 	release() {
@@ -2689,14 +2689,14 @@ var Device = class {
 	}
 	#save(free) {
 		this.tab.set("device", this.tab.device);
-		this.tab.set("session", this.#shown.sessionId);
+		this.tab.set("session", this.#facade.sessionId);
 		this.tab.set("free", free);
 	}
 	declare() {
 		if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
 		return {
 			device_id: this.id,
-			session_id: this.#shown.sessionId || void 0,
+			session_id: this.#facade.sessionId || void 0,
 			attempt: this.tab.attempt()
 		};
 	}
@@ -2710,7 +2710,7 @@ var Device = class {
 	}
 	become(device) {
 		this.tab.renew(device);
-		this.#shown.sessionId = "";
+		this.#facade.sessionId = "";
 		this.#changed(!!device);
 	}
 };
@@ -2721,7 +2721,7 @@ var Input = class {
 	#hidden;
 	#at = Date.now();
 	isAway = false;
-	#toldAt = 0;
+	#reportedAt = 0;
 	constructor(conn, hidden) {
 		this.#conn = conn;
 		this.#hidden = hidden;
@@ -2736,14 +2736,14 @@ var Input = class {
 	activity() {
 		this.note();
 		const conn = this.#conn();
-		if (conn && Math.abs(this.#at - this.#toldAt) >= ACTIVITY_MS) this.#tell(conn);
+		if (conn && Math.abs(this.#at - this.#reportedAt) >= ACTIVITY_MS) this.#report(conn);
 	}
-	#tell(conn) {
-		this.#toldAt = this.#at;
+	#report(conn) {
+		this.#reportedAt = this.#at;
 		conn.send({ activity: {} });
 	}
 	away() {
-		this.#toldAt = 0;
+		this.#reportedAt = 0;
 		this.isAway = true;
 	}
 	visibility() {
@@ -2762,11 +2762,11 @@ var Input = class {
 		};
 	}
 	declared(conn) {
-		this.#toldAt = conn.inputAt;
+		this.#reportedAt = conn.inputAt;
 	}
 	catchUp(conn) {
 		this.visibility();
-		if (this.#at > conn.inputAt) this.#tell(conn);
+		if (this.#at > conn.inputAt) this.#report(conn);
 	}
 };
 // src/conn.ts
@@ -2780,7 +2780,7 @@ const UNREADABLE = [
 const TOO_FAST = 4008;
 const BAD_REQUEST$2 = 107;
 const RATE_LIMITED = 111;
-const WHOLE = ["room.enter", "lobby.list"];
+const SYNC_REPLIES = ["room.enter", "lobby.list"];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
 function subjectOf(method, params) {
@@ -2790,15 +2790,15 @@ function subjectOf(method, params) {
 var HeldBack = class extends MusterError {};
 var Conn = class {
 	#ws;
-	#on;
+	#listener;
 	#pace;
 	#calls = /* @__PURE__ */ new Map();
 	#id = 0;
-	#pings = 0;
-	#heard = 0;
-	#spoke = 0;
-	#dog;
-	#doubted = false;
+	#pingIntervalMs = 0;
+	#receivedAt = 0;
+	#sentAt = 0;
+	#watchdog;
+	#probing = false;
 	asked = /* @__PURE__ */ new Set();
 	unasked = /* @__PURE__ */ new Set();
 	entered = /* @__PURE__ */ new Map();
@@ -2806,64 +2806,64 @@ var Conn = class {
 	inputAt = 0;
 	followed = false;
 	openedAt = 0;
-	parting = null;
+	closeNotice = null;
 	cause = "";
 	revision = 0;
 	restricted = false;
 	constructor(ws, pace, on) {
 		this.#ws = ws;
 		this.#pace = pace;
-		this.#on = on;
+		this.#listener = on;
 		ws.onopen = () => {
-			this.#hear();
+			this.#resetWatchdog();
 			on.open(this);
 		};
-		ws.onmessage = (e) => this.#frame(e.data);
+		ws.onmessage = (e) => this.#onFrame(e.data);
 		ws.onclose = (e) => this.end(e.code, e.reason);
 		ws.onerror = (e) => {
 			this.cause ||= e?.message || e?.error?.code || "";
 		};
-		this.#hear();
+		this.#resetWatchdog();
 	}
 	expectPings(ms) {
-		this.#pings = ms || 2e4;
-		this.#hear();
+		this.#pingIntervalMs = ms || 2e4;
+		this.#resetWatchdog();
 	}
-	#hear() {
-		this.#heard = Date.now();
-		this.#doubted = false;
-		this.#wait(this.#pings ? this.#pings + PING_MS : ANSWER_MS, () => this.#doubt());
+	#resetWatchdog() {
+		this.#receivedAt = Date.now();
+		this.#probing = false;
+		this.#setWatchdog(this.#pingIntervalMs ? this.#pingIntervalMs + PING_MS : ANSWER_MS, () => this.#probe());
 	}
-	#wait(ms, then) {
-		clearTimeout(this.#dog);
-		this.#dog = setTimeout(then, ms);
+	#setWatchdog(ms, then) {
+		clearTimeout(this.#watchdog);
+		this.#watchdog = setTimeout(then, ms);
 	}
 	check() {
-		if (this.#ws.readyState === 0 || this.#pings) this.#doubt();
+		if (this.#ws.readyState === 0 || this.#pingIntervalMs) this.#probe();
 	}
-	#doubt() {
-		if (this.#doubted) return;
-		this.#doubted = true;
+	#probe() {
+		if (this.#probing) return;
+		this.#probing = true;
 		const silent = () => this.end(4012, "the server stopped responding");
-		const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
+		const left = this.#pingIntervalMs + ANSWER_MS - (Date.now() - this.#receivedAt);
 		if (left <= 0) return silent();
-		this.#wait(Math.min(left, ALIVE_MS), silent);
-		if (this.#pings) this.call("ping", {}).catch(() => {});
+		this.#setWatchdog(Math.min(left, ALIVE_MS), silent);
+		if (this.#pingIntervalMs) this.call("ping", {}).catch(() => {});
 	}
 	forget(user) {
 		if (this.asked.delete(user)) this.unasked.add(user);
 	}
 	send(command) {
 		const text = encode(command);
-		const why = fault(text, Object.keys(command).join());
-		if (why) this.#on.stray(why);
+		const why = checkLimits(text, Object.keys(command).join());
+		if (why) this.#listener.strayError(why);
 		else this.#write(text);
 	}
 	offer(command) {
-		if (this.#pace.slip()) this.send(command);
+		if (this.#pace.allowTransient()) this.send(command);
 	}
 	#write(text) {
-		this.#spoke = Date.now();
+		this.#sentAt = Date.now();
 		if (this.#ws.readyState === 1) this.#ws.send(text);
 	}
 	call(method, params, onPart, options) {
@@ -2873,7 +2873,7 @@ var Conn = class {
 			[method]: params,
 			...options?.envelope
 		});
-		const why = fault(text, method);
+		const why = checkLimits(text, method);
 		if (why) return Promise.reject(why);
 		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
@@ -2891,13 +2891,13 @@ var Conn = class {
 				onPart
 			};
 			this.#calls.set(id, call);
-			if (method === "connect") this.#ask(id);
+			if (method === "connect") this.#transmit(id);
 			else this.#queue(id, call);
 		});
 	}
 	#queue(id, { background, method, urgent }) {
 		const exempt = SKIPS_BACKOFF.includes(method);
-		const send = (round) => this.#ask(id, exempt ? void 0 : round);
+		const send = (round) => this.#transmit(id, exempt ? void 0 : round);
 		this.#pace.run({
 			send,
 			urgent: exempt ? () => true : urgent
@@ -2906,7 +2906,7 @@ var Conn = class {
 	flush() {
 		this.#pace.go();
 	}
-	#repeat(first, subject, ms) {
+	#resend(first, subject, ms) {
 		this.#pace.pause(ms);
 		for (const [old, call] of [...this.#calls]) {
 			if (old < first || call.subject !== subject) continue;
@@ -2921,7 +2921,7 @@ var Conn = class {
 			this.#queue(id, call);
 		}
 	}
-	#ask(id, round) {
+	#transmit(id, round) {
 		const call = this.#calls.get(id);
 		if (!call || call.wanted?.() === false) {
 			this.#calls.delete(id);
@@ -2949,10 +2949,10 @@ var Conn = class {
 	end(code, reason = "") {
 		this.handOver(code === TOO_FAST);
 		this.discard(void 0, UNREADABLE.includes(code) ? `connection closed with code ${code} ${reason}` : "");
-		this.#on.lost(this, code, reason);
+		this.#listener.lost(this, code, reason);
 	}
 	discard(code, unreadable = "") {
-		clearTimeout(this.#dog);
+		clearTimeout(this.#watchdog);
 		const ws = this.#ws;
 		ws.onopen = ws.onmessage = ws.onclose = null;
 		try {
@@ -2974,26 +2974,26 @@ var Conn = class {
 		this.#calls.delete(id);
 		how(call);
 	}
-	#frame(data) {
-		this.#hear();
+	#onFrame(data) {
+		this.#resetWatchdog();
 		for (const m of decode(data)) try {
-			this.#message(m);
+			this.#onMessage(m);
 		} catch (error) {
-			this.#on.stray(new MusterError({
+			this.#listener.strayError(new MusterError({
 				name: "BAD_MESSAGE",
 				message: `invalid message from the server: ${error.message}`
 			}));
 		}
-		if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
+		if (this.#pingIntervalMs && Date.now() - this.#sentAt >= this.#pingIntervalMs + PING_MS) this.send(this.#listener.pong(this));
 		this.#pace.go();
 	}
-	#message(m) {
-		if (m.id) this.#answer(m.id, m);
-		else if (m.push) this.#on.push(this, m.push);
-		else if (m.error) this.#on.stray(new MusterError(m.error));
-		else if (!Object.keys(m).length) this.send(this.#on.pong(this));
+	#onMessage(m) {
+		if (m.id) this.#onReply(m.id, m);
+		else if (m.push) this.#listener.push(this, m.push);
+		else if (m.error) this.#listener.strayError(new MusterError(m.error));
+		else if (!Object.keys(m).length) this.send(this.#listener.pong(this));
 	}
-	#answer(id, m) {
+	#onReply(id, m) {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
@@ -3001,7 +3001,7 @@ var Conn = class {
 		if (error?.code === RATE_LIMITED && this.openedAt) {
 			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
-			if (call.subject) return this.#repeat(id, call.subject, ms);
+			if (call.subject) return this.#resend(id, call.subject, ms);
 			clearTimeout(call.timer);
 			call.timer = setTimeout(() => this.#queue(id, call), ms);
 			return;
@@ -3009,7 +3009,7 @@ var Conn = class {
 		if (error && call.method === "connect") this.cause = error.message;
 		if (error?.code === BAD_REQUEST$2 && call.method === "connect") {
 			this.#settle(id, (c) => c.reject(new MusterError(error)));
-			this.parting = {
+			this.closeNotice = {
 				code: error.code,
 				reason: error.message ?? "",
 				reconnect: false
@@ -3019,7 +3019,7 @@ var Conn = class {
 		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
 		const body = m[call.method] ?? {};
 		call.onPart?.(body);
-		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
+		if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
 // src/overload.ts
@@ -3063,66 +3063,66 @@ var Overload = class {
 };
 // src/pace.ts
 var Pace = class {
-	#each = 55;
+	#intervalMs = 55;
 	#burst = 40;
-	#full = 0;
+	#fullAt = 0;
 	#pause = {
 		from: 0,
 		ms: 0
 	};
-	#slipped = 0;
+	#transientAt = 0;
 	#overload = new Overload();
 	#queue = [];
-	#many = [];
+	#background = [];
 	#turn = false;
 	#timer;
-	run(command, many) {
-		(many ? this.#many : this.#queue).push(command);
+	run(command, background) {
+		(background ? this.#background : this.#queue).push(command);
 		this.go();
 	}
 	go() {
 		clearTimeout(this.#timer);
-		while (this.#queue.length || this.#many.length) {
+		while (this.#queue.length || this.#background.length) {
 			const held = this.#overload.delay();
 			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
-			const wait = Math.max(this.#wait(), urgent < 0 ? held : 0);
+			const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
 			if (wait > 0) {
 				this.#timer = setTimeout(() => this.go(), wait);
 				return;
 			}
 			this.#turn = !this.#turn;
-			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
+			const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
 			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
 			if (!next?.send(this.#overload.round)) continue;
-			this.#full += this.#each;
+			this.#fullAt += this.#intervalMs;
 			if (!next.urgent?.()) this.#overload.sent();
 		}
 	}
 	record(round, scope, error) {
 		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
-	slip() {
-		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
-		this.#slipped = Date.now();
-		this.#full += this.#each;
+	allowTransient() {
+		if (this.#waitMs() > 0 && Math.abs(Date.now() - this.#transientAt) < 1e3) return false;
+		this.#transientAt = Date.now();
+		this.#fullAt += this.#intervalMs;
 		return true;
 	}
-	#wait() {
+	#waitMs() {
 		const now = Date.now();
-		const most = this.#burst * this.#each;
-		this.#full = Math.min(Math.max(this.#full, now), now + most);
+		const most = this.#burst * this.#intervalMs;
+		this.#fullAt = Math.min(Math.max(this.#fullAt, now), now + most);
 		const { from, ms } = this.#pause;
-		return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+		return Math.max(this.#fullAt + this.#intervalMs - now - most, now < from ? 0 : from + ms - now);
 	}
 	pause(ms) {
 		this.#pause = {
 			from: Date.now(),
 			ms
 		};
-		this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
+		this.#fullAt = Math.max(this.#fullAt, Date.now() + this.#burst * this.#intervalMs);
 	}
-	slower() {
-		this.#each = Math.min(this.#each * 2, 1e3);
+	slowDown() {
+		this.#intervalMs = Math.min(this.#intervalMs * 2, 1e3);
 		this.#burst = Math.max(Math.floor(this.#burst / 2), 1);
 	}
 };
@@ -3224,9 +3224,9 @@ var Session = class {
 		this.#socket = socket;
 		this.#url = url;
 	}
-	say(connection) {
+	setConnection(connection) {
 		this.connection = Object.freeze(connection);
-		this.#owner.say(connection);
+		this.#owner.setConnection(connection);
 	}
 	get begun() {
 		return this.connection.state !== "idle" && this.connection.state !== "closed";
@@ -3236,13 +3236,13 @@ var Session = class {
 	}
 	begin() {
 		this.#tries = 0;
-		this.say({ state: "connecting" });
+		this.setConnection({ state: "connecting" });
 	}
 	async dial() {
 		clearTimeout(this.#timer);
 		if (this.#next || this.connection.state === "closed") return;
 		const { state, reason } = this.connection;
-		if (!this.conn && state !== "connecting") this.say({
+		if (!this.conn && state !== "connecting") this.setConnection({
 			state: "connecting",
 			reason
 		});
@@ -3260,13 +3260,13 @@ var Session = class {
 				open: (conn) => this.#open(conn, token, transport),
 				push: (conn, push) => this.#push(conn, push),
 				pong: (conn) => this.#owner.pong(conn),
-				stray: (error) => this.#owner.error(error),
+				strayError: (error) => this.#owner.error(error),
 				lost: (conn, code, reason) => this.#lost(conn, code, reason)
 			});
 		} catch (error) {
 			if (this.#next !== placeholder) return;
 			this.#next = null;
-			if (error instanceof Hopeless) return this.end(error, {
+			if (error instanceof FatalError) return this.end(error, {
 				state: "closed",
 				reason: error.message
 			});
@@ -3298,9 +3298,9 @@ var Session = class {
 		} catch (thrown) {
 			if (conn.openedAt) return;
 			const error = asError(thrown);
-			this.#owner.doubt(error);
+			this.#owner.connectFailed(error);
 			if (conn !== this.#next) return;
-			conn.parting ??= {
+			conn.closeNotice ??= {
 				code: error.code,
 				reason: error.message,
 				reconnect: error.retryable,
@@ -3342,8 +3342,8 @@ var Session = class {
 	}
 	#push(conn, push) {
 		this.#owner.push(conn, push);
-		if (push.disconnect) conn.parting = push.disconnect;
-		if (push.session_revoked) conn.parting = {
+		if (push.disconnect) conn.closeNotice = push.disconnect;
+		if (push.session_revoked) conn.closeNotice = {
 			code: 4505,
 			reason: push.session_revoked.reason,
 			reconnect: false
@@ -3358,17 +3358,17 @@ var Session = class {
 			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
 			this.#owner.lost();
 		} else return;
-		const part = conn.parting;
+		const part = conn.closeNotice;
 		const answered = !!part?.code || code >= 4e3 && code !== 4012;
 		if (opening && !answered) this.#causes.add(conn.cause || part?.reason || reason);
 		if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
 		if (part) [code, reason] = [part.code || code, opening && conn.cause || part.reason || reason];
 		if (opening && !answered) reason = this.#explainUnreachable();
 		this.#causes.clear();
-		if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
+		if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === 4008 && !opening) this.#pace.slower();
+		if (code === 4008 && !opening) this.#pace.slowDown();
 		this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -3379,7 +3379,7 @@ var Session = class {
 		if (refused && what === "retry") this.#unauthorized(code, reason);
 		if (what === "renew" && (this.#next || this.conn)) return;
 		if (what === "renew" && conn.followed) what = "retry";
-		if (what === "renew" && this.#owner.replaced() === "later") return this.say({
+		if (what === "renew" && this.#owner.replaced() === "later") return this.setConnection({
 			state: "waiting",
 			code,
 			reason
@@ -3413,10 +3413,10 @@ var Session = class {
 		this.#owner.error(error);
 		if (this.#refusals >= 2) this.#rejectWaiting(error);
 	}
-	#retry(code, reason, retryAfterMs, slower = 1) {
-		const delay = backoff(this.#tries++, retryAfterMs) * slower;
+	#retry(code, reason, retryAfterMs, factor = 1) {
+		const delay = backoff(this.#tries++, retryAfterMs) * factor;
 		this.redial(delay);
-		if (!this.conn && !this.#next) this.say({
+		if (!this.conn && !this.#next) this.setConnection({
 			state: "waiting",
 			code,
 			reason,
@@ -3441,7 +3441,7 @@ var Session = class {
 		this.#owner.ended(connection.code);
 		this.drop(code);
 		this.#rejectWaiting(error);
-		this.say(connection);
+		this.setConnection(connection);
 	}
 	drop(code) {
 		clearTimeout(this.#timer);
@@ -3494,7 +3494,7 @@ var Session = class {
 		}
 	}
 };
-var Hopeless = class extends MusterError {};
+var FatalError = class extends MusterError {};
 function open(Socket, url) {
 	try {
 		const socket = new Socket(url, [PROTOCOL]);
@@ -3505,7 +3505,7 @@ function open(Socket, url) {
 		return socket;
 	} catch (error) {
 		const { name, message } = asError(error);
-		throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({
+		throw name === "SyntaxError" || name === "SecurityError" ? new FatalError({
 			name: "BAD_URL",
 			message
 		}) : error;
@@ -3520,14 +3520,14 @@ async function nodeSocket() {
 			name
 )).WebSocket;
 	} catch {
-		throw new Hopeless({
+		throw new FatalError({
 			name: "NO_WEBSOCKET",
 			message: "WebSocket is not available: install the ws package or set options.WebSocket"
 		});
 	}
 }
 function ownUrl() {
-	if (!globalThis.location) throw new Hopeless({
+	if (!globalThis.location) throw new FatalError({
 		name: "BAD_URL",
 		message: "set options.url outside a browser page"
 	});
@@ -3874,7 +3874,7 @@ var Typists = class {
 	has(user, room) {
 		return this.#others.has(keyOf$1(user, room));
 	}
-	news({ user, room, stop }) {
+	shouldSend({ user, room, stop }) {
 		const key = keyOf$1(user, room);
 		if (stop) return this.#own.delete(key);
 		const now = Date.now();
@@ -3956,7 +3956,7 @@ var View = class {
 		});
 		return this.#users.get(user);
 	}
-	#gone(user) {
+	#removeContact(user) {
 		const row = this.#users.get(user);
 		if (!row?.contact) return;
 		const previous = row.presence;
@@ -3986,7 +3986,7 @@ var View = class {
 	push(presences) {
 		for (const p of presences) {
 			if (this.follows && p.state === "unknown" && !p.stale) {
-				this.#gone(p.user);
+				this.#removeContact(p.user);
 				continue;
 			}
 			const row = this.#row(p.user);
@@ -4007,7 +4007,7 @@ var View = class {
 	snapshot(asked, part, mark, whole = false) {
 		for (const p of part.presences ?? []) {
 			if (this.follows && p.state === "unknown") {
-				this.#gone(p.user);
+				this.#removeContact(p.user);
 				continue;
 			}
 			const row = this.#row(p.user);
@@ -4033,7 +4033,7 @@ var View = class {
 			});
 		}
 		if (whole) {
-			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#gone(user);
+			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#removeContact(user);
 		}
 	}
 	lose(now) {
@@ -4049,7 +4049,7 @@ var View = class {
 	clear() {
 		for (const [user, row] of [...this.#users]) {
 			row.ver = void 0;
-			if (row.contact) this.#gone(user);
+			if (row.contact) this.#removeContact(user);
 			else this.#put(row, unknown(user));
 		}
 	}
@@ -4271,7 +4271,7 @@ var Client = class {
 			...target,
 			stop: stop || void 0
 		};
-		if (this.typists.news(typing)) this.session.conn?.offer({ typing });
+		if (this.typists.shouldSend(typing)) this.session.conn?.offer({ typing });
 	}
 	listen(signal) {
 		listen({
@@ -4282,7 +4282,7 @@ var Client = class {
 				this.device.release();
 				this.writes.flush();
 				this.session.drop(kept ? void 0 : 1001);
-				this.session.say({ state: "idle" });
+				this.session.setConnection({ state: "idle" });
 			},
 			back: () => {
 				this.#facade.connect().catch(() => {});
@@ -4346,7 +4346,7 @@ var Client = class {
 		this.device.keep(session_id);
 		this.input.declared(conn);
 		this.writes.start(user);
-		this.session.say({ state: "connected" });
+		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
 		for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
 		this.claims.restore(this.writes, (error) => this.error(error));
@@ -4393,7 +4393,7 @@ var Client = class {
 		this.typists.endAll();
 		this.view.lose(Date.now());
 	}
-	doubt({ message }) {
+	connectFailed({ message }) {
 		this.claims.lose();
 		this.device.refused(message);
 	}
@@ -4406,7 +4406,7 @@ var Client = class {
 		this.subscriptions.stop();
 		this.device.release();
 	}
-	say(connection) {
+	setConnection(connection) {
 		this.emit("state", connection);
 	}
 };
@@ -4950,13 +4950,13 @@ var Tickets = class {
 	}
 };
 // src/lobbies.ts
-const LINE_MS = 3e3;
+const WAITLIST_POLL_MS = 3e3;
 var Lobbies = class {
 	#muster;
 	#client;
 	#lobbies = /* @__PURE__ */ new Map();
 	#lists = /* @__PURE__ */ new Map();
-	#listed = 0;
+	#lastWatchId = 0;
 	#tickets;
 	constructor(muster, client) {
 		this.#muster = muster;
@@ -4964,7 +4964,7 @@ var Lobbies = class {
 		this.#tickets = new Tickets(client);
 	}
 	async create({ signal, ...how }) {
-		return this.#hold(await this.#client.write("room.create", how, {
+		return this.#track(await this.#client.write("room.create", how, {
 			signal,
 			local: true,
 			takesSeat: true
@@ -4987,7 +4987,7 @@ var Lobbies = class {
 			while (state.place || state.asking) {
 				const { room, asking } = state;
 				onPlace?.(state.place ?? 0);
-				await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
+				await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
 				if (user !== this.#muster.user) throw new MusterError({
 					name: "CLOSED",
 					message: "the user has changed"
@@ -5007,10 +5007,10 @@ var Lobbies = class {
 			name: "LEFT",
 			message: "the user has joined the lobby, but has already left it again"
 		});
-		return this.#hold(state);
+		return this.#track(state);
 	}
 	async attach(room) {
-		return this.#hold(await request(this.#client.session, "room.get", { room }));
+		return this.#track(await request(this.#client.session, "room.get", { room }));
 	}
 	mine() {
 		return this.#tickets.mine();
@@ -5019,13 +5019,13 @@ var Lobbies = class {
 		return request(this.#client.session, "lobby.list", query);
 	}
 	watch(query, show) {
-		const watch = String(++this.#listed);
+		const watch = String(++this.#lastWatchId);
 		this.#lists.set(watch, {
 			query,
 			show
 		});
 		const { session } = this.#client;
-		if (session.conn) this.#ask(session.conn, watch);
+		if (session.conn) this.#watchList(session.conn, watch);
 		return () => {
 			if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
 		};
@@ -5036,13 +5036,13 @@ var Lobbies = class {
 			end: true
 		}).catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
 	}
-	#ask(conn, watch) {
+	#watchList(conn, watch) {
 		const list = this.#lists.get(watch);
 		if (!list) return;
 		conn.call("lobby.list", {
 			...list.query,
 			watch
-		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.retry(conn, error, () => this.#ask(conn, watch)));
+		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.retry(conn, error, () => this.#watchList(conn, watch)));
 	}
 	queue({ signal, ...how }) {
 		return this.#tickets.queue(how, signal);
@@ -5053,7 +5053,7 @@ var Lobbies = class {
 	get tickets() {
 		return this.#tickets.open;
 	}
-	#hold(state) {
+	#track(state) {
 		if (!state.lobby) throw new TypeError(`${state.room} is not a lobby`);
 		const known = this.get(state.room);
 		const lobby = known ?? new Lobby(this.#muster, this.#client, state, () => this.forget(state.room));
@@ -5082,7 +5082,7 @@ var Lobbies = class {
 		this.#tickets.clear();
 	}
 	connected(conn) {
-		for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+		for (const watch of this.#lists.keys()) this.#watchList(conn, watch);
 		for (const lobby of this.#lobbies.values()) lobby.resume();
 		this.#tickets.connected();
 	}
@@ -5146,21 +5146,21 @@ var Outbox = class {
 	#store;
 	#on;
 	#queue = [];
-	#given = {
+	#queued = {
 		epoch: "",
 		offset: 0
 	};
-	#any = true;
-	#strange = false;
+	#anyOffset = true;
+	#newDevice = false;
 	#era = 0;
 	#done = 0;
 	#acked = 0;
-	#fresh = 0;
-	#named = 0;
+	#unacked = 0;
+	#declared = 0;
 	#conn;
-	#told = 0;
+	#received = 0;
 	#timer;
-	#again;
+	#retryTimer;
 	#tries = 0;
 	#running = false;
 	#saved = true;
@@ -5171,13 +5171,13 @@ var Outbox = class {
 		this.#on = on;
 	}
 	async start() {
-		if (this.#era === 0 && !this.#given.epoch) {
+		if (this.#era === 0 && !this.#queued.epoch) {
 			const { epoch = "", offset = 0 } = await this.#load() ?? {};
-			this.#given = {
+			this.#queued = {
 				epoch,
 				offset
 			};
-			this.#any = !offset;
+			this.#anyOffset = !offset;
 			this.#done = this.#acked = offset;
 		}
 		this.#stopped = false;
@@ -5195,91 +5195,91 @@ var Outbox = class {
 	}
 	stop() {
 		this.#stopped = true;
-		this.#fresh = 0;
+		this.#unacked = 0;
 		clearTimeout(this.#timer);
-		clearTimeout(this.#again);
+		clearTimeout(this.#retryTimer);
 	}
 	discard() {
 		this.#queue = [];
-		this.#given.offset = this.#done;
-		this.#any = true;
+		this.#queued.offset = this.#done;
+		this.#anyOffset = true;
 		this.#era++;
 	}
 	forget() {
-		this.#given = {
+		this.#queued = {
 			epoch: "",
 			offset: 0
 		};
 		this.#done = this.#acked = 0;
-		this.#any = true;
-		this.#save({ ...this.#given });
+		this.#anyOffset = true;
+		this.#save({ ...this.#queued });
 	}
 	move() {
-		this.#strange = this.#any = true;
+		this.#newDevice = this.#anyOffset = true;
 	}
 	declare() {
-		this.#named = this.#strange ? 0 : this.#done;
-		if (this.#strange) return {};
+		this.#declared = this.#newDevice ? 0 : this.#done;
+		if (this.#newDevice) return {};
 		return this.#done ? {
-			epoch: this.#given.epoch,
+			epoch: this.#queued.epoch,
 			offset: this.#done
-		} : this.#given.epoch ? { epoch: this.#given.epoch } : {};
+		} : this.#queued.epoch ? { epoch: this.#queued.epoch } : {};
 	}
 	hears(conn) {
 		return conn === this.#conn;
 	}
 	owed() {
 		clearTimeout(this.#timer);
-		this.#fresh = 0;
-		const outbox = Math.min(this.#done, this.#told);
+		this.#unacked = 0;
+		const outbox = Math.min(this.#done, this.#received);
 		if (outbox <= this.#acked) return void 0;
 		this.#acked = outbox;
 		return {
 			outbox,
-			epoch: this.#given.epoch
+			epoch: this.#queued.epoch
 		};
 	}
 	take({ epoch = "", reset, gap, entries = [] }, conn) {
-		this.#strange = false;
+		this.#newDevice = false;
 		if (conn !== this.#conn) {
 			this.#conn = conn;
-			this.#told = this.#acked = this.#named;
+			this.#received = this.#acked = this.#declared;
 		}
-		if (reset || this.#given.epoch && epoch !== this.#given.epoch) {
-			this.#given = {
+		if (reset || this.#queued.epoch && epoch !== this.#queued.epoch) {
+			this.#queued = {
 				epoch,
 				offset: 0
 			};
-			this.#done = this.#acked = this.#told = this.#fresh = 0;
+			this.#done = this.#acked = this.#received = this.#unacked = 0;
 			this.#era++;
-			this.#any = true;
+			this.#anyOffset = true;
 			this.#add({ reset: true });
-		} else this.#given.epoch ||= epoch;
-		this.#told = Math.max(this.#told, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
+		} else this.#queued.epoch ||= epoch;
+		this.#received = Math.max(this.#received, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
 		const first = entries[0]?.offset;
 		if (first !== void 0 && first <= this.#done) {
 			this.#acked = Math.min(this.#acked, first - 1);
-			this.#owe();
+			this.#scheduleAck();
 		}
-		if (gap && !this.#skip(gap)) return;
+		if (gap && !this.#skipGap(gap)) return;
 		for (const entry of entries) {
 			const { offset } = entry;
-			if (!(offset > this.#given.offset)) continue;
-			if (!this.#any && offset !== this.#given.offset + 1) return;
+			if (!(offset > this.#queued.offset)) continue;
+			if (!this.#anyOffset && offset !== this.#queued.offset + 1) return;
 			if (this.#queue.length >= WINDOW) return;
-			this.#given.offset = offset;
-			this.#any = false;
+			this.#queued.offset = offset;
+			this.#anyOffset = false;
 			this.#add({ entry });
 		}
 		this.#run();
 	}
-	#skip({ from, to, reason }) {
-		const next = this.#given.offset + 1;
+	#skipGap({ from, to, reason }) {
+		const next = this.#queued.offset + 1;
 		if (!(to >= next)) return true;
-		if (from > next && !this.#any) return false;
+		if (from > next && !this.#anyOffset) return false;
 		const before = next === 1 && reason === "acked";
-		this.#given.offset = to;
-		this.#any = false;
+		this.#queued.offset = to;
+		this.#anyOffset = false;
 		if (!before) this.#add({ gap: {
 			from: Math.max(from, next),
 			to,
@@ -5291,7 +5291,7 @@ var Outbox = class {
 		this.#queue.push({
 			era: this.#era,
 			delivery: {
-				position: { ...this.#given },
+				position: { ...this.#queued },
 				...delivery
 			}
 		});
@@ -5310,8 +5310,8 @@ var Outbox = class {
 				if (era === this.#era) this.#finished(delivery.position.offset);
 			}
 		} catch (error) {
-			clearTimeout(this.#again);
-			if (!this.#stopped) this.#again = setTimeout(() => this.#run(), backoff(this.#tries++));
+			clearTimeout(this.#retryTimer);
+			if (!this.#stopped) this.#retryTimer = setTimeout(() => this.#run(), backoff(this.#tries++));
 			this.#on.error(error);
 		} finally {
 			this.#running = false;
@@ -5328,11 +5328,11 @@ var Outbox = class {
 	}
 	#finished(offset) {
 		this.#done = offset;
-		this.#owe();
-		if (this.#fresh >= ACK.entries) this.#on.ack();
+		this.#scheduleAck();
+		if (this.#unacked >= ACK.entries) this.#on.ack();
 	}
-	#owe() {
-		if (++this.#fresh > 1) return;
+	#scheduleAck() {
+		if (++this.#unacked > 1) return;
 		clearTimeout(this.#timer);
 		this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
 	}
@@ -5496,7 +5496,7 @@ var Stream = class {
 	#lines = [];
 	#frames = 0;
 	#posting = null;
-	#over = new AbortController();
+	#abort = new AbortController();
 	constructor(url, token) {
 		this.#url = url;
 		this.#token = token;
@@ -5508,11 +5508,11 @@ var Stream = class {
 	}
 	close() {
 		this.readyState = 3;
-		Promise.resolve(this.#posting).then(() => this.#over.abort());
+		Promise.resolve(this.#posting).then(() => this.#abort.abort());
 	}
 	#end(code, reason = "") {
 		this.readyState = 3;
-		this.#over.abort();
+		this.#abort.abort();
 		this.onclose?.({
 			code,
 			reason
@@ -5522,7 +5522,7 @@ var Stream = class {
 		const response = await fetch(this.#url, {
 			headers: { Accept: "text/event-stream" },
 			cache: "no-store",
-			signal: this.#over.signal
+			signal: this.#abort.signal
 		});
 		if (!response.ok || !response.body) return `HTTP ${response.status}`;
 		const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
@@ -5530,11 +5530,11 @@ var Stream = class {
 		for (let part = await reader.read(); !part.done; part = await reader.read()) {
 			const events = (rest + decoder.decode(part.value, { stream: true })).split("\n\n");
 			rest = events.pop() ?? "";
-			for (const event of events) this.#take(event);
+			for (const event of events) this.#onEvent(event);
 		}
 		return this.#key ? "" : `HTTP ${response.status}`;
 	}
-	#take(event) {
+	#onEvent(event) {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
 		if (this.readyState === 3) return;
 		if (name === "stream") {
@@ -5547,7 +5547,7 @@ var Stream = class {
 	}
 	async #postAll() {
 		await Promise.resolve();
-		while (this.#lines.length && !this.#over.signal.aborted) await this.#post(this.#nextFrame());
+		while (this.#lines.length && !this.#abort.signal.aborted) await this.#post(this.#nextFrame());
 		this.#posting = null;
 	}
 	#nextFrame() {
@@ -5561,8 +5561,8 @@ var Stream = class {
 			"Muster-Frame": String(++this.#frames)
 		};
 		const until = Date.now() + ANSWER_MS;
-		for (let n = 0; !this.#over.signal.aborted; n++) {
-			const error = await this.#try(body, numbered);
+		for (let n = 0; !this.#abort.signal.aborted; n++) {
+			const error = await this.#attemptPost(body, numbered);
 			if (!error) return;
 			if (error.name === "EXPIRED") return;
 			const code = CLOSES[error.code ?? 0];
@@ -5577,7 +5577,7 @@ var Stream = class {
 			await new Promise((again) => setTimeout(again, backoff(Math.min(n, 2), error.retry_after_ms)));
 		}
 	}
-	async #try(body, numbered) {
+	async #attemptPost(body, numbered) {
 		const late = new AbortController();
 		const timer = setTimeout(() => late.abort(), TRY_MS);
 		try {
@@ -5614,15 +5614,15 @@ var Push = class {
 	#store;
 	#owner;
 	#worker;
-	#turn = Promise.resolve();
+	#lastChange = Promise.resolve();
 	#timer;
-	#told = "off";
+	#reportedState = "off";
 	constructor(options, session, store, owner) {
 		this.#options = supported() ? options : void 0;
 		this.#session = session;
 		this.#store = store;
 		this.#owner = owner;
-		this.#told = this.state;
+		this.#reportedState = this.state;
 	}
 	get state() {
 		if (!this.#options) return "unsupported";
@@ -5635,25 +5635,25 @@ var Push = class {
 			message: "the push option is not set, or Web Push is unavailable"
 		});
 		if (await Notification.requestPermission() !== "granted") {
-			this.#tell();
+			this.#reportState();
 			throw new MusterError({
 				name: "NOT_ALLOWED",
 				message: "the user has not allowed notifications"
 			});
 		}
 		await this.#session.up();
-		await this.#alone(() => this.#register());
+		await this.#runExclusive(() => this.#register());
 		this.#confirmIn(CONFIRM_MS);
 	}
 	async unsubscribe() {
 		if (!this.#options) return;
-		await this.#alone(() => this.#end());
+		await this.#runExclusive(() => this.#end());
 		this.#session.conn?.call("device", {}).catch(() => {});
 	}
 	bye() {
 		if (this.state !== "on") return;
 		this.#session.conn?.send({ device: {} });
-		this.#alone(() => this.#end()).catch((error) => this.#owner.error(error));
+		this.#runExclusive(() => this.#end()).catch((error) => this.#owner.error(error));
 	}
 	listen(signal) {
 		if (!this.#options) return;
@@ -5668,13 +5668,13 @@ var Push = class {
 	}
 	seen() {
 		if (!this.#options || hidden()) return;
-		this.#tell();
+		this.#reportState();
 		if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
 	}
 	confirm(failures = 0) {
 		if (!this.#options || !this.#session.conn) return;
 		this.#confirmIn(CONFIRM_MS);
-		this.#alone(async () => {
+		this.#runExclusive(async () => {
 			const subscriber = this.#store.getItem(SUBSCRIBER);
 			if (!subscriber) return;
 			if (subscriber !== this.#owner.user()) await this.#end();
@@ -5745,7 +5745,7 @@ var Push = class {
 		const { href } = new URL(this.#options?.url ?? location.pathname, location.href);
 		return href.replace("%7Broom%7D", "{room}");
 	}
-	#workerToBe() {
+	#workerToRegister() {
 		const { worker = "/muster-sw.js", tokenUrl, actions } = this.#options ?? {};
 		if (typeof worker !== "string" || !tokenUrl) return worker;
 		const url = new URL(worker, location.href);
@@ -5760,19 +5760,20 @@ var Push = class {
 		return url.href;
 	}
 	#registration() {
-		this.#worker ??= activeWorker(this.#workerToBe()).catch((error) => {
+		this.#worker ??= activeWorker(this.#workerToRegister()).catch((error) => {
 			this.#worker = void 0;
 			throw error;
 		});
 		return this.#worker;
 	}
-	#alone(change) {
-		const done = this.#turn.then(() => navigator.locks ? navigator.locks.request("muster.push", change) : change());
-		this.#turn = done.catch(() => {});
-		return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#tell());
+	#runExclusive(change) {
+		const run = () => navigator.locks ? navigator.locks.request("muster.push", change) : change();
+		const done = this.#lastChange.then(run);
+		this.#lastChange = done.catch(() => {});
+		return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#reportState());
 	}
-	#tell() {
-		if (this.#told !== this.state) this.#owner.changed(this.#told = this.state);
+	#reportState() {
+		if (this.#reportedState !== this.state) this.#owner.changed(this.#reportedState = this.state);
 	}
 };
 const failure = (error) => error instanceof MusterError ? error : new MusterError({
@@ -5906,7 +5907,7 @@ const streams = () => typeof Response === "function" && "body" in Response.proto
 var Transports = class {
 	#auto;
 	#first;
-	#other = false;
+	#fellBack = false;
 	#probes = 0;
 	#stop = () => {};
 	constructor(wanted) {
@@ -5914,15 +5915,15 @@ var Transports = class {
 		this.#first = wanted === "sse" ? wanted : "websocket";
 	}
 	get next() {
-		if (!this.#other) return this.#first;
+		if (!this.#fellBack) return this.#first;
 		return this.#first === "sse" ? "websocket" : "sse";
 	}
 	openStream(url, token) {
 		return new Stream(beside(url, "sse"), token);
 	}
 	failed(answered) {
-		this.#other = this.#auto && !answered && !this.#other && streams();
-		return this.#other;
+		this.#fellBack = this.#auto && !answered && !this.#fellBack && streams();
+		return this.#fellBack;
 	}
 	worked(transport, open, back) {
 		this.drop();
@@ -5931,7 +5932,7 @@ var Transports = class {
 		else if (this.#auto) this.#probeLater(open, back);
 	}
 	drop() {
-		this.#other = false;
+		this.#fellBack = false;
 		this.#stop();
 	}
 	#probeLater(open, back) {
@@ -6143,7 +6144,7 @@ var FullClient = class extends Client {
 		this.webPush.seen();
 		this.reader.check();
 	}
-	mend(reason) {
+	discardInvalid(reason) {
 		const field = /^connect\.(\w+)/.exec(reason)?.[1];
 		const { deviceId } = this.#options;
 		if (field === "outbox" && this.#outbox) this.#outbox.forget();

@@ -336,7 +336,7 @@ declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> 
      * loads and watches the profile, and a `profile` event reports each change. If they have none, only `user` is set.
      */
     profile(user: string | undefined): wire.Profile | undefined;
-    /** Calls a listener with a user's profile and with each change. Returns a function that stops. */
+    /** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
     watchProfile(user: string, listener: ProfileListener): () => void;
     /** Replaces this user's profile. The token must list `profile.set` in its `caps`. */
     setProfile({ name, picture, data }: Omit<wire.Profile, "user">): Promise<wire.Profile>;
@@ -1037,7 +1037,7 @@ interface Conversation extends Readonly<Required<Pick<wire.Conversation, "room" 
     /** The last message, without its body. Display its `preview`. */
     readonly last?: Readonly<wire.RoomMessage> | undefined;
 }
-/** The `detail` of the `stale` event: which of the data that you have fetched yourself you should fetch again. */
+/** The `detail` of the `stale` event. It names data that has changed, which you should fetch again if you use it. */
 interface Stale {
     /** `state` is the reply to `room.get`. */
     what: "contacts" | "scheduled" | "pins" | "members" | "state" | "threads" | "notifications";
@@ -3995,15 +3995,15 @@ interface TypingEvent {
     kind?: NonNullable<wire.Typing["kind"]>;
     typing: boolean;
 }
-/** Who is told of what happens to the page that a client is in. In Node nothing does. */
+/** Receives the events of the page that the client runs in. In Node, there are none. */
 interface Reader {
-    /** The user gave input. Unset: the application says so itself. */
+    /** Called on user input. It is unset if the application reports activity itself. */
     input?: (() => void) | undefined;
-    /** The page was hidden, or is seen again. */
+    /** The page was hidden or shown. */
     visibility(): void;
-    /** The network may have changed, or the machine have slept. */
+    /** The network may have changed, or the machine may have slept. */
     change(): void;
-    /** The page goes: for good, or it may be back. */
+    /** The page is unloading. If `kept` is set, it may return from the back/forward cache. */
     hide(kept: boolean): void;
     back(): void;
 }

@@ -17,7 +17,7 @@ var MusterError = class extends Error {
 		if (e.users) this.users = e.users;
 	}
 };
-/** @internal What was thrown, as an error: a function of the application's may throw anything. */
+/** @internal Casts a thrown value to an error. It is unchecked: an application callback may throw anything. */
 const asError = (thrown) => thrown;
 // src/frame.ts
 const FRAME$1 = 65536;
@@ -39,18 +39,18 @@ function decode(frame) {
 	return out;
 }
 /**
-* @internal The text of a command. Of an emoji that was cut in two U+FFFD is sent, as browsers do with text
-* everywhere else: the server refuses half a character, which JSON.stringify writes as an escape.
+* @internal Encodes a command as JSON. Like browsers, it replaces a lone surrogate (half of an emoji) with U+FFFD,
+* because the server rejects the escape that JSON.stringify writes for it.
 */
 const encode = (command) => JSON.stringify(command).replace(/\\(?:u(d[89a-f])..|.)/g, (found, half) => half ? "�" : found);
 /** @internal */
 const size = (text) => new TextEncoder().encode(text).length;
 const nested = (value) => value && typeof value === "object" ? 1 + Math.max(0, ...Object.values(value).map(nested)) : 0;
 /**
-* @internal Why a command cannot be sent at all: the server would close the socket for it, and again for each
-* repetition.
+* @internal Returns an error if a command is too large or too deeply nested. Sending it would make the server close the
+* socket, on every retry.
 */
-function fault(text, what) {
+function checkLimits(text, what) {
 	if (text.length * 3 > FRAME$1 && size(text) > FRAME$1) return new MusterError({
 		code: 125,
 		name: "TOO_LARGE",
@@ -476,7 +476,7 @@ function subjectsOf({ method, params }) {
 		user && "some user"
 	]];
 }
-/** @internal Returns whether a write that another page has saved has lost its purpose. */
+/** @internal Returns whether a write that another page has saved has expired. */
 function isObsolete({ method, params, local, takesSeat, at, cancelled }, now) {
 	if (local && now - at > DAY_MS) return true;
 	const { expiry, expiresIf, expiresUnless } = rulesOf(method);
@@ -542,9 +542,9 @@ function verdict(code, canRefresh) {
 	if (code === 4013 && !canRefresh) return "final";
 	return code >= 4500 && code <= 4999 ? "final" : "retry";
 }
-/** @internal Why a signal has aborted. Those of React Native do not say. */
+/** @internal Returns a signal's abort reason, or an AbortError in React Native, whose signals have none. */
 const reasonOf = (signal) => signal.reason ?? Object.assign(/* @__PURE__ */ new Error("aborted"), { name: "AbortError" });
-/** @internal A promise that rejects when the signal aborts. */
+/** @internal Wraps a promise so that it rejects when the signal aborts. */
 function abortable(promise, signal) {
 	if (!signal) return promise;
 	return new Promise((resolve, reject) => {
@@ -652,7 +652,7 @@ var Lobby = class extends Target {
 	#muster;
 	#client;
 	#onLeft;
-	#since;
+	#buffered;
 	#stale = false;
 	#launch;
 	id;
@@ -672,7 +672,7 @@ var Lobby = class extends Target {
 		this.#onLeft = onLeft;
 		this.id = state.room;
 		this.state = state;
-		this.#launched();
+		this.#checkLaunch();
 	}
 	/** The lobby's phase, join code, game address and other status fields. */
 	get status() {
@@ -694,7 +694,7 @@ var Lobby = class extends Target {
 	until(holds) {
 		return new Promise((resolve, reject) => {
 			const done = new AbortController();
-			const look = () => {
+			const check = () => {
 				if (holds(this)) resolve();
 				else if (this.left) reject(new MusterError({
 					name: "LEFT",
@@ -707,8 +707,8 @@ var Lobby = class extends Target {
 				"change",
 				"messages",
 				"left"
-			]) this.addEventListener(type, look, { signal: done.signal });
-			look();
+			]) this.addEventListener(type, check, { signal: done.signal });
+			check();
 		});
 	}
 	/** Moves to a seat of another type, such as a team or `spectator`. The owner can pass a list of atomic moves. */
@@ -717,11 +717,11 @@ var Lobby = class extends Target {
 			moves: to,
 			term: this.status.term
 		};
-		return this.#do("lobby.seat", what);
+		return this.#write("lobby.seat", what);
 	}
 	/** Applies JSON merge patches to the user's seat data. Everyone sees `public`, and only this user sees `self`. */
 	async setData(data) {
-		await this.#do("lobby.seat", { data });
+		await this.#write("lobby.seat", { data });
 		if (data.self !== void 0) this.refresh();
 	}
 	/**
@@ -729,14 +729,14 @@ var Lobby = class extends Target {
 	* rules or the user's team, and {@link Lobby#state} does not show that yet.
 	*/
 	ready(ready = true) {
-		return this.#do("lobby.ready", {
+		return this.#write("lobby.ready", {
 			ready,
 			seen: this.state.head
 		});
 	}
 	/** Leaves the lobby and frees the seat. */
 	async quit() {
-		await this.#do("room.quit", {}).catch((error) => {
+		await this.#write("room.quit", {}).catch((error) => {
 			if (!this.left) throw error;
 		});
 		this.over("left");
@@ -759,14 +759,14 @@ var Lobby = class extends Target {
 	}
 	/** Allows users to join, and sends an invite to their outboxes. */
 	invite(users, how = {}) {
-		return this.#do("lobby.invite", {
+		return this.#write("lobby.invite", {
 			users,
 			...how
 		});
 	}
 	/** Reserves seats for all of the users, or for none if they don't all fit. */
 	reserve(users, how = {}) {
-		return this.#do("lobby.reserve", {
+		return this.#write("lobby.reserve", {
 			users,
 			...how
 		});
@@ -777,14 +777,14 @@ var Lobby = class extends Target {
 	}
 	/** Starts the countdown, or the ready check that precedes it. Pass `cancel` to stop either. Owner only. */
 	start(how = {}) {
-		return this.#do("lobby.start", {
+		return this.#write("lobby.start", {
 			term: this.status.term,
 			seen: this.state.head,
 			...how
 		});
 	}
 	kick(user, how = {}) {
-		return this.#do("room.remove", {
+		return this.#write("room.remove", {
 			term: this.status.term,
 			users: [user],
 			...how
@@ -792,21 +792,21 @@ var Lobby = class extends Target {
 	}
 	/** Updates the lobby's `settings`, such as `{ lobby: { locked: true } }`, and its `document`. */
 	set(change) {
-		return this.#do("room.set", {
+		return this.#write("room.set", {
 			term: this.status.term,
 			...change
 		});
 	}
 	/** Transfers ownership to another member. */
 	handOver(user) {
-		return this.#do("lobby.owner", {
+		return this.#write("lobby.owner", {
 			term: this.status.term,
 			user
 		});
 	}
 	/** Closes the lobby for everyone. */
 	async close() {
-		await this.#do("room.end", {});
+		await this.#write("room.end", {});
 		this.over("closed");
 	}
 	/**
@@ -814,12 +814,12 @@ var Lobby = class extends Target {
 	* for backfill, or `end` the game.
 	*/
 	serve(what = {}) {
-		return this.#do("lobby.server", {
+		return this.#write("lobby.server", {
 			launch: this.status.launch,
 			...what
 		});
 	}
-	async #do(method, params) {
+	async #write(method, params) {
 		await this.#client.write(method, {
 			...params,
 			room: this.id
@@ -827,48 +827,50 @@ var Lobby = class extends Target {
 	}
 	/** @internal Applies an entry: when it is pushed, and again from the log, because pushes can have gaps. */
 	apply(entry, pushed) {
-		this.#since?.push(entry);
+		this.#buffered?.push(entry);
 		const { head = 0, role } = this.state;
 		if (entry.offset <= head || this.left) return;
 		const own = entry.members?.find((change) => change.user === this.#muster.user);
-		if (entry.offset === head + 1) this.#become(applied(this.state, entry, this.#muster.user), entry);
+		if (entry.offset === head + 1) this.#setState(applied(this.state, entry, this.#muster.user), entry);
 		if (entry.ended) return this.over("closed");
 		if (own && !own.seat) return this.over(own.reason ?? "gone");
 		const gap = entry.offset > head + 1 && !pushed;
-		const untold = role !== this.state.role || role === "owner" && entry.changed?.document;
-		if (gap || untold || entry.erased || entry.reload) this.refresh();
+		const hasHiddenChange = role !== this.state.role || role === "owner" && entry.changed?.document;
+		if (gap || hasHiddenChange || entry.erased || entry.reload) this.refresh();
 	}
-	/** @internal In another epoch, the log may lack entries that were applied. */
+	/** @internal Fetches a snapshot if the epoch has changed, because the log may have lost entries that were applied. */
 	checkEpoch(epoch) {
 		if (epoch !== this.state.epoch) this.refresh();
 	}
-	/** @internal Fetches the snapshot that a closed client, or one with a restricted token, could not. */
+	/**
+	* @internal Fetches the snapshot if an earlier attempt failed because the client was closed or its token restricted.
+	*/
 	resume() {
 		if (this.#stale) this.refresh();
 	}
 	/** @internal Fetches a snapshot. */
 	refresh() {
 		this.#stale = true;
-		if (!this.#since) this.#fetch();
+		if (!this.#buffered) this.#fetch();
 	}
 	async #fetch() {
 		try {
 			while (this.#stale && !this.left) {
 				this.#stale = false;
-				this.#since = [];
+				this.#buffered = [];
 				let state = await request(this.#client.session, "room.get", { room: this.id });
 				if (!state.lobby) return this.over("gone");
-				for (const entry of this.#since.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
-				if (!this.left) this.#become(state);
+				for (const entry of this.#buffered.sort((a, b) => a.offset - b.offset)) if (entry.offset === (state.head ?? 0) + 1) state = applied(state, entry, this.#muster.user);
+				if (!this.left) this.#setState(state);
 			}
 		} catch (error) {
 			if (asError(error).code && this.#client.session.begun) this.refused(asError(error));
 			else this.#stale = true;
 		} finally {
-			this.#since = void 0;
+			this.#buffered = void 0;
 		}
 	}
-	#become(state, entry) {
+	#setState(state, entry) {
 		const before = this.status.went_at;
 		this.state = state;
 		this.emit("change", {
@@ -877,16 +879,16 @@ var Lobby = class extends Target {
 		});
 		const { went, went_at } = this.status;
 		if (went && went_at !== before) this.emit("went", { room: went });
-		this.#launched();
+		this.#checkLaunch();
 	}
-	#launched() {
+	#checkLaunch() {
 		const { phase, launch } = this.status;
 		if (phase !== "in_game" || launch === this.#launch || !this.me) return;
 		this.#launch = launch;
 		const runs = () => !this.left && this.status.phase === "in_game" && this.status.launch === launch;
 		this.token().then((token) => runs() && this.emit("launch", token), (error) => runs() && this.#client.error(error));
 	}
-	/** @internal The server does not show it to this user any more. */
+	/** @internal Handles the user losing access to the lobby. */
 	refused({ name }) {
 		if (name === "PERMISSION_DENIED") this.#stale = true;
 		else this.over(name === "EXPIRED" ? "closed" : "gone");
@@ -939,7 +941,7 @@ function withFields(message, fields) {
 	for (const [key, value] of Object.entries(fields)) if (value === void 0 || key === "reactions" && !fields.reactions?.length) delete copy[key];
 	return copy;
 }
-/** @internal Returns a message after an entry, or the same object if the entry concerns other messages. */
+/** @internal Returns a message with an entry applied, or the same object if the entry does not affect it. */
 function amended(m, entry, pushed) {
 	const { edits, body, preview, text, deleted, edited_at, reply_to, reply_number = 0 } = entry;
 	if (edits === m.offset) return withFields(m, {
@@ -977,7 +979,7 @@ const BLOCK = {
 	ids: 100,
 	bytes: 32768
 };
-/** Reads the relations of the user, page by page. */
+/** Fetches all pages of the user's contacts, requests and blocks. */
 async function listContacts(muster) {
 	const all = [];
 	for (;;) {
@@ -987,7 +989,7 @@ async function listContacts(muster) {
 		if (!more || !contacts.length) return all;
 	}
 }
-/** Blocks or unblocks as many users as there is room for. The error names the others. */
+/** Blocks or unblocks users. At the block limit, the error lists the users who did not fit. */
 async function setBlocks(writes, change, users) {
 	const parts = portions(users, BLOCK).map((part) => writes.add("block", { [change]: part }));
 	let over;
@@ -1460,7 +1462,7 @@ async function putWithFetch({ url, headers, data, signal }) {
 }
 // src/tab.ts
 const DUPLICATE_MS = 300;
-/** @internal 128 random bits in hex. crypto.randomUUID would need a secure context. */
+/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 function newId() {
 	const bytes = /* @__PURE__ */ new Uint8Array(16);
 	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
@@ -1470,9 +1472,11 @@ function newId() {
 function messageId(ms) {
 	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
-/** @internal The time of a UUIDv7, in Unix ms. */
+/** @internal Returns the time of a UUIDv7 in Unix milliseconds. */
 const messageTime = (id) => parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
-/** @internal What outlives a page in its tab: device id, session id, attempt. A copied tab gets an id of its own. */
+/**
+* @internal Stores the device ID, session ID and attempt number across reloads. A duplicated tab gets a new device ID.
+*/
 var Tab = class {
 	#store;
 	#channel;
@@ -1492,22 +1496,22 @@ var Tab = class {
 		if (value) this.#store.setItem(key, value);
 		else this.#store.removeItem(key);
 	}
-	/** A number above that of every try before; the highest attempt of a session wins. */
+	/** Returns an attempt number above all earlier ones. The server gives the session to the highest attempt. */
 	attempt() {
 		const next = Number(this.get("attempt")) + 1;
 		const n = Math.max(Date.now(), Number.isSafeInteger(next) ? next : 0);
 		this.set("attempt", String(n));
 		return n;
 	}
-	/** Whether this tab is the device that the application names, or one that {@link Tab#beside} it. */
+	/** Returns whether this tab's device ID is `named`, or was derived from it by {@link Tab#beside}. */
 	is(named) {
 		return this.device === named || this.device.startsWith(`${named.slice(0, 100)}=`);
 	}
-	/** An id for a tab whose application gives the same one to others. */
+	/** Returns a unique device ID for a tab whose `deviceId` option is also used by other tabs. */
 	static beside(named) {
 		return `${named.slice(0, 100)}=${newId().slice(0, 16)}`;
 	}
-	/** Starts over as another device, by default one that nobody knows. */
+	/** Switches to another device ID, by default a new one, and discards the session. */
 	renew(device = newId()) {
 		this.renewed = this.device !== "";
 		this.device = device;
@@ -1515,9 +1519,8 @@ var Tab = class {
 		this.set("session", "");
 	}
 	/**
-	* Settles which device this tab is: the stored one, if the page before in this tab let
-	* go of it (a reload), or if no other tab answers that it is that device. If one does,
-	* this tab is a copy of it.
+	* Determines this tab's device ID. It keeps the saved ID if the previous page released it (a reload), or if no other
+	* tab reports using it. Otherwise this tab is a duplicate, and gets a new ID.
 	*/
 	async claim() {
 		const free = this.get("free");
@@ -1550,7 +1553,7 @@ var Tab = class {
 		channel.unref?.();
 		return channel;
 	}
-	/** Stops answering for the device. */
+	/** Stops answering other tabs' questions about the device ID. */
 	release() {
 		this.#channel?.close();
 		this.#channel = void 0;
@@ -1574,7 +1577,7 @@ var Files = class {
 	constructor(session) {
 		this.#session = session;
 	}
-	/** A single node returns only a path. React Native's `URL` cannot resolve one. */
+	/** Makes a URL absolute, because a single node returns only a path. React Native's `URL` cannot do this. */
 	#resolve(url) {
 		const [origin = ""] = /^https?:\/\/[^/?#]*/.exec(this.#session.url.replace(/^ws/, "http")) ?? [];
 		return url.startsWith("/") ? origin + url : url;
@@ -2010,7 +2013,7 @@ var Log = class {
 		};
 		this.#setPosition();
 	}
-	/** Stops showing the log. The cursor goes on if the room is one of the user's conversations. */
+	/** Stops showing the log. The cursor keeps advancing if the room is one of the user's conversations. */
 	close() {
 		this.view?.window.clear();
 		this.view = void 0;
@@ -2299,7 +2302,7 @@ var Logs = class {
 		if (waiting.length >= BATCH$1.min && this.#noBatchesOn !== conn) this.#fetchBatch(conn, waiting.slice(0, BATCH$1.max));
 		else for (const log of waiting) this.#fetchOne(conn, log);
 	}
-	/** Marks a log as being read, and returns the function that takes the result. */
+	/** Marks a log as being read, and returns the function that handles the result. */
 	#begin(conn, log) {
 		const after = log.readAfter;
 		this.#due.delete(log);
@@ -2397,7 +2400,7 @@ var Receipts = class {
 			...ticks,
 			room
 		});
-		if (head > acked) this.got(room, head);
+		if (head > acked) this.markReceived(room, head);
 	}
 	push({ room = "", delivered = 0, read = 0 }) {
 		const known = this.#rooms.get(room) ?? { ticks: NONE };
@@ -2415,7 +2418,7 @@ var Receipts = class {
 		this.#rooms.delete(room);
 		if (had !== NONE) this.#changed(room, NONE);
 	}
-	got(room, offset) {
+	markReceived(room, offset) {
 		if (!this.#rooms.has(room)) return;
 		this.#owed.set(room, Math.max(offset, this.#owed.get(room) ?? 0));
 		this.#timer ??= setTimeout(() => this.#ack(), 0);
@@ -2430,16 +2433,16 @@ var Receipts = class {
 		if (!conn || !rooms.length) return;
 		for (const { room } of rooms) this.#owed.delete(room);
 		conn.call("ack", { rooms }).catch(({ retryable }) => {
-			if (retryable) for (const { room, offset } of rooms) this.got(room, offset);
+			if (retryable) for (const { room, offset } of rooms) this.markReceived(room, offset);
 		});
 	}
-	/** The client was closed: it goes on to show the ticks, and the next connect says what is owed. */
+	/** Stops acknowledging when the client closes. The ticks stay, and the next connection finds the missing acks. */
 	end() {
 		clearTimeout(this.#timer);
 		this.#timer = void 0;
 		this.#owed.clear();
 	}
-	/** Another user is connected. */
+	/** Forgets all ticks, because the user has changed. */
 	clear() {
 		this.end();
 		for (const room of [...this.#rooms.keys()]) this.remove(room);
@@ -2609,7 +2612,7 @@ var Chat = class {
 		const { room, offset, members, changed, edits } = entry;
 		this.conversations.count(entry, true);
 		this.#client.entryDelivered(entry);
-		if (entry.body !== void 0) this.receipts.got(room, offset);
+		if (entry.body !== void 0) this.receipts.markReceived(room, offset);
 		if (outdatedBy(entry)) this.#invalidateRoom(room, ROOM_COPIES);
 		if (members || entry.asks) this.#invalidateRoom(room, ["members"]);
 		if (members || changed) this.#invalidateRoom(room, ["state"]);
@@ -2819,7 +2822,7 @@ var Claims = class {
 	lose() {
 		for (const held of this.#held.values()) held.lost = true;
 	}
-	/** Compares the claims with those that the server has. */
+	/** Reconciles the tracked claims with the server's active claims. */
 	compare(active) {
 		for (const [id, held] of this.#held) if (active?.some((c) => c.id === id)) held.lost = false;
 		else if (!held.lost) this.#held.delete(id);
@@ -2878,7 +2881,7 @@ function listen(reader, signal, app) {
 	on(globalThis, "pageshow", (e) => e.persisted ? reader.back() : reader.change());
 	if (globalThis.document) watchClock(() => reader.change(), signal);
 }
-/** Sees that the machine has slept: the clock has gone on without the timers. */
+/** Calls `slept` when the clock has advanced much further than the timers, which means that the machine slept. */
 function watchClock(slept, signal) {
 	let last = Date.now();
 	const timer = setInterval(() => {
@@ -2889,39 +2892,41 @@ function watchClock(slept, signal) {
 	signal.addEventListener("abort", () => clearInterval(timer), { once: true });
 }
 // src/device.ts
-/** @internal Which device and session this client is, also if the application names one device in several tabs. */
+/**
+* @internal Manages the client's device ID and session ID, including when several tabs use the same `deviceId` option.
+*/
 var Device = class {
 	#named;
-	#shown;
+	#facade;
 	#changed;
 	#bound = false;
 	tab;
-	/** @param changed It is another device now: one that the application has named, or one that nobody knows. */
+	/** @param changed Called when the device ID changes, with whether the new ID comes from the `deviceId` option. */
 	constructor(store, named, shown, changed) {
 		this.tab = new Tab(store);
 		this.#named = named;
-		this.#shown = shown;
+		this.#facade = shown;
 		this.#changed = changed;
 		this.recall();
 	}
 	get id() {
 		return this.#named && !this.tab.is(this.#named) ? this.#named : this.tab.device;
 	}
-	/** Settles which device this is. Only one without a name has to be waited for: it asks the other tabs. */
+	/** Determines the device ID. Without the `deviceId` option, it asks the other tabs and returns a promise. */
 	claim() {
 		if (!this.#named) return this.tab.claim();
 		if (!this.tab.is(this.#named)) this.tab.renew(this.#named);
 	}
 	/** Resumes the saved session, unless it belongs to another tab that shares the storage. */
 	recall() {
-		this.#shown.sessionId = this.tab.get("device") === this.tab.device && this.tab.get("session") || "";
+		this.#facade.sessionId = this.tab.get("device") === this.tab.device && this.tab.get("session") || "";
 	}
-	/** Stores the session; "": there is none. */
+	/** Saves the session ID, or "" for no session. */
 	keep(session) {
-		this.#shown.sessionId = session;
+		this.#facade.sessionId = session;
 		this.#save("");
 	}
-	/** Leaves the device and its session to the next page. */
+	/** Releases the device and its session, so that the next page in this tab can resume them. */
 	release() {
 		this.tab.release();
 		this.#save("1");
@@ -2929,23 +2934,26 @@ var Device = class {
 	/** Saves all three values together, because other tabs overwrite them if they share the storage. */
 	#save(free) {
 		this.tab.set("device", this.tab.device);
-		this.tab.set("session", this.#shown.sessionId);
+		this.tab.set("session", this.#facade.sessionId);
 		this.tab.set("free", free);
 	}
-	/** What connect says of it. */
+	/** Returns the fields of `connect` that identify the device and session. */
 	declare() {
 		if (this.#bound && this.#named && this.tab.device !== this.#named) this.become(this.#named);
 		return {
 			device_id: this.id,
-			session_id: this.#shown.sessionId || void 0,
+			session_id: this.#facade.sessionId || void 0,
 			attempt: this.tab.attempt()
 		};
 	}
-	/** A connect was refused. */
+	/** Handles a rejected `connect`. */
 	refused(reason) {
 		if (reason === "the token is for another device") this.#bound = true;
 	}
-	/** Another client has this session. Returns when to go on with a new one: "later" is when the page is seen. */
+	/**
+	* Handles another client taking over the session. Returns when to start a new session: "later" means when the page
+	* becomes visible.
+	*/
 	replaced() {
 		if (this.#bound) return "later";
 		this.become(this.#named && Tab.beside(this.#named));
@@ -2954,25 +2962,28 @@ var Device = class {
 	/** Starts over as another device, by default one with a new ID. */
 	become(device) {
 		this.tab.renew(device);
-		this.#shown.sessionId = "";
+		this.#facade.sessionId = "";
 		this.#changed(!!device);
 	}
 };
 // src/input.ts
 const ACTIVITY_MS = 3e4;
-/** @internal Whether the user is there: the last input, whether the page is seen, and what the server knows of both. */
+/** @internal Tracks the user's last input and the page's visibility, and reports both to the server. */
 var Input = class {
 	#conn;
 	#hidden;
 	#at = Date.now();
 	/** Set by `away`, until the next input. */
 	isAway = false;
-	#toldAt = 0;
+	#reportedAt = 0;
 	constructor(conn, hidden) {
 		this.#conn = conn;
 		this.#hidden = hidden;
 	}
-	/** Notes what the user did. Of a command the server knows; a reconnect has to say how long ago it was. */
+	/**
+	* Records user input without reporting it. The server sees the command that it causes, but a reconnect needs its
+	* time.
+	*/
 	note() {
 		this.#at = Date.now();
 		this.isAway = false;
@@ -2981,28 +2992,28 @@ var Input = class {
 	get idleMs() {
 		return Math.max(0, Date.now() - this.#at);
 	}
-	/** Notes input that is no command, and tells of it at most once in 30 s. */
+	/** Records input that causes no command, and reports it at most once every 30 s. */
 	activity() {
 		this.note();
 		const conn = this.#conn();
-		if (conn && Math.abs(this.#at - this.#toldAt) >= ACTIVITY_MS) this.#tell(conn);
+		if (conn && Math.abs(this.#at - this.#reportedAt) >= ACTIVITY_MS) this.#report(conn);
 	}
-	#tell(conn) {
-		this.#toldAt = this.#at;
+	#report(conn) {
+		this.#reportedAt = this.#at;
 		conn.send({ activity: {} });
 	}
 	away() {
-		this.#toldAt = 0;
+		this.#reportedAt = 0;
 		this.isAway = true;
 	}
-	/** The page may have been hidden or shown. */
+	/** Reports the page's visibility if it has changed. */
 	visibility() {
 		const conn = this.#conn();
 		if (!conn || conn.inactive === this.#hidden()) return;
 		conn.inactive = this.#hidden();
 		conn.send({ client_state: { inactive: this.#hidden() } });
 	}
-	/** What connect says of it. */
+	/** Returns the activity fields of `connect`. */
 	declare(conn) {
 		conn.inactive = this.#hidden();
 		conn.inputAt = this.#at;
@@ -3012,52 +3023,55 @@ var Input = class {
 			inactive: conn.inactive || void 0
 		};
 	}
-	/** The server has taken that connect. */
+	/** Records that the server has accepted the fields from `declare`. */
 	declared(conn) {
-		this.#toldAt = conn.inputAt;
+		this.#reportedAt = conn.inputAt;
 	}
-	/** Tells what has changed since that connect was sent. */
+	/** Reports the changes since `connect` was sent. */
 	catchUp(conn) {
 		this.visibility();
-		if (this.#at > conn.inputAt) this.#tell(conn);
+		if (this.#at > conn.inputAt) this.#report(conn);
 	}
 };
 // src/conn.ts
-/** @internal How long an answer may take. */
+/** @internal The timeout for a reply. */
 const ANSWER_MS = 1e4;
-/** @internal Close codes that follow what the server, or a proxy before it, cannot read. */
+/** @internal The close codes for a frame that the server or a proxy cannot parse. */
 const UNREADABLE = [
 	1007,
 	1009,
 	4001,
 	4002
 ];
-/** @internal The close code for more commands than the server takes. */
+/** @internal The close code for exceeding the server's rate limit. */
 const TOO_FAST = 4008;
 const BAD_REQUEST$2 = 107;
 const RATE_LIMITED = 111;
-const WHOLE = ["room.enter", "lobby.list"];
+const SYNC_REPLIES = ["room.enter", "lobby.list"];
 const PING_MS = 1e3;
 const ALIVE_MS = 2e3;
-/** What a command sets, so that the last one about it counts; "": nothing. */
+/** Returns a key for the state that a last-write-wins command sets, or "" for any other command. */
 function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
 	return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
-/** @internal Of a command that was held back for the rate when its socket went: it is for the next one. */
+/**
+* @internal The error of a command that the rate limit had delayed when its socket closed. Resend it on the next
+* socket.
+*/
 var HeldBack = class extends MusterError {};
-/** @internal One socket: commands and their replies, and the watchdog. */
+/** @internal Wraps one socket. It matches replies to commands, and detects an unresponsive server. */
 var Conn = class {
 	#ws;
-	#on;
+	#listener;
 	#pace;
 	#calls = /* @__PURE__ */ new Map();
 	#id = 0;
-	#pings = 0;
-	#heard = 0;
-	#spoke = 0;
-	#dog;
-	#doubted = false;
+	#pingIntervalMs = 0;
+	#receivedAt = 0;
+	#sentAt = 0;
+	#watchdog;
+	#probing = false;
 	asked = /* @__PURE__ */ new Set();
 	unasked = /* @__PURE__ */ new Set();
 	entered = /* @__PURE__ */ new Map();
@@ -3065,7 +3079,7 @@ var Conn = class {
 	inputAt = 0;
 	followed = false;
 	openedAt = 0;
-	parting = null;
+	closeNotice = null;
 	/** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
 	cause = "";
 	/** The protocol revision of the server. It is 0 for servers that predate the field. */
@@ -3075,69 +3089,69 @@ var Conn = class {
 	constructor(ws, pace, on) {
 		this.#ws = ws;
 		this.#pace = pace;
-		this.#on = on;
+		this.#listener = on;
 		ws.onopen = () => {
-			this.#hear();
+			this.#resetWatchdog();
 			on.open(this);
 		};
-		ws.onmessage = (e) => this.#frame(e.data);
+		ws.onmessage = (e) => this.#onFrame(e.data);
 		ws.onclose = (e) => this.end(e.code, e.reason);
 		ws.onerror = (e) => {
 			this.cause ||= e?.message || e?.error?.code || "";
 		};
-		this.#hear();
+		this.#resetWatchdog();
 	}
-	/** From now on the server is doubted when a ping is missing. */
+	/** Starts expecting a ping at this interval. A missing ping triggers a liveness check. */
 	expectPings(ms) {
-		this.#pings = ms || 2e4;
-		this.#hear();
+		this.#pingIntervalMs = ms || 2e4;
+		this.#resetWatchdog();
 	}
 	/**
-	* Starts the wait for the next frame. As a frame starts it, browsers keep to the time in hidden tabs, too;
-	* timers that timers start run there once a minute.
+	* Restarts the watchdog. Browsers run a timer on time in a hidden tab if an incoming frame started it, but only once
+	* a minute if another timer did.
 	*/
-	#hear() {
-		this.#heard = Date.now();
-		this.#doubted = false;
-		this.#wait(this.#pings ? this.#pings + PING_MS : ANSWER_MS, () => this.#doubt());
+	#resetWatchdog() {
+		this.#receivedAt = Date.now();
+		this.#probing = false;
+		this.#setWatchdog(this.#pingIntervalMs ? this.#pingIntervalMs + PING_MS : ANSWER_MS, () => this.#probe());
 	}
-	#wait(ms, then) {
-		clearTimeout(this.#dog);
-		this.#dog = setTimeout(then, ms);
+	#setWatchdog(ms, then) {
+		clearTimeout(this.#watchdog);
+		this.#watchdog = setTimeout(then, ms);
 	}
-	/** Something may have happened to the connection: if nothing comes for 2 s it is lost. */
+	/** Checks that the connection is alive, and closes it unless a frame arrives within 2 s. */
 	check() {
-		if (this.#ws.readyState === 0 || this.#pings) this.#doubt();
+		if (this.#ws.readyState === 0 || this.#pingIntervalMs) this.#probe();
 	}
-	#doubt() {
-		if (this.#doubted) return;
-		this.#doubted = true;
+	#probe() {
+		if (this.#probing) return;
+		this.#probing = true;
 		const silent = () => this.end(4012, "the server stopped responding");
-		const left = this.#pings + ANSWER_MS - (Date.now() - this.#heard);
+		const left = this.#pingIntervalMs + ANSWER_MS - (Date.now() - this.#receivedAt);
 		if (left <= 0) return silent();
-		this.#wait(Math.min(left, ALIVE_MS), silent);
-		if (this.#pings) this.call("ping", {}).catch(() => {});
+		this.#setWatchdog(Math.min(left, ALIVE_MS), silent);
+		if (this.#pingIntervalMs) this.call("ping", {}).catch(() => {});
 	}
 	forget(user) {
 		if (this.asked.delete(user)) this.unasked.add(user);
 	}
 	send(command) {
 		const text = encode(command);
-		const why = fault(text, Object.keys(command).join());
-		if (why) this.#on.stray(why);
+		const why = checkLimits(text, Object.keys(command).join());
+		if (why) this.#listener.strayError(why);
 		else this.#write(text);
 	}
-	/** Sends what is of the moment, unless the rate has no room for it. */
+	/** Sends a transient command, such as `typing`, or drops it if the rate limit is exhausted. */
 	offer(command) {
-		if (this.#pace.slip()) this.send(command);
+		if (this.#pace.allowTransient()) this.send(command);
 	}
 	#write(text) {
-		this.#spoke = Date.now();
+		this.#sentAt = Date.now();
 		if (this.#ws.readyState === 1) this.#ws.send(text);
 	}
 	/**
-	* Sends a command. With onPart the answer may come in parts, each given to it, the
-	* last one marked done; otherwise the promise has the one reply.
+	* Sends a command and resolves to its reply. With `onPart`, the reply may arrive in parts: each is passed to
+	* `onPart`, and the last one has `done` set.
 	*/
 	call(method, params, onPart, options) {
 		const id = ++this.#id;
@@ -3146,7 +3160,7 @@ var Conn = class {
 			[method]: params,
 			...options?.envelope
 		});
-		const why = fault(text, method);
+		const why = checkLimits(text, method);
 		if (why) return Promise.reject(why);
 		const subject = subjectOf(method, params);
 		return new Promise((resolve, reject) => {
@@ -3164,13 +3178,13 @@ var Conn = class {
 				onPart
 			};
 			this.#calls.set(id, call);
-			if (method === "connect") this.#ask(id);
+			if (method === "connect") this.#transmit(id);
 			else this.#queue(id, call);
 		});
 	}
 	#queue(id, { background, method, urgent }) {
 		const exempt = SKIPS_BACKOFF.includes(method);
-		const send = (round) => this.#ask(id, exempt ? void 0 : round);
+		const send = (round) => this.#transmit(id, exempt ? void 0 : round);
 		this.#pace.run({
 			send,
 			urgent: exempt ? () => true : urgent
@@ -3180,8 +3194,11 @@ var Conn = class {
 	flush() {
 		this.#pace.go();
 	}
-	/** Says a command again after a time, and behind it the later ones about its subject: they may have overtaken it. */
-	#repeat(first, subject, ms) {
+	/**
+	* Resends a rate-limited command after a delay. Later commands with the same subject may have overtaken it, so they
+	* are resent too.
+	*/
+	#resend(first, subject, ms) {
 		this.#pace.pause(ms);
 		for (const [old, call] of [...this.#calls]) {
 			if (old < first || call.subject !== subject) continue;
@@ -3196,7 +3213,7 @@ var Conn = class {
 			this.#queue(id, call);
 		}
 	}
-	#ask(id, round) {
+	#transmit(id, round) {
 		const call = this.#calls.get(id);
 		if (!call || call.wanted?.() === false) {
 			this.#calls.delete(id);
@@ -3213,7 +3230,7 @@ var Conn = class {
 		this.#write(call.text);
 		return true;
 	}
-	/** Another socket follows: gives back the commands that wait for their turn, or all. */
+	/** Rejects the unsent calls, or all calls, with HeldBack, so that they are resent on the next socket. */
 	handOver(all = false) {
 		const held = new HeldBack({
 			name: "DISCONNECTED",
@@ -3226,14 +3243,14 @@ var Conn = class {
 	end(code, reason = "") {
 		this.handOver(code === TOO_FAST);
 		this.discard(void 0, UNREADABLE.includes(code) ? `connection closed with code ${code} ${reason}` : "");
-		this.#on.lost(this, code, reason);
+		this.#listener.lost(this, code, reason);
 	}
 	/**
-	* Closes the socket and reports nothing. Browsers refuse to say 1001 for a page; it
-	* is what they send themselves when the page goes.
+	* Closes the socket without notifying the listener. Browsers reject the close code 1001 from a script, but send it
+	* themselves when the page unloads.
 	*/
 	discard(code, unreadable = "") {
-		clearTimeout(this.#dog);
+		clearTimeout(this.#watchdog);
 		const ws = this.#ws;
 		ws.onopen = ws.onmessage = ws.onclose = null;
 		try {
@@ -3255,26 +3272,26 @@ var Conn = class {
 		this.#calls.delete(id);
 		how(call);
 	}
-	#frame(data) {
-		this.#hear();
+	#onFrame(data) {
+		this.#resetWatchdog();
 		for (const m of decode(data)) try {
-			this.#message(m);
+			this.#onMessage(m);
 		} catch (error) {
-			this.#on.stray(new MusterError({
+			this.#listener.strayError(new MusterError({
 				name: "BAD_MESSAGE",
 				message: `invalid message from the server: ${error.message}`
 			}));
 		}
-		if (this.#pings && Date.now() - this.#spoke >= this.#pings + PING_MS) this.send(this.#on.pong(this));
+		if (this.#pingIntervalMs && Date.now() - this.#sentAt >= this.#pingIntervalMs + PING_MS) this.send(this.#listener.pong(this));
 		this.#pace.go();
 	}
-	#message(m) {
-		if (m.id) this.#answer(m.id, m);
-		else if (m.push) this.#on.push(this, m.push);
-		else if (m.error) this.#on.stray(new MusterError(m.error));
-		else if (!Object.keys(m).length) this.send(this.#on.pong(this));
+	#onMessage(m) {
+		if (m.id) this.#onReply(m.id, m);
+		else if (m.push) this.#listener.push(this, m.push);
+		else if (m.error) this.#listener.strayError(new MusterError(m.error));
+		else if (!Object.keys(m).length) this.send(this.#listener.pong(this));
 	}
-	#answer(id, m) {
+	#onReply(id, m) {
 		const call = this.#calls.get(id);
 		if (!call) return;
 		const { error } = m;
@@ -3282,7 +3299,7 @@ var Conn = class {
 		if (error?.code === RATE_LIMITED && this.openedAt) {
 			call.sent = false;
 			const ms = error.retry_after_ms ?? 1e3;
-			if (call.subject) return this.#repeat(id, call.subject, ms);
+			if (call.subject) return this.#resend(id, call.subject, ms);
 			clearTimeout(call.timer);
 			call.timer = setTimeout(() => this.#queue(id, call), ms);
 			return;
@@ -3290,7 +3307,7 @@ var Conn = class {
 		if (error && call.method === "connect") this.cause = error.message;
 		if (error?.code === BAD_REQUEST$2 && call.method === "connect") {
 			this.#settle(id, (c) => c.reject(new MusterError(error)));
-			this.parting = {
+			this.closeNotice = {
 				code: error.code,
 				reason: error.message ?? "",
 				reconnect: false
@@ -3300,7 +3317,7 @@ var Conn = class {
 		if (error) return this.#settle(id, (c) => c.reject(new MusterError(error)));
 		const body = m[call.method] ?? {};
 		call.onPart?.(body);
-		if (!call.onPart || body.done || WHOLE.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
+		if (!call.onPart || body.done || SYNC_REPLIES.includes(call.method)) this.#settle(id, (c) => c.resolve(body));
 	}
 };
 // src/overload.ts
@@ -3318,7 +3335,7 @@ var Overload = class {
 	#jitter = 0;
 	#until = 0;
 	#suspect = "";
-	/** Counts the waits. Commands that were sent before the last one began say nothing new about the server. */
+	/** Counts the waits. A reply to a command from an earlier round reveals nothing new about the server's load. */
 	round = 1;
 	/** Returns how long commands must still wait. */
 	delay() {
@@ -3328,7 +3345,7 @@ var Overload = class {
 	sent() {
 		this.#until = performance.now() + PROBE_MS$1;
 	}
-	/** Takes the answer to a command that was sent in `round`, and returns whether it ends the backoff. */
+	/** Records the reply to a command that was sent in `round`, and returns whether it ends the backoff. */
 	record(round, scope, error) {
 		const probing = this.#probing;
 		const current = round === this.round;
@@ -3353,85 +3370,85 @@ var Overload = class {
 };
 // src/pace.ts
 /**
-* @internal Sends at the server's rate, which is 20 commands a second and 50 at once unless it is configured otherwise,
-* and holds commands back while the server is overloaded.
+* @internal Limits the client to the server's command rate, by default 20 per second with bursts of 50. It also delays
+* commands while the server is overloaded.
 */
 var Pace = class {
-	#each = 55;
+	#intervalMs = 55;
 	#burst = 40;
-	#full = 0;
+	#fullAt = 0;
 	#pause = {
 		from: 0,
 		ms: 0
 	};
-	#slipped = 0;
+	#transientAt = 0;
 	#overload = new Overload();
 	#queue = [];
-	#many = [];
+	#background = [];
 	#turn = false;
 	#timer;
-	/** Sends a command now or later, in order. One of many does not hold up the others. */
-	run(command, many) {
-		(many ? this.#many : this.#queue).push(command);
+	/** Sends a command now or later, in order. Background commands have their own queue, so they don't delay others. */
+	run(command, background) {
+		(background ? this.#background : this.#queue).push(command);
 		this.go();
 	}
-	/** Runs those whose time has come. */
+	/** Sends the commands that are due, and sets a timer for the rest. */
 	go() {
 		clearTimeout(this.#timer);
-		while (this.#queue.length || this.#many.length) {
+		while (this.#queue.length || this.#background.length) {
 			const held = this.#overload.delay();
 			const urgent = held > 0 ? this.#queue.findIndex((command) => command.urgent?.()) : -1;
-			const wait = Math.max(this.#wait(), urgent < 0 ? held : 0);
+			const wait = Math.max(this.#waitMs(), urgent < 0 ? held : 0);
 			if (wait > 0) {
 				this.#timer = setTimeout(() => this.go(), wait);
 				return;
 			}
 			this.#turn = !this.#turn;
-			const [first, second] = this.#turn ? [this.#queue, this.#many] : [this.#many, this.#queue];
+			const [first, second] = this.#turn ? [this.#queue, this.#background] : [this.#background, this.#queue];
 			const next = urgent < 0 ? first.shift() ?? second.shift() : this.#queue.splice(urgent, 1)[0];
 			if (!next?.send(this.#overload.round)) continue;
-			this.#full += this.#each;
+			this.#fullAt += this.#intervalMs;
 			if (!next.urgent?.()) this.#overload.sent();
 		}
 	}
-	/** Takes the answer to a command that was sent in `round`. A backoff does not end with a burst. */
+	/** Records the reply to a command that was sent in `round`. When a backoff ends, sending resumes without a burst. */
 	record(round, scope, error) {
 		if (this.#overload.record(round, scope, error)) this.pause(0);
 	}
-	/** Whether one that cannot wait may go now. One a second may, ahead of the others. */
-	slip() {
-		if (this.#wait() > 0 && Math.abs(Date.now() - this.#slipped) < 1e3) return false;
-		this.#slipped = Date.now();
-		this.#full += this.#each;
+	/** Returns whether a transient command may be sent now. One per second may bypass the queue. */
+	allowTransient() {
+		if (this.#waitMs() > 0 && Math.abs(Date.now() - this.#transientAt) < 1e3) return false;
+		this.#transientAt = Date.now();
+		this.#fullAt += this.#intervalMs;
 		return true;
 	}
-	/** How long it is until the next one may go. */
-	#wait() {
+	/** Returns the time until the next command may be sent. */
+	#waitMs() {
 		const now = Date.now();
-		const most = this.#burst * this.#each;
-		this.#full = Math.min(Math.max(this.#full, now), now + most);
+		const most = this.#burst * this.#intervalMs;
+		this.#fullAt = Math.min(Math.max(this.#fullAt, now), now + most);
 		const { from, ms } = this.#pause;
-		return Math.max(this.#full + this.#each - now - most, now < from ? 0 : from + ms - now);
+		return Math.max(this.#fullAt + this.#intervalMs - now - most, now < from ? 0 : from + ms - now);
 	}
-	/** The server takes nothing for a time, and few at once then. */
+	/** Stops sending for a time, and then resumes without a burst. */
 	pause(ms) {
 		this.#pause = {
 			from: Date.now(),
 			ms
 		};
-		this.#full = Math.max(this.#full, Date.now() + this.#burst * this.#each);
+		this.#fullAt = Math.max(this.#fullAt, Date.now() + this.#burst * this.#intervalMs);
 	}
-	/** The server takes less than that. */
-	slower() {
-		this.#each = Math.min(this.#each * 2, 1e3);
+	/** Halves the rate and the burst, because the server's limit is lower than assumed. */
+	slowDown() {
+		this.#intervalMs = Math.min(this.#intervalMs * 2, 1e3);
 		this.#burst = Math.max(Math.floor(this.#burst / 2), 1);
 	}
 };
 // src/token.ts
 const MAX = 8192;
-/** @internal The token in use, and the next one in time. */
+/** @internal Holds the current token, and fetches the next one before it expires. */
 var Token = class {
-	/** null: {@link Token#fetch} one. */
+	/** The token in use. If it is null, call {@link Token#fetch}. */
 	current = null;
 	#source;
 	#timer;
@@ -3465,8 +3482,8 @@ var Token = class {
 		return Promise.race([asked, late]).finally(() => clearTimeout(timer));
 	}
 	/**
-	* Fetches the next token before this one ends, in `left` ms, and gives it to `use`, which tells how long that one
-	* lasts.
+	* Schedules a refresh before the token expires in `left` ms. It passes the new token to `use`, which returns that
+	* token's remaining lifetime.
 	*/
 	renewIn(left, use, failed) {
 		clearTimeout(this.#timer);
@@ -3485,7 +3502,7 @@ var Token = class {
 			}
 		}, wait);
 	}
-	/** Fetches none while there is no connection. */
+	/** Cancels the scheduled refresh, because the connection is closed. */
 	drop() {
 		this.#drops++;
 		clearTimeout(this.#timer);
@@ -3505,7 +3522,9 @@ const SUBSCRIPTION_ERRORS = [
 ];
 const WRONG_URL = /(response:|HTTP) ([23]..|40[045]|410)/;
 const STEADY_MS = 1e4;
-/** @internal Stays connected: opens sockets, and decides what follows when one is lost. */
+/**
+* @internal Keeps the client connected. It opens sockets, and decides whether and when to reconnect after losing one.
+*/
 var Session = class {
 	#owner;
 	#socket;
@@ -3523,10 +3542,10 @@ var Session = class {
 	#plain = false;
 	#waiting = [];
 	#clock = null;
-	/** Answers commands. */
+	/** The established connection, or null while disconnected. */
 	conn = null;
 	connection = { state: "idle" };
-	/** That of conn, or of the last one. */
+	/** The transport of the current or last connection. */
 	transport = "websocket";
 	constructor(owner, token, socket, url, transports) {
 		this.#transports = transports;
@@ -3535,11 +3554,11 @@ var Session = class {
 		this.#socket = socket;
 		this.#url = url;
 	}
-	say(connection) {
+	setConnection(connection) {
 		this.connection = Object.freeze(connection);
-		this.#owner.say(connection);
+		this.#owner.setConnection(connection);
 	}
-	/** Whether it is connected, or on its way. */
+	/** Whether the client is connected or trying to connect. */
 	get begun() {
 		return this.connection.state !== "idle" && this.connection.state !== "closed";
 	}
@@ -3548,13 +3567,13 @@ var Session = class {
 	}
 	begin() {
 		this.#tries = 0;
-		this.say({ state: "connecting" });
+		this.setConnection({ state: "connecting" });
 	}
 	async dial() {
 		clearTimeout(this.#timer);
 		if (this.#next || this.connection.state === "closed") return;
 		const { state, reason } = this.connection;
-		if (!this.conn && state !== "connecting") this.say({
+		if (!this.conn && state !== "connecting") this.setConnection({
 			state: "connecting",
 			reason
 		});
@@ -3572,13 +3591,13 @@ var Session = class {
 				open: (conn) => this.#open(conn, token, transport),
 				push: (conn, push) => this.#push(conn, push),
 				pong: (conn) => this.#owner.pong(conn),
-				stray: (error) => this.#owner.error(error),
+				strayError: (error) => this.#owner.error(error),
 				lost: (conn, code, reason) => this.#lost(conn, code, reason)
 			});
 		} catch (error) {
 			if (this.#next !== placeholder) return;
 			this.#next = null;
-			if (error instanceof Hopeless) return this.end(error, {
+			if (error instanceof FatalError) return this.end(error, {
 				state: "closed",
 				reason: error.message
 			});
@@ -3586,14 +3605,14 @@ var Session = class {
 			this.#retry(0, String(asError(error).message), 0);
 		}
 	}
-	/** Takes a new socket after a time, unless that is not needed any more. The present one serves until then. */
+	/** Opens a new socket after a delay, unless `needless` returns true by then. The current socket stays in use. */
 	redial(ms, needless = () => false) {
 		clearTimeout(this.#timer);
 		this.#timer = setTimeout(() => needless() || this.dial(), ms);
 	}
 	/**
-	* The network may be another one, or the machine have slept: a socket that does not answer soon is replaced,
-	* and no delay is sat out that the server did not order.
+	* Reacts to a possible network change or sleep. It replaces a socket that does not respond quickly, and skips any
+	* backoff that the server did not request.
 	*/
 	check() {
 		this.#tries = 0;
@@ -3601,7 +3620,7 @@ var Session = class {
 		if (this.#next instanceof Conn) this.#next.check();
 		if (this.connection.state === "waiting" && !this.connection.ordered) this.dial();
 	}
-	/** Says all that this session wants, in one frame. */
+	/** Sends `connect`, which declares the session's whole desired state in one frame. */
 	async #open(conn, token, transport) {
 		if (this.conn) this.conn.followed = true;
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
@@ -3616,9 +3635,9 @@ var Session = class {
 		} catch (thrown) {
 			if (conn.openedAt) return;
 			const error = asError(thrown);
-			this.#owner.doubt(error);
+			this.#owner.connectFailed(error);
 			if (conn !== this.#next) return;
-			conn.parting ??= {
+			conn.closeNotice ??= {
 				code: error.code,
 				reason: error.message,
 				reconnect: error.retryable,
@@ -3660,8 +3679,8 @@ var Session = class {
 	}
 	#push(conn, push) {
 		this.#owner.push(conn, push);
-		if (push.disconnect) conn.parting = push.disconnect;
-		if (push.session_revoked) conn.parting = {
+		if (push.disconnect) conn.closeNotice = push.disconnect;
+		if (push.session_revoked) conn.closeNotice = {
 			code: 4505,
 			reason: push.session_revoked.reason,
 			reconnect: false
@@ -3676,17 +3695,17 @@ var Session = class {
 			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
 			this.#owner.lost();
 		} else return;
-		const part = conn.parting;
+		const part = conn.closeNotice;
 		const answered = !!part?.code || code >= 4e3 && code !== 4012;
 		if (opening && !answered) this.#causes.add(conn.cause || part?.reason || reason);
 		if (opening && this.#transports?.failed(!!part?.code)) return void this.dial();
 		if (part) [code, reason] = [part.code || code, opening && conn.cause || part.reason || reason];
 		if (opening && !answered) reason = this.#explainUnreachable();
 		this.#causes.clear();
-		if (opening && this.#owner.mend?.(reason)) return this.#retry(code, reason);
+		if (opening && this.#owner.discardInvalid?.(reason)) return this.#retry(code, reason);
 		let what = verdict(code, this.#token.refreshable);
 		if (part && what !== "renew" && part.reconnect !== void 0) what = part.reconnect ? "retry" : "final";
-		if (code === 4008 && !opening) this.#pace.slower();
+		if (code === 4008 && !opening) this.#pace.slowDown();
 		this.#plain = opening && !this.#plain && SUBSCRIPTION_ERRORS.includes(code);
 		if (this.#plain) return void this.dial();
 		const refused = REFUSED.includes(code);
@@ -3697,7 +3716,7 @@ var Session = class {
 		if (refused && what === "retry") this.#unauthorized(code, reason);
 		if (what === "renew" && (this.#next || this.conn)) return;
 		if (what === "renew" && conn.followed) what = "retry";
-		if (what === "renew" && this.#owner.replaced() === "later") return this.say({
+		if (what === "renew" && this.#owner.replaced() === "later") return this.setConnection({
 			state: "waiting",
 			code,
 			reason
@@ -3722,7 +3741,10 @@ var Session = class {
 	#rejectWaiting(error) {
 		for (const { reject } of this.#waiting.splice(0)) reject(error);
 	}
-	/** Who waits for the connection may have to sign in first, and hears of it. It is tried again all the same. */
+	/**
+	* Reports a rejected token. After three in a row, it rejects the waiting callers, because the user may have to sign
+	* in. The client keeps retrying.
+	*/
 	#unauthorized(code, message) {
 		const error = new MusterError({
 			code,
@@ -3733,10 +3755,10 @@ var Session = class {
 		this.#owner.error(error);
 		if (this.#refusals >= 2) this.#rejectWaiting(error);
 	}
-	#retry(code, reason, retryAfterMs, slower = 1) {
-		const delay = backoff(this.#tries++, retryAfterMs) * slower;
+	#retry(code, reason, retryAfterMs, factor = 1) {
+		const delay = backoff(this.#tries++, retryAfterMs) * factor;
 		this.redial(delay);
-		if (!this.conn && !this.#next) this.say({
+		if (!this.conn && !this.#next) this.setConnection({
 			state: "waiting",
 			code,
 			reason,
@@ -3761,9 +3783,9 @@ var Session = class {
 		this.#owner.ended(connection.code);
 		this.drop(code);
 		this.#rejectWaiting(error);
-		this.say(connection);
+		this.setConnection(connection);
 	}
-	/** Lets go of the sockets and timers, without deciding what comes next. */
+	/** Closes the sockets and stops the timers, without changing the connection state. */
 	drop(code) {
 		clearTimeout(this.#timer);
 		this.#token.drop();
@@ -3782,7 +3804,7 @@ var Session = class {
 			message: reason || "call connect first"
 		});
 	}
-	/** Resolves once connected; with limit it rejects after 10 s. */
+	/** Resolves once connected. With `limit`, it rejects after 10 s. */
 	up(limit = true) {
 		if (this.conn) return Promise.resolve();
 		return new Promise((resolve, reject) => {
@@ -3817,8 +3839,8 @@ var Session = class {
 		}
 	}
 };
-/** Why there will never be a socket. */
-var Hopeless = class extends MusterError {};
+/** An error that no retry can fix, such as an invalid URL. */
+var FatalError = class extends MusterError {};
 function open(Socket, url) {
 	try {
 		const socket = new Socket(url, [PROTOCOL]);
@@ -3829,13 +3851,13 @@ function open(Socket, url) {
 		return socket;
 	} catch (error) {
 		const { name, message } = asError(error);
-		throw name === "SyntaxError" || name === "SecurityError" ? new Hopeless({
+		throw name === "SyntaxError" || name === "SecurityError" ? new FatalError({
 			name: "BAD_URL",
 			message
 		}) : error;
 	}
 }
-/** Node has a WebSocket since version 22; before that, the package ws is one. */
+/** Loads the WebSocket class of the `ws` package. Node has its own only since version 22. */
 async function nodeSocket() {
 	const name = "ws";
 	try {
@@ -3845,14 +3867,14 @@ async function nodeSocket() {
 			name
 )).WebSocket;
 	} catch {
-		throw new Hopeless({
+		throw new FatalError({
 			name: "NO_WEBSOCKET",
 			message: "WebSocket is not available: install the ws package or set options.WebSocket"
 		});
 	}
 }
 function ownUrl() {
-	if (!globalThis.location) throw new Hopeless({
+	if (!globalThis.location) throw new FatalError({
 		name: "BAD_URL",
 		message: "set options.url outside a browser page"
 	});
@@ -3860,13 +3882,13 @@ function ownUrl() {
 	return `${protocol === "https:" ? "wss" : "ws"}://${host}/v1/ws`;
 }
 // src/storage.ts
-/** @internal Keeps strings in a store, and in memory what that does not take: it may be full, forbidden or missing. */
+/** @internal Wraps a store that may be full, blocked or missing. Values that it cannot save stay in memory. */
 var SafeStore = class {
 	#store;
 	#prefix;
 	#memory = /* @__PURE__ */ new Map();
 	#failed;
-	/** @param failed is told once, after its caller had the time to listen */
+	/** @param failed Called with the first error only, in a microtask so that the caller can add listeners first. */
 	constructor(store, prefix, failed) {
 		this.#failed = failed;
 		this.#store = this.#try(store);
@@ -3880,7 +3902,7 @@ var SafeStore = class {
 		this.removeItem(key);
 		this.#memory.set(key, value);
 	}
-	/** Keeps a text in the store alone; what does not fit leaves there what was before. Returns whether it fit. */
+	/** Saves a value without the fallback to memory, and returns whether that worked. On failure, the old value stays. */
 	keep(key, value) {
 		return !!this.#try(() => {
 			this.#store?.setItem(this.#prefix + key, value);
@@ -3917,7 +3939,10 @@ var Room = class {
 	count = 0;
 	/** How a persistent room reports its occupants, which depends on its size. */
 	mode = void 0;
-	/** @internal While the names of a merged room are read: those known before, who stay until the last page. */
+	/**
+	* @internal While a merged room's occupants load: the known users whom no page has listed yet. The last page removes
+	* them.
+	*/
 	unseen = void 0;
 	ver = void 0;
 	/** The loaded log entries in order, followed by this user's unsent messages. Every change creates a new array. */
@@ -4051,7 +4076,7 @@ var Subscriptions = class {
 	onScreen(id) {
 		return !!this.#host.recentRooms?.includes(id);
 	}
-	/** Returns what `connect` subscribes to. A plain `connect` has nothing, because one item may have made it fail. */
+	/** Returns the subscriptions for `connect`. With `plain` there are none, because one may have made it fail. */
 	declare(conn, plain) {
 		const first = this.#rooms.size > IN_CONNECT.ids && this.#host.recentRooms || [];
 		const wanted = [.../* @__PURE__ */ new Set([...first, ...this.#rooms.keys()])].flatMap((id) => this.room(id)?.params ?? []);
@@ -4210,7 +4235,7 @@ var Subscriptions = class {
 	stop() {
 		for (const { timer } of this.#refused.values()) clearTimeout(timer);
 	}
-	/** Forgets what the server told the previous user. The rooms stay wanted. */
+	/** Discards the previous user's occupants and refusals. The rooms stay wanted. */
 	clear() {
 		for (const room of [...this.#rooms.values()]) {
 			const wasRefused = this.#forgetRefusal(room.id);
@@ -4226,7 +4251,7 @@ const invalid = (action, id, why) => new MusterError({
 // src/typing.ts
 const TYPING_MS = 3e3;
 const keyOf$1 = (user = "", room = "") => `${room}\n${user}`;
-/** @internal Who is composing something: others, to us or in a room, and this user. */
+/** @internal Tracks other users' typing indicators, and throttles this user's own. */
 var Typists = class {
 	#others = /* @__PURE__ */ new Map();
 	#own = /* @__PURE__ */ new Map();
@@ -4237,8 +4262,8 @@ var Typists = class {
 	has(user, room) {
 		return this.#others.has(keyOf$1(user, room));
 	}
-	/** Whether the server is to be told that this user types, or has stopped. */
-	news({ user, room, stop }) {
+	/** Records that this user is typing or has stopped, and returns whether to send that to the server. */
+	shouldSend({ user, room, stop }) {
 		const key = keyOf$1(user, room);
 		if (stop) return this.#own.delete(key);
 		const now = Date.now();
@@ -4324,8 +4349,8 @@ var View = class {
 		});
 		return this.#users.get(user);
 	}
-	/** The server watches a user no longer, unless it is wanted by name again. */
-	#gone(user) {
+	/** Removes a user whom the server no longer watches, unless the application watches them by ID. */
+	#removeContact(user) {
 		const row = this.#users.get(user);
 		if (!row?.contact) return;
 		const previous = row.presence;
@@ -4358,7 +4383,7 @@ var View = class {
 	push(presences) {
 		for (const p of presences) {
 			if (this.follows && p.state === "unknown" && !p.stale) {
-				this.#gone(p.user);
+				this.#removeContact(p.user);
 				continue;
 			}
 			const row = this.#row(p.user);
@@ -4383,7 +4408,7 @@ var View = class {
 	snapshot(asked, part, mark, whole = false) {
 		for (const p of part.presences ?? []) {
 			if (this.follows && p.state === "unknown") {
-				this.#gone(p.user);
+				this.#removeContact(p.user);
 				continue;
 			}
 			const row = this.#row(p.user);
@@ -4409,7 +4434,7 @@ var View = class {
 			});
 		}
 		if (whole) {
-			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#gone(user);
+			for (const [user, row] of [...this.#users]) if (row.seen <= mark) this.#removeContact(user);
 		}
 	}
 	/** Marks all known presence as stale after the connection is lost. */
@@ -4427,7 +4452,7 @@ var View = class {
 	clear() {
 		for (const [user, row] of [...this.#users]) {
 			row.ver = void 0;
-			if (row.contact) this.#gone(user);
+			if (row.contact) this.#removeContact(user);
 			else this.#put(row, unknown(user));
 		}
 	}
@@ -4455,9 +4480,9 @@ var View = class {
 const UNKNOWN_TARGET = 102;
 const OUTBOX_FULL = 127;
 /**
-* @internal
-* The queue of all commands that change something. It sends a write only when the earlier ones have a final result, and
-* retries it under one ID until it has its own. `DurableQueue` extends it. See docs/internals/writing-an-sdk.md.
+* @internal The queue of all commands that change something. It sends a write only after the earlier ones have a final
+* result, and retries it with the same ID until it has one too. `DurableQueue` extends it. See
+* docs/internals/writing-an-sdk.md.
 */
 var WriteQueue = class {
 	#host;
@@ -4503,7 +4528,7 @@ var WriteQueue = class {
 		conn?.flush();
 		this.#flushing = [];
 	}
-	/** Fixes the ID of a write before its first attempt. */
+	/** Assigns the ID of a write before its first attempt. */
 	prepare({ data }) {
 		data.params.client_id ||= messageId(this.#host.session.serverTime());
 		data.tried = true;
@@ -4659,7 +4684,7 @@ var Client = class {
 			message: "the client was closed"
 		}), { state: "closed" }, code);
 	}
-	/** Discards everything that the server has told the current user. What the application wants stays. */
+	/** Discards all data received for the current user. The application's watches and rooms stay. */
 	forgetUser() {
 		this.#facade.me = null;
 		this.claims.clear();
@@ -4672,7 +4697,7 @@ var Client = class {
 			...target,
 			stop: stop || void 0
 		};
-		if (this.typists.news(typing)) this.session.conn?.offer({ typing });
+		if (this.typists.shouldSend(typing)) this.session.conn?.offer({ typing });
 	}
 	listen(signal) {
 		listen({
@@ -4683,7 +4708,7 @@ var Client = class {
 				this.device.release();
 				this.writes.flush();
 				this.session.drop(kept ? void 0 : 1001);
-				this.session.say({ state: "idle" });
+				this.session.setConnection({ state: "idle" });
 			},
 			back: () => {
 				this.#facade.connect().catch(() => {});
@@ -4748,7 +4773,7 @@ var Client = class {
 		this.device.keep(session_id);
 		this.input.declared(conn);
 		this.writes.start(user);
-		this.session.say({ state: "connected" });
+		this.session.setConnection({ state: "connected" });
 		this.#applySelf(self);
 		for (const reply of rooms) this.subscriptions.entered(conn, conn.entered.get(reply.room), reply);
 		this.claims.restore(this.writes, (error) => this.error(error));
@@ -4795,7 +4820,7 @@ var Client = class {
 		this.typists.endAll();
 		this.view.lose(Date.now());
 	}
-	doubt({ message }) {
+	connectFailed({ message }) {
 		this.claims.lose();
 		this.device.refused(message);
 	}
@@ -4808,7 +4833,7 @@ var Client = class {
 		this.subscriptions.stop();
 		this.device.release();
 	}
-	say(connection) {
+	setConnection(connection) {
 		this.emit("state", connection);
 	}
 };
@@ -5190,8 +5215,8 @@ var DurableQueue = class extends WriteQueue {
 		for (const { data } of removed) this.#host.queueChanged(data);
 	}
 	/**
-	* What the application wrote after calling `connect` is for the user who connects, so it stays. A write from while
-	* the client was closed could be either user's, so it fails.
+	* Writes added after the application called `connect` belong to the connecting user, so they stay. A write added
+	* while the client was closed could belong to either user, so it fails.
 	*/
 	clear(signedOut) {
 		const kept = this.list.filter((w) => !signedOut && w.unconfirmed === "connecting" && w.callers.length);
@@ -5363,7 +5388,7 @@ var Tickets = class {
 		for (const ticket of tickets) this.apply(ticket, askedAt);
 		return mine;
 	}
-	/** Applies a push, or the reply to a request from an earlier time. */
+	/** Applies a pushed ticket, or the reply to a request that was sent at `askedAt`. */
 	apply(ticket, askedAt = this.#clock) {
 		this.#set(ticket, askedAt, ++this.#clock);
 	}
@@ -5384,14 +5409,14 @@ var Tickets = class {
 	}
 };
 // src/lobbies.ts
-const LINE_MS = 3e3;
+const WAITLIST_POLL_MS = 3e3;
 /** Creates, finds and joins lobbies, and tracks the lobbies that this client is in. */
 var Lobbies = class {
 	#muster;
 	#client;
 	#lobbies = /* @__PURE__ */ new Map();
 	#lists = /* @__PURE__ */ new Map();
-	#listed = 0;
+	#lastWatchId = 0;
 	#tickets;
 	/** @internal */
 	constructor(muster, client) {
@@ -5401,7 +5426,7 @@ var Lobbies = class {
 	}
 	/** Creates a lobby and takes its first seat. The kind's defaults or `settings.lobby` must define its seats. */
 	async create({ signal, ...how }) {
-		return this.#hold(await this.#client.write("room.create", how, {
+		return this.#track(await this.#client.write("room.create", how, {
 			signal,
 			local: true,
 			takesSeat: true
@@ -5429,7 +5454,7 @@ var Lobbies = class {
 			while (state.place || state.asking) {
 				const { room, asking } = state;
 				onPlace?.(state.place ?? 0);
-				await abortable(new Promise((resolve) => setTimeout(resolve, LINE_MS)), signal);
+				await abortable(new Promise((resolve) => setTimeout(resolve, WAITLIST_POLL_MS)), signal);
 				if (user !== this.#muster.user) throw new MusterError({
 					name: "CLOSED",
 					message: "the user has changed"
@@ -5449,11 +5474,11 @@ var Lobbies = class {
 			name: "LEFT",
 			message: "the user has joined the lobby, but has already left it again"
 		});
-		return this.#hold(state);
+		return this.#track(state);
 	}
 	/** Subscribes to a lobby without joining it. Use it in a game server, or for a user whom your backend has seated. */
 	async attach(room) {
-		return this.#hold(await request(this.#client.session, "room.get", { room }));
+		return this.#track(await request(this.#client.session, "room.get", { room }));
 	}
 	/** Lists the user's seats in lobbies that belong to a group, and their tickets. Call it at startup to rejoin. */
 	mine() {
@@ -5465,13 +5490,13 @@ var Lobbies = class {
 	}
 	/** Calls `show` with the first page now and whenever it changes. Returns a function that stops watching. */
 	watch(query, show) {
-		const watch = String(++this.#listed);
+		const watch = String(++this.#lastWatchId);
 		this.#lists.set(watch, {
 			query,
 			show
 		});
 		const { session } = this.#client;
-		if (session.conn) this.#ask(session.conn, watch);
+		if (session.conn) this.#watchList(session.conn, watch);
 		return () => {
 			if (this.#lists.delete(watch) && session.conn) this.#endList(session.conn, watch);
 		};
@@ -5482,13 +5507,13 @@ var Lobbies = class {
 			end: true
 		}).catch((error) => error.retryable && this.#client.retry(conn, error, () => this.#endList(conn, watch)));
 	}
-	#ask(conn, watch) {
+	#watchList(conn, watch) {
 		const list = this.#lists.get(watch);
 		if (!list) return;
 		conn.call("lobby.list", {
 			...list.query,
 			watch
-		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.retry(conn, error, () => this.#ask(conn, watch)));
+		}, (page) => this.#lists.get(watch)?.show(page)).catch((error) => this.#client.retry(conn, error, () => this.#watchList(conn, watch)));
 	}
 	/** Starts matchmaking, alone or with a `party`. Every queued user receives `ticket` events. */
 	queue({ signal, ...how }) {
@@ -5502,7 +5527,7 @@ var Lobbies = class {
 	get tickets() {
 		return this.#tickets.open;
 	}
-	#hold(state) {
+	#track(state) {
 		if (!state.lobby) throw new TypeError(`${state.room} is not a lobby`);
 		const known = this.get(state.room);
 		const lobby = known ?? new Lobby(this.#muster, this.#client, state, () => this.forget(state.room));
@@ -5536,7 +5561,7 @@ var Lobbies = class {
 	}
 	/** @internal */
 	connected(conn) {
-		for (const watch of this.#lists.keys()) this.#ask(conn, watch);
+		for (const watch of this.#lists.keys()) this.#watchList(conn, watch);
 		for (const lobby of this.#lobbies.values()) lobby.resume();
 		this.#tickets.connected();
 	}
@@ -5612,21 +5637,21 @@ var Outbox = class {
 	#store;
 	#on;
 	#queue = [];
-	#given = {
+	#queued = {
 		epoch: "",
 		offset: 0
 	};
-	#any = true;
-	#strange = false;
+	#anyOffset = true;
+	#newDevice = false;
 	#era = 0;
 	#done = 0;
 	#acked = 0;
-	#fresh = 0;
-	#named = 0;
+	#unacked = 0;
+	#declared = 0;
 	#conn;
-	#told = 0;
+	#received = 0;
 	#timer;
-	#again;
+	#retryTimer;
 	#tries = 0;
 	#running = false;
 	#saved = true;
@@ -5639,19 +5664,22 @@ var Outbox = class {
 	}
 	/** Loads the position on the first call, then starts or resumes calling the handler. */
 	async start() {
-		if (this.#era === 0 && !this.#given.epoch) {
+		if (this.#era === 0 && !this.#queued.epoch) {
 			const { epoch = "", offset = 0 } = await this.#load() ?? {};
-			this.#given = {
+			this.#queued = {
 				epoch,
 				offset
 			};
-			this.#any = !offset;
+			this.#anyOffset = !offset;
 			this.#done = this.#acked = offset;
 		}
 		this.#stopped = false;
 		this.#run();
 	}
-	/** Storage that is forbidden holds no position. After another failure there may be one, and entries come twice. */
+	/**
+	* Loads the position. Blocked storage counts as empty. Other errors are thrown, because ignoring a saved position
+	* would deliver entries twice.
+	*/
 	async #load() {
 		try {
 			return await this.#store.load();
@@ -5664,39 +5692,39 @@ var Outbox = class {
 	}
 	stop() {
 		this.#stopped = true;
-		this.#fresh = 0;
+		this.#unacked = 0;
 		clearTimeout(this.#timer);
-		clearTimeout(this.#again);
+		clearTimeout(this.#retryTimer);
 	}
 	/** @internal Drops the deliveries that the handler has not processed, because their user has gone. */
 	discard() {
 		this.#queue = [];
-		this.#given.offset = this.#done;
-		this.#any = true;
+		this.#queued.offset = this.#done;
+		this.#anyOffset = true;
 		this.#era++;
 	}
-	/** @internal The position that was loaded is spoiled: from the oldest entry kept. */
+	/** @internal Discards an invalid saved position, and restarts at the oldest retained entry. */
 	forget() {
-		this.#given = {
+		this.#queued = {
 			epoch: "",
 			offset: 0
 		};
 		this.#done = this.#acked = 0;
-		this.#any = true;
-		this.#save({ ...this.#given });
+		this.#anyOffset = true;
+		this.#save({ ...this.#queued });
 	}
 	/** Keeps the current position, but treats the next connection as a new device. */
 	move() {
-		this.#strange = this.#any = true;
+		this.#newDevice = this.#anyOffset = true;
 	}
 	/** Returns the position to send in `connect`, which also acknowledges it. */
 	declare() {
-		this.#named = this.#strange ? 0 : this.#done;
-		if (this.#strange) return {};
+		this.#declared = this.#newDevice ? 0 : this.#done;
+		if (this.#newDevice) return {};
 		return this.#done ? {
-			epoch: this.#given.epoch,
+			epoch: this.#queued.epoch,
 			offset: this.#done
-		} : this.#given.epoch ? { epoch: this.#given.epoch } : {};
+		} : this.#queued.epoch ? { epoch: this.#queued.epoch } : {};
 	}
 	/** Returns whether the server has sent any outbox data on a connection. */
 	hears(conn) {
@@ -5705,57 +5733,57 @@ var Outbox = class {
 	/** Returns the acknowledgment that the caller should send now, or undefined if none is due. */
 	owed() {
 		clearTimeout(this.#timer);
-		this.#fresh = 0;
-		const outbox = Math.min(this.#done, this.#told);
+		this.#unacked = 0;
+		const outbox = Math.min(this.#done, this.#received);
 		if (outbox <= this.#acked) return void 0;
 		this.#acked = outbox;
 		return {
 			outbox,
-			epoch: this.#given.epoch
+			epoch: this.#queued.epoch
 		};
 	}
 	/** Queues the new items of an outbox push. */
 	take({ epoch = "", reset, gap, entries = [] }, conn) {
-		this.#strange = false;
+		this.#newDevice = false;
 		if (conn !== this.#conn) {
 			this.#conn = conn;
-			this.#told = this.#acked = this.#named;
+			this.#received = this.#acked = this.#declared;
 		}
-		if (reset || this.#given.epoch && epoch !== this.#given.epoch) {
-			this.#given = {
+		if (reset || this.#queued.epoch && epoch !== this.#queued.epoch) {
+			this.#queued = {
 				epoch,
 				offset: 0
 			};
-			this.#done = this.#acked = this.#told = this.#fresh = 0;
+			this.#done = this.#acked = this.#received = this.#unacked = 0;
 			this.#era++;
-			this.#any = true;
+			this.#anyOffset = true;
 			this.#add({ reset: true });
-		} else this.#given.epoch ||= epoch;
-		this.#told = Math.max(this.#told, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
+		} else this.#queued.epoch ||= epoch;
+		this.#received = Math.max(this.#received, gap?.to ?? 0, entries.at(-1)?.offset ?? 0);
 		const first = entries[0]?.offset;
 		if (first !== void 0 && first <= this.#done) {
 			this.#acked = Math.min(this.#acked, first - 1);
-			this.#owe();
+			this.#scheduleAck();
 		}
-		if (gap && !this.#skip(gap)) return;
+		if (gap && !this.#skipGap(gap)) return;
 		for (const entry of entries) {
 			const { offset } = entry;
-			if (!(offset > this.#given.offset)) continue;
-			if (!this.#any && offset !== this.#given.offset + 1) return;
+			if (!(offset > this.#queued.offset)) continue;
+			if (!this.#anyOffset && offset !== this.#queued.offset + 1) return;
 			if (this.#queue.length >= WINDOW) return;
-			this.#given.offset = offset;
-			this.#any = false;
+			this.#queued.offset = offset;
+			this.#anyOffset = false;
 			this.#add({ entry });
 		}
 		this.#run();
 	}
-	#skip({ from, to, reason }) {
-		const next = this.#given.offset + 1;
+	#skipGap({ from, to, reason }) {
+		const next = this.#queued.offset + 1;
 		if (!(to >= next)) return true;
-		if (from > next && !this.#any) return false;
+		if (from > next && !this.#anyOffset) return false;
 		const before = next === 1 && reason === "acked";
-		this.#given.offset = to;
-		this.#any = false;
+		this.#queued.offset = to;
+		this.#anyOffset = false;
 		if (!before) this.#add({ gap: {
 			from: Math.max(from, next),
 			to,
@@ -5767,7 +5795,7 @@ var Outbox = class {
 		this.#queue.push({
 			era: this.#era,
 			delivery: {
-				position: { ...this.#given },
+				position: { ...this.#queued },
 				...delivery
 			}
 		});
@@ -5786,16 +5814,16 @@ var Outbox = class {
 				if (era === this.#era) this.#finished(delivery.position.offset);
 			}
 		} catch (error) {
-			clearTimeout(this.#again);
-			if (!this.#stopped) this.#again = setTimeout(() => this.#run(), backoff(this.#tries++));
+			clearTimeout(this.#retryTimer);
+			if (!this.#stopped) this.#retryTimer = setTimeout(() => this.#run(), backoff(this.#tries++));
 			this.#on.error(error);
 		} finally {
 			this.#running = false;
 		}
 	}
 	/**
-	* A position that cannot be saved is no reason to give an entry again: it stays in memory, and the next one may be
-	* saved.
+	* Saves the position. A failure does not redeliver the entry: the position stays in memory, and the next save may
+	* succeed.
 	*/
 	async #save(position) {
 		try {
@@ -5808,12 +5836,12 @@ var Outbox = class {
 	}
 	#finished(offset) {
 		this.#done = offset;
-		this.#owe();
-		if (this.#fresh >= ACK.entries) this.#on.ack();
+		this.#scheduleAck();
+		if (this.#unacked >= ACK.entries) this.#on.ack();
 	}
-	/** Sees to it that an ack follows before long. */
-	#owe() {
-		if (++this.#fresh > 1) return;
+	/** Schedules an ack, unless one is scheduled already. */
+	#scheduleAck() {
+		if (++this.#unacked > 1) return;
 		clearTimeout(this.#timer);
 		this.#timer = setTimeout(() => this.#on.ack(), ACK.ms);
 	}
@@ -5975,9 +6003,9 @@ const CLOSES = {
 	101: 4504,
 	109: 4013
 };
-/** @internal The address of HTTP that lies beside that of the WebSocket. */
+/** @internal Returns the URL of an HTTP endpoint on the same server as a WebSocket URL. */
 const beside = (url, name) => url.replace(/^ws/, "http").replace(/(\/v1\/ws|\/)?(\?.*)?$/, `/v1/${name}$2`);
-/** @internal A socket made of server-sent events and POSTs: see docs/reference/sse.md. */
+/** @internal Implements a socket with server-sent events and POST requests. See docs/reference/sse.md. */
 var Stream = class {
 	readyState = 0;
 	onopen = null;
@@ -5990,7 +6018,7 @@ var Stream = class {
 	#lines = [];
 	#frames = 0;
 	#posting = null;
-	#over = new AbortController();
+	#abort = new AbortController();
 	constructor(url, token) {
 		this.#url = url;
 		this.#token = token;
@@ -6000,14 +6028,14 @@ var Stream = class {
 		this.#lines.push(line);
 		this.#posting ??= this.#postAll();
 	}
-	/** What was sent arrives first, as with a WebSocket: a goodbye, for one. */
+	/** Closes the stream after the pending commands, such as `bye`, have been sent, as a WebSocket does. */
 	close() {
 		this.readyState = 3;
-		Promise.resolve(this.#posting).then(() => this.#over.abort());
+		Promise.resolve(this.#posting).then(() => this.#abort.abort());
 	}
 	#end(code, reason = "") {
 		this.readyState = 3;
-		this.#over.abort();
+		this.#abort.abort();
 		this.onclose?.({
 			code,
 			reason
@@ -6018,7 +6046,7 @@ var Stream = class {
 		const response = await fetch(this.#url, {
 			headers: { Accept: "text/event-stream" },
 			cache: "no-store",
-			signal: this.#over.signal
+			signal: this.#abort.signal
 		});
 		if (!response.ok || !response.body) return `HTTP ${response.status}`;
 		const [reader, decoder] = [response.body.getReader(), new TextDecoder()];
@@ -6026,11 +6054,11 @@ var Stream = class {
 		for (let part = await reader.read(); !part.done; part = await reader.read()) {
 			const events = (rest + decoder.decode(part.value, { stream: true })).split("\n\n");
 			rest = events.pop() ?? "";
-			for (const event of events) this.#take(event);
+			for (const event of events) this.#onEvent(event);
 		}
 		return this.#key ? "" : `HTTP ${response.status}`;
 	}
-	#take(event) {
+	#onEvent(event) {
 		const [, name, data = ""] = /^(?:event: (\w+)\n)?data: (.*)$/s.exec(event) ?? [];
 		if (this.readyState === 3) return;
 		if (name === "stream") {
@@ -6041,10 +6069,10 @@ var Stream = class {
 			this.#end(code, reason);
 		} else if (!name && data) this.onmessage?.({ data });
 	}
-	/** One POST at a time keeps the order. What is sent meanwhile goes together. */
+	/** Sends one POST at a time, which keeps the order. Commands that arrive meanwhile are batched into the next. */
 	async #postAll() {
 		await Promise.resolve();
-		while (this.#lines.length && !this.#over.signal.aborted) await this.#post(this.#nextFrame());
+		while (this.#lines.length && !this.#abort.signal.aborted) await this.#post(this.#nextFrame());
 		this.#posting = null;
 	}
 	#nextFrame() {
@@ -6052,15 +6080,15 @@ var Stream = class {
 		const beyond = this.#lines.findIndex((line, i) => (bytes += size(line) + 1) > FRAME.bytes || i === FRAME.lines);
 		return this.#lines.splice(0, beyond < 0 ? FRAME.lines : beyond).join("\n");
 	}
-	/** By its number the server takes a frame once, however often it comes. */
+	/** Posts a frame, and retries temporary errors. The server deduplicates frames by their number. */
 	async #post(body) {
 		const numbered = {
 			"Muster-Stream": this.#key,
 			"Muster-Frame": String(++this.#frames)
 		};
 		const until = Date.now() + ANSWER_MS;
-		for (let n = 0; !this.#over.signal.aborted; n++) {
-			const error = await this.#try(body, numbered);
+		for (let n = 0; !this.#abort.signal.aborted; n++) {
+			const error = await this.#attemptPost(body, numbered);
 			if (!error) return;
 			if (error.name === "EXPIRED") return;
 			const code = CLOSES[error.code ?? 0];
@@ -6075,7 +6103,7 @@ var Stream = class {
 			await new Promise((again) => setTimeout(again, backoff(Math.min(n, 2), error.retry_after_ms)));
 		}
 	}
-	async #try(body, numbered) {
+	async #attemptPost(body, numbered) {
 		const late = new AbortController();
 		const timer = setTimeout(() => late.abort(), TRY_MS);
 		try {
@@ -6113,16 +6141,16 @@ var Push = class {
 	#store;
 	#owner;
 	#worker;
-	#turn = Promise.resolve();
+	#lastChange = Promise.resolve();
 	#timer;
-	#told = "off";
-	/** @internal @param store is shared by the tabs */
+	#reportedState = "off";
+	/** @internal @param store A store that all tabs share. */
 	constructor(options, session, store, owner) {
 		this.#options = supported() ? options : void 0;
 		this.#session = session;
 		this.#store = store;
 		this.#owner = owner;
-		this.#told = this.state;
+		this.#reportedState = this.state;
 	}
 	/**
 	* The subscription state. It is `unsupported` without the `push` option, and on an iPhone unless the page is
@@ -6140,27 +6168,27 @@ var Push = class {
 			message: "the push option is not set, or Web Push is unavailable"
 		});
 		if (await Notification.requestPermission() !== "granted") {
-			this.#tell();
+			this.#reportState();
 			throw new MusterError({
 				name: "NOT_ALLOWED",
 				message: "the user has not allowed notifications"
 			});
 		}
 		await this.#session.up();
-		await this.#alone(() => this.#register());
+		await this.#runExclusive(() => this.#register());
 		this.#confirmIn(CONFIRM_MS);
 	}
 	/** Stops pushes to this browser. Works without a connection. */
 	async unsubscribe() {
 		if (!this.#options) return;
-		await this.#alone(() => this.#end());
+		await this.#runExclusive(() => this.#end());
 		this.#session.conn?.call("device", {}).catch(() => {});
 	}
-	/** @internal Who signs out leaves no messages ringing for the next user of the browser. */
+	/** @internal Unsubscribes on sign-out, so that the browser's next user does not see this user's notifications. */
 	bye() {
 		if (this.state !== "on") return;
 		this.#session.conn?.send({ device: {} });
-		this.#alone(() => this.#end()).catch((error) => this.#owner.error(error));
+		this.#runExclusive(() => this.#end()).catch((error) => this.#owner.error(error));
 	}
 	/** @internal */
 	listen(signal) {
@@ -6174,17 +6202,20 @@ var Push = class {
 		signal.addEventListener("abort", () => clearTimeout(this.#timer), { once: true });
 		this.seen();
 	}
-	/** @internal The page may be seen now: what notifications say it shows better. */
+	/** @internal Closes Muster's notifications if the page is visible, because it now shows their content. */
 	seen() {
 		if (!this.#options || hidden()) return;
-		this.#tell();
+		this.#reportState();
 		if (this.#store.getItem(SUBSCRIBER)) this.#closeShown().catch((error) => this.#owner.error(failure(error)));
 	}
-	/** @internal Browsers drop subscriptions and servers change keys without a word, so each connect compares. */
+	/**
+	* @internal Registers the subscription again. It runs on each connect, because browsers drop subscriptions and
+	* servers change keys without notice.
+	*/
 	confirm(failures = 0) {
 		if (!this.#options || !this.#session.conn) return;
 		this.#confirmIn(CONFIRM_MS);
-		this.#alone(async () => {
+		this.#runExclusive(async () => {
 			const subscriber = this.#store.getItem(SUBSCRIBER);
 			if (!subscriber) return;
 			if (subscriber !== this.#owner.user()) await this.#end();
@@ -6242,7 +6273,7 @@ var Push = class {
 			await (details ? cache.put(scope, new Response(JSON.stringify(details))) : cache.delete(scope));
 		} catch {}
 	}
-	/** With the subscription ends what still waits for it at the push service. */
+	/** Ends the subscription, which also discards the pushes that wait at the push service. */
 	async #end() {
 		await (await (await this.#registration()).pushManager.getSubscription())?.unsubscribe();
 		this.#store.removeItem(SUBSCRIBER);
@@ -6257,8 +6288,8 @@ var Push = class {
 		const { href } = new URL(this.#options?.url ?? location.pathname, location.href);
 		return href.replace("%7Broom%7D", "{room}");
 	}
-	/** A worker has no memory but its URL. */
-	#workerToBe() {
+	/** Returns the worker to register. Its settings go in its URL, because a worker keeps no other state. */
+	#workerToRegister() {
 		const { worker = "/muster-sw.js", tokenUrl, actions } = this.#options ?? {};
 		if (typeof worker !== "string" || !tokenUrl) return worker;
 		const url = new URL(worker, location.href);
@@ -6273,27 +6304,31 @@ var Push = class {
 		return url.href;
 	}
 	#registration() {
-		this.#worker ??= activeWorker(this.#workerToBe()).catch((error) => {
+		this.#worker ??= activeWorker(this.#workerToRegister()).catch((error) => {
 			this.#worker = void 0;
 			throw error;
 		});
 		return this.#worker;
 	}
-	/** One change at a time, over all tabs: or one would register what another has just ended. */
-	#alone(change) {
-		const done = this.#turn.then(() => navigator.locks ? navigator.locks.request("muster.push", change) : change());
-		this.#turn = done.catch(() => {});
-		return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#tell());
+	/** Runs one subscription change at a time across all tabs, so that no tab registers what another has just ended. */
+	#runExclusive(change) {
+		const run = () => navigator.locks ? navigator.locks.request("muster.push", change) : change();
+		const done = this.#lastChange.then(run);
+		this.#lastChange = done.catch(() => {});
+		return done.catch((error) => Promise.reject(failure(error))).finally(() => this.#reportState());
 	}
-	#tell() {
-		if (this.#told !== this.state) this.#owner.changed(this.#told = this.state);
+	#reportState() {
+		if (this.#reportedState !== this.state) this.#owner.changed(this.#reportedState = this.state);
 	}
 };
 const failure = (error) => error instanceof MusterError ? error : new MusterError({
 	name: "PUSH_FAILED",
 	message: asError(error).message
 });
-/** A scope of its own leaves the application's service worker in its place; only an active worker can subscribe. */
+/**
+* Registers the worker and waits until it is active, which subscribing requires. It has its own scope, so that it does
+* not replace the application's service worker.
+*/
 async function activeWorker(worker) {
 	const registration = await (typeof worker === "string" ? navigator.serviceWorker.register(worker, { scope: new URL("muster-push/", new URL(worker, location.href)).href }) : worker);
 	while (!registration.active) {
@@ -6421,37 +6456,39 @@ const PROBE_MS = {
 	min: 1e4,
 	max: 3e5
 };
-/** React Native's fetch answers when the body has ended. */
+/** Returns whether fetch can stream a response. React Native's resolves only after the whole body has arrived. */
 const streams = () => typeof Response === "function" && "body" in Response.prototype;
 /**
-* @internal Chooses the transport. An attempt begins with the one that has worked last, and goes on with the other if
-* the server says nothing by it.
+* @internal Chooses the transport. Each connection attempt starts with the transport that last worked, and tries the
+* other if the server does not respond.
 */
 var Transports = class {
 	#auto;
 	#first;
-	#other = false;
+	#fellBack = false;
 	#probes = 0;
 	#stop = () => {};
 	constructor(wanted) {
 		this.#auto = wanted === "auto";
 		this.#first = wanted === "sse" ? wanted : "websocket";
 	}
-	/** That of the next socket. */
+	/** The transport for the next socket. */
 	get next() {
-		if (!this.#other) return this.#first;
+		if (!this.#fellBack) return this.#first;
 		return this.#first === "sse" ? "websocket" : "sse";
 	}
 	/** Opens a socket of server-sent events, given the URL of the WebSocket. */
 	openStream(url, token) {
 		return new Stream(beside(url, "sse"), token);
 	}
-	/** A socket has not come to a session. Returns whether the attempt goes on at once. */
+	/** Records that a socket failed to connect. Returns whether to try the other transport immediately. */
 	failed(answered) {
-		this.#other = this.#auto && !answered && !this.#other && streams();
-		return this.#other;
+		this.#fellBack = this.#auto && !answered && !this.#fellBack && streams();
+		return this.#fellBack;
 	}
-	/** The session is there. From a stream it goes `back` when a WebSocket opens again. */
+	/**
+	* Records a successful connection. On server-sent events, it keeps probing WebSockets and calls `back` if one opens.
+	*/
 	worked(transport, open, back) {
 		this.drop();
 		this.#first = transport;
@@ -6459,7 +6496,7 @@ var Transports = class {
 		else if (this.#auto) this.#probeLater(open, back);
 	}
 	drop() {
-		this.#other = false;
+		this.#fellBack = false;
 		this.#stop();
 	}
 	#probeLater(open, back) {
@@ -6676,7 +6713,7 @@ var FullClient = class extends Client {
 		this.webPush.seen();
 		this.reader.check();
 	}
-	mend(reason) {
+	discardInvalid(reason) {
 		const field = /^connect\.(\w+)/.exec(reason)?.[1];
 		const { deviceId } = this.#options;
 		if (field === "outbox" && this.#outbox) this.#outbox.forget();
@@ -7326,7 +7363,7 @@ var Muster = class extends PresenceClient {
 	profile(user) {
 		return this.#client.profiles.get(user);
 	}
-	/** Calls a listener with a user's profile and with each change. Returns a function that stops. */
+	/** Calls a listener with a user's profile and with each change. Returns a function that unsubscribes. */
 	watchProfile(user, listener) {
 		return this.#client.profiles.watch(user, listener);
 	}

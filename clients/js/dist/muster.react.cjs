@@ -50,16 +50,16 @@ var Hub = class Hub {
 	}
 	#show(key, value) {
 		const topic = this.#topics.get(key);
-		if (!topic || alike(topic.value ?? topic.empty, value)) return;
+		if (!topic || deepEqual(topic.value ?? topic.empty, value)) return;
 		topic.value = value;
 		for (const { changed } of [...topic.holders]) changed();
 	}
 };
-function alike(a, b) {
+function deepEqual(a, b) {
 	if (a === b) return true;
 	if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;
 	const keys = Object.keys(a);
-	return keys.length === Object.keys(b).length && keys.every((key) => key in b && alike(a[key], b[key]));
+	return keys.length === Object.keys(b).length && keys.every((key) => key in b && deepEqual(a[key], b[key]));
 }
 const plain = (value) => Array.isArray(value) || !!value && Object.getPrototypeOf(value) === Object.prototype;
 function listen(target, types, take) {
@@ -218,7 +218,7 @@ function room(id, wish = {}) {
 		empty,
 		wish,
 		begin({ muster }, show) {
-			const look = (error) => {
+			const update = (error) => {
 				const { occupants, count = 0, mode } = muster.room(id) ?? {};
 				show({
 					occupants: [...occupants?.values() ?? []],
@@ -241,11 +241,11 @@ function room(id, wish = {}) {
 			const enterAgain = ({ room, what }) => {
 				if (room !== id || what !== "state" || muster.room(id)) return;
 				want(wanted);
-				look();
+				update();
 			};
-			look();
+			update();
 			return {
-				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
+				...all(listen(muster, ["room"], (event) => event.room === id && update(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
 				want
 			};
 		}
@@ -260,12 +260,12 @@ function typing(where) {
 		begin(hub, show) {
 			const { muster } = hub;
 			let typists = user ? [user] : [...muster.room(id)?.occupants.keys() ?? []];
-			const look = () => show(typists = typists.filter((one) => muster.isTyping(one, id)));
-			look();
+			const update = () => show(typists = typists.filter((one) => muster.isTyping(one, id)));
+			update();
 			return all(user ? hub.hold(presence(user)) : hub.hold(room(id, { subscribe_only: true })), listen(muster, ["typing"], (event) => {
 				if (event.room !== id || user && event.user !== user) return;
 				typists = [...new Set(typists).add(event.user)];
-				look();
+				update();
 			}));
 		}
 	};
@@ -289,7 +289,7 @@ function conversation(of) {
 			const { muster } = hub;
 			let at;
 			let leave = nothing;
-			const look = () => {
+			const update = () => {
 				const { more = false, newer = false } = muster.room(at ?? "") ?? {};
 				const { error } = hub.value(room(at));
 				show({
@@ -306,17 +306,17 @@ function conversation(of) {
 				if (now === at) return;
 				leave();
 				at = now;
-				leave = hub.hold(room(at), look);
-				look();
+				leave = hub.hold(room(at), update);
+				update();
 			};
 			find();
-			look();
+			update();
 			return all(listen(muster, ["conversations"], find), listen(muster, [
 				"messages",
 				"ticks",
 				"stale"
 			], (about) => {
-				if (at && about.room === at || user && about.user === user) look();
+				if (at && about.room === at || user && about.user === user) update();
 			}), () => leave());
 		}
 	};
@@ -332,7 +332,7 @@ function lobby(to) {
 		begin({ muster }, show) {
 			const gone = new AbortController();
 			const follow = (lobby) => {
-				const look = () => {
+				const update = () => {
 					const { state, status, seats, me, left } = lobby;
 					show({
 						lobby,
@@ -343,8 +343,8 @@ function lobby(to) {
 						left
 					});
 				};
-				look();
-				for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
+				update();
+				for (const type of ["change", "left"]) lobby.addEventListener(type, update, { signal: gone.signal });
 			};
 			const cancel = new AbortController();
 			let waitlisted = false;
@@ -612,13 +612,13 @@ function useSource(source) {
 }
 function useSources(wanted) {
 	const hub = Hub.of(useMuster());
-	const said = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
-	const { subscribe, now, atFirst } = (0, react.useMemo)(() => store(hub, wanted), [
+	const signature = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
+	const { subscribe, now, initial } = (0, react.useMemo)(() => store(hub, wanted), [
 		hub,
-		said,
+		signature,
 		wanted[0]?.key
 	]);
-	return (0, react.useSyncExternalStore)(subscribe, now, atFirst);
+	return (0, react.useSyncExternalStore)(subscribe, now, initial);
 }
 function store(hub, wanted) {
 	const empty = wanted.map((source) => source.empty);
@@ -637,7 +637,7 @@ function store(hub, wanted) {
 			if (wanted.some((source, i) => hub.value(source) !== last[i])) last = wanted.map((source) => hub.value(source));
 			return last;
 		},
-		atFirst: () => empty
+		initial: () => empty
 	};
 }
 exports.MusterProvider = MusterProvider;

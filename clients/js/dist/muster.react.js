@@ -2,7 +2,9 @@
 import { createContext, createElement, useContext, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 // src/react/hub.ts
 const userKey = (user) => `user ${user}`;
-/** What the components of one client hold. A source begins with its first holder, and ends after its last. */
+/**
+* Shares one client's subscriptions among components. A source starts with its first holder and ends after its last.
+*/
 var Hub = class Hub {
 	static #all = /* @__PURE__ */ new WeakMap();
 	#topics = /* @__PURE__ */ new Map();
@@ -23,7 +25,7 @@ var Hub = class Hub {
 	value(source) {
 		return this.#topics.get(source.key)?.value ?? source.empty;
 	}
-	/** Keeps a source going until the function that it returns is called. */
+	/** Subscribes to a source, and returns a function that unsubscribes. */
 	hold(source, changed = () => {}) {
 		const { key, wish = {} } = source;
 		const topic = this.#topics.get(key) ?? {
@@ -51,26 +53,26 @@ var Hub = class Hub {
 	}
 	#show(key, value) {
 		const topic = this.#topics.get(key);
-		if (!topic || alike(topic.value ?? topic.empty, value)) return;
+		if (!topic || deepEqual(topic.value ?? topic.empty, value)) return;
 		topic.value = value;
 		for (const { changed } of [...topic.holders]) changed();
 	}
 };
-/** Whether two values are the same, or lists or plain objects of such. What the client has not changed is the same. */
-function alike(a, b) {
+/** Compares arrays and plain objects deeply. It is fast for unchanged data, which keeps its identity. */
+function deepEqual(a, b) {
 	if (a === b) return true;
 	if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;
 	const keys = Object.keys(a);
-	return keys.length === Object.keys(b).length && keys.every((key) => key in b && alike(a[key], b[key]));
+	return keys.length === Object.keys(b).length && keys.every((key) => key in b && deepEqual(a[key], b[key]));
 }
 const plain = (value) => Array.isArray(value) || !!value && Object.getPrototypeOf(value) === Object.prototype;
-/** Gives the `detail` of events to a function, until the one that it returns is called. */
+/** Calls a function with the `detail` of each event, and returns a function that removes the listener. */
 function listen(target, types, take) {
 	const listener = (event) => take(event.detail);
 	for (const type of types) target.addEventListener(type, listener);
 	return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
-/** A part of the client that is there anyway, and that events report. */
+/** Returns a source for state that the client always keeps. It reads the state again after each of the events. */
 function part(events, empty, read) {
 	return {
 		key: events[0],
@@ -173,7 +175,7 @@ var PagedList = class {
 const NONE = Object.freeze([]);
 const nothing = () => {};
 const all = (...ends) => ({ end: () => ends.forEach((end) => end()) });
-/** What a hook shows while it is not told what to. */
+/** Returns a constant source, for a hook whose argument is undefined. */
 const unset = (empty) => ({
 	key: void 0,
 	empty,
@@ -190,7 +192,7 @@ const connected = {
 const connection = part(["state"], { state: "idle" }, (muster) => muster.connection);
 const self = part(["self", "state"], void 0, (muster) => muster.me ?? void 0);
 const conversations = part(["conversations"], NONE, (muster) => muster.conversations);
-/** The hub shows its changes. */
+/** Watches a user. The hub's shared listener delivers the changes. */
 function presence(user) {
 	return {
 		key: userKey(user),
@@ -228,7 +230,7 @@ function room(id, wish = {}) {
 		empty,
 		wish,
 		begin({ muster }, show) {
-			const look = (error) => {
+			const update = (error) => {
 				const { occupants, count = 0, mode } = muster.room(id) ?? {};
 				show({
 					occupants: [...occupants?.values() ?? []],
@@ -251,11 +253,11 @@ function room(id, wish = {}) {
 			const enterAgain = ({ room, what }) => {
 				if (room !== id || what !== "state" || muster.room(id)) return;
 				want(wanted);
-				look();
+				update();
 			};
-			look();
+			update();
 			return {
-				...all(listen(muster, ["room"], (event) => event.room === id && look(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
+				...all(listen(muster, ["room"], (event) => event.room === id && update(event.error)), listen(muster, ["stale"], enterAgain), () => seated() || muster.leave(id)),
 				want
 			};
 		}
@@ -270,12 +272,12 @@ function typing(where) {
 		begin(hub, show) {
 			const { muster } = hub;
 			let typists = user ? [user] : [...muster.room(id)?.occupants.keys() ?? []];
-			const look = () => show(typists = typists.filter((one) => muster.isTyping(one, id)));
-			look();
+			const update = () => show(typists = typists.filter((one) => muster.isTyping(one, id)));
+			update();
 			return all(user ? hub.hold(presence(user)) : hub.hold(room(id, { subscribe_only: true })), listen(muster, ["typing"], (event) => {
 				if (event.room !== id || user && event.user !== user) return;
 				typists = [...new Set(typists).add(event.user)];
-				look();
+				update();
 			}));
 		}
 	};
@@ -299,7 +301,7 @@ function conversation(of) {
 			const { muster } = hub;
 			let at;
 			let leave = nothing;
-			const look = () => {
+			const update = () => {
 				const { more = false, newer = false } = muster.room(at ?? "") ?? {};
 				const { error } = hub.value(room(at));
 				show({
@@ -316,22 +318,22 @@ function conversation(of) {
 				if (now === at) return;
 				leave();
 				at = now;
-				leave = hub.hold(room(at), look);
-				look();
+				leave = hub.hold(room(at), update);
+				update();
 			};
 			find();
-			look();
+			update();
 			return all(listen(muster, ["conversations"], find), listen(muster, [
 				"messages",
 				"ticks",
 				"stale"
 			], (about) => {
-				if (at && about.room === at || user && about.user === user) look();
+				if (at && about.room === at || user && about.user === user) update();
 			}), () => leave());
 		}
 	};
 }
-/** Of `useLobby`: a lobby that the client is in, as opposed to a way into one. */
+/** Returns whether the argument of `useLobby` is a joined lobby, rather than an ID or join options. */
 const isLobby = (to) => to instanceof EventTarget;
 function lobby(to) {
 	const empty = { seats: NONE };
@@ -343,7 +345,7 @@ function lobby(to) {
 		begin({ muster }, show) {
 			const gone = new AbortController();
 			const follow = (lobby) => {
-				const look = () => {
+				const update = () => {
 					const { state, status, seats, me, left } = lobby;
 					show({
 						lobby,
@@ -354,8 +356,8 @@ function lobby(to) {
 						left
 					});
 				};
-				look();
-				for (const type of ["change", "left"]) lobby.addEventListener(type, look, { signal: gone.signal });
+				update();
+				for (const type of ["change", "left"]) lobby.addEventListener(type, update, { signal: gone.signal });
 			};
 			const cancel = new AbortController();
 			let waitlisted = false;
@@ -540,7 +542,10 @@ const Context = createContext(void 0);
 function MusterProvider({ client, children }) {
 	return createElement(Context.Provider, { value: client }, createElement(Connect), children);
 }
-/** A first child, as its effect runs before those of the others, which may call the client; a parent's runs after. */
+/**
+* Connects the client. It is the first child, so that its effect runs before those of components that call the client.
+* An effect in the provider would run after them.
+*/
 function Connect() {
 	useSource(connected);
 	return null;
@@ -657,15 +662,15 @@ function useSource(source) {
 }
 function useSources(wanted) {
 	const hub = Hub.of(useMuster());
-	const said = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
-	const { subscribe, now, atFirst } = useMemo(() => store(hub, wanted), [
+	const signature = JSON.stringify(wanted.map(({ key, wish }) => [typeof key === "string" && key, wish]));
+	const { subscribe, now, initial } = useMemo(() => store(hub, wanted), [
 		hub,
-		said,
+		signature,
 		wanted[0]?.key
 	]);
-	return useSyncExternalStore(subscribe, now, atFirst);
+	return useSyncExternalStore(subscribe, now, initial);
 }
-/** Sources as React wants them: `now` is the same list until one of them has changed. */
+/** Adapts sources to `useSyncExternalStore`. `now` returns the same array until a source changes. */
 function store(hub, wanted) {
 	const empty = wanted.map((source) => source.empty);
 	let last = empty;
@@ -683,7 +688,7 @@ function store(hub, wanted) {
 			if (wanted.some((source, i) => hub.value(source) !== last[i])) last = wanted.map((source) => hub.value(source));
 			return last;
 		},
-		atFirst: () => empty
+		initial: () => empty
 	};
 }
 export { MusterProvider, useConnection, useConversation, useConversations, useEvent, useFileUrls, useLobbies, useLobby, useMuster, useNotificationSettings, usePresence, usePresences, useProfile, useProfiles, useReadWhileVisible, useRoom, useSearch, useSelf, useThreads, useTyping };

@@ -195,12 +195,12 @@ function encode$2(call, request, as, queryId) {
 const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
 async function decode$1(response) {
 	const text = await response.text();
-	let said;
+	let parsed;
 	try {
-		said = JSON.parse(text);
+		parsed = JSON.parse(text);
 	} catch {}
-	if (response.status === 204 || response.ok && said !== void 0) return said;
-	if (said?.code && said.name) throw new ApiError(said);
+	if (response.status === 204 || response.ok && parsed !== void 0) return parsed;
+	if (parsed?.code && parsed.name) throw new ApiError(parsed);
 	throw new ApiError({
 		code: 0,
 		name: "UNREACHABLE",
@@ -209,8 +209,8 @@ async function decode$1(response) {
 		retry_after_ms: Number(response.headers.get("retry-after")) * 1e3 || 0
 	});
 }
-const passing = (e) => !!e?.retryable && e.name !== "OUTBOX_FULL";
-const undone = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECONNREFUSED";
+const isTransient = (e) => !!e?.retryable && e.name !== "OUTBOX_FULL";
+const hadNoEffect = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECONNREFUSED";
 // src/server/api.ts
 var Operations = class {
 	actions(request, options) {
@@ -1205,12 +1205,12 @@ var Caller = class extends Operations {
 					retryable: true
 				}, { cause });
 				if (clientId) e.clientId = clientId;
-				if (passing(e) && e.name !== "RATE_LIMITED" && this.#current.index === at) this.#current.index = (at + 1) % urls.length;
+				if (isTransient(e) && e.name !== "RATE_LIMITED" && this.#current.index === at) this.#current.index = (at + 1) % urls.length;
 				throw e;
 			}
 		};
 		try {
-			return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+			return await this.persist(attempt, options, (e) => isTransient(e) && (!call.once || hadNoEffect(e)));
 		} catch (e) {
 			if (generated && rejectsId(e)) return this.call({
 				...call,
@@ -1274,12 +1274,12 @@ var Caller = class extends Operations {
 			].includes(status));
 		}, options);
 	}
-	async persist(attempt, options, worth = passing) {
+	async persist(attempt, options, shouldRetry = isTransient) {
 		const end = Date.now() + (this.#options.timeoutMs ?? 3e4);
 		for (let pause = firstPause;; pause = Math.min(2 * pause, lastPause)) try {
 			return await attempt(end - Date.now());
 		} catch (e) {
-			if (!(e instanceof ApiError) || this.#options.noRetry || !worth(e)) throw e;
+			if (!(e instanceof ApiError) || this.#options.noRetry || !shouldRetry(e)) throw e;
 			const wait = e.retryAfterMs + pause * (1 + Math.random()) / 2;
 			if (Date.now() + wait >= end) throw e;
 			await sleep(wait, options?.signal);
@@ -1309,8 +1309,8 @@ var Backend = class extends Caller {
 		try {
 			await this.persist(async () => {
 				const next = (await super.publish(rest, options)).results;
-				results = results?.map((r) => passing(r.error) && next.shift() || r) ?? next;
-				const failed = results.filter((r) => passing(r.error));
+				results = results?.map((r) => isTransient(r.error) && next.shift() || r) ?? next;
+				const failed = results.filter((r) => isTransient(r.error));
 				rest.users = failed.map((r) => r.user);
 				if (failed[0]?.error) throw new ApiError(failed[0].error);
 			}, options);

@@ -3608,17 +3608,17 @@ interface Call {
     args?: (string | number)[];
     /** The fields of the request that go into the URL. */
     query?: string[];
-    /** The other fields are its body. */
+    /** Whether the remaining fields form the request body. */
     body?: boolean;
-    /** A client id makes it happen once. */
+    /** Whether a `client_id` makes the operation idempotent. */
     id?: boolean;
-    /** It takes a client id in the URL. */
+    /** Whether the `client_id` goes in the query string. */
     queryId?: boolean;
-    /** It may be made in a user's name. */
+    /** Whether the operation can run on behalf of a user. */
     asUser?: boolean;
-    /** A second one would be done, too. */
+    /** Whether the operation is not idempotent, so that a retry could apply it twice. */
     once?: boolean;
-    /** Its answer is no JSON, and may take long. */
+    /** Whether the response is a stream, which is not JSON and has no timeout. */
     stream?: boolean;
 }
 interface CallOptions {

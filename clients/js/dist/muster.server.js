@@ -129,7 +129,7 @@ OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
 THE SOFTWARE.
 */
 // src/tab.ts
-/** @internal 128 random bits in hex. crypto.randomUUID would need a secure context. */
+/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 function newId() {
 	const bytes = /* @__PURE__ */ new Uint8Array(16);
 	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
@@ -166,9 +166,9 @@ const bad = (message) => new ApiError({
 	name: "BAD_REQUEST",
 	message
 });
-/** @internal An id that is the same to the server as to the caller. */
+/** @internal Returns whether a value is a non-empty string or a safe integer, which the server will read unchanged. */
 const isId = (id) => typeof id === "string" ? id !== "" : Number.isSafeInteger(id);
-/** @internal What each try of a call sends. `as` is in whose name. */
+/** @internal Builds the request that every attempt of a call sends. `as` is the user on whose behalf it runs. */
 function encode$2(call, request, as, queryId) {
 	const args = [...call.args ?? []];
 	const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
@@ -203,15 +203,15 @@ function encode$2(call, request, as, queryId) {
 }
 /** @internal Whether a server of an earlier release has rejected a request because it takes no `client_id`. */
 const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
-/** @internal Reads an answer. */
+/** @internal Returns the JSON of a response, or throws its error. */
 async function decode$1(response) {
 	const text = await response.text();
-	let said;
+	let parsed;
 	try {
-		said = JSON.parse(text);
+		parsed = JSON.parse(text);
 	} catch {}
-	if (response.status === 204 || response.ok && said !== void 0) return said;
-	if (said?.code && said.name) throw new ApiError(said);
+	if (response.status === 204 || response.ok && parsed !== void 0) return parsed;
+	if (parsed?.code && parsed.name) throw new ApiError(parsed);
 	throw new ApiError({
 		code: 0,
 		name: "UNREACHABLE",
@@ -220,10 +220,10 @@ async function decode$1(response) {
 		retry_after_ms: Number(response.headers.get("retry-after")) * 1e3 || 0
 	});
 }
-/** @internal Whether a failure is likely to be over soon. An outbox stays full until its user comes. */
-const passing = (e) => !!e?.retryable && e.name !== "OUTBOX_FULL";
-/** @internal Whether a request that has failed is known not to have been done. */
-const undone = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECONNREFUSED";
+/** @internal Returns whether an error is likely to end soon. OUTBOX_FULL is not: it lasts until the user connects. */
+const isTransient = (e) => !!e?.retryable && e.name !== "OUTBOX_FULL";
+/** @internal Returns whether a failed request certainly had no effect. */
+const hadNoEffect = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECONNREFUSED";
 // src/server/api.ts
 /** One method for each operation of the HTTP API. */
 var Operations = class {
@@ -1453,9 +1453,9 @@ var Operations = class {
 // src/server/caller.ts
 const firstPause = 50;
 const lastPause = 2e3;
-/** A little more than a server gives itself, so that a frozen node leaves time for the next. */
+/** The timeout of one attempt. It is just above the server's own, so that a frozen node leaves time to try the next. */
 const tryTimeout = 12e3;
-/** @internal Rejects with the reason of the signal. */
+/** @internal Waits for a time. Rejects with the signal's reason if it aborts. */
 function sleep(ms, signal) {
 	return new Promise((resolve, reject) => {
 		const end = () => {
@@ -1514,12 +1514,12 @@ var Caller = class extends Operations {
 					retryable: true
 				}, { cause });
 				if (clientId) e.clientId = clientId;
-				if (passing(e) && e.name !== "RATE_LIMITED" && this.#current.index === at) this.#current.index = (at + 1) % urls.length;
+				if (isTransient(e) && e.name !== "RATE_LIMITED" && this.#current.index === at) this.#current.index = (at + 1) % urls.length;
 				throw e;
 			}
 		};
 		try {
-			return await this.persist(attempt, options, (e) => passing(e) && (!call.once || undone(e)));
+			return await this.persist(attempt, options, (e) => isTransient(e) && (!call.once || hadNoEffect(e)));
 		} catch (e) {
 			if (generated && rejectsId(e)) return this.call({
 				...call,
@@ -1585,13 +1585,16 @@ var Caller = class extends Operations {
 			].includes(status));
 		}, options);
 	}
-	/** @internal Tries until it succeeds, fails in a way that is not worth another try, or the time is over. */
-	async persist(attempt, options, worth = passing) {
+	/**
+	* @internal Retries an attempt until it succeeds, fails with an error that should not be retried, or the deadline
+	* passes.
+	*/
+	async persist(attempt, options, shouldRetry = isTransient) {
 		const end = Date.now() + (this.#options.timeoutMs ?? 3e4);
 		for (let pause = firstPause;; pause = Math.min(2 * pause, lastPause)) try {
 			return await attempt(end - Date.now());
 		} catch (e) {
-			if (!(e instanceof ApiError) || this.#options.noRetry || !worth(e)) throw e;
+			if (!(e instanceof ApiError) || this.#options.noRetry || !shouldRetry(e)) throw e;
 			const wait = e.retryAfterMs + pause * (1 + Math.random()) / 2;
 			if (Date.now() + wait >= end) throw e;
 			await sleep(wait, options?.signal);
@@ -1599,9 +1602,12 @@ var Caller = class extends Operations {
 	}
 };
 // src/server/backend.ts
-/** How soon follow asks again when it has read all. */
+/** How long `follow` waits before it polls again after it has caught up. */
 const pollMs = 200;
-/** Goes over the items of one page after the other. `next` says them, and what changes in the request for more. */
+/**
+* Iterates over the items of all pages. `next` returns a page's items, and the request fields for the following page or
+* false after the last.
+*/
 async function* pages(first, next) {
 	for (let request = first;;) {
 		const [items, more] = await next(request);
@@ -1628,8 +1634,8 @@ var Backend = class extends Caller {
 		try {
 			await this.persist(async () => {
 				const next = (await super.publish(rest, options)).results;
-				results = results?.map((r) => passing(r.error) && next.shift() || r) ?? next;
-				const failed = results.filter((r) => passing(r.error));
+				results = results?.map((r) => isTransient(r.error) && next.shift() || r) ?? next;
+				const failed = results.filter((r) => isTransient(r.error));
 				rest.users = failed.map((r) => r.user);
 				if (failed[0]?.error) throw new ApiError(failed[0].error);
 			}, options);
@@ -3600,7 +3606,7 @@ var Webhook = class {
 	#key;
 	#options;
 	#seen;
-	/** The shards of which a batch is being handled. */
+	/** The shards that have a batch in progress. */
 	#busy = /* @__PURE__ */ new Set();
 	/** `secret` is a value from the `webhook-secret` setting. */
 	constructor(secret, options = {}) {
