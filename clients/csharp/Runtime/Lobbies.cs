@@ -8,7 +8,7 @@ namespace Muster {
 
 	/// <summary>Creates, finds and joins lobbies and parties, and tracks those that this client is in.</summary>
 	public sealed class Lobbies {
-		const int LineMs = 3000; // how often to poll a waitlist; a free seat is held for 15 s
+		const int WaitlistPollMs = 3000; // how often to poll a waitlist; a free seat is held for 15 s
 
 		readonly MusterClient client;
 		readonly Loop loop;
@@ -56,7 +56,7 @@ namespace Muster {
 			try {
 				while (state.Place > 0 || state.Asking) {
 					onPlace?.Invoke(state.Place);
-					await loop.Until(loop.Passed(LineMs), cancel);
+					await loop.Until(loop.Passed(WaitlistPollMs), cancel);
 					var asking = state.Asking;
 					var look = asking ? new RoomGet { Room = state.Room } : (Request<RoomState>)again;
 					state = await loop.Result(client.Sending.Call(look, cancel, takesSeat: true));
@@ -109,13 +109,13 @@ namespace Muster {
 
 		void EndList(Link link, string watch) =>
 			link?.Call(new LobbyList { Watch = watch, End = true }, done => { }, error => {
-				if (error.Retryable) client.Session.Amiss(link, error, () => EndList(link, watch));
+				if (error.Retryable) client.Session.RetryOrReport(link, error, () => EndList(link, watch));
 			});
 
 		void Ask(Link link, WatchedList list) {
 			if (!lists.ContainsKey(list.Query.Watch)) return;
 			link?.Call(list.Query, page => Show(list.Query.Watch, page),
-				error => client.Session.Amiss(link, error, () => Ask(link, list)));
+				error => client.Session.RetryOrReport(link, error, () => Ask(link, list)));
 		}
 
 		void Show(string name, LobbyPage page) => loop.Post(() => lists.Find(name)?.Show(page));

@@ -6,7 +6,7 @@ namespace Muster {
 
 	// Connects the client's internal parts, and passes the connection's events to them.
 	public sealed partial class MusterClient {
-		const int DeafMs = 60000; // the retry delay if the server had no disk space to register the device
+		const int RegisterAgainMs = 60000; // the retry delay if the server had no disk space to register the device
 
 		internal readonly MusterOptions Options;
 		internal readonly Loop Loop;
@@ -98,7 +98,7 @@ namespace Muster {
 			ProfileCache.Connected();
 			Lobbies.Connected(link);
 			outbox?.Connected(connect);
-			if (outbox != null && reply.Outbox == null) Session.Redial(DeafMs);
+			if (outbox != null && reply.Outbox == null) Session.Redial(RegisterAgainMs);
 			ReportStale(StaleData.Contacts);
 			ReportStale(StaleData.Scheduled);
 			ReportStale(StaleData.Notifications);
@@ -164,7 +164,7 @@ namespace Muster {
 			if (push.Room != null) Rooms.Push(push.Room);
 			foreach (var entry in push.Messages) {
 				typists.MessageArrived(entry);
-				conversations.Said(entry, false);
+				conversations.CountEntry(entry, false);
 				Rooms.LogOf(entry.Room)?.Push(entry);
 				Lobbies.Get(entry.Room)?.Take(entry, false);
 			}
@@ -187,7 +187,7 @@ namespace Muster {
 
 		void Take(Self self, bool reconnected = false) {
 			if (self == null) return;
-			Claims.See(self.Claims);
+			Claims.Reconcile(self.Claims);
 			var older = self.Presence?.Ver.Count > 0 && Codec.Compare(self.Presence.Ver, Me?.Presence?.Ver) < 0;
 			if (older && !reconnected) return; // a server that was restored from a backup has lower versions
 			Me = self;
@@ -196,12 +196,12 @@ namespace Muster {
 
 		/// <summary>Handles the next entry of a log.</summary>
 		internal void Take(RoomMessage entry) {
-			conversations.Said(entry, true);
+			conversations.CountEntry(entry, true);
 			Lobbies.Get(entry.Room)?.Take(entry, true);
 			var rewrites = Rooms.LogOf(entry.Room)?.RewrittenBy(entry) != null;
 			Rooms.Take(entry, rewrites);
 			if (rewrites && Session.Revision == 0) conversations.Refresh(entry.Room); // newer servers push it
-			if (!entry.Body.IsNull) receipts.Got(entry.Room, entry.Offset);
+			if (!entry.Body.IsNull) receipts.MarkReceived(entry.Room, entry.Offset);
 			if (!Log.Blank(entry)) Loop.Post(() => MessageReceived?.Invoke(entry));
 		}
 
@@ -209,7 +209,7 @@ namespace Muster {
 		/// Handles a page of a log. After an epoch change, the log may lack entries that a lobby has applied.
 		/// </summary>
 		internal void Take(HistoryReply page) {
-			receipts.Stands(page.Room, page.Epoch, page.Ticks, page.Head);
+			receipts.ApplyState(page.Room, page.Epoch, page.Ticks, page.Head);
 			var lobby = Lobbies.Get(page.Room);
 			if (lobby != null && lobby.State.Epoch != page.Epoch) lobby.Refresh();
 		}
@@ -217,7 +217,7 @@ namespace Muster {
 		/// <summary>Applies a room's current state, and catches up if entries were missed.</summary>
 		internal void Take(Conversation c) {
 			if (c.Epoch == "") return;
-			receipts.Stands(c.Room, c.Epoch, c.Ticks, c.Head > c.Acked ? c.Head : 0);
+			receipts.ApplyState(c.Room, c.Epoch, c.Ticks, c.Head > c.Acked ? c.Head : 0);
 			Rooms.RetryIfRefused(c.Room);
 			Rooms.LogOf(c.Room)?.Compare(c);
 		}

@@ -214,7 +214,7 @@ namespace Muster {
 		/// </summary>
 		public void Typing(Typing typing) {
 			if (!typing.Stop) Activity.Note(typing);
-			if (typists.News(typing)) Session.Link?.Offer(typing);
+			if (typists.ShouldSend(typing)) Session.Link?.Offer(typing);
 		}
 
 		/// <summary>Enters a room, and enters it again after each reconnect.</summary>

@@ -41,7 +41,7 @@ namespace Muster {
 			/// <summary>Whether a close code means that the server or a proxy could not parse a frame.</summary>
 			public static bool Unreadable(int code) => code == 1007 || code == 1009 || code == 4001 || code == 4002;
 			/// <summary>Whether a single user or room in a connect can cause this code.</summary>
-			public static bool RefusesWish(int code) => code == PermissionDenied || code == LimitExceeded ||
+			public static bool RejectsSubscription(int code) => code == PermissionDenied || code == LimitExceeded ||
 				code == BadRequest || code == TooLarge || code == 4507 || Unreadable(code);
 		}
 	}

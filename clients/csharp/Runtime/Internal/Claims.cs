@@ -50,7 +50,7 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>Reconciles the tracked claims with the server's active claims.</summary>
-		public void See(List<Claim> inForce) {
+		public void Reconcile(List<Claim> inForce) {
 			foreach (var one in kept.Values.ToList()) {
 				if (inForce.Any(c => c.Id == one.Claim.Id)) one.Lost = false; // perhaps another device has set it
 				else if (!one.Lost) kept.Remove(one.Claim.Id); // it was ended elsewhere
@@ -72,7 +72,7 @@ namespace Muster.Internal {
 			claim.TtlMs = one.Until != 0 ? (ulong)left : 0;
 			link.Call(claim, taken => one.Lost = false, error => {
 				if (!error.Retryable) kept.Remove(claim.Id);
-				session.Amiss(link, error, () => Restore(link, one));
+				session.RetryOrReport(link, error, () => Restore(link, one));
 			});
 		}
 	}

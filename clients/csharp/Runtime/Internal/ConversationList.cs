@@ -19,11 +19,12 @@ namespace Muster.Internal {
 		readonly HashSet<string> reported = new HashSet<string>(); // rooms for which this client has sent a Read
 		// The next four are reset on each connect. pushedSettings holds the settings that pushes have reported.
 		readonly HashSet<string> listed = new HashSet<string>(), gone = new HashSet<string>();
-		// First offsets pushed during a load.
+		// For each room that is not listed yet, the first offset pushed during the load.
 		readonly Dictionary<string, ulong> early = new Dictionary<string, ulong>();
-		readonly Dictionary<string, ConversationSettings> set = new Dictionary<string, ConversationSettings>();
+		readonly Dictionary<string, ConversationSettings> pushedSettings =
+			new Dictionary<string, ConversationSettings>();
 		IReadOnlyList<Conversation> sorted;
-		bool listing, resting, showing;
+		bool listing, throttled, showing;
 
 		public ConversationList(MusterClient client) { this.client = client; }
 
@@ -45,24 +46,25 @@ namespace Muster.Internal {
 			listed.Clear();
 			gone.Clear();
 			early.Clear();
-			set.Clear();
+			pushedSettings.Clear();
 			listing = client.Options.Conversations;
 			if (page != null) Take(link, page);
-			else if (listing) Ask(link, 0);
+			else if (listing) RequestPage(link, 0);
 			foreach (var read in postponed.ToList()) SendRead(read.Key, read.Value);
 			postponed.Clear();
 			FetchStale();
 		}
 
-		void Ask(Link link, ulong before) => link.Call(new Conversations { Before = before }, page => Take(link, page),
-			error => client.Session.Amiss(link, error, () => Ask(link, before)));
+		void RequestPage(Link link, ulong before) => link.Call(new Conversations { Before = before },
+			page => Take(link, page),
+			error => client.Session.RetryOrReport(link, error, () => RequestPage(link, before)));
 
 		void Take(Link link, ConversationsReply page) {
 			foreach (var c in page.Conversations.Concat(page.Pinned)) {
-				Stands(c, c.Settings ?? new ConversationSettings());
+				Apply(c, c.Settings ?? new ConversationSettings());
 			}
 			if (page.More && page.Conversations.Count > 0) {
-				Ask(link, page.Conversations.Last().At);
+				RequestPage(link, page.Conversations.Last().At);
 				return;
 			}
 			listing = false;
@@ -77,19 +79,19 @@ namespace Muster.Internal {
 				client.Take(c);
 			} else if (c.Gone) {
 				gone.Add(c.Room); // a page of the list may be older
-				set.Remove(c.Room);
+				pushedSettings.Remove(c.Room);
 				Drop(c.Room);
 				client.Rooms.Reenter(c.Room);
 			} else {
-				if (c.Settings != null) set[c.Room] = c.Settings;
+				if (c.Settings != null) pushedSettings[c.Room] = c.Settings;
 				if (c.Settings != null) Change(c.Room, now => now.Settings = c.Settings);
 				if (c.Epoch == "") return;
 				gone.Remove(c.Room);
-				Stands(c, c.Settings);
+				Apply(c, c.Settings);
 			}
 		}
 
-		void Stands(Conversation c, ConversationSettings settings) {
+		void Apply(Conversation c, ConversationSettings settings) {
 			if (gone.Contains(c.Room)) return;
 			var known = rows.Find(c.Room);
 			var heard = early.TryGetValue(c.Room, out var first);
@@ -104,7 +106,7 @@ namespace Muster.Internal {
 				Refresh(c.Room);
 				return;
 			}
-			c.Settings = set.Find(c.Room) ?? settings ?? known?.Settings ?? new ConversationSettings();
+			c.Settings = pushedSettings.Find(c.Room) ?? settings ?? known?.Settings ?? new ConversationSettings();
 			if (!rejected.Remove(c.Room) && same && known.Read > c.Read) {
 				c.Read = Math.Min(known.Read, c.Head);
 				if (c.Read < c.Head) Refresh(c.Room); // its counts are for the earlier position
@@ -119,7 +121,7 @@ namespace Muster.Internal {
 		/// <summary>
 		/// Counts an entry: when it is pushed, and again when the log delivers it, because pushes can have gaps.
 		/// </summary>
-		public void Said(RoomMessage entry, bool inOrder) {
+		public void CountEntry(RoomMessage entry, bool inOrder) {
 			if (!listed.Contains(entry.Room)) {
 				if (listing && !inOrder && !early.ContainsKey(entry.Room)) early[entry.Room] = entry.Offset;
 				return;
@@ -198,7 +200,7 @@ namespace Muster.Internal {
 
 		/// <summary>Applies the reply to a Read.</summary>
 		public void TakeReply(Conversation c) {
-			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) Stands(c, null);
+			if (rows.ContainsKey(c.Room) || early.ContainsKey(c.Room)) Apply(c, null);
 		}
 
 		/// <summary>Fetches a conversation again, if it is in the list.</summary>
@@ -210,10 +212,10 @@ namespace Muster.Internal {
 
 		void FetchStale() {
 			var link = client.Session.Link;
-			if (resting || stale.Count == 0 || link == null) return;
-			resting = true;
+			if (throttled || stale.Count == 0 || link == null) return;
+			throttled = true;
 			client.Loop.After(RefreshMs, () => {
-				resting = false;
+				throttled = false;
 				FetchStale();
 			});
 			foreach (var room in stale) {

@@ -51,7 +51,7 @@ namespace Muster.Internal {
 		readonly Pace pace;
 		readonly SortedDictionary<ulong, Pending> calls = new SortedDictionary<ulong, Pending>();
 		ulong lastId;
-		long heard, said; // when the last frame was received and sent
+		long receivedAt, sentAt; // when the last frame was received and sent
 		long silentAt; // the deadline of the running liveness check, or 0
 		bool gone;
 
@@ -69,7 +69,7 @@ namespace Muster.Internal {
 			this.session = session;
 			this.loop = loop;
 			this.pace = pace;
-			heard = loop.Now;
+			receivedAt = loop.Now;
 		}
 
 		/// <summary>Processes the received frames. Each frame's callbacks run before the next frame is read.</summary>
@@ -77,7 +77,7 @@ namespace Muster.Internal {
 			var state = socket.State; // read it first, because a frame may arrive just before the close
 			if (state == SocketState.Open && !Opened) {
 				Opened = true;
-				heard = loop.Now;
+				receivedAt = loop.Now;
 				silentAt = 0;
 				session.Opened(this);
 			}
@@ -85,23 +85,26 @@ namespace Muster.Internal {
 				if (n == MaxFrames) return;
 				var frame = socket.Receive();
 				if (frame == null) break;
-				heard = loop.Now;
+				receivedAt = loop.Now;
 				silentAt = 0;
 				foreach (var line in frame.Split('\n')) Take(line);
-				if (PingMs > 0 && heard - said >= PingMs + PingLateMs) Write("{}"); // a ping is stuck behind data
+				// A ping may be stuck behind a backlog of frames, so answer it in advance.
+				if (PingMs > 0 && receivedAt - sentAt >= PingMs + PingLateMs) Write("{}");
 				loop.Run();
 			}
 			if (state == SocketState.Closed) End(socket.CloseCode, socket.CloseReason ?? "");
 			else if (silentAt != 0 && loop.Now >= silentAt) End(Codes.Silent, "the server stopped responding");
-			else if (loop.Now - heard >= (PingMs > 0 ? PingMs + PingLateMs : AnswerMs)) Doubt(PingMs > 0 ? AliveMs : 0);
+			else if (loop.Now - receivedAt >= (PingMs > 0 ? PingMs + PingLateMs : AnswerMs)) {
+				Probe(PingMs > 0 ? AliveMs : 0);
+			}
 		}
 
 		/// <summary>Checks that the connection is alive, and closes it unless a frame arrives within 2 s.</summary>
 		public void Check() {
-			if (!Opened || PingMs > 0) Doubt(AliveMs); // not while connect is pending, which can be slow
+			if (!Opened || PingMs > 0) Probe(AliveMs); // not while connect is pending, which can be slow
 		}
 
-		void Doubt(long ms) {
+		void Probe(long ms) {
 			if (silentAt != 0 || gone) return;
 			silentAt = loop.Now + ms;
 			if (PingMs > 0) session.AskTime(this);
@@ -112,11 +115,11 @@ namespace Muster.Internal {
 
 		/// <summary>Sends a transient command, such as typing, or drops it if the rate limit is exhausted.</summary>
 		public void Offer<T>(Request<T> request) where T : Message {
-			if (pace.Slip()) Tell(request);
+			if (pace.AllowTransient()) Tell(request);
 		}
 
 		void Write(string frame) {
-			said = loop.Now;
+			sentAt = loop.Now;
 			if (!gone) socket.Send(frame);
 		}
 
@@ -182,12 +185,12 @@ namespace Muster.Internal {
 			var id = call.Id = ++lastId;
 			call.Sent = false;
 			calls[id] = call;
-			// These skip the queue.
-			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Ask(id, 0);
-			else pace.Run(round => Ask(id, round), call.Bulk, () => call.Urgent);
+			// connect and the ping of a liveness check skip the queue.
+			if (call.Method == "connect" || (call.Method == "ping" && silentAt != 0)) Transmit(id, 0);
+			else pace.Run(round => Transmit(id, round), call.Bulk, () => call.Urgent);
 		}
 
-		bool Ask(ulong id, int round) {
+		bool Transmit(ulong id, int round) {
 			if (!calls.TryGetValue(id, out var call)) return false;
 			call.Sent = true;
 			call.Round = round;
@@ -228,7 +231,7 @@ namespace Muster.Internal {
 			if (error == null) {
 				if (call.Take(reply)) Forget(call);
 			} else if (error.Code == Codes.RateLimited && PingMs > 0) {
-				Again(call, error.RetryAfterMs > 0 ? (long)error.RetryAfterMs : 1000);
+				Resend(call, error.RetryAfterMs > 0 ? (long)error.RetryAfterMs : 1000);
 			} else {
 				Fail(call, new MusterException(error));
 			}
@@ -238,7 +241,7 @@ namespace Muster.Internal {
 		/// Resends a rate-limited command after a delay. Later commands with the same subject may have overtaken it, so
 		/// they are resent too.
 		/// </summary>
-		void Again(Pending call, long ms) {
+		void Resend(Pending call, long ms) {
 			if (call.Subject == null) {
 				call.Sent = false;
 				call.Timer.Stop();

@@ -147,7 +147,7 @@ namespace Muster.Internal {
 					return;
 				}
 			}
-			if (client.Rooms.Get(Id)?.Error == null) client.Session.Amiss(link, error, Missed);
+			if (client.Rooms.Get(Id)?.Error == null) client.Session.RetryOrReport(link, error, Missed);
 		}
 
 		/// <summary>Delivers what is new in a page, and what follows it. Returns whether more is missing.</summary>

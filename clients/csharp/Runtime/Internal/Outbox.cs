@@ -15,12 +15,12 @@ namespace Muster.Internal {
 		readonly MusterClient client;
 		readonly Queue<Delivery> queue = new Queue<Delivery>(); // the handler may be processing the first
 		string epoch;
-		ulong given; // the offset of the last queued delivery
+		ulong queued; // the offset of the last queued delivery
 		bool any; // the next entry may have any offset
 		int resets; // the resets in the queue; offsets before a reset must not be acknowledged
 		ulong done; // the last offset that was processed
 		ulong acked; // the last offset that was acknowledged
-		ulong told; // the highest offset received on this link; the server rejects a higher ack
+		ulong received; // the highest offset received on this link; the server rejects a higher ack
 		Wait timer; // for the next ack
 		int tries;
 		bool running;
@@ -29,8 +29,8 @@ namespace Muster.Internal {
 		public Outbox(MusterClient client) {
 			this.client = client;
 			epoch = client.Options.OutboxPosition?.Epoch ?? "";
-			given = done = client.Options.OutboxPosition?.Offset ?? 0;
-			any = given == 0;
+			queued = done = client.Options.OutboxPosition?.Offset ?? 0;
+			any = queued == 0;
 		}
 
 		/// <summary>Returns the position to send in connect, which also acknowledges it.</summary>
@@ -43,14 +43,14 @@ namespace Muster.Internal {
 		public void Clear() {
 			queue.Clear();
 			epoch = "";
-			given = done = acked = told = 0;
+			queued = done = acked = received = 0;
 			resets = 0;
 			any = true;
 		}
 
 		public void Connected(Connect connect) {
 			signedOut = false;
-			told = acked = connect.Outbox.Epoch == epoch ? connect.Outbox.Offset : 0;
+			received = acked = connect.Outbox.Epoch == epoch ? connect.Outbox.Offset : 0;
 			Run();
 		}
 
@@ -58,31 +58,31 @@ namespace Muster.Internal {
 		public void Take(OutboxPush push) {
 			if (push.Reset || (epoch != "" && push.Epoch != epoch)) {
 				epoch = push.Epoch;
-				given = done = acked = told = 0;
+				queued = done = acked = received = 0;
 				any = true;
 				resets++;
 				Add(new Delivery { Reset = true });
 			}
 			epoch = push.Epoch;
-			told = Math.Max(told, Math.Max(push.Gap?.To ?? 0, push.Entries.LastOrDefault()?.Offset ?? 0));
+			received = Math.Max(received, Math.Max(push.Gap?.To ?? 0, push.Entries.LastOrDefault()?.Offset ?? 0));
 			if (push.Entries.FirstOrDefault()?.Offset <= done) { // the server has missed an ack
 				acked = Math.Min(acked, push.Entries[0].Offset - 1);
-				Owe();
+				ScheduleAck();
 			}
 			if (push.Gap != null && !Skip(push.Gap)) return;
-			foreach (var entry in push.Entries.Where(entry => entry.Offset > given)) {
-				if ((!any && entry.Offset != given + 1) || queue.Count >= Window) return; // it will be resent
-				given = entry.Offset;
+			foreach (var entry in push.Entries.Where(entry => entry.Offset > queued)) {
+				if ((!any && entry.Offset != queued + 1) || queue.Count >= Window) return; // it will be resent
+				queued = entry.Offset;
 				any = false;
 				Add(new Delivery { Entry = entry });
 			}
 		}
 
 		bool Skip(OutboxGap gap) {
-			var next = given + 1;
+			var next = queued + 1;
 			if (gap.To < next) return true;
 			if (gap.From > next && !any) return false;
-			given = gap.To;
+			queued = gap.To;
 			any = false;
 			if (next == 1 && gap.Reason == "acked") return true; // the gap predates this device
 			gap.From = Math.Max(gap.From, next);
@@ -91,7 +91,7 @@ namespace Muster.Internal {
 		}
 
 		void Add(Delivery delivery) {
-			delivery.Position = new OutboxPosition { Epoch = epoch, Offset = given };
+			delivery.Position = new OutboxPosition { Epoch = epoch, Offset = queued };
 			queue.Enqueue(delivery);
 			Run();
 		}
@@ -132,17 +132,17 @@ namespace Muster.Internal {
 			if (delivery.Reset) resets--;
 			if (resets == 0) done = delivery.Position.Offset;
 			if (done >= acked + AckEntries) Ack();
-			else Owe();
+			else ScheduleAck();
 			Next();
 		}
 
-		void Owe() => timer = timer ?? client.Loop.After(AckMs, Ack);
+		void ScheduleAck() => timer = timer ?? client.Loop.After(AckMs, Ack);
 
 		/// <summary>Acknowledges the processed entries. Without a connection, the next connect does that.</summary>
 		public void Ack() {
 			timer?.Stop();
 			timer = null;
-			var offset = Math.Min(done, told);
+			var offset = Math.Min(done, received);
 			if (offset <= acked || client.Session.Link == null) return;
 			acked = offset;
 			client.Session.Link.Tell(new Ack { Outbox = offset, Epoch = epoch });

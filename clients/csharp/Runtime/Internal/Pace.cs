@@ -15,12 +15,12 @@ namespace Muster.Internal {
 
 		readonly Loop loop;
 		readonly Overload overload;
-		readonly List<Waiting> few = new List<Waiting>(), many = new List<Waiting>(); // sending alternates between them
-		long each = 55; // between two commands
+		readonly List<Waiting> normal = new List<Waiting>(), bulk = new List<Waiting>(); // they take turns
+		long intervalMs = 55; // between two commands
 		long burst = 40; // leaves the rest of the server's burst for transient commands
-		long full; // when the token bucket will be full again
+		long fullAt; // when the token bucket will be full again
 		long pausedUntil;
-		long slipped = -1000; // when the last transient command was sent
+		long transientAt = -1000; // when the last transient command was sent
 		bool turn;
 
 		public Pace(Loop loop) {
@@ -32,19 +32,19 @@ namespace Muster.Internal {
 		/// Runs send now or later, in order. send receives the overload round, and returns whether it has sent
 		/// anything. A bulk command does not delay others, and an urgent one does not wait for an overload to end.
 		/// </summary>
-		public void Run(Func<int, bool> send, bool oneOfMany, Func<bool> urgent) {
-			(oneOfMany ? many : few).Add(new Waiting { Send = send, Urgent = urgent });
+		public void Run(Func<int, bool> send, bool isBulk, Func<bool> urgent) {
+			(isBulk ? bulk : normal).Add(new Waiting { Send = send, Urgent = urgent });
 			Go();
 		}
 
 		/// <summary>Sends the commands that are due.</summary>
 		public void Go() {
-			while (few.Count + many.Count > 0 && Free()) {
+			while (normal.Count + bulk.Count > 0 && Free()) {
 				turn = !turn;
-				var next = TakeNext(turn ? few : many) ?? TakeNext(turn ? many : few);
+				var next = TakeNext(turn ? normal : bulk) ?? TakeNext(turn ? bulk : normal);
 				if (next == null) return;
 				if (!next.Send(overload.Round)) continue;
-				full += each;
+				fullAt += intervalMs;
 				if (!next.Urgent()) overload.Sent();
 			}
 		}
@@ -64,28 +64,28 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>Returns whether a transient command may be sent now. One per second may bypass the queue.</summary>
-		public bool Slip() {
-			if (!Free() && loop.Now - slipped < 1000) return false;
-			slipped = loop.Now;
-			full += each;
+		public bool AllowTransient() {
+			if (!Free() && loop.Now - transientAt < 1000) return false;
+			transientAt = loop.Now;
+			fullAt += intervalMs;
 			return true;
 		}
 
 		bool Free() {
 			var now = loop.Now;
-			full = Math.Max(full, now);
-			return now >= pausedUntil && full + each - now <= burst * each;
+			fullAt = Math.Max(fullAt, now);
+			return now >= pausedUntil && fullAt + intervalMs - now <= burst * intervalMs;
 		}
 
 		/// <summary>Stops sending for a time, and then resumes without a burst.</summary>
 		public void Pause(long ms) {
 			pausedUntil = loop.Now + ms;
-			full = Math.Max(full, loop.Now + burst * each);
+			fullAt = Math.Max(fullAt, loop.Now + burst * intervalMs);
 		}
 
 		/// <summary>Halves the rate and the burst, because the server's limit is lower than assumed.</summary>
 		public void Slower() {
-			each = Math.Min(each * 2, 1000);
+			intervalMs = Math.Min(intervalMs * 2, 1000);
 			burst = Math.Max(burst / 2, 1);
 		}
 	}

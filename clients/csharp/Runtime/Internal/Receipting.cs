@@ -18,7 +18,7 @@ namespace Muster.Internal {
 		public Ticks Get(string room) => ticks.Find(room);
 
 		/// <summary>Applies a room's current ticks. unacked is an offset that still needs an ack, or 0.</summary>
-		public void Stands(string room, string epoch, Ticks now, ulong unacked) {
+		public void ApplyState(string room, string epoch, Ticks now, ulong unacked) {
 			if (now == null) {
 				ticks.Remove(room);
 				epochs.Remove(room);
@@ -28,7 +28,7 @@ namespace Muster.Internal {
 			epochs[room] = epoch;
 			now.Room = room;
 			Push(now);
-			if (unacked > 0) Got(room, unacked);
+			if (unacked > 0) MarkReceived(room, unacked);
 		}
 
 		public void Push(Ticks now) {
@@ -40,7 +40,7 @@ namespace Muster.Internal {
 			});
 		}
 
-		public void Got(string room, ulong offset) {
+		public void MarkReceived(string room, ulong offset) {
 			if (!ticks.ContainsKey(room)) return;
 			owed[room] = Math.Max(offset, owed.TryGetValue(room, out var before) ? before : 0);
 			if (!acking) client.Loop.Post(Ack);
@@ -58,7 +58,7 @@ namespace Muster.Internal {
 			var rooms = owed.Take(AckRooms).Select(one => new RoomAck { Room = one.Key, Offset = one.Value }).ToList();
 			foreach (var one in rooms) owed.Remove(one.Room);
 			link.Call(new Ack { Rooms = rooms }, done => { }, error => {
-				if (error.Retryable) rooms.ForEach(one => Got(one.Room, one.Offset));
+				if (error.Retryable) rooms.ForEach(one => MarkReceived(one.Room, one.Offset));
 			});
 		}
 

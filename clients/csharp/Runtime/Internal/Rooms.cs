@@ -15,7 +15,7 @@ namespace Muster.Internal {
 		readonly Dictionary<string, Room> rooms = new Dictionary<string, Room>();
 		readonly Dictionary<string, Log> logs = new Dictionary<string, Log>(); // for persistent rooms
 		readonly HashSet<string> followed = new HashSet<string>(); // conversations, which always have a log
-		readonly Dictionary<string, RoomEnter> told = new Dictionary<string, RoomEnter>(); // on this link
+		readonly Dictionary<string, RoomEnter> sent = new Dictionary<string, RoomEnter>(); // on this link
 		readonly HashSet<string> left = new HashSet<string>(); // rooms whose leave is not confirmed yet
 		readonly List<Room> visible = new List<Room>();
 		long sequence;
@@ -50,8 +50,8 @@ namespace Muster.Internal {
 			for (var i = 0; i < visible.Count && client.Activity.IsAttentive; i++) visible[i].MarkShownAsRead();
 		}
 
-		public Room Enter(RoomEnter wish) {
-			var how = RoomEnter.FromJson(wish.Freeze());
+		public Room Enter(RoomEnter options) {
+			var how = RoomEnter.FromJson(options.Freeze());
 			var id = how.Room;
 			var room = rooms.Find(id);
 			if (room == null) {
@@ -62,19 +62,19 @@ namespace Muster.Internal {
 			}
 			room.Sequence = ++sequence;
 			left.Remove(id);
-			if (room.Error != null) told.Remove(id);
-			Tell(room);
+			if (room.Error != null) sent.Remove(id);
+			SendEnter(room);
 			return room;
 		}
 
 		public void Leave(string id) {
 			visible.Remove(rooms.Find(id));
 			if (!rooms.Remove(id)) return;
-			told.Remove(id);
+			sent.Remove(id);
 			left.Add(id);
 			logs.Find(id)?.ShowIn(null);
 			Prune(id);
-			TellLeft(Session.Link, id);
+			SendLeave(Session.Link, id);
 		}
 
 		/// <summary>Delivers a conversation's entries after an offset, even if the room is not entered.</summary>
@@ -111,18 +111,18 @@ namespace Muster.Internal {
 		public List<RoomEnter> Declare() => Codec.Portion(LatestFirst.Select(room => room.How), 50, 12288);
 
 		public void Connected(Link link, Connect connect, ConnectReply reply) {
-			told.Clear();
+			sent.Clear();
 			foreach (var room in rooms.Values) room.ForgetVersion();
-			foreach (var how in connect.Rooms) told[how.Room] = how;
-			foreach (var one in reply.Rooms) Entered(link, told.Find(one.Room), one);
-			foreach (var id in left.ToList()) TellLeft(link, id);
-			foreach (var room in LatestFirst.ToList()) Tell(room);
+			foreach (var how in connect.Rooms) sent[how.Room] = how;
+			foreach (var one in reply.Rooms) Entered(link, sent.Find(one.Room), one);
+			foreach (var id in left.ToList()) SendLeave(link, id);
+			foreach (var room in LatestFirst.ToList()) SendEnter(room);
 		}
 
 		/// <summary>Enters a room again, to find out whether the user still has access.</summary>
 		public void Reenter(string id) {
-			told.Remove(id);
-			if (rooms.ContainsKey(id)) Tell(rooms[id]);
+			sent.Remove(id);
+			if (rooms.ContainsKey(id)) SendEnter(rooms[id]);
 		}
 
 		/// <summary>Enters a refused room again, because the user may have gained access.</summary>
@@ -151,19 +151,19 @@ namespace Muster.Internal {
 			if (entry.Ended) Reenter(entry.Room);
 		}
 
-		void Tell(Room room) {
+		void SendEnter(Room room) {
 			var link = Session.Link;
 			var how = room.How;
-			if (link == null || told.Find(room.Id) == how) return;
-			told[room.Id] = how;
+			if (link == null || sent.Find(room.Id) == how) return;
+			sent[room.Id] = how;
 			room.ForgetVersion();
 			link.Call(how, reply => Entered(link, how, reply),
 				error => Entered(link, how, new RoomEnterReply { Error = error.Reply }), bulk: !IsOnScreen(room.Id));
 		}
 
-		void TellLeft(Link link, string id) {
+		void SendLeave(Link link, string id) {
 			link?.Call(new RoomLeave { Room = id }, done => left.Remove(id), error => {
-				if (error.Retryable) Session.Amiss(link, error, () => RetryLeave(link, id));
+				if (error.Retryable) Session.RetryOrReport(link, error, () => RetryLeave(link, id));
 				else left.Remove(id); // the session cannot be in the room
 			});
 		}
@@ -171,7 +171,7 @@ namespace Muster.Internal {
 		void RetryLeave(Link link, string id) {
 			var room = rooms.Find(id);
 			if (room != null && room.Error == null) return;
-			TellLeft(link, id);
+			SendLeave(link, id);
 			if (room != null) Reenter(id); // the leave may undo an enter that is in flight
 		}
 
@@ -194,12 +194,12 @@ namespace Muster.Internal {
 				return;
 			}
 			room.Reset(reply.Ver, reply.Mode, reply.Count, reply.Occupants);
-			CallRoll(room);
+			LoadOccupants(room);
 		}
 
 		void Refused(Link link, Room room, MusterException error) {
 			if (error.Retryable) {
-				Session.Amiss(link, error, () => Reenter(room.Id));
+				Session.RetryOrReport(link, error, () => Reenter(room.Id));
 				return;
 			}
 			var wasRefused = room.Error != null;
@@ -208,7 +208,7 @@ namespace Muster.Internal {
 			if (error.Code == Codes.BadRequest || error.Code == Codes.LimitExceeded) Leave(room.Id);
 			if (rooms.Find(room.Id) != room) return;
 			// The server may still have the session in the room, with its earlier options.
-			if (!wasRefused) TellLeft(link, room.Id);
+			if (!wasRefused) SendLeave(link, room.Id);
 			// Not every way of gaining access causes a push.
 			client.Loop.After(Math.Min(FirstRetryMs << Math.Min(room.Refusals - 1, 5), MaxRetryMs), () => {
 				if (room.Error == error && rooms.Find(room.Id) == room) Reenter(room.Id);
@@ -217,25 +217,25 @@ namespace Muster.Internal {
 
 		public void Push(RoomPush push) {
 			var room = rooms.Find(push.Room);
-			if (room != null && room.Error == null && room.Apply(push) && push.All) CallRoll(room);
+			if (room != null && room.Error == null && room.Apply(push) && push.All) LoadOccupants(room);
 			if (push.All) logs.Find(push.Room)?.PushesMissed(); // the room has moved to another node
 		}
 
 		/// <summary>Loads the occupants of a merged room page by page, until the server starts another list.</summary>
-		void CallRoll(Room room) {
+		void LoadOccupants(Room room) {
 			var unseen = room.Unseen;
 			if (unseen == null) return;
-			client.Loop.After(client.Loop.Jitter(unseen.Count * SpreadMs), () => Roll(room, unseen, ""));
+			client.Loop.After(client.Loop.Jitter(unseen.Count * SpreadMs), () => LoadOccupantPage(room, unseen, ""));
 		}
 
-		void Roll(Room room, HashSet<string> unseen, string after) {
+		void LoadOccupantPage(Room room, HashSet<string> unseen, string after) {
 			var link = Session.Link;
 			if (link == null || room.Unseen != unseen || rooms.Find(room.Id) != room) return;
 			link.Call(new RoomWindow { Room = room.Id, After = after }, page => {
 				if (room.Unseen != unseen) return;
-				if (room.Page(page)) Roll(room, unseen, page.Occupants.LastOrDefault()?.User ?? after);
-				else client.Loop.After(client.Loop.Backoff(3), () => Roll(room, unseen, after));
-			}, error => Session.Amiss(link, error, () => Roll(room, unseen, after)));
+				if (room.Page(page)) LoadOccupantPage(room, unseen, page.Occupants.LastOrDefault()?.User ?? after);
+				else client.Loop.After(client.Loop.Backoff(3), () => LoadOccupantPage(room, unseen, after));
+			}, error => Session.RetryOrReport(link, error, () => LoadOccupantPage(room, unseen, after)));
 		}
 	}
 }

@@ -220,7 +220,7 @@ namespace Muster.Internal {
 			if (opening && !link.Opened) reason = ReportConnectFailure(reason);
 			if (code == Codes.TooFast && !opening) pace.Slower(); // while connecting, this code can also mean BUSY
 			if (Codes.EndsToken(code) && next == null) token.Current = null;
-			plain = opening && !plain && Codes.RefusesWish(code);
+			plain = opening && !plain && Codes.RejectsSubscription(code);
 
 			// Retry if a new token may work, or if this client's own newer socket has taken over the session.
 			var again = Codes.EndsToken(code) || (code == Codes.Replaced && link.Followed) ||
@@ -276,7 +276,7 @@ namespace Muster.Internal {
 		/// <summary>
 		/// Handles a failed request for a subscription: calls again after a backoff, or reports a final error.
 		/// </summary>
-		public void Amiss(Link link, MusterException error, Action again) {
+		public void RetryOrReport(Link link, MusterException error, Action again) {
 			if (link != Link) return; // the next connection requests everything again
 			if (!error.Retryable) {
 				Report(error);

@@ -21,7 +21,7 @@ namespace Muster.Internal {
 		/// <summary>
 		/// Records that this user is typing or has stopped, and returns whether to send that to the server.
 		/// </summary>
-		public bool News(Typing typing) {
+		public bool ShouldSend(Typing typing) {
 			var key = typing.Room + "\n" + typing.User;
 			var told = own.Find(key);
 			if (typing.Stop) {

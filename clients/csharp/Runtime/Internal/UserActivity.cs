@@ -5,12 +5,12 @@ namespace Muster.Internal {
 	/// Tracks the user's last input and whether the game is in the background, and reports both to the server.
 	/// </summary>
 	sealed class UserActivity {
-		const int TellMs = 30000;
+		const int ReportMs = 30000;
 		const int AttentiveMs = 60000; // how long after their last input the user is assumed to be looking
 
 		readonly MusterClient client;
 		long at; // the time of the last input
-		long toldAt; // the time of the last input that was reported to the server
+		long reportedAt; // the time of the last input that was reported to the server
 		long declaredAt; // the time of the input that the last connect reported
 		bool away; // set by a command, until the next input
 		bool background;
@@ -26,7 +26,7 @@ namespace Muster.Internal {
 		public void Note(Message command) {
 			if (command is Activity activity && activity.Away) {
 				away = true;
-				toldAt = at - TellMs;
+				reportedAt = at - ReportMs;
 			} else if (command is Activity || command is Status || command is Send || command is Edit ||
 				command is React || command is Typing || (command is Publish publish && publish.Class != "presence")) {
 				at = client.Loop.Now;
@@ -38,18 +38,18 @@ namespace Muster.Internal {
 		public void Input() {
 			at = client.Loop.Now;
 			away = false;
-			if (at - toldAt >= TellMs) Tell();
+			if (at - reportedAt >= ReportMs) Tell();
 		}
 
 		void Tell() {
-			toldAt = at;
+			reportedAt = at;
 			client.Session.Link?.Tell(new Activity());
 		}
 
 		/// <summary>Accounts for time asleep, which the monotonic clock has not counted.</summary>
 		public void Slept(long ms) {
 			at -= ms;
-			toldAt -= ms;
+			reportedAt -= ms;
 		}
 
 		/// <summary>Whether the user is likely to see what is on screen.</summary>
@@ -74,7 +74,7 @@ namespace Muster.Internal {
 
 		/// <summary>Reports the changes since connect was sent.</summary>
 		public void Connected(Link link, Connect connect) {
-			toldAt = away ? at - TellMs : declaredAt;
+			reportedAt = away ? at - ReportMs : declaredAt;
 			if (connect.Inactive != background) link.Tell(new ClientState { Inactive = background });
 			if (at > declaredAt) Tell();
 		}

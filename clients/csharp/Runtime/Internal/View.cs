@@ -51,7 +51,7 @@ namespace Muster.Internal {
 		/// <summary>
 		/// Removes a user whom the server no longer watches, unless the application watches them by ID.
 		/// </summary>
-		void Gone(string user) {
+		void RemoveContact(string user) {
 			var row = rows.Find(user);
 			if (row == null || !row.Contact) return;
 			rows.Remove(user);
@@ -61,13 +61,13 @@ namespace Muster.Internal {
 		/// <summary>Applies pushed presence, and drops outdated versions.</summary>
 		public void Push(Presence p) {
 			if (follows && p.State == State.Unknown && !p.Stale) {
-				Gone(p.User);
+				RemoveContact(p.User);
 				return;
 			}
 			var row = RowOf(p.User);
 			if (row == null) return;
 			if (p.Stale && p.State == State.Unknown) {
-				Doubt(row, p.AsOfAt); // the node can no longer confirm the presence that it sent earlier
+				MarkStale(row, p.AsOfAt); // the node can no longer confirm the presence that it sent earlier
 				return;
 			}
 			var order = p.Ver.Count > 0 ? Codec.Compare(p.Ver, row.Ver) : 1;
@@ -80,7 +80,7 @@ namespace Muster.Internal {
 		public void Take(List<Presence> presences, List<string> pending) {
 			foreach (var p in presences) {
 				if (follows && p.State == State.Unknown) {
-					Gone(p.User);
+					RemoveContact(p.User);
 					continue;
 				}
 				var row = RowOf(p.User);
@@ -90,7 +90,7 @@ namespace Muster.Internal {
 			}
 			foreach (var row in pending.Select(RowOf).Where(row => row != null)) {
 				row.Seen = ++Mark;
-				Doubt(row, row.Shown.AsOfAt);
+				MarkStale(row, row.Shown.AsOfAt);
 			}
 		}
 
@@ -104,27 +104,27 @@ namespace Muster.Internal {
 
 		/// <summary>Removes the contacts who have had no update since the mark.</summary>
 		public void DropContacts(long mark) {
-			foreach (var row in rows.Where(row => row.Value.Seen <= mark).ToList()) Gone(row.Key);
+			foreach (var row in rows.Where(row => row.Value.Seen <= mark).ToList()) RemoveContact(row.Key);
 		}
 
 		/// <summary>Marks all known presence as stale after the connection is lost.</summary>
 		public void Lose(ulong now) {
 			foreach (var row in rows.Values) {
 				row.Ver = null; // a server that was restored from a backup has lower versions
-				if (!row.Shown.Stale) Doubt(row, now);
+				if (!row.Shown.Stale) MarkStale(row, now);
 			}
 		}
 
 		/// <summary>Forgets what the previous user was allowed to see. Those watched by name stay watched.</summary>
 		public void Clear() {
-			foreach (var user in rows.Keys.ToList()) Gone(user);
+			foreach (var user in rows.Keys.ToList()) RemoveContact(user);
 			foreach (var row in rows) {
 				row.Value.Ver = null;
 				Put(row.Value, Unknown(row.Key));
 			}
 		}
 
-		void Doubt(Row row, ulong asOf) {
+		void MarkStale(Row row, ulong asOf) {
 			if (row.Shown.State == State.Unknown) return;
 			var stale = row.Shown.Copy();
 			stale.Stale = true;

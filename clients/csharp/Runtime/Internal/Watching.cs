@@ -49,21 +49,21 @@ namespace Muster.Internal {
 				syncing = false;
 				var link = session.Link;
 				if (link == null) return;
-				while (unasked.Count > 0) Unask(link, Codec.Portion(unasked));
-				while (view.Named.Except(asked).Any()) Ask(link, Codec.Portion(view.Named.Except(asked)));
+				while (unasked.Count > 0) RemoveWatches(link, Codec.Portion(unasked));
+				while (view.Named.Except(asked).Any()) AddWatches(link, Codec.Portion(view.Named.Except(asked)));
 			});
 		}
 
-		void Unask(Link link, List<string> users) {
+		void RemoveWatches(Link link, List<string> users) {
 			unasked.ExceptWith(users);
 			link.Call(new Watch { Remove = users }, part => view.Take(part.Presences, part.Pending),
-				error => session.Amiss(link, error, () => {
+				error => session.RetryOrReport(link, error, () => {
 					unasked.UnionWith(users.Except(asked));
 					Sync();
 				}), part => part.Done);
 		}
 
-		void Ask(Link link, List<string> users) {
+		void AddWatches(Link link, List<string> users) {
 			var mark = view.Mark;
 			asked.UnionWith(users);
 			link.Call(new Watch { Add = users }, part => {
@@ -71,10 +71,10 @@ namespace Muster.Internal {
 				if (part.Done) view.Done(users, mark);
 			}, error => {
 				if (link == session.Link && (error.Code == Codes.BadRequest || error.Code == Codes.TooLarge)) {
-					Sift(link, users, error);
+					Bisect(link, users, error);
 					return;
 				}
-				session.Amiss(link, error, () => {
+				session.RetryOrReport(link, error, () => {
 					asked.ExceptWith(users);
 					Sync();
 				});
@@ -82,10 +82,10 @@ namespace Muster.Internal {
 		}
 
 		/// <summary>Bisects a rejected batch, so that one invalid ID does not block the others.</summary>
-		void Sift(Link link, List<string> users, MusterException error) {
+		void Bisect(Link link, List<string> users, MusterException error) {
 			if (users.Count > 1) {
-				Ask(link, users.Take(users.Count / 2).ToList());
-				Ask(link, users.Skip(users.Count / 2).ToList());
+				AddWatches(link, users.Take(users.Count / 2).ToList());
+				AddWatches(link, users.Skip(users.Count / 2).ToList());
 				return;
 			}
 			asked.Remove(users[0]);
