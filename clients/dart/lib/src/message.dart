@@ -57,7 +57,7 @@ final class RequestSpec<R extends Message> {
   /// False if only the backend or the client itself may send the command.
   final bool callable;
 
-  /// Whether the command never waits for an overload to end. Its answer says nothing about one either.
+  /// Whether the command never waits for an overload to end. Its reply does not affect the backoff.
   final bool skipsBackoff;
 
   /// Whether the command must stay in order for each subject when it is rate limited.

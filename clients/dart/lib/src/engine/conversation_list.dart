@@ -99,7 +99,7 @@ final class ConversationList {
     _put(conversation, settings);
   }
 
-  /// Takes the reply to a `read`.
+  /// Applies the reply to a `read`.
   void replied(Conversation conversation) {
     if (_isKnown(conversation.room)) _put(conversation, null);
   }

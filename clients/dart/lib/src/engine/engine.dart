@@ -325,7 +325,7 @@ final class Engine {
     rooms.logOf(room)?.compare(conversation);
   }
 
-  /// Takes the reply to a write.
+  /// Applies the reply to a write.
   void applied(Write write, Message reply) {
     claims.applied(write.request);
     switch ((write.request, reply)) {

@@ -51,7 +51,7 @@ final class JoinedLobby {
 
   static String _reasonOf(MemberChange? change) => change == null || change.reason.isEmpty ? 'gone' : change.reason;
 
-  /// Takes the reply to another join, so that an earlier departure in the log doesn't end the lobby.
+  /// Applies the reply to another join, so that an earlier departure in the log doesn't end the lobby.
   void adopt(RoomState joined) {
     if (joined.epoch == state.value.epoch && joined.head > state.value.head) _show(joined);
   }

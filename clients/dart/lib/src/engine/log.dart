@@ -42,7 +42,7 @@ final class Log {
 
   bool get isStarted => _last != null;
 
-  /// Returns the offsets that changed with an entry although it doesn't describe how. Older servers don't name them.
+  /// Returns the range of earlier offsets that an entry makes outdated. Older servers don't name the range.
   Reload? rewrittenBy(RoomMessage entry) {
     if (entry.reload != null || _engine.session.revision >= 1) return entry.reload;
     final rewrites =

@@ -16,7 +16,7 @@ final class Overload {
   int _level = 0, _jitter = 0, _until = 0;
   String? _suspect; // the scope whose BUSY began the last wait
 
-  /// Counts the waits. Commands that were sent before the last one began say nothing new about the server.
+  /// Counts the waits. A reply to a command from an earlier round reveals nothing new about the load.
   int round = 0;
 
   /// How long commands must still wait.
@@ -25,7 +25,7 @@ final class Overload {
   /// Notes that a command was sent, which is a probe if the client is backing off.
   void sent() => _until = _scheduler.now + _probeMs;
 
-  /// Takes the answer to a command that was sent in [sentIn], and returns whether it ends the backoff.
+  /// Records the reply to a command that was sent in [sentIn], and returns whether it ends the backoff.
   bool record(int sentIn, String scope, MusterException? error) {
     final wasProbing = _isProbing;
     if (error == null || error.code != Codes.busy) {

@@ -30,7 +30,7 @@ final class Pacer {
     _drain();
   }
 
-  /// Takes the answer to a command that was sent in [round].
+  /// Records the reply to a command that was sent in [round].
   void record(int round, String scope, MusterException? error) {
     if (_overload.record(round, scope, error)) pause(0); // a backoff does not end with a burst
     _alarm?.cancel();

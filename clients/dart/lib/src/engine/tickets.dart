@@ -24,7 +24,7 @@ final class Tickets {
 
   void pushed(Ticket ticket) => _put(ticket, ++_sequence);
 
-  /// Takes the reply to `queue.join`. It may be older than the pushes, so only a new ticket is shown. IDs increase.
+  /// Applies the reply to `queue.join`. It may be older than the pushes, so only a new ticket is shown. IDs increase.
   void joined(Ticket ticket) {
     if (ticket.id > lastIdIn(ticket.pool)) pushed(ticket);
     refresh();

@@ -130,7 +130,7 @@ final class Write {
   bool _has(String path) =>
       path.split('.').fold<Object?>(body, (value, name) => value is Json ? value[name] : null) != null;
 
-  /// Whether a restored write has lost its purpose.
+  /// Whether a restored write has expired.
   bool isObsolete(int now) {
     final applies = takesSeat || rules.expiresIf.isEmpty || rules.expiresIf.any(_has);
     if (!isRestored || isCancelled || !applies || _has(rules.expiresUnless)) return false;
