@@ -33,7 +33,7 @@ func namesAnn() map[string]presence.Record {
 // asOld makes the shards as if the first release had begun them.
 func asOld(d *disk) {
 	for shard := range uint32(link.Shards) {
-		d.put(shard, row.Write{Key: row.NamesToldKey()})
+		d.put(shard, row.Write{Key: row.ReferencesKnownKey()})
 	}
 }
 

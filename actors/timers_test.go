@@ -55,7 +55,7 @@ func (d *disk) dump() string {
 	var b strings.Builder
 	for shard := range uint32(link.Shards) {
 		_ = d.Scan(shard, []byte{0}, []byte{0xff}, func(key, value []byte) bool {
-			if !bytes.Equal(key, row.NamesToldKey()) {
+			if !bytes.Equal(key, row.ReferencesKnownKey()) {
 				fmt.Fprintf(&b, "%d %+q %+q\n", shard, key, value)
 			}
 			return true

@@ -149,7 +149,7 @@ func (g *group) checkReadiness(promote, voters []uint64) error {
 	})
 	switch {
 	case caught < len(promote) && !g.host.cfg.bugs.promoteUncaught:
-		return ErrNotCaught
+		return ErrNotCaughtUp
 	case alive <= len(voters)/2 && !g.host.cfg.bugs.promoteUncaught:
 		return ErrNoQuorum
 	}

@@ -70,8 +70,8 @@ func (c *Clock) Now() time.Time {
 // System returns the time of the system clock, which is what the node reports to its peers.
 func (c *Clock) System() time.Time { return c.system() }
 
-// Heard records the system time in a peer's ping response, and the ping's round-trip time.
-func (c *Clock) Heard(node uint64, at time.Time, rtt time.Duration) {
+// RecordPeerTime records the system time in a peer's ping response, and the ping's round-trip time.
+func (c *Clock) RecordPeerTime(node uint64, at time.Time, rtt time.Duration) {
 	if rtt > maxPingTime {
 		return
 	}
@@ -119,9 +119,9 @@ func (c *Clock) isCredible(system, own, now time.Duration) bool {
 	return now-c.jump.at >= jumpPersistence || system > own && own+now < c.lastCommitted
 }
 
-// Judged reports whether the peers' clocks can show if the node's time is right: there is at least one peer, and the
+// IsVerifiable reports whether the peers' clocks can show if the node's time is right: there is at least one peer, and the
 // median is unambiguous.
-func (c *Clock) Judged() bool {
+func (c *Clock) IsVerifiable() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	low, high := c.median(time.Since(c.start), time.Duration(c.offset.Load()))

@@ -29,7 +29,7 @@ func newClockWorld(wrong time.Duration, peers ...time.Duration) *clockWorld {
 func (w *clockWorld) pass(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(time.Second) {
 		for i, off := range w.peers {
-			w.Heard(uint64(i+1), time.Now().Add(off+w.slept-50*time.Millisecond), 100*time.Millisecond)
+			w.RecordPeerTime(uint64(i+1), time.Now().Add(off+w.slept-50*time.Millisecond), 100*time.Millisecond)
 		}
 		w.Now()
 	}
@@ -192,7 +192,7 @@ func TestWrongClockLeadsNothing(t *testing.T) {
 	tell := func(offset time.Duration) {
 		for _, p := range c.nodes {
 			if p != n {
-				n.engine.cfg.Clock.Heard(p.id, time.Now().Add(offset), 0)
+				n.engine.cfg.Clock.RecordPeerTime(p.id, time.Now().Add(offset), 0)
 			}
 		}
 	}
@@ -242,7 +242,7 @@ func TestWrongClockIsNotElected(t *testing.T) {
 					for i := range uint64(2) { // the second answers later
 						other := (n.id+(first+i)%2)%3 + 1
 						if time.Since(began) > time.Duration(i)*500*time.Millisecond {
-							clocks[n.id].Heard(other, clocks[other].System(), 0)
+							clocks[n.id].RecordPeerTime(other, clocks[other].System(), 0)
 						}
 					}
 				}

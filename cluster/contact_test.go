@@ -118,11 +118,11 @@ func TestPromotionWaits(t *testing.T) {
 		}
 		return err
 	}
-	if err := answers(1900 * time.Millisecond); !errors.Is(err, ErrNotCaught) {
+	if err := answers(1900 * time.Millisecond); !errors.Is(err, ErrNotCaughtUp) {
 		t.Errorf("after 1.9 s: %v", err)
 	}
 	s.beat(800 * time.Millisecond) // the learner is silent: it begins anew
-	if err := answers(1900 * time.Millisecond); !errors.Is(err, ErrNotCaught) {
+	if err := answers(1900 * time.Millisecond); !errors.Is(err, ErrNotCaughtUp) {
 		t.Errorf("after a silence and 1.9 s: %v", err)
 	}
 	if err := answers(300 * time.Millisecond); err != nil {

@@ -129,7 +129,7 @@ func (e *Engine) checkClock() {
 	}
 	e.updateYield()
 	if !e.clockChecked {
-		e.clockChecked = why == "" && e.cfg.Clock.Judged() ||
+		e.clockChecked = why == "" && e.cfg.Clock.IsVerifiable() ||
 			!e.firstPeerAt.IsZero() && time.Since(e.firstPeerAt) > clockCheckTimeout
 		e.host.HoldBack(!e.clockChecked)
 	}

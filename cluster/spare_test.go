@@ -114,7 +114,7 @@ func TestFollowerSpares(t *testing.T) {
 		if len(waits) > 0 || !leader.isOpen(0) {
 			t.Errorf("acknowledged: %d, led: %v", len(waits), leader.isOpen(0))
 		}
-		if times, took := slow.store.Held(); times > 0 || slow.store.Holding() {
+		if times, took := slow.store.WriteStalls(); times > 0 || slow.store.Stalled() {
 			t.Errorf("Pebble held its writes up %d times, for %v", times, took)
 		}
 		close(gate)

@@ -338,7 +338,7 @@ func TestGrowAndRemove(t *testing.T) {
 	wait.Until(t, "added", func() bool { return len(conf().From.GetLearners()) == 2 && !isJoint(conf().From) })
 	promote := conf()
 	promote.Promote = []uint64{2, 3}
-	if err := one.engine.Change(1, promote); !errors.Is(err, ErrNotCaught) {
+	if err := one.engine.Change(1, promote); !errors.Is(err, ErrNotCaughtUp) {
 		t.Error("promotion of learners that do not exist yet:", err)
 	}
 	if err := one.engine.Change(1, stale); !errors.Is(err, ErrStalePlan) {

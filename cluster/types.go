@@ -16,18 +16,18 @@ const MetaShard = persistence.MetaShard
 
 // Errors for rejected inputs. All are retryable except ErrTooLarge, ErrRetired and ErrBadPlan.
 var (
-	ErrNotLeader = errors.New("cluster: this node is not the active leader of the shard in this term")
-	ErrBusy      = errors.New("cluster: too many writes in flight")
-	ErrNoRoom    = errors.New("cluster: the disk is too full")
-	ErrTooLarge  = errors.New("cluster: the command exceeds 1 MiB")
-	ErrNoGroup   = errors.New("cluster: this node has no replica of the group")
-	ErrRetired   = errors.New("cluster: the replica id was used before")
-	ErrStalePlan = errors.New("cluster: the plan starts from another configuration")
-	ErrBadPlan   = errors.New("cluster: the plan is not a valid change")
-	ErrPending   = errors.New("cluster: a configuration change is in flight")
-	ErrNotCaught = errors.New("cluster: a learner has not caught up")
-	ErrNoQuorum  = errors.New("cluster: no live majority in the new configuration")
-	ErrNoTarget  = errors.New("cluster: no live voter can take over leadership")
+	ErrNotLeader   = errors.New("cluster: this node is not the active leader of the shard in this term")
+	ErrBusy        = errors.New("cluster: too many writes in flight")
+	ErrNoRoom      = errors.New("cluster: the disk is too full")
+	ErrTooLarge    = errors.New("cluster: the command exceeds 1 MiB")
+	ErrNoGroup     = errors.New("cluster: this node has no replica of the group")
+	ErrRetired     = errors.New("cluster: the replica id was used before")
+	ErrStalePlan   = errors.New("cluster: the plan starts from another configuration")
+	ErrBadPlan     = errors.New("cluster: the plan is not a valid change")
+	ErrPending     = errors.New("cluster: a configuration change is in flight")
+	ErrNotCaughtUp = errors.New("cluster: a learner has not caught up")
+	ErrNoQuorum    = errors.New("cluster: no live majority in the new configuration")
+	ErrNoTarget    = errors.New("cluster: no live voter can take over leadership")
 )
 
 // Disk is the part of the store that a Host reads. A Host never reads rows.

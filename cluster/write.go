@@ -147,7 +147,7 @@ func (e *Engine) writeTime() time.Duration {
 
 // diskHung reports whether the current write has run for so long that it may never finish.
 func (e *Engine) diskHung() bool {
-	if e.cfg.Store.Holding() {
+	if e.cfg.Store.Stalled() {
 		return e.writeTime() > holdingFactor*e.cfg.Hang
 	}
 	return e.writeTime() > e.cfg.Hang

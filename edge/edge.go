@@ -28,7 +28,7 @@ type Edge struct {
 	hubs     *hub.Group
 	features session.Features
 	sessions *session.Dispatcher
-	passes   *pass.Office
+	passes   *pass.Issuer
 
 	rejectedOrigins *repeats.Filter // log lines about rejected origins
 	answers         answerTimes
@@ -119,7 +119,7 @@ func (e *Edge) Call(ctx context.Context, up *link.Up) (*link.Down, error) {
 }
 
 // Passes returns the signer and verifier of the tokens for game servers and their players.
-func (e *Edge) Passes() *pass.Office { return e.passes }
+func (e *Edge) Passes() *pass.Issuer { return e.passes }
 
 // Hubs returns the node's hubs, so that further features can attach to them before it has a link.
 func (e *Edge) Hubs() hub.PerHub[*hub.Hub] { return e.hubs.Hubs }

@@ -97,7 +97,9 @@ func (n *Node) startHTTP(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { front.ServeHTTP(w, api.PlainPath(r)) })
+	plain := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		front.ServeHTTP(w, api.TrimExtraSlashes(r))
+	})
 	n.serve(ctx, proxies.Handler(n.withFiles(plain)), n.quotas.Clients, clients)
 	n.serving.Go(func() { n.actions.Run(ctx) })
 	apiHandler := n.withFiles(console.Beside(n.httpAPI))

@@ -17,7 +17,7 @@ import (
 func (n *Node) openMember(ctx context.Context) error {
 	err := n.openStorage(nil)
 	var code persistence.Code
-	if errors.As(err, &code) && code == persistence.ErrNotBorn {
+	if errors.As(err, &code) && code == persistence.ErrNotInitialized {
 		return n.bootstrapOrJoin(ctx)
 	}
 	if err != nil {

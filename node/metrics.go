@@ -117,11 +117,11 @@ func registerStorage(r prometheus.Registerer, d *durable.Node) {
 	r.MustRegister(newHistogram("store_sync_seconds", "Duration of write-ahead log syncs.", durable.SyncBuckets[:],
 		func(i int) uint64 { return m.SyncedIn[i].Load() }, &m.SyncNanos))
 	counter("store_held_total", "Number of write stalls caused by a slow disk.", func() float64 {
-		times, _ := d.Store.Held()
+		times, _ := d.Store.WriteStalls()
 		return float64(times)
 	})
 	counter("store_held_seconds_total", "Total duration of write stalls caused by a slow disk.", func() float64 {
-		_, took := d.Store.Held()
+		_, took := d.Store.WriteStalls()
 		return took.Seconds()
 	})
 	gauge("store_behind", "1 while the disk cannot keep up and durable changes are rejected with BUSY.",

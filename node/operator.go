@@ -131,7 +131,7 @@ func withActionLog(a *api.API, what string, handle nodeHandler) nodeHandler {
 			action.Detail = "reduce"
 		}
 		answer, err := handle(ctx, in)
-		return answer, a.Recorded(ctx, action, err)
+		return answer, a.RecordAction(ctx, action, err)
 	}
 }
 

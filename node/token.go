@@ -19,7 +19,7 @@ func (c *Config) parseKeys() (list []auth.Key, skipped []error, err error) {
 		if s.value == "" {
 			continue
 		}
-		parsed, unusable, err := auth.ParseSome(s.value)
+		parsed, unusable, err := auth.ParseKeysWithSkipped(s.value)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s: %w", s.name, err)
 		}

@@ -189,7 +189,7 @@ func (s *Store) checkEmpty() error {
 func isUnfinishedRestore(names []string, openErr error) bool {
 	ours := slices.Contains(names, formatFile) || slices.Contains(names, creatingFile)
 	foreign := slices.ContainsFunc(names, func(n string) bool { return !slices.Contains(ownNames, strings.TrimSuffix(n, ".new")) })
-	return ours && !foreign && (errors.Is(openErr, errUnfinished) || errors.Is(openErr, ErrNotBorn))
+	return ours && !foreign && (errors.Is(openErr, errUnfinished) || errors.Is(openErr, ErrNotInitialized))
 }
 
 // listContents returns the names in the directory, except for the lost+found that some file systems put in a volume's

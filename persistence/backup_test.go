@@ -261,11 +261,11 @@ func TestRestoreCrash(t *testing.T) {
 	}
 	t.Log(outcomes)
 	for k, n := range outcomes {
-		if k != "whole" && k != string(ErrNotBorn) && k != string(ErrCorrupt) && k != string(ErrFailed) {
+		if k != "whole" && k != string(ErrNotInitialized) && k != string(ErrCorrupt) && k != string(ErrFailed) {
 			t.Errorf("%d times %q", n, k)
 		}
 	}
-	if outcomes["whole"] == 0 || outcomes[string(ErrCorrupt)] == 0 || outcomes[string(ErrNotBorn)] == 0 {
+	if outcomes["whole"] == 0 || outcomes[string(ErrCorrupt)] == 0 || outcomes[string(ErrNotInitialized)] == 0 {
 		t.Error("too few outcomes")
 	}
 }

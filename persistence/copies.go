@@ -71,10 +71,10 @@ func readWhole(vs vfs.FS, path string) ([]byte, error) {
 	return b, errors.Join(err, f.Close())
 }
 
-// Begin adds this process, whose incarnation is start, to the directory's list of starts. Call it before any other node
-// records a mark of this process. It first syncs the recovered writes, so that this process's mark is never behind that
-// of its predecessor.
-func (s *Store) Begin(start uint64) error {
+// RecordStart adds this process, whose incarnation is start, to the directory's list of starts. Call it before any
+// other node records a mark of this process. It first syncs the recovered writes, so that this process's mark is never
+// behind that of its predecessor.
+func (s *Store) RecordStart(start uint64) error {
 	if err := s.Write(nil, true); err != nil {
 		return err
 	}
@@ -84,11 +84,11 @@ func (s *Store) Begin(start uint64) error {
 	c.marks.Starts = slices.Clone(starts[max(0, len(starts)-maxStarts):])
 	c.changed = true
 	c.mu.Unlock()
-	return s.KeepMarks()
+	return s.SaveMarks()
 }
 
-// KeepMarks writes the marks file if the marks have changed. It must not run concurrently with itself or Begin.
-func (s *Store) KeepMarks() error {
+// SaveMarks writes the marks file if the marks have changed. It must not run concurrently with itself or RecordStart.
+func (s *Store) SaveMarks() error {
 	c := &s.copies
 	c.mu.Lock()
 	changed := c.changed
@@ -156,7 +156,7 @@ func (s *Store) Peer(node uint64) Mark {
 	return Mark{}
 }
 
-// SetPeer records the mark of another node in memory. KeepMarks writes it to disk.
+// SetPeer records the mark of another node in memory. SaveMarks writes it to disk.
 func (s *Store) SetPeer(node uint64, m Mark) {
 	c := &s.copies
 	c.mu.Lock()

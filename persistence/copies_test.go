@@ -13,7 +13,7 @@ func life(t *testing.T, fs vfs.FS, dir string, start uint64, writes int) Mark {
 	t.Helper()
 	s := openOn(t, fs, dir)
 	defer s.Close()
-	if err := s.Begin(start); err != nil {
+	if err := s.RecordStart(start); err != nil {
 		t.Fatal(err)
 	}
 	return written(t, s, start, writes)
@@ -69,7 +69,7 @@ func TestOlderCopy(t *testing.T) {
 func TestCopyOfRunning(t *testing.T) {
 	fs := vfs.NewMem()
 	s := openOn(t, fs, "data")
-	if err := s.Begin(10); err != nil {
+	if err := s.RecordStart(10); err != nil {
 		t.Fatal(err)
 	}
 	early := written(t, s, 10, 3)
@@ -112,7 +112,7 @@ func TestStartsNotListed(t *testing.T) {
 	holds(t, fs, "night", map[Mark]bool{before: true, first: false})
 	s = openOn(t, fs, "data")
 	for i := range uint64(2 * maxStarts) {
-		if err := s.Begin(100 + i); err != nil {
+		if err := s.RecordStart(100 + i); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -132,7 +132,7 @@ func TestPeers(t *testing.T) {
 		s.SetPeer(node+1, Mark{Start: 9, At: node})
 	}
 	s.SetPeer(6, Mark{Start: 10, At: 77})
-	if err := errors.Join(s.KeepMarks(), s.Close()); err != nil {
+	if err := errors.Join(s.SaveMarks(), s.Close()); err != nil {
 		t.Fatal(err)
 	}
 	s = openOn(t, fs, "data")
@@ -148,7 +148,7 @@ func TestPeers(t *testing.T) {
 func TestMarkAfterPowerLoss(t *testing.T) {
 	disk := vfs.NewCrashableMem()
 	s := openOn(t, disk, "data")
-	if err := s.Begin(10); err != nil {
+	if err := s.RecordStart(10); err != nil {
 		t.Fatal(err)
 	}
 	told := written(t, s, 10, 3)
@@ -157,7 +157,7 @@ func TestMarkAfterPowerLoss(t *testing.T) {
 	}
 	after := disk.CrashClone(vfs.CrashCloneCfg{})
 	s = openOn(t, after, "data")
-	if err := errors.Join(s.Compare(told, false, "n2"), s.Begin(11)); err != nil {
+	if err := errors.Join(s.Compare(told, false, "n2"), s.RecordStart(11)); err != nil {
 		t.Fatal(err)
 	}
 	if s.Synced() < told.At {

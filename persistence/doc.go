@@ -90,7 +90,7 @@
 //   - Every key must match the layout above.
 //
 // A directory that was replaced by an older copy of itself passes all three checks. Other nodes detect this, because
-// they remember how far the directory had been synced. See Begin, Synced, SetPeer and Compare.
+// they remember how far the directory had been synced. See RecordStart, Synced, SetPeer and Compare.
 //
 // One loss goes undetected: on a node without peers, a disk that confirmed its last writes but loses them in a power
 // failure. SST blocks are not checked at startup, but when they are read and by the scrub.

@@ -18,24 +18,24 @@ func (c Code) Error() string { return string(c) }
 
 // The errors that the store's functions and methods return.
 const (
-	ErrLocked      Code = "STORE_LOCKED"    // another process holds the directory
-	ErrNewer       Code = "STORE_NEWER"     // written by a newer version
-	ErrForeign     Code = "STORE_FOREIGN"   // the directory belongs to another cluster
-	ErrNotBorn     Code = "STORE_NOT_BORN"  // the directory has no identity, and Options.Create is nil
-	ErrNotEmpty    Code = "STORE_NOT_EMPTY" // Restore needs an empty directory
-	ErrCorrupt     Code = "STORE_CORRUPT"   // a checksum, a codec or a layout check failed
-	ErrLost        Code = "STORE_LOST"      // data that had been synced is gone
-	ErrOld         Code = "STORE_OLD"       // other nodes know that the directory is an older copy
-	ErrCopied      Code = "STORE_COPIED"    // the node runs on another copy of the directory
-	ErrReadOnly    Code = "STORE_READ_ONLY" // the disk or the Store is read-only
-	ErrDiskFull    Code = "STORE_DISK_FULL" // no space left
-	ErrFailed      Code = "STORE_FAILED"    // a write failed; the process must end
-	ErrBackup      Code = "BACKUP_INVALID"  // a snapshot or backup stream is cut off or damaged
-	ErrRetired     Code = "REPLICA_RETIRED" // the replica ID is below the group's tombstone
-	ErrInvalid     Code = "STORE_INVALID"   // the caller broke a rule of Write or Ingest
-	ErrCompacted   Code = "LOG_COMPACTED"   // the entry is no longer in the log
-	ErrUnavailable Code = "LOG_UNAVAILABLE" // the entry is not in the log yet
-	ErrNoGroup     Code = "STORE_NO_GROUP"  // the store has no replica of the group
+	ErrLocked         Code = "STORE_LOCKED"    // another process holds the directory
+	ErrNewer          Code = "STORE_NEWER"     // written by a newer version
+	ErrForeign        Code = "STORE_FOREIGN"   // the directory belongs to another cluster
+	ErrNotInitialized Code = "STORE_NOT_BORN"  // the directory has no identity, and Options.Create is nil
+	ErrNotEmpty       Code = "STORE_NOT_EMPTY" // Restore needs an empty directory
+	ErrCorrupt        Code = "STORE_CORRUPT"   // a checksum, a codec or a layout check failed
+	ErrLost           Code = "STORE_LOST"      // data that had been synced is gone
+	ErrOld            Code = "STORE_OLD"       // other nodes know that the directory is an older copy
+	ErrCopied         Code = "STORE_COPIED"    // the node runs on another copy of the directory
+	ErrReadOnly       Code = "STORE_READ_ONLY" // the disk or the Store is read-only
+	ErrDiskFull       Code = "STORE_DISK_FULL" // no space left
+	ErrFailed         Code = "STORE_FAILED"    // a write failed; the process must end
+	ErrBackup         Code = "BACKUP_INVALID"  // a snapshot or backup stream is cut off or damaged
+	ErrRetired        Code = "REPLICA_RETIRED" // the replica ID is below the group's tombstone
+	ErrInvalid        Code = "STORE_INVALID"   // the caller broke a rule of Write or Ingest
+	ErrCompacted      Code = "LOG_COMPACTED"   // the entry is no longer in the log
+	ErrUnavailable    Code = "LOG_UNAVAILABLE" // the entry is not in the log yet
+	ErrNoGroup        Code = "STORE_NO_GROUP"  // the store has no replica of the group
 
 	ErrUnrecognized Code = "STORE_UNRECOGNIZED" // files, but no format file: an incomplete copy, or not Muster's
 )

@@ -32,10 +32,10 @@ func (s *Store) path(name ...string) string {
 // Open opens the data directory, and creates it if Options.Create is set. Only one process can have it open. Open
 // deletes the staged files of snapshots that were never ingested.
 //
-// A directory that fails a check is left as it was: ErrNotBorn, ErrUnrecognized, ErrLocked, ErrNewer, ErrForeign,
+// A directory that fails a check is left as it was: ErrNotInitialized, ErrUnrecognized, ErrLocked, ErrNewer, ErrForeign,
 // ErrCorrupt, ErrLost. The disk may cause ErrReadOnly and ErrDiskFull.
 func Open(dir string, o Options) (*Store, error) {
-	if err := verify(dir, o); err != nil && (o.Create == nil || !errors.Is(err, ErrNotBorn)) {
+	if err := verify(dir, o); err != nil && (o.Create == nil || !errors.Is(err, ErrNotInitialized)) {
 		return nil, err
 	}
 	return open(dir, o, false)

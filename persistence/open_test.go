@@ -38,7 +38,7 @@ func refusedOpen(t *testing.T, dir string, o Options, want Code) {
 
 func TestIdentity(t *testing.T) {
 	fs := vfs.NewMem()
-	refusedOpen(t, "data", Options{FS: fs, Logger: silent}, ErrNotBorn)
+	refusedOpen(t, "data", Options{FS: fs, Logger: silent}, ErrNotInitialized)
 	if names, err := fs.List("data"); err == nil {
 		t.Errorf("a refused directory was made: %v", names)
 	}

@@ -80,10 +80,10 @@ func (s *Store) awaitCompactions() {
 	}
 }
 
-// Holding reports whether Pebble is stalling writes. The disk is then slow, but still works.
-func (s *Store) Holding() bool { return s.pressure.stalled.Load() }
+// Stalled reports whether Pebble is stalling writes. The disk is then slow, but still works.
+func (s *Store) Stalled() bool { return s.pressure.stalled.Load() }
 
-// Held returns the number of write stalls and their total duration.
-func (s *Store) Held() (times uint64, took time.Duration) {
+// WriteStalls returns the number of write stalls and their total duration.
+func (s *Store) WriteStalls() (times uint64, took time.Duration) {
 	return s.pressure.stalls.Load(), time.Duration(s.pressure.stallTime.Load())
 }

@@ -61,7 +61,7 @@ func TestBehind(t *testing.T) {
 			t.Fatal("far behind before it was behind")
 		}
 	}
-	if times, _ := s.Held(); times > 0 || s.Holding() {
+	if times, _ := s.WriteStalls(); times > 0 || s.Stalled() {
 		t.Errorf("writes were held up before the store was behind")
 	}
 	done := make(chan error, 1)
@@ -74,13 +74,13 @@ func TestBehind(t *testing.T) {
 		}
 		done <- nil
 	}()
-	wait.Until(t, "writes to be held up", s.Holding)
+	wait.Until(t, "writes to be held up", s.Stalled)
 	gate.Unlock()
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
 	wait.Until(t, "the disk to catch up", func() bool { behind, far := s.Behind(); return !behind && !far })
-	if times, took := s.Held(); times == 0 || took == 0 || s.Holding() {
+	if times, took := s.WriteStalls(); times == 0 || took == 0 || s.Stalled() {
 		t.Errorf("held up %d times, for %v", times, took)
 	}
 }

@@ -18,8 +18,8 @@ const (
 	bootstrapFile = "birth"
 )
 
-// verify runs all startup checks on a read-only store. It returns ErrNotBorn only for a directory in which a store may
-// be created.
+// verify runs all startup checks on a read-only store. It returns ErrNotInitialized only for a directory in which a
+// store may be created.
 func verify(dir string, o Options) error {
 	o.Fatal, o.Logger = nil, slog.New(slog.DiscardHandler) // the caller reports the error
 	s, err := Inspect(dir, o)
@@ -30,7 +30,7 @@ func verify(dir string, o Options) error {
 }
 
 func (s *Store) notBorn() error {
-	return fail(ErrNotBorn, nil, "%s is not a Muster data directory", s.dir)
+	return fail(ErrNotInitialized, nil, "%s is not a Muster data directory", s.dir)
 }
 
 // checkUnused checks a directory that has no format file. It accepts only what an interrupted creation leaves behind.

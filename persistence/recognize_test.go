@@ -60,7 +60,7 @@ func usedDirectory(t *testing.T, tables bool) (files map[string]string, want mod
 			t.Fatal(err)
 		}
 		want, backedUp = seeded(t, s, group+1, 50, 5), backup(t, s)
-		if err := errors.Join(s.Begin(uint64(group)+1), s.Close()); err != nil {
+		if err := errors.Join(s.RecordStart(uint64(group)+1), s.Close()); err != nil {
 			t.Fatal(err)
 		}
 		if !tables {
@@ -89,8 +89,8 @@ func expectRefused(t *testing.T, files map[string]string, backedUp []byte) {
 		case err == nil:
 			_ = opened.Close()
 			t.Errorf("%s accepted the directory", name)
-		case errors.Is(err, ErrNotBorn), errors.Is(err, ErrFailed), !strings.Contains(err.Error(), "data"):
-			t.Errorf("%s: %v", name, err) // after ErrNotBorn, a cluster member joins as a new node
+		case errors.Is(err, ErrNotInitialized), errors.Is(err, ErrFailed), !strings.Contains(err.Error(), "data"):
+			t.Errorf("%s: %v", name, err) // after ErrNotInitialized, a cluster member joins as a new node
 		}
 		if after := tree(t, fs, "data"); !maps.Equal(before, after) {
 			t.Fatalf("%s changed the directory from %q to %q", name,

@@ -180,8 +180,8 @@ func (a *Audience) Rules() []FieldRule {
 	return a.rules[:]
 }
 
-// LetsAdd reports whether the user allows by to add them to rooms, and whether that depends on the user's contacts.
-func (u *User) LetsAdd(by string) (lets, byContact bool) {
+// AllowsAdd reports whether the user allows by to add them to rooms, and whether that depends on the user's contacts.
+func (u *User) AllowsAdd(by string) (lets, byContact bool) {
 	a := u.audience()
 	rel := a.relations.of(by).bits
 	lets, _ = a.add.allows(by, a.isContact(by, rel))

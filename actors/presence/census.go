@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Counted is a shard's summary of one user, which a census compares with the sockets on the edge nodes.
-type Counted struct {
+// CensusRow is a shard's summary of one user, which a census compares with the sockets on the edge nodes.
+type CensusRow struct {
 	Key
 	Shown   bool   // the user is not shown as offline
 	Live    int    // sessions with a connection
@@ -16,7 +16,7 @@ type Counted struct {
 }
 
 // Census returns the users that match the filter and have an activation or are not offline, in no particular order.
-func (s *Shard) Census(now time.Time, of func(Key) bool) (all []Counted) {
+func (s *Shard) Census(now time.Time, of func(Key) bool) (all []CensusRow) {
 	c := s.cfg
 	longest := max(c.MaxGrace, c.MaxGraceInactive, c.GraceDrain, c.GraceInactive) + c.StormGrace + c.StormRelease
 	silent := func(h holder) bool { return !s.edges[h.edge].up || s.edges[h.edge].announcing != nil }
@@ -24,7 +24,7 @@ func (s *Shard) Census(now time.Time, of func(Key) bool) (all []Counted) {
 		if !u.active && u.state() == Offline || !of(k) {
 			continue
 		}
-		all = append(all, Counted{
+		all = append(all, CensusRow{
 			Key: k, Shown: u.state() != Offline, Live: int(u.live),
 			InGrace: u.detached > 0 && now.UnixMilli() < max(u.lostAt, s.stormSeen, s.opened)+longest.Milliseconds(),
 			Unsure:  u.routed != u.handled || u.presumed || s.pending(u) || slices.ContainsFunc(u.holders, silent),

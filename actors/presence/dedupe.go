@@ -156,8 +156,8 @@ func (s *sender) addRows(hour uint32, d int) {
 	s.hours = hours
 }
 
-// MayKnow reports whether the sender may have used the ID. If not, the caller need not look for a dedupe row.
-func (u *User) MayKnow(sender string, id ID) bool {
+// MayHaveUsedID reports whether the sender may have used the ID. If not, the caller need not look for a dedupe row.
+func (u *User) MayHaveUsedID(sender string, id ID) bool {
 	s := u.sender(sender)
 	return s != nil && (s.maxID == ID{} || bytes.Compare(id[:], s.maxID[:]) <= 0)
 }

@@ -22,9 +22,9 @@ type Handover struct {
 
 func (Handover) userInput() {}
 
-// Leaving returns the Handover for the user's next activation on another node. It returns false if none is needed,
-// because the user has no session in its grace period.
-func (u *User) Leaving(now time.Time) (Handover, bool) {
+// PrepareHandover returns the Handover for the user's next activation on another node. It returns false if none is
+// needed, because the user has no session in its grace period.
+func (u *User) PrepareHandover(now time.Time) (Handover, bool) {
 	var h Handover
 	for i := range u.sessions {
 		switch s := &u.sessions[i]; s.phase() {

@@ -158,7 +158,7 @@ type ToUser struct {
 	In  Input
 }
 
-// Message is a message for an edge node: *Views, *Change, *Remask, *SelfView, *Resight, *TypingOut or *AnnounceAgain.
+// Message is a message for an edge node: *Views, *Change, *Remask, *SelfView, *VisibilityChanged, *TypingOut or *AnnounceAgain.
 type Message interface{ toEdge() }
 
 // Views answers Interest and Query.
@@ -213,9 +213,9 @@ type SelfView struct {
 	Self    *Self
 }
 
-// Resight notifies a user's edge nodes that the user's visibility in rooms has changed. It is not passed on to the
+// VisibilityChanged notifies a user's edge nodes that the user's visibility in rooms has changed. It is not passed on to the
 // user's devices, because that could reveal that someone has blocked them.
-type Resight struct {
+type VisibilityChanged struct {
 	App   string
 	User  string
 	Sight uint64
@@ -233,21 +233,21 @@ type TypingOut struct {
 // AnnounceAgain asks an edge node to announce one user again.
 type AnnounceAgain struct{ Key Key }
 
-func (*Views) toEdge()         {}
-func (*Change) toEdge()        {}
-func (*Remask) toEdge()        {}
-func (*SelfView) toEdge()      {}
-func (*TypingOut) toEdge()     {}
-func (*Resight) toEdge()       {}
-func (*AnnounceAgain) toEdge() {}
+func (*Views) toEdge()             {}
+func (*Change) toEdge()            {}
+func (*Remask) toEdge()            {}
+func (*SelfView) toEdge()          {}
+func (*TypingOut) toEdge()         {}
+func (*VisibilityChanged) toEdge() {}
+func (*AnnounceAgain) toEdge()     {}
 
 // Open holds the initial state of a Shard.
 type Open struct {
-	At       time.Time
-	Term     uint64
-	Barrier  []Edge // the edge nodes that must announce before the shard reports anyone as offline
-	Unmet    bool   // Barrier may be incomplete, so the shard waits for all of Config.Settle
-	Draining bool   // an edge node has been draining within the last Config.PresumeDrain
-	Online   []Key  // the users whose stored Marker is online
-	Version  uint64 // the last version assigned, if the shard reopens in the same term
+	At                time.Time
+	Term              uint64
+	Barrier           []Edge // the edge nodes that must announce before the shard reports anyone as offline
+	BarrierIncomplete bool   // Barrier may be incomplete, so the shard waits for all of Config.Settle
+	Draining          bool   // an edge node has been draining within the last Config.PresumeDrain
+	Online            []Key  // the users whose stored Marker is online
+	Version           uint64 // the last version assigned, if the shard reopens in the same term
 }

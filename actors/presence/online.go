@@ -154,9 +154,9 @@ func (s *Shard) Settling() bool { return s.settling }
 // Cluster inputs keep extending the presumed sessions.
 func (s *Shard) HasSilentEdges() bool { return len(s.silent) > 0 }
 
-// Unheard reports whether the user's sessions may be incomplete, because an announcement is still expected or being
+// AwaitsAnnouncement reports whether the user's sessions may be incomplete, because an announcement is still expected or being
 // applied.
-func (s *Shard) Unheard(k Key) bool {
+func (s *Shard) AwaitsAnnouncement(k Key) bool {
 	u := s.users[k]
 	return u != nil && u.announced || s.settling && s.expected[k] && !s.handedOver[k]
 }

@@ -279,7 +279,7 @@ func (u *User) appendEntry(now int64, in *Publish, out *Output) EntryPut {
 
 func (e *Entry) meta() entryMeta {
 	return entryMeta{
-		offset: e.Offset, until: milli(e.Until), wakeAt: milli(e.Wakes()),
+		offset: e.Offset, until: milli(e.Until), wakeAt: milli(e.WakeTime()),
 		sender: e.Sender, clientID: e.ClientID, collapse: e.Collapse,
 		size: int32(e.Size), kind: e.Type, class: e.Class, anyDevice: e.AnyDevice,
 	}

@@ -66,9 +66,9 @@ type Entry struct {
 	Size      int    // the size of the body in bytes
 }
 
-// Wakes returns the latest time at which the user is activated to drop the entry. This is its expiry, rounded up so
+// WakeTime returns the latest time at which the user is activated to drop the entry. This is its expiry, rounded up so
 // that entries share a row in the expiry index: to the hour if its TTL is at least a day, and otherwise to the minute.
-func (e *Entry) Wakes() time.Time {
+func (e *Entry) WakeTime() time.Time {
 	grain := time.Minute
 	if e.Until.Sub(e.At) >= 24*time.Hour {
 		grain = time.Hour

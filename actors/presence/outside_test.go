@@ -65,7 +65,7 @@ func (w *world) lookUp(a *actor, in Input) Input {
 	for _, r := range w.stored(a.key.ID) {
 		if d, ok := r.(DedupeSet); ok && d.Sender == p.Sender && d.ID == p.ID && (w.maker[d.ID] != a || w.now.Sub(d.At) > 50*time.Second || w.pick(2) == 0) {
 			p.Known = &Known{d.Epoch, d.Offset, d.At, d.Digest}
-			if in24h := w.now.Sub(d.ID.Time()) <= dedupeWindow; in24h && d.At.After(w.wiped[a.key.ID]) && !a.u.MayKnow(d.Sender, d.ID) {
+			if in24h := w.now.Sub(d.ID.Time()) <= dedupeWindow; in24h && d.At.After(w.wiped[a.key.ID]) && !a.u.MayHaveUsedID(d.Sender, d.ID) {
 				w.fail("%s: an id of %q is stored and would not be looked up", a.key.ID, d.Sender)
 			}
 		}

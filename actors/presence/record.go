@@ -305,7 +305,7 @@ func (OutboxSet) Row() RecordRow { return RecordRow{Kind: 'o'} }
 func (r EntryPut) Row() RecordRow {
 	to := RecordRow{Kind: OfEntry, Offset: r.Entry.Offset}
 	if !r.Entry.Until.IsZero() {
-		to.Ends = r.Entry.Wakes()
+		to.Ends = r.Entry.WakeTime()
 	}
 	return to
 }

@@ -2,9 +2,9 @@ package presence
 
 import "muster/actors/core"
 
-// Admits checks whether a token may be used without a session. Reply.Hidden has the fields that the user hides from
+// CheckToken checks whether a token may be used without a session. Reply.Hidden has the fields that the user hides from
 // everyone.
-func (u *User) Admits(iat int64, jti string, guest bool) (_ Reply, invisible bool) {
+func (u *User) CheckToken(iat int64, jti string, guest bool) (_ Reply, invisible bool) {
 	switch {
 	case u.isRevoked(iat, jti):
 		return Reply{Code: RevokedToken, Message: "the token was revoked"}, false

@@ -58,7 +58,7 @@ func TestUnmetEdgesAreWaitedFor(t *testing.T) {
 	cfg := DefaultConfig()
 	now := time.Unix(1000, 0)
 	here, there, k := Edge{Name: "e1", Incarnation: 1}, Edge{Name: "e2", Incarnation: 1}, Key{App: testApp, ID: "ann"}
-	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7, Unmet: true})
+	s := NewShard(&cfg, NewNames(&sync.Mutex{}), Open{At: now, Term: 7, BarrierIncomplete: true})
 	s.Step(now, EdgeUp{Edge: here})
 	out := s.Step(now, Announce{Edge: here, ID: 1, Term: 7, SessionsDone: true, Done: true, Watched: []Watched{
 		{Key: k, Watchers: []Watcher{{User: "bob"}}, Masks: []Mask{AllFields}}}})

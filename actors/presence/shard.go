@@ -96,7 +96,7 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 		s.draining = s.opened
 	}
 	s.graceStart = s.opened
-	s.mayBeMoreEdges = open.Unmet
+	s.mayBeMoreEdges = open.BarrierIncomplete
 	s.settling = s.mayBeMoreEdges || len(s.barrier) > 0 || len(s.expected) > 0
 	return s
 }

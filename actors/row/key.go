@@ -10,22 +10,22 @@ import (
 
 // Kinds of rows.
 const (
-	kindUser       = 'u'
-	kindOnline     = 'o'
-	kindDedupe     = 'k'
-	kindTransfer   = 't'
-	kindTaken      = 'a'
-	kindFloor      = 'f'
-	kindEvent      = 'v'
-	kindDeadLetter = 'l'
-	kindCursor     = 'h'
-	kindPushCursor = 'p'
-	kindVAPID      = 'w'
-	kindCounters   = 'm'
-	kindExpiry     = 'x'
-	kindNamesTold  = 'n'
-	kindDurable    = 'r'
-	kindAwake      = 'y'
+	kindUser            = 'u'
+	kindOnline          = 'o'
+	kindDedupe          = 'k'
+	kindTransfer        = 't'
+	kindTaken           = 'a'
+	kindFloor           = 'f'
+	kindEvent           = 'v'
+	kindDeadLetter      = 'l'
+	kindCursor          = 'h'
+	kindPushCursor      = 'p'
+	kindVAPID           = 'w'
+	kindCounters        = 'm'
+	kindExpiry          = 'x'
+	kindReferencesKnown = 'n'
+	kindDurable         = 'r'
+	kindAwake           = 'y'
 
 	ofProfile = 0 // of the kinds of rows of a user; the others: see kinds
 )
@@ -197,12 +197,12 @@ func HourOf(t time.Time) uint64 {
 // Offset is the last component of an entry's key.
 func Offset(b []byte) uint64 { p := codec.Parser{Rest: b}; return p.Number() }
 
-// NamesToldKey returns the key of the row which states that every user whom this shard's users refer to has been
+// ReferencesKnownKey returns the key of the row which states that every user whom this shard's users refer to has been
 // notified of that. 0.1 notified nobody. A shard that a later release created has the row from the start.
-func NamesToldKey() []byte { return []byte{kindNamesTold} }
+func ReferencesKnownKey() []byte { return []byte{kindReferencesKnown} }
 
-// NamesTold returns that row.
-func NamesTold() Write { return Put(NamesToldKey(), codec.Empty()) }
+// ReferencesKnown returns that row.
+func ReferencesKnown() Write { return Put(ReferencesKnownKey(), codec.Empty()) }
 
 // Users returns the range of the rows of an application's users, after one of them.
 func Users(app, after string) Range {
@@ -215,22 +215,22 @@ func Users(app, after string) Range {
 
 // names has the name of each kind of a shard's rows. Package persistence writes the recovery record.
 var names = map[byte]string{
-	0:              "recovery record",
-	kindOnline:     "online index",
-	kindDedupe:     "dedupe",
-	kindTransfer:   "transfer",
-	kindTaken:      "transfer taken",
-	kindFloor:      "transfer floor",
-	kindEvent:      "event",
-	kindDeadLetter: "letter",
-	kindCursor:     "webhook cursor",
-	kindPushCursor: "push service cursor",
-	kindVAPID:      "VAPID key",
-	kindAwake:      "lobby that is awake",
-	kindCounters:   "counters",
-	kindExpiry:     "expiry",
-	kindNamesTold:  "names told",
-	kindDurable:    "lasting room",
+	0:                   "recovery record",
+	kindOnline:          "online index",
+	kindDedupe:          "dedupe",
+	kindTransfer:        "transfer",
+	kindTaken:           "transfer taken",
+	kindFloor:           "transfer floor",
+	kindEvent:           "event",
+	kindDeadLetter:      "letter",
+	kindCursor:          "webhook cursor",
+	kindPushCursor:      "push service cursor",
+	kindVAPID:           "VAPID key",
+	kindAwake:           "lobby that is awake",
+	kindCounters:        "counters",
+	kindExpiry:          "expiry",
+	kindReferencesKnown: "names told",
+	kindDurable:         "lasting room",
 }
 
 // Name returns the name of a row's kind. userrow.Name also knows the kinds of a user's rows.

@@ -43,8 +43,8 @@ func (k *Keys) String() string {
 	return hex.EncodeToString(id[:4])
 }
 
-// Accepts returns the number of trusted CAs.
-func (k *Keys) Accepts() int { return len(k.cas) }
+// TrustedCAs returns the number of trusted CAs.
+func (k *Keys) TrustedCAs() int { return len(k.cas) }
 
 // deriveKey derives a 32-byte key for one purpose from the secret.
 func deriveKey(secret []byte, purpose string) ([]byte, error) {

@@ -42,7 +42,7 @@ type Class uint8
 
 // Config configures Listen. Zero durations and sizes select the defaults.
 //
-// Callbacks for one peer are serialized, except for Noted, Ping, Silent, OnStream and call handlers. Receive may run
+// Callbacks for one peer are serialized, except for OnPong, Ping, Silent, OnStream and call handlers. Receive may run
 // concurrently for different classes. Nothing is received from a peer between its Down and the next Up. Callbacks must
 // not call Stop.
 type Config struct {
@@ -67,8 +67,8 @@ type Config struct {
 	Ping func(from uint64, pong func())
 	// Note returns up to 1 KiB to attach to each pong.
 	Note func() []byte
-	// Noted receives the note and the clock in a peer's pong, and the round-trip time.
-	Noted func(from Peer, note []byte, clock time.Time, rtt time.Duration)
+	// OnPong receives the note and the clock in a peer's pong, and the round-trip time.
+	OnPong func(from Peer, note []byte, clock time.Time, rtt time.Duration)
 	// Clock returns the system time to report in pongs. The default is time.Now.
 	Clock func() time.Time
 
@@ -208,8 +208,8 @@ func (cfg *Config) setDefaults() {
 	if cfg.Note == nil {
 		cfg.Note = func() []byte { return nil }
 	}
-	if cfg.Noted == nil {
-		cfg.Noted = func(Peer, []byte, time.Time, time.Duration) {}
+	if cfg.OnPong == nil {
+		cfg.OnPong = func(Peer, []byte, time.Time, time.Duration) {}
 	}
 }
 

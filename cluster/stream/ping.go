@@ -156,7 +156,7 @@ func (e *epoch) handlePingEnvelope(v envelope) {
 			return
 		}
 		e.recordPong(now.Add(-rtt))
-		n.cfg.Noted(e.peer, v.payload[16:], time.Unix(0, int64(binary.BigEndian.Uint64(v.payload[8:]))), rtt)
+		n.cfg.OnPong(e.peer, v.payload[16:], time.Unix(0, int64(binary.BigEndian.Uint64(v.payload[8:]))), rtt)
 	default:
 		n.skipped.Add(1)
 	}

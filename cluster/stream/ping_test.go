@@ -59,7 +59,7 @@ func TestNotesAndClocks(t *testing.T) {
 	}
 	heard := make(chan noted, 100)
 	a := startNode(t, 1, func(cfg *Config) {
-		cfg.Noted = func(from Peer, note []byte, clock time.Time, rtt time.Duration) {
+		cfg.OnPong = func(from Peer, note []byte, clock time.Time, rtt time.Duration) {
 			select {
 			case heard <- noted{from.Node, string(note), clock, rtt}:
 			default:

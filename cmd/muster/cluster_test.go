@@ -117,7 +117,7 @@ func TestRates(t *testing.T) {
 		t.Errorf("%+v", a)
 	}
 	for i, told := range []bool{true, true, true, false} {
-		if n := list[i]; n.Told != told || i > 0 && (n.Commands != 0 || n.SyncP99 != nil) {
+		if n := list[i]; n.HasCounters != told || i > 0 && (n.Commands != 0 || n.SyncP99 != nil) {
 			t.Errorf("%+v", n)
 		}
 	}

@@ -96,21 +96,21 @@ func look(ctx context.Context, client *apiClient) (doc node.ClusterDoc, err erro
 	return doc, nil
 }
 
-// topNode is what a node does. A node that tells no counters has Told false.
+// topNode is the activity of one node. HasCounters is false if it did not respond.
 type topNode struct {
-	Name     string   `json:"name"`
-	Role     string   `json:"role"`
-	State    string   `json:"state"`
-	Leads    int      `json:"leads"`
-	Holds    int      `json:"holds"`
-	Lag      uint64   `json:"lag"` // the most entries that a voter lacks of a shard that the node leads
-	Told     bool     `json:"told"`
-	Sessions int64    `json:"sessions"`
-	Commands float64  `json:"commands_per_s"`
-	Sends    float64  `json:"sends_per_s"`
-	Writes   float64  `json:"writes_per_s"`
-	SyncP99  *float64 `json:"sync_p99_ms"` // null: no sync, or one longer than is told apart
-	RSS      int64    `json:"rss"`
+	Name        string   `json:"name"`
+	Role        string   `json:"role"`
+	State       string   `json:"state"`
+	Leads       int      `json:"leads"`
+	Holds       int      `json:"holds"`
+	Lag         uint64   `json:"lag"` // the most entries that a voter lacks of a shard that the node leads
+	HasCounters bool     `json:"told"`
+	Sessions    int64    `json:"sessions"`
+	Commands    float64  `json:"commands_per_s"`
+	Sends       float64  `json:"sends_per_s"`
+	Writes      float64  `json:"writes_per_s"`
+	SyncP99     *float64 `json:"sync_p99_ms"` // null: no sync, or one longer than is told apart
+	RSS         int64    `json:"rss"`
 }
 
 // rates are what the nodes did between two looks. A process that started between them has none yet.
@@ -120,7 +120,7 @@ func rates(was, now node.ClusterDoc) (list []topNode) {
 		before[n.ID] = n.Counters
 	}
 	for _, n := range now.Nodes {
-		t := topNode{Name: n.Name, Role: n.Role, State: n.State, Leads: n.Leads, Holds: n.Holds, Told: n.Counters != nil}
+		t := topNode{Name: n.Name, Role: n.Role, State: n.State, Leads: n.Leads, Holds: n.Holds, HasCounters: n.Counters != nil}
 		for _, s := range now.Shards {
 			if s.Leader == n.Name {
 				t.Lag = max(t.Lag, s.Lag)
@@ -168,7 +168,7 @@ func printTop(out io.Writer, was, now node.ClusterDoc) {
 	t.AppendHeader(table.Row{"node", "role", "state", "leads", "holds", "sessions", "commands/s", "sends/s", "writes/s", "sync p99", "RSS"})
 	for _, n := range rates(was, now) {
 		row := table.Row{n.Name, orNone(n.Role), n.State, n.Leads, n.Holds, "-", "-", "-", "-", "-", "-"}
-		if n.Told {
+		if n.HasCounters {
 			p99 := "-"
 			if n.SyncP99 != nil {
 				p99 = fmt.Sprintf("%.3g ms", *n.SyncP99)

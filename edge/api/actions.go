@@ -73,8 +73,8 @@ func (a *API) keyOf(ctx context.Context) Key {
 	return key
 }
 
-// Recorded writes an action to the action log, with its caller and its outcome. It returns outcome unchanged.
-func (a *API) Recorded(ctx context.Context, action actions.Action, outcome error) error {
+// RecordAction writes an action to the action log, with its caller and its outcome. It returns outcome unchanged.
+func (a *API) RecordAction(ctx context.Context, action actions.Action, outcome error) error {
 	action.By, action.Client, action.Outcome = a.keyOf(ctx).Name, requestOf(ctx).RemoteAddr, actions.Done
 	if server := serverOf(ctx); server != nil {
 		action.By = server.User

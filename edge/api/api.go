@@ -78,7 +78,7 @@ type API struct {
 	mux     *http.ServeMux
 	huma    huma.API
 	metrics *metrics
-	passes  *pass.Office
+	passes  *pass.Issuer
 
 	operatorRoutes map[string]bool // the routes that Operator registered
 	uploadRoutes   map[string]bool // whether an operator route has a request body of BinaryType

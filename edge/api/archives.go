@@ -49,7 +49,7 @@ func addArchiveRoutes(a *API) {
 			if in.User != "" && wire.ValidRoom(in.Room) {
 				action.Detail = "in " + in.Room
 			}
-			return empty{}, a.Recorded(ctx, action, nil)
+			return empty{}, a.RecordAction(ctx, action, nil)
 		})
 	handle(a, huma.Operation{OperationID: "export", Method: http.MethodGet, Path: archive.ExportPath, Hidden: true},
 		func(ctx context.Context, in *archivePageRequest) (Document, error) {

@@ -55,7 +55,7 @@ type endRoomRequest struct {
 func (a *API) endRoom(ctx context.Context, in *endRoomRequest) (empty, error) {
 	m := &wire.RoomEnd{Room: in.Room, ClientId: in.ClientID}
 	_, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomEnd{RoomEnd: m}})
-	return empty{}, a.Recorded(ctx, in.action("end-room"), err)
+	return empty{}, a.RecordAction(ctx, in.action("end-room"), err)
 }
 
 // action returns the action log entry for an operation on the room.
@@ -77,7 +77,7 @@ func (a *API) setRoom(ctx context.Context, in *setRequest) (out reply[wire.RoomS
 	m.Room = in.Room
 	r, err := a.sendCommand(ctx, in.User, &wire.Command{Method: &wire.Command_RoomSet{RoomSet: m}})
 	if m.Settings.GetClosed() {
-		err = a.Recorded(ctx, in.action("close-room"), err)
+		err = a.RecordAction(ctx, in.action("close-room"), err)
 	}
 	out.of = r.GetRoomSet()
 	return out, err

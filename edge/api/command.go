@@ -61,7 +61,7 @@ func (a *API) runCommand(ctx context.Context, from request.Caller, c *wire.Comma
 		x.Start(from, nil)
 	}
 	if action, logged := actions.OfCommand(from.User, c); logged {
-		x.err = a.Recorded(ctx, action, x.err)
+		x.err = a.RecordAction(ctx, action, x.err)
 	}
 	return x
 }

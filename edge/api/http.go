@@ -21,10 +21,10 @@ import (
 	"unicode/utf8"
 )
 
-// PlainPath returns r without extra slashes at the start and end of its path, such as a base URL that ends in a slash
-// produces. Repeated slashes in the middle stay, because they mean that an ID is missing. So does the trailing slash of
-// a DELETE: if an ID is missing there, the shorter path would delete more than the caller intended.
-func PlainPath(r *http.Request) *http.Request {
+// TrimExtraSlashes returns r without extra slashes at the start and end of its path, such as a base URL that ends in a
+// slash produces. Repeated slashes in the middle stay, because they mean that an ID is missing. So does the trailing
+// slash of a DELETE: if an ID is missing there, the shorter path would delete more than the caller intended.
+func TrimExtraSlashes(r *http.Request) *http.Request {
 	path := r.URL.EscapedPath()
 	plain := "/" + strings.TrimLeft(path, "/")
 	if r.Method != http.MethodDelete {

@@ -100,13 +100,13 @@ func (a *API) publishTo(ctx, window context.Context, r *Published, p *link.Publi
 		}
 		r.Error = callError(err)
 		switch busy := r.Error.Code == uint32(wire.CodeBusy); {
-		case !r.Error.Retryable || v != nil && !publish.Unsettled(v.Code),
+		case !r.Error.Retryable || v != nil && !publish.ShouldRetry(v.Code),
 			busy && sendWindow == window && window.Err() != nil:
 			return
 		case !busy:
 			sendWindow = ctx
 		}
-		pause := publish.Pause(try)
+		pause := publish.RetryDelay(try)
 		if ctx.Err() != nil || time.Now().Add(pause).After(until) {
 			r.Error.Message = "the entry may or may not have been stored: retry with the same client_id"
 			return

@@ -92,7 +92,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.metrics.inFlight.Inc()
 	defer a.metrics.inFlight.Dec()
 	rec := &recorder{ResponseWriter: w}
-	r = PlainPath(r)
+	r = TrimExtraSlashes(r)
 	_, route := a.mux.Handler(r)
 	app, bound := "", false
 	var refused *Error

@@ -62,7 +62,7 @@ func (a *API) disconnect(ctx context.Context, in *disconnectRequest) (empty, err
 	err := a.applyUserCommand(ctx, &link.Act{User: in.ID, What: &link.Act_Kick{Kick: &link.Kick{
 		Device: b.DeviceID, Session: b.SessionID, Reason: b.Reason, Close: cmp.Or(b.Code, uint32(wire.CloseRevoked)),
 	}}})
-	return empty{}, a.Recorded(ctx, actions.Action{What: "disconnect", Target: in.ID, Detail: b.describe()}, err)
+	return empty{}, a.RecordAction(ctx, actions.Action{What: "disconnect", Target: in.ID, Detail: b.describe()}, err)
 }
 
 // describe returns the selected sessions and the reason, for the action log.
@@ -111,7 +111,7 @@ func (a *API) revoke(ctx context.Context, in *revokeRequest) (empty, error) {
 	if err == nil && r.Before > 0 {
 		a.awaitSecond(ctx, r.Before)
 	}
-	return empty{}, a.Recorded(ctx, actions.Action{What: "revoke", Target: in.ID, Detail: b.JTI}, err)
+	return empty{}, a.RecordAction(ctx, actions.Action{What: "revoke", Target: in.ID, Detail: b.JTI}, err)
 }
 
 // awaitSecond waits until the given Unix second has begun, but for no more than a second plus maxClockLag. A token's

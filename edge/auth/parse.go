@@ -21,12 +21,12 @@ import (
 // A public key in an unsupported format is an error. If it were used as a secret, anyone who knows the public key could
 // sign tokens.
 func ParseKeys(setting string) ([]Key, error) {
-	keys, _, err := ParseSome(setting)
+	keys, _, err := ParseKeysWithSkipped(setting)
 	return keys, err
 }
 
-// ParseSome is like ParseKeys, but also returns an error for each key of a JWK set that it skipped.
-func ParseSome(setting string) (keys []Key, skipped []error, err error) {
+// ParseKeysWithSkipped is like ParseKeys, but also returns an error for each key of a JWK set that it skipped.
+func ParseKeysWithSkipped(setting string) (keys []Key, skipped []error, err error) {
 	text := setting
 	if path, ok := strings.CutPrefix(secret.Clean(setting), "file:"); ok {
 		data, err := os.ReadFile(path)

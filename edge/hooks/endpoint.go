@@ -17,8 +17,8 @@ type Gate struct {
 // NewGate returns a gate that allows the given number of concurrent requests.
 func NewGate(parallel int) *Gate { return &Gate{slots: make(chan struct{}, parallel)} }
 
-// Pass calls request, unless the gate is backing off, in which case it returns an error that satisfies Held. In both
-// cases retryAfter is the time to wait before the next request. id must be the same for each retry of a request.
+// Pass calls request, unless the gate is backing off, in which case it returns an error that satisfies IsBackingOff. In
+// both cases retryAfter is the time to wait before the next request. id must be the same for each retry of a request.
 func (g *Gate) Pass(
 	ctx context.Context, id string, request func() (retryAfter time.Duration, err error),
 ) (retryAfter time.Duration, err error) {
@@ -36,8 +36,8 @@ func (g *Gate) Pass(
 	return request()
 }
 
-// Held reports whether err means that a gate did not send a request, because an earlier request had failed.
-func Held(err error) bool { return errors.As(err, new(heldError)) }
+// IsBackingOff reports whether err means that a gate did not send a request, because an earlier request had failed.
+func IsBackingOff(err error) bool { return errors.As(err, new(heldError)) }
 
 // endpoint is a circuit breaker for one receiver. A failure that concerns the whole receiver blocks all requests: a 410
 // until resume is called, and others for a back-off period. After that period, a single request is sent as a probe. The

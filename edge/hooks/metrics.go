@@ -61,7 +61,7 @@ func (m *metrics) unregister() {
 }
 
 func (m *metrics) observeRequest(err error, took time.Duration) {
-	if Held(err) {
+	if IsBackingOff(err) {
 		return
 	}
 	m.seconds.Observe(took.Seconds())

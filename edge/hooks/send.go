@@ -134,7 +134,7 @@ func (s *sender) sendRequest(
 	// Drain the body so that the connection can be reused. A longer body only costs the connection.
 	defer io.CopyN(io.Discard, resp.Body, 64<<10)
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		return Refusal(resp, now)
+		return ParseFailure(resp, now)
 	}
 	if to == nil {
 		return 0, nil
@@ -153,8 +153,8 @@ func (s *sender) sendRequest(
 	return 0, nil
 }
 
-// Refusal converts a response with a status other than 2xx into the results that Gate.Pass expects from a request.
-func Refusal(resp *http.Response, now time.Time) (retryAfter time.Duration, err error) {
+// ParseFailure converts a response with a status other than 2xx into the results that Gate.Pass expects from a request.
+func ParseFailure(resp *http.Response, now time.Time) (retryAfter time.Duration, err error) {
 	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
 		now = date // a date in Retry-After refers to the receiver's clock
 	}

@@ -235,7 +235,7 @@ func (d *Dispatcher) sendBatch(w *worker, events []*link.Event, missed *gap) (de
 		}
 		answer := (*statusError)(nil)
 		gone := errors.As(err, &answer) && answer.status == http.StatusGone
-		held := Held(err)
+		held := IsBackingOff(err)
 		if failingSince.IsZero() {
 			failingSince = began
 			m.failing.Inc()

@@ -52,8 +52,8 @@ func Check(secrets []string) error {
 	return nil
 }
 
-// Office signs and verifies join tokens and credentials. It is safe for concurrent use.
-type Office struct {
+// Issuer signs and verifies join tokens and credentials. It is safe for concurrent use.
+type Issuer struct {
 	secrets  []string
 	call     func(context.Context, *link.Up) (*link.Down, error)
 	now      func() time.Time
@@ -61,17 +61,17 @@ type Office struct {
 	deriving singleflight.Group
 }
 
-// New returns an Office. It uses call to fetch the cluster's secret when it first needs it. An empty list of secrets
+// New returns an Issuer. It uses call to fetch the cluster's secret when it first needs it. An empty list of secrets
 // means Own.
-func New(secrets []string, call func(context.Context, *link.Up) (*link.Down, error), now func() time.Time) *Office {
+func New(secrets []string, call func(context.Context, *link.Up) (*link.Down, error), now func() time.Time) *Issuer {
 	if len(secrets) == 0 {
 		secrets = []string{Own}
 	}
-	return &Office{secrets: secrets, call: call, now: now}
+	return &Issuer{secrets: secrets, call: call, now: now}
 }
 
 // keys returns one key per secret. The first key signs.
-func (o *Office) keys(ctx context.Context) ([]ed25519.PrivateKey, error) {
+func (o *Issuer) keys(ctx context.Context) ([]ed25519.PrivateKey, error) {
 	if keys := o.derived.Load(); keys != nil {
 		return *keys, nil
 	}
@@ -81,7 +81,7 @@ func (o *Office) keys(ctx context.Context) ([]ed25519.PrivateKey, error) {
 	return *o.derived.Load(), nil
 }
 
-func (o *Office) deriveKeys(ctx context.Context) error {
+func (o *Issuer) deriveKeys(ctx context.Context) error {
 	var keys []ed25519.PrivateKey
 	for _, given := range o.secrets {
 		secret, err := o.resolveSecret(ctx, given)
@@ -98,7 +98,7 @@ func (o *Office) deriveKeys(ctx context.Context) error {
 	return nil
 }
 
-func (o *Office) resolveSecret(ctx context.Context, given string) ([]byte, error) {
+func (o *Issuer) resolveSecret(ctx context.Context, given string) ([]byte, error) {
 	if given != Own {
 		return []byte(given), nil
 	}
@@ -116,7 +116,7 @@ type KeySet struct {
 }
 
 // Keys returns the public keys with which game servers verify join tokens.
-func (o *Office) Keys(ctx context.Context) (set KeySet, err error) {
+func (o *Issuer) Keys(ctx context.Context) (set KeySet, err error) {
 	keys, err := o.keys(ctx)
 	for _, key := range keys {
 		x, id := encodePublicKey(key)
@@ -134,7 +134,7 @@ func encodePublicKey(key ed25519.PrivateKey) (x, id string) {
 }
 
 // Sign signs a join token, and stores the result in t.Token.
-func (o *Office) Sign(ctx context.Context, app string, t *wire.JoinToken) error {
+func (o *Issuer) Sign(ctx context.Context, app string, t *wire.JoinToken) error {
 	keys, err := o.keys(ctx)
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ type credential struct {
 }
 
 // Credential returns the credential for the game server of a launch.
-func (o *Office) Credential(ctx context.Context, app, room, launch string) (string, error) {
+func (o *Issuer) Credential(ctx context.Context, app, room, launch string) (string, error) {
 	keys, err := o.keys(ctx)
 	if err != nil {
 		return "", err
@@ -175,7 +175,7 @@ func IsCredential(token string) bool { return strings.HasPrefix(token, credentia
 
 // Verify checks a credential, and returns the claims of a guest who is confined to the lobby. The lobby decides what
 // the guest may do there, and for how long. The error is an *auth.Error.
-func (o *Office) Verify(ctx context.Context, token string) (auth.Claims, error) {
+func (o *Issuer) Verify(ctx context.Context, token string) (auth.Claims, error) {
 	keys, err := o.keys(ctx)
 	if err != nil {
 		return auth.Claims{}, &auth.Error{Reason: auth.Unavailable, Message: err.Error()}

@@ -16,7 +16,7 @@ import (
 )
 
 // office is that of a cluster with a secret; while it is empty the cluster does not answer.
-func office(secret *string, now *time.Time, given ...string) *Office {
+func office(secret *string, now *time.Time, given ...string) *Issuer {
 	return New(given, func(context.Context, *link.Up) (*link.Down, error) {
 		answer := &link.Answer{Message: "moving", Vapid: &link.VapidKey{Private: []byte(*secret)}}
 		return &link.Down{Body: &link.Down_Answer{Answer: answer}}, nil
@@ -29,7 +29,7 @@ func TestCredential(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	refuses := func(o *Office, token string, want auth.Reason) {
+	refuses := func(o *Issuer, token string, want auth.Reason) {
 		t.Helper()
 		var bad *auth.Error
 		if _, err := o.Verify(t.Context(), token); !errors.As(err, &bad) || bad.Reason != want {

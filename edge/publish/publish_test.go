@@ -11,7 +11,7 @@ import (
 func TestPause(t *testing.T) {
 	most := time.Duration(0)
 	for n := -1; n < 100; n++ {
-		p := Pause(n)
+		p := RetryDelay(n)
 		if p < 20*time.Millisecond || p > 1620*time.Millisecond || n <= 1 && p > 120*time.Millisecond {
 			t.Fatalf("pause %d: %v", n, p)
 		}
@@ -25,11 +25,11 @@ func TestPause(t *testing.T) {
 func TestUnsettled(t *testing.T) {
 	n := 0
 	for c := range link.Code_name {
-		if Unsettled(link.Code(c)) {
+		if ShouldRetry(link.Code(c)) {
 			n++
 		}
 	}
-	if n != 4 || Unsettled(link.Code_OK) || Unsettled(link.Code_OUTBOX_FULL) {
+	if n != 4 || ShouldRetry(link.Code_OK) || ShouldRetry(link.Code_OUTBOX_FULL) {
 		t.Errorf("%d codes leave it open", n)
 	}
 }

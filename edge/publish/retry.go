@@ -7,9 +7,9 @@ import (
 	"muster/actors/link"
 )
 
-// Unsettled reports whether a publish with this result code should be retried with the same client ID. Either its
+// ShouldRetry reports whether a publish with this result code should be retried with the same client ID. Either its
 // outcome is unknown, or it failed for a temporary reason.
-func Unsettled(c link.Code) bool {
+func ShouldRetry(c link.Code) bool {
 	switch c {
 	case link.Code_MOVING, link.Code_UNKNOWN_OUTCOME, link.Code_BUSY, link.Code_UNAVAILABLE:
 		return true
@@ -17,9 +17,9 @@ func Unsettled(c link.Code) bool {
 	return false
 }
 
-// Pause returns how long to wait before retry n, counted from 1. That is 20 ms plus a random time, whose limit starts
-// at 100 ms and doubles with each retry up to 1.6 s.
-func Pause(n int) time.Duration {
+// RetryDelay returns how long to wait before retry n, counted from 1. That is 20 ms plus a random time, whose limit
+// starts at 100 ms and doubles with each retry up to 1.6 s.
+func RetryDelay(n int) time.Duration {
 	most := 100 * time.Millisecond << min(max(n-1, 0), 4)
 	return 20*time.Millisecond + rand.N(most)
 }

@@ -121,7 +121,7 @@ func (s *Server) callShard(ctx context.Context, newRequest func() *link.Up) (*li
 				return d, nil
 			}
 			err = errors.New(why)
-			if !publish.Unsettled(code) {
+			if !publish.ShouldRetry(code) {
 				return nil, refusal{http.StatusInternalServerError, why}
 			}
 		}

@@ -114,7 +114,7 @@ func (s *Server) subscribeOnCore(h *hub.Hub, sub *subscription) {
 	h.CallNow(sub.shard, sub.subscribeRequest(), nil, func(d *link.Down) {
 		switch ch, r := s.channelOf(sub), d.GetRoom(); {
 		case ch == nil:
-		case r == nil || publish.Unsettled(r.Code):
+		case r == nil || publish.ShouldRetry(r.Code):
 			time.AfterFunc(retryDelay+rand.N(retryDelay), func() {
 				s.inTurn(sub.shard, func(h *hub.Hub) { s.subscribeOnCore(h, sub) })
 			})

@@ -53,8 +53,8 @@ func (sv *Service) sendPublication(p *publication) {
 // finishPublication replies to the client, or tries again if it is not known whether the entry was stored.
 func (sv *Service) finishPublication(p *publication, d *link.Down) {
 	switch s, acted := p.socket, d.GetResult(); {
-	case acted == nil || publish.Unsettled(acted.Code):
-		if pause := publish.Pause(p.tries); sv.hub.Now()+(pause+sv.cfg.AttachTimeout).Milliseconds() < p.deadline {
+	case acted == nil || publish.ShouldRetry(acted.Code):
+		if pause := publish.RetryDelay(p.tries); sv.hub.Now()+(pause+sv.cfg.AttachTimeout).Milliseconds() < p.deadline {
 			sv.all.Count.Retried.Add(1)
 			sv.hub.After(pause, func() { sv.sendPublication(p) })
 			return

@@ -33,7 +33,7 @@ const maxJoinWait = 6000
 type Config struct {
 	Node         string
 	Verify       func(ctx context.Context, token string) (auth.Claims, error)
-	Passes       *pass.Office
+	Passes       *pass.Issuer
 	Level        func() release.Level
 	ClientRooms  bool
 	Check        runner.Moderation

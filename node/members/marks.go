@@ -120,7 +120,7 @@ func (n *Node) saveMarks() {
 		case <-n.ctx.Done():
 			on = false
 		}
-		if n.store.Load().KeepMarks() != nil {
+		if n.store.Load().SaveMarks() != nil {
 			return // the store has failed, and has reported that itself
 		}
 	}

@@ -174,7 +174,7 @@ const (
 func (n *Node) openPorts() (err error) {
 	if n.actor, err = n.openPort(stream.Config{
 		Keys: n.credentials.streams, Classes: classes, Relay: true, PingEvery: actorPing, Silence: actorSilence,
-		Receive: n.receiveMessage, Up: n.peerUp, Down: n.peerDown, Noted: n.receiveNote, Admit: n.admitActorPeer,
+		Receive: n.receiveMessage, Up: n.peerUp, Down: n.peerDown, OnPong: n.receiveNote, Admit: n.admitActorPeer,
 	}, "actor-port", n.cfg.ActorPort, &n.self.Actor); err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (n *Node) openPorts() (err error) {
 	}
 	n.raft, err = n.openPort(stream.Config{
 		Keys: n.credentials.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.encodeNote,
-		Noted: n.receiveNote, OnStream: n.receiveStream,
+		OnPong: n.receiveNote, OnStream: n.receiveStream,
 		Mark: n.encodeMark, Marked: n.checkMark, Admit: n.admitRaftPeer,
 	}, "raft-port", n.cfg.RaftPort, &n.self.Raft)
 	if err == nil {
@@ -241,7 +241,7 @@ func (n *Node) startGossip() error {
 // to nodes. Serve runs the agent.
 func (n *Node) CreateAgent(store *persistence.Store) (*meta.Agent, error) {
 	n.store.Store(store)
-	if err := store.Begin(n.self.Incarnation); err != nil {
+	if err := store.RecordStart(n.self.Incarnation); err != nil {
 		return nil, err
 	}
 	id := store.Identity()

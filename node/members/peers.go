@@ -264,5 +264,5 @@ func (n *Node) receiveNote(from stream.Peer, note []byte, clock time.Time, rtt t
 		at, _ := binary.Uvarint(note[k+l:])
 		n.store.Load().SetPeer(from.Node, persistence.Mark{Start: from.Incarnation, At: at})
 	}
-	n.cfg.Clock.Heard(from.Node, clock, rtt)
+	n.cfg.Clock.RecordPeerTime(from.Node, clock, rtt)
 }

@@ -62,7 +62,7 @@ func allSpellings(secrets []string) (all []string) {
 // acceptedCount returns how many secrets or CAs the node accepts.
 func (p *credentials) acceptedCount() int {
 	if p.ca != nil {
-		return p.streams.Accepts()
+		return p.streams.TrustedCAs()
 	}
 	return len(p.secrets)
 }

@@ -103,7 +103,7 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 	for _, user := range h.users.LocalUsers(q.Ask.App, c.GetUsers()) {
 		k := q.Key(user)
 		u, rows := h.users.Peek(k, now), h.lists.Rows(k)
-		consents, byContact := u.LetsAdd(c.By)
+		consents, byContact := u.AllowsAdd(c.By)
 		if user == c.By {
 			q.Answer.RoomsExhausted, q.Answer.LobbiesExhausted = h.quotas.Exhausted(rows)
 			consents, byContact = true, c.Friends

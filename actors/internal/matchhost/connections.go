@@ -47,7 +47,7 @@ func (h *host) connectionOf(k core.Key, now time.Time) match.Connection {
 	switch a, state := h.attendees[k], h.users.State(); {
 	case connected:
 		return match.Connected
-	case inGrace, state.Settling(), state.Unheard(k), a != nil && now.Before(a.presumed):
+	case inGrace, state.Settling(), state.AwaitsAnnouncement(k), a != nil && now.Before(a.presumed):
 		return match.Disconnected
 	}
 	return match.Offline

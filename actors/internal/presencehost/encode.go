@@ -26,7 +26,7 @@ func encodeMessage(m presence.Message) *link.Down {
 	case *presence.SelfView:
 		return &link.Down{
 			Body: &link.Down_Self{Self: encodeSelf(core.Key{App: m.App, ID: m.User}, m.Version, m.Self)}}
-	case *presence.Resight:
+	case *presence.VisibilityChanged:
 		return &link.Down{Body: &link.Down_Resight{Resight: &link.Resight{App: m.App, User: m.User, Sight: m.Sight}}}
 	case *presence.TypingOut:
 		return &link.Down{Body: &link.Down_Typing{

@@ -14,11 +14,11 @@ import (
 // handOver passes the sessions in grace to the shard's next leader.
 func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Time) {
 	for k, u := range h.users.All() {
-		state, some := u.state.Leaving(now)
+		state, some := u.state.PrepareHandover(now)
 		if !some {
 			continue
 		}
-		handed := &link.HandedUser{App: k.App, User: k.ID, Live: state.Live || h.state.Unheard(k)}
+		handed := &link.HandedUser{App: k.App, User: k.ID, Live: state.Live || h.state.AwaitsAnnouncement(k)}
 		handed.Sessions = shard.MapList(state.Sessions, func(to *link.HandedSession, s *presence.HandoverSession) {
 			to.Attach, to.Edge, to.Incarnation = encodeAttach(&s.Attach), s.Attach.Conn.Edge, s.Attach.Conn.Incarnation
 			to.Cause, to.AgoMs = link.Cause(s.Cause), now.Sub(s.Since).Milliseconds()

@@ -68,15 +68,15 @@ type Hooks struct {
 type Host struct {
 	On Hooks
 
-	cfg     *Config
-	shard   *shard.Shard
-	storage *shard.Storage
-	users   *shard.Kind[*user]
-	state   *presence.Shard // nil while the shard is closed
-	version uint64          // of state after its last step; versions continue from it after a restart
-	records records
-	graph   graph
-	untold  bool // the row at row.NamesToldKey is deleted, or is about to be
+	cfg        *Config
+	shard      *shard.Shard
+	storage    *shard.Storage
+	users      *shard.Kind[*user]
+	state      *presence.Shard // nil while the shard is closed
+	version    uint64          // of state after its last step; versions continue from it after a restart
+	records    records
+	graph      graph
+	mustSearch bool // the row at row.ReferencesKnownKey is deleted, or is about to be
 
 	erasures *erasurehost.Host
 	swept    sweptOutbox
@@ -91,7 +91,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	h.users = shard.Register[*user](s, shard.KindSpec{
 		Placement: link.KindUser, Active: &cfg.Stats.Users, Lost: h.recoverUser, Expire: h.wakeIfInactive,
 		EncodeTransfer: encodeTransfer, DecodeTransfer: h.decodeTransfer,
-		IgnoreLimit: h.noteUntold, Rejected: h.deliverRejection,
+		IgnoreLimit: h.noteUnknownReference, Rejected: h.deliverRejection,
 	})
 	s.On.Start.Add(h.start)
 	s.On.Stop.Add(h.stop)
@@ -130,8 +130,8 @@ func (h *Host) Connection(k core.Key) (connected, inGrace bool) {
 
 func (h *Host) start(start shard.Start, _ time.Time) {
 	if start.NewTerm {
-		h.version, h.untold, h.records = 0, false, records{host: h}
-		h.markNamesTold()
+		h.version, h.mustSearch, h.records = 0, false, records{host: h}
+		h.markReferencesKnown()
 	}
 	if start.NewTerm || start.ClockWentBack {
 		h.graph = graph{host: h}
@@ -139,7 +139,8 @@ func (h *Host) start(start shard.Start, _ time.Time) {
 	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
 	now := h.shard.Now() // after the scan, which may take a while
 	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),
-		Barrier: start.Awaited, Unmet: !start.AllKnown, Draining: start.Draining, Online: online, Version: h.version})
+		Barrier: start.Awaited, BarrierIncomplete: !start.AllKnown, Draining: start.Draining,
+		Online: online, Version: h.version})
 	for _, e := range start.Linked {
 		h.state.Step(now, presence.EdgeUp{Edge: e})
 	}

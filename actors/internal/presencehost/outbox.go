@@ -108,7 +108,7 @@ func (u *user) completeInput(in presence.Input, now time.Time) (presence.Input, 
 	case presence.Publish:
 		in.NewEpoch = newEpoch()
 		var err error
-		if u.state.MayKnow(in.Sender, in.ID) {
+		if u.state.MayHaveUsedID(in.Sender, in.ID) {
 			if in.Known, err = u.readDedupe(row.DedupeKey(u.Name(), in.Sender, in.ID)); err != nil {
 				return nil, err
 			}

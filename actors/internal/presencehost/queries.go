@@ -72,7 +72,7 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 		})
 	case *link.Ask_Bearer: // what a session would learn by attaching, for a client without one
 		h.readUser(q, q.Key(w.Bearer.GetUser()), now, func(u *presence.User) {
-			r, invisible := u.Admits(w.Bearer.GetIat(), w.Bearer.GetJti(), w.Bearer.GetGuest())
+			r, invisible := u.CheckToken(w.Bearer.GetIat(), w.Bearer.GetJti(), w.Bearer.GetGuest())
 			q.SetCode(link.Code(r.Code), r.Message)
 			q.Answer.Self = &link.SelfView{Hidden: uint32(r.Hidden), Invisible: invisible}
 		})
@@ -197,7 +197,7 @@ func (h *Host) queryCensus(q *shard.Query, c *link.Census, now time.Time) {
 	if q.Answer.More = len(all) > link.MaxCounted; q.Answer.More {
 		return
 	}
-	q.Answer.Counted = shard.MapList(all, func(to *link.Counted, u *presence.Counted) {
+	q.Answer.Counted = shard.MapList(all, func(to *link.Counted, u *presence.CensusRow) {
 		to.App, to.User, to.Shown, to.Live = u.App, u.ID, u.Shown, uint32(u.Live)
 		to.InGrace, to.Unsure, to.Stamp = u.InGrace, u.Unsure, u.Stamp+h.state.Term()<<48
 	})

@@ -9,14 +9,14 @@ import (
 )
 
 // An erasure must reach every user who refers to the erased one. Users normally notify those whom they refer to, but
-// 0.1 did not. A shard that cannot vouch for its users (see row.NamesToldKey) is therefore searched.
+// 0.1 did not. A shard that cannot vouch for its users (see row.ReferencesKnownKey) is therefore searched.
 
 // MaxSearched is how many rows one answer searches, which takes about 2 ms.
 const MaxSearched = 5000
 
 // queryReferences answers with a page of the users who refer to a user and may not have notified them.
 func (h *Host) queryReferences(q *shard.Query, m *link.Naming) {
-	if h.namesTold() && !h.untold {
+	if h.referencesKnown() && !h.mustSearch {
 		return
 	}
 	answer, app := &q.Answer, q.Ask.App
@@ -44,31 +44,31 @@ func (h *Host) queryReferences(q *shard.Query, m *link.Naming) {
 	}
 }
 
-func (h *Host) namesTold() bool {
-	_, told, err := h.storage.GetCommitted(row.NamesToldKey())
+func (h *Host) referencesKnown() bool {
+	_, told, err := h.storage.GetCommitted(row.ReferencesKnownKey())
 	h.shard.Must(err)
 	return told
 }
 
-// markNamesTold sets the mark in a shard that is still empty.
-func (h *Host) markNamesTold() {
+// markReferencesKnown sets the mark in a shard that is still empty.
+func (h *Host) markReferencesKnown() {
 	empty := true
 	h.storage.MustScan(row.Range{From: []byte{0}, To: []byte{0xff}}, func(_, _ []byte) bool {
 		empty = false
 		return false
 	})
 	if empty {
-		h.storage.Defer(row.NamesTold())
+		h.storage.Defer(row.ReferencesKnown())
 	}
 }
 
-// noteUntold implements shard.KindSpec.IgnoreLimit. If a user could not be notified of a reference, the reference
-// stays, and erasures search this shard from now on.
-func (h *Host) noteUntold(t *shard.Transfer) bool {
+// noteUnknownReference implements shard.KindSpec.IgnoreLimit. If a user could not be notified of a reference, the
+// reference stays, and erasures search this shard from now on.
+func (h *Host) noteUnknownReference(t *shard.Transfer) bool {
 	if m, ok := userrow.DecodeTransfer(t.Content).(presence.Handshake); !ok || m.Stanza != presence.StanzaNamed {
 		return false
 	}
-	h.untold = true
-	h.storage.Defer(row.Delete(row.NamesToldKey()))
+	h.mustSearch = true
+	h.storage.Defer(row.Delete(row.ReferencesKnownKey()))
 	return true
 }

@@ -118,7 +118,7 @@ func TestCAIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, m := range order {
-			m.WaitLine(fmt.Sprintf("uses=%s accepts=%d", keys, keys.Accepts()))
+			m.WaitLine(fmt.Sprintf("uses=%s accepts=%d", keys, keys.TrustedCAs()))
 		}
 		f.Eventually("all linked", func() string { return f.linked(order) })
 	}

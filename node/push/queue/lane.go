@@ -113,7 +113,7 @@ func (l *lane) attempt(ctx context.Context, shard uint32, d device, e entry, slo
 			p, r = l.reviewAndSend(ctx, shard, d, e.seq)
 			return r.forGate()
 		})
-		if !hooks.Held(err) {
+		if !hooks.IsBackingOff(err) {
 			break
 		}
 		if p, r = l.loadCurrent(shard, d, e.seq); r.Outcome != "" {

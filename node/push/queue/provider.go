@@ -109,7 +109,7 @@ func Do(client *http.Client, r *http.Request) (*Response, Result) {
 	}
 	defer resp.Body.Close()
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, MaxAnswer)) // the status is usable without it
-	retryAfter, _ := hooks.Refusal(resp, time.Now())
+	retryAfter, _ := hooks.ParseFailure(resp, time.Now())
 	return &Response{resp.StatusCode, resp.Header, body, retryAfter},
 		Result{Outcome: Retrying, Status: strconv.Itoa(resp.StatusCode), Answer: strconv.Itoa(resp.StatusCode)}
 }
