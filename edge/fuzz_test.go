@@ -46,6 +46,8 @@ func FuzzMessage(f *testing.F) {
 			}
 		}()
 		here.t, by.t, star.t = t, t, t
+		by.ws.ReportTo(t)
+		star.ws.ReportTo(t)
 		c := here.dialPipe()
 		defer func() { c.ws.CloseNow() }()
 		if authenticated {

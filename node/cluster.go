@@ -28,6 +28,8 @@ type ClusterDoc struct {
 	Nodes   []NodeDoc  `json:"nodes" doc:"The nodes, sorted by name." nullable:"false"`
 	Shards  []ShardDoc `json:"shards" doc:"The shards, sorted by number." nullable:"false"`
 
+	LevelHeldBy []string `json:"level_held_by,omitempty" doc:"The nodes that keep the level from rising during an upgrade." nullable:"false"`
+
 	Progress *ProgressDoc `json:"progress,omitempty" doc:"The progress of shard moves. Absent if nothing needs to move."`
 }
 
@@ -57,7 +59,7 @@ type NodeDoc struct {
 	Holds   int    `json:"holds" doc:"The number of shards in which the node is a voter."`
 	Meta    bool   `json:"meta,omitempty" doc:"True if the node is a voter in the meta group."`
 	Waits   string `json:"waits,omitempty" doc:"Why the node's shards cannot be moved away, and what to do about it."`
-	Problem string `json:"problem,omitempty" doc:"Why the node gives up leadership, such as: is low on disk space."`
+	Problem string `json:"problem,omitempty" doc:"Why the node gives up leadership or is refused, such as: is low on disk space."`
 
 	Counters *CountersDoc `json:"counters,omitempty" doc:"The node's counters, if you passed ?counters and the node responded."`
 }
@@ -91,6 +93,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 			return doc, err
 		}
 		doc = viewDoc(view, n.members.Members())
+		n.explainUpgrade(&doc, view.Nodes)
 	}
 	if in.given.Has("counters") {
 		n.addCounters(ctx, &doc)

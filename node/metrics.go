@@ -10,6 +10,7 @@ import (
 
 	"muster/actors"
 	"muster/edge/listen"
+	"muster/internal/release"
 	"muster/node/durable"
 	"muster/node/members"
 )
@@ -36,6 +37,11 @@ func registerReady(r prometheus.Registerer, notReady func() []string) {
 		}
 		return 1
 	}))
+}
+
+func registerLevel(r prometheus.Registerer, level func() release.Level) {
+	opts := prometheus.GaugeOpts{Name: "muster_cluster_level", Help: "The cluster level's minor number: 4 for 0.4."}
+	r.MustRegister(prometheus.NewGaugeFunc(opts, func() float64 { return float64(level()) }))
 }
 
 // registerCommits registers the histogram of commit latency, and returns the function that records a commit in it.

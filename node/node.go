@@ -366,6 +366,7 @@ func (n *Node) unreadableShards() (closed int, one uint32) {
 func (n *Node) registerMetrics() {
 	registerProcess(n.registry, n.quotas)
 	registerReady(n.registry, n.notReady)
+	registerLevel(n.registry, n.level)
 	if n.core != nil {
 		registerCore(n.registry, n.core.Stats())
 		registerStorage(n.registry, n.durable)

@@ -1,6 +1,9 @@
 package node
 
 import (
+	"slices"
+	"strings"
+
 	"muster/cluster/meta"
 	"muster/edge/request"
 	"muster/internal/release"
@@ -25,6 +28,17 @@ func (c *Config) neededLevel() (need release.Level, setting string) {
 	return need, setting
 }
 
+// explainUpgrade adds which nodes hold the level back, and which are refused.
+func (n *Node) explainUpgrade(doc *ClusterDoc, cores []meta.Node) {
+	doc.LevelHeldBy = n.members.LevelHolders(cores)
+	for _, m := range n.members.Members() {
+		i := slices.IndexFunc(doc.Nodes, func(d NodeDoc) bool { return d.ID == nodeID(m.Node) })
+		if err := n.members.Refusal(m); err != nil && i >= 0 {
+			doc.Nodes[i].Problem = "is refused: " + strings.TrimPrefix(err.Error(), meta.ErrVersion.Error()+": ")
+		}
+	}
+}
+
 // level returns the cluster level.
 func (n *Node) level() release.Level {
 	if n.members != nil {
@@ -47,8 +61,10 @@ func (n *Node) loadLevel() error {
 		return faultf("data directory %s: %w", n.cfg.Data, err)
 	}
 	n.storedLevel = release.OfRecords(records)
-	if !n.cfg.clustered() && len(state.Nodes) <= 1 {
+	restored := state.Cluster.ID != store.Identity().Cluster // the listed nodes are those of the backup's cluster
+	if !n.cfg.clustered() && (len(state.Nodes) <= 1 || restored) && n.storedLevel != n.cfg.release() {
 		n.storedLevel = n.cfg.release()
+		n.log.Info("the data directory now needs this release or a later one", "cluster_level", n.storedLevel)
 	}
 	return Fault(store.RaiseFormat(n.storedLevel))
 }

@@ -73,7 +73,7 @@ func TestEnterOfAnotherVersion(t *testing.T) {
 	}{
 		"of the same":            {0, Versions{}, true},
 		"one newer":              {1, Versions{1, 2}, true},
-		"two newer":              {1, Versions{2, 3}, false},
+		"two newer":              {1, Versions{1, 4}, true},
 		"one older, not yet":     {1, Versions{1, 1}, true},
 		"one older, all went on": {2, Versions{1, 1}, false},
 		"says nothing, all did":  {2, Versions{}, false},

@@ -66,6 +66,9 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		t.AppendRow(table.Row{n.Name, orNone(n.Role), n.State, since, n.Zone, n.Leads, n.Holds, n.Address, n.Version})
 	}
 	t.Render()
+	if len(doc.LevelHeldBy) > 0 {
+		fmt.Fprintf(out, "the level is held at %s by %s\n", doc.Level, strings.Join(doc.LevelHeldBy, ", "))
+	}
 	for _, n := range doc.Nodes {
 		if n.Problem != "" {
 			fmt.Fprintf(out, "%s %s\n", n.Name, n.Problem)

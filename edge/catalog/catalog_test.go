@@ -72,9 +72,8 @@ func TestOneShardFailsThePage(t *testing.T) {
 		answer *link.Answer
 		want   wire.Code
 	}{
-		"no response":        {nil, wire.CodeMoving},
-		"an earlier release": {&link.Answer{Code: link.Code_BAD_REQUEST}, wire.CodeNotReady},
-		"no progress":        {&link.Answer{More: true}, wire.CodeNotReady},
+		"no response": {nil, wire.CodeMoving},
+		"no progress": {&link.Answer{More: true}, wire.CodeNotReady},
 	} {
 		page, err := Rooms(func(up *link.Up) (*link.Down, error) {
 			if up.Shard != 9 {

@@ -2,11 +2,13 @@ package members
 
 import (
 	"maps"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"muster/cluster/gossip"
+	"muster/cluster/meta"
 	"muster/internal/release"
 )
 
@@ -56,17 +58,36 @@ func (l *level) hold(node string, r release.Level, d time.Duration) {
 	l.holds[node] = hold{r, time.Now().Add(d)}
 }
 
-// allows reports whether the level may rise to the given one, which requires that no hold is below it.
-func (l *level) allows(to release.Level) bool {
+// holders returns the nodes whose holds are in the way of a level, sorted. The name "" stands for unknown nodes.
+func (l *level) holders(to release.Level) (nodes []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	maps.DeleteFunc(l.holds, func(_ string, h hold) bool { return time.Now().After(h.until) })
-	for _, h := range l.holds {
+	for node, h := range l.holds {
 		if h.release < to {
-			return false
+			nodes = append(nodes, node)
 		}
 	}
-	return true
+	slices.Sort(nodes)
+	return nodes
+}
+
+func (l *level) allows(to release.Level) bool { return len(l.holders(to)) == 0 }
+
+// LevelHolders returns the nodes that keep the level below this node's release, given the meta group's core nodes.
+func (n *Node) LevelHolders(cores []meta.Node) []string {
+	if n.Level() == n.cfg.Release {
+		return nil
+	}
+	names := n.level.holders(n.cfg.Release)
+	for _, m := range cores {
+		older := m.Records.Newest() < n.cfg.Release.Records()
+		if m.State == meta.Down || older && m.State != meta.Lost && m.State != meta.Left {
+			names = append(names, m.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == "" })
 }
 
 // Level returns the cluster level.
@@ -80,7 +101,7 @@ func (n *Node) observeReleases(members []gossip.Member) {
 			n.level.raise(m.Level)
 		}
 		if n.Level() < n.cfg.Release {
-			n.level.hold(m.Name, announcedRelease(m), seenHold)
+			n.level.hold(m.Name, n.releaseOf(m), seenHold)
 		}
 	}
 }
@@ -92,7 +113,7 @@ func (n *Node) mayRaise(records uint8) bool { return n.level.allows(release.OfRe
 func (n *Node) foundingLevel() release.Level {
 	oldest := n.cfg.Release
 	for _, m := range n.gossip.Members() {
-		oldest = min(oldest, announcedRelease(m))
+		oldest = min(oldest, n.releaseOf(m))
 	}
 	return max(oldest, n.Level())
 }

@@ -23,7 +23,7 @@ func (n *Node) reconcile() {
 	defer n.reconciling.Unlock()
 	members := newestProcesses(n.gossip.Members())
 	n.observeReleases(members)
-	n.actor.SetPeers(n.retainPeers(n.actorPeers(members)))
+	n.actor.SetPeers(slices.DeleteFunc(slices.Clone(n.retainPeers(n.actorPeers(members))), n.mustDisconnect))
 	if n.raft != nil {
 		n.raft.SetPeers(n.raftPeers(members))
 	}
@@ -198,7 +198,7 @@ func (n *Node) reportLiveEdges(members []gossip.Member) {
 		if n.superseded(m.Node) {
 			continue // the core would mistake it for a restart of its replacement
 		}
-		if announcedRelease(m) < n.Level() {
+		if n.Refusal(m) != nil {
 			continue // its release is rejected, so shards must not wait for its announcements
 		}
 		e := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
@@ -217,7 +217,7 @@ func (n *Node) reportLiveEdges(members []gossip.Member) {
 func (n *Node) memberDead(m gossip.Member, left bool) {
 	n.log.Info("node gone", "node", m.Name, "left", left)
 	if !left {
-		n.level.hold(m.Name, announcedRelease(m), lostHold)
+		n.level.hold(m.Name, n.releaseOf(m), lostHold)
 	}
 	n.reconciling.Lock()
 	defer n.reconciling.Unlock()

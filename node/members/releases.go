@@ -20,24 +20,46 @@ import (
 // probeTimeout leaves time for the rest of a stream's handshake.
 const probeTimeout = time.Second
 
-// announcedRelease returns a node's release as far as gossip reveals it. Releases before 0.4 don't announce theirs, and
-// 0.2 differs from 0.3 only in the commit that it reports as its version.
-func announcedRelease(m gossip.Member) release.Level {
-	switch {
-	case m.Release != 0:
+// releaseOf returns what is known of a node's release. Releases before 0.4 don't announce theirs, and 0.2 counts as 0.3
+// until a probe has told them apart.
+func (n *Node) releaseOf(m gossip.Member) release.Level {
+	if m.Release != 0 {
 		return m.Release
-	case !m.AnyUser:
+	}
+	if probed, ok := n.probed.Load(presence.Edge{Name: m.Name, Incarnation: m.Incarnation}); ok {
+		return probed.(release.Level)
+	}
+	if !m.AnyUser {
 		return release.V01
-	case strings.HasPrefix(m.Version, "adc6776"):
-		return release.V02
 	}
 	return release.V03
 }
 
-// identify returns a node's release. A build of 0.2 may not know its commit, so a core node that looks like 0.3 must
-// prove it by having a method that 0.3 added. If it does not respond, identify returns 0.3 and an error.
+// probeConnected recognizes 0.2 on the actor port, which is the only one that an edge node has. There, 0.2 differs from
+// 0.3 only in the words with which it rejects a bulk stream.
+func (n *Node) probeConnected(p stream.Peer) {
+	ctx, cancel := context.WithTimeout(n.ctx, time.Minute)
+	defer cancel()
+	err := n.actor.Stream(ctx, p.Node, 0, nil, strings.NewReader(""))
+	if err != nil && strings.Contains(err.Error(), "nobody takes streams of this kind") {
+		n.probed.Store(presence.Edge{Name: p.Name, Incarnation: p.Incarnation}, release.V02)
+		n.reconcile()
+	}
+}
+
+// mustDisconnect reports whether a connected peer must be dropped, because a probe has found that it is too old.
+func (n *Node) mustDisconnect(p stream.Peer) bool {
+	r, _ := n.probed.Load(presence.Edge{Name: p.Name, Incarnation: p.Incarnation})
+	return r == release.V02 && n.actor.Connected(p.Node)
+}
+
+// Refusal returns why this node refuses a member, or nil.
+func (n *Node) Refusal(m gossip.Member) error { return n.checkRelease(m.Name, n.releaseOf(m)) }
+
+// identify returns a node's release. A core node that looks like 0.3 must prove it by having a method that 0.3 added.
+// If it does not respond, identify returns 0.3 and an error.
 func (n *Node) identify(m gossip.Member) (release.Level, error) {
-	announced, process := announcedRelease(m), presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
+	announced, process := n.releaseOf(m), presence.Edge{Name: m.Name, Incarnation: m.Incarnation}
 	if m.Release != 0 || announced != release.V03 || m.Raft == "" {
 		return announced, nil
 	}

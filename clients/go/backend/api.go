@@ -1331,6 +1331,8 @@ type ClusterDoc struct {
 	Cluster string `json:"cluster"`
 	// The cluster level: the oldest release among the nodes, such as 0.4.
 	Level string `json:"level,omitzero"`
+	// The nodes that keep the level from rising during an upgrade.
+	LevelHeldBy []string `json:"level_held_by,omitzero"`
 	// The node that leads the meta group.
 	Meta string `json:"meta,omitzero"`
 	// The nodes, sorted by name.
@@ -2478,7 +2480,7 @@ type NodeDoc struct {
 	// True if the node is a voter in the meta group.
 	Meta bool   `json:"meta,omitzero"`
 	Name string `json:"name"`
-	// Why the node gives up leadership, such as: is low on disk space.
+	// Why the node gives up leadership or is refused, such as: is low on disk space.
 	Problem string `json:"problem,omitzero"`
 	// The node's role: core, edge or both. Empty if gossip does not currently see the node.
 	Role string `json:"role"`

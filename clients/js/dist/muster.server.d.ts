@@ -609,6 +609,8 @@ export interface ClusterDoc {
     cluster: string;
     /** The cluster level: the oldest release among the nodes, such as 0.4. */
     level?: string;
+    /** The nodes that keep the level from rising during an upgrade. */
+    level_held_by?: string[];
     /** The node that leads the meta group. */
     meta?: string;
     /** The nodes, sorted by name. */
@@ -1873,7 +1875,7 @@ export interface NodeDoc {
     /** True if the node is a voter in the meta group. */
     meta?: boolean;
     name: string;
-    /** Why the node gives up leadership, such as: is low on disk space. */
+    /** Why the node gives up leadership or is refused, such as: is low on disk space. */
     problem?: string;
     /** The node's role: core, edge or both. Empty if gossip does not currently see the node. */
     role: string;

@@ -198,6 +198,11 @@ components:
         level:
           description: "The cluster level: the oldest release among the nodes, such as 0.4."
           type: string
+        level_held_by:
+          description: The nodes that keep the level from rising during an upgrade.
+          items:
+            type: string
+          type: array
         meta:
           description: The node that leads the meta group.
           type: string
@@ -870,7 +875,7 @@ components:
         name:
           type: string
         problem:
-          description: "Why the node gives up leadership, such as: is low on disk space."
+          description: "Why the node gives up leadership or is refused, such as: is low on disk space."
           type: string
         role:
           description: "The node's role: core, edge or both. Empty if gossip does not currently see the node."

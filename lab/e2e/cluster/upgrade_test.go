@@ -50,7 +50,9 @@ func TestRollingUpgrade(t *testing.T) {
 	replace(n1, "")
 	replace(n3, "")
 	load.awaitMore(300) // at least 15 s, after which the level would have risen but for the old edge node
-	if err := restore(t, previous, f.backup(n1)); err != nil {
+	f.awaitReport(n1, "the level is held at 0.3 by e1\n")
+	mixedBackup := f.backup(n1)
+	if _, err := restore(t, previous, mixedBackup); err != nil {
 		t.Errorf("%v cannot restore a backup of its level: %v", release.Previous, err)
 	}
 	replace(n3, previous)
@@ -66,6 +68,12 @@ func TestRollingUpgrade(t *testing.T) {
 	seen.steady()
 	load.finish()
 	chat.check(newEdge)
+	f.Eventually("an edge node to learn the level", func() string {
+		if _, metrics := f.Call(newEdge, node.DevSecret, "/metrics", ""); !strings.Contains(metrics, "_level 4\n") {
+			return "muster_cluster_level is not 4"
+		}
+		return ""
+	})
 
 	f.Eventually("n3 to record the level", func() string {
 		format, err := os.ReadFile(filepath.Join(n3.Data(), "FORMAT"))
@@ -74,7 +82,7 @@ func TestRollingUpgrade(t *testing.T) {
 		}
 		return ""
 	})
-	if err := restore(t, previous, f.backup(n3)); err == nil || !strings.Contains(err.Error(), "STORE_NEWER") {
+	if _, err := restore(t, previous, f.backup(n3)); err == nil || !strings.Contains(err.Error(), "STORE_NEWER") {
 		t.Errorf("%v restores a backup of level %v: %v", release.Previous, release.Current, err)
 	}
 	f.Stop(n3)
@@ -84,6 +92,17 @@ func TestRollingUpgrade(t *testing.T) {
 	late.Binary = previous
 	f.Start(late)
 	late.WaitLine("upgraded to 0.4; install 0.4 on it")
+	f.awaitReport(n1, "e3 is refused: node e3 runs release 0.3")
+
+	// The other nodes that a backup lists don't hold back a standalone server.
+	dir, err := restore(t, testkit.Binary(t), mixedBackup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, api := testkit.Serve(t, "--data", dir)
+	if doc := testkit.Call(t, api, node.ClusterPath, ""); !strings.Contains(doc, `"level":"0.4"`) {
+		t.Errorf("a restored standalone server is not at level 0.4: %.200s", doc)
+	}
 }
 
 // A release that is too old for a rolling upgrade refuses this build, which leaves the data as it was. Once all its
@@ -104,13 +123,19 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
 			f.Stop(n3)
 			f.expectExit(n3, "", refusal)
-			f.startOn(old, n3)
+			forgotten := f.Add("e2", "--role", "edge")
+			f.startOn(old, n3, forgotten)
 
+			forgotten.Kill()
 			for _, m := range []*testkit.Member{n1, n2, n3} {
 				m.Kill()
 			}
 			f.startOn("", n1, n2, n3)
 			f.publish(n2, "after the upgrade")
+			f.Start(forgotten)
+			forgotten.WaitLine("node e2 runs release " + from)
+			forgotten.Signal(syscall.SIGTERM)
+			forgotten.Wait() // with an error if it never became ready
 			f.awaitLevel(n1, release.Current)
 			read := f.reader(n3, "u7")
 			read("before the upgrade")
@@ -188,6 +213,17 @@ func (f *fleet) whole(m *testkit.Member, level release.Level) string {
 	return ""
 }
 
+// awaitReport waits until the output of muster cluster contains a text.
+func (f *fleet) awaitReport(m *testkit.Member, text string) {
+	f.T.Helper()
+	f.Eventually(text, func() string {
+		if out, err := testkit.Run(f.T, "cluster", "--api", m.API); !strings.Contains(out, text) {
+			return fmt.Sprint(out, err)
+		}
+		return ""
+	})
+}
+
 // backup returns the path of a new backup.
 func (f *fleet) backup(m *testkit.Member) string {
 	f.T.Helper()
@@ -201,12 +237,13 @@ func (f *fleet) backup(m *testkit.Member) string {
 	return file
 }
 
-func restore(t *testing.T, binary, backup string) error {
-	out, err := exec.Command(binary, "restore", backup, "--data", filepath.Join(t.TempDir(), "data")).CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("%w: %s", err, out)
+// restore restores a backup with a binary, and returns the new data directory.
+func restore(t *testing.T, binary, backup string) (string, error) {
+	dir := filepath.Join(t.TempDir(), "data")
+	if out, err := exec.Command(binary, "restore", backup, "--data", dir).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("%w: %s", err, out)
 	}
-	return nil
+	return dir, nil
 }
 
 // chat sends numbered messages to persistent rooms in many shards.

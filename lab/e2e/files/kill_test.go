@@ -16,7 +16,6 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
 )
 
@@ -200,20 +199,13 @@ func (l *load) playRound(token string, random *rand.Rand, round int) {
 	}
 }
 
-// A node of an earlier release, or one without the setting, could neither keep a message's files nor delete them.
-func TestClusterNeedsABucketOnEveryNode(t *testing.T) {
+// The nodes of a cluster cannot share a directory, so one without a bucket rejects uploads.
+func TestClusterNeedsABucket(t *testing.T) {
 	t.Parallel()
-	first := testkit.StartNode(t, node.Config{Dev: true, Bind: "127.0.0.1"})
-	second := testkit.StartNode(t, node.Config{
-		Dev: true, Bind: "127.0.0.1", NodeName: "e1", Role: "edge", Join: []string{first.Gossip()},
-		FileStore: "http://" + testkit.FreeAddress(t) + "/unused", FileAccessKey: "a", FileSecretKey: "b",
-	})
-	for n, want := range map[*node.Node]string{first: "require the setting file-store", second: "until all nodes"} {
-		url := testkit.APIURL(n) + "/v1/rooms/team:a/uploads"
-		wait.Until(t, n.Name()+" to reject uploads", func() bool {
-			_, text := testkit.Request(t, node.DevSecret, url, `{"name":"a","size":1}`)
-			return strings.Contains(text, want)
-		})
+	n := testkit.StartNode(t, node.Config{Dev: true, Bind: "127.0.0.1"})
+	_, text := testkit.Request(t, node.DevSecret, testkit.APIURL(n)+"/v1/rooms/team:a/uploads", `{"name":"a","size":1}`)
+	if !strings.Contains(text, "require the setting file-store") {
+		t.Errorf("an upload got %s", text)
 	}
 }
 

@@ -58,6 +58,9 @@ func Dial(t testing.TB, url string, options *websocket.DialOptions) (*Conn, *htt
 	return &Conn{Conn: ws, t: t}, response, nil
 }
 
+// ReportTo makes the connection fail another test from now on, such as the target of a fuzz test.
+func (c *Conn) ReportTo(t testing.TB) { c.t = t }
+
 // Send sends a text frame, or fails the test.
 func (c *Conn) Send(frame string) {
 	c.t.Helper()

@@ -8,12 +8,9 @@ import (
 	"testing"
 )
 
-// TestChild is the simulator that TestRun observes in a process of its own, because a failing seed fails the test.
-func TestChild(t *testing.T) {
-	mode, runs := os.Getenv("SIMTEST_CHILD"), 0
-	if mode == "" {
-		t.Skip("only TestRun runs this")
-	}
+// runChild is the simulator that TestRun observes in a process of its own, because a failing seed fails the test.
+func runChild(t *testing.T, mode string) {
+	runs := 0
 	options := Options{Seeds: 4, RepeatEvery: 2, IgnoreShort: mode == "all"}
 	seeds := Run(t, options, func(t *testing.T, seed uint64) (trace, failure string) {
 		defer Recover(&failure)
@@ -38,8 +35,12 @@ func TestChild(t *testing.T) {
 }
 
 func TestRun(t *testing.T) {
-	const replay = "replay: MUSTER_SEEDS=3-3 go test ./lab/testkit/simtest -run '^TestChild$'"
-	const digest = "digest lab/testkit/simtest TestChild 4 ba7816bf8f01cfea\n" // the start of SHA-256("abc")
+	if mode := os.Getenv("SIMTEST_CHILD"); mode != "" {
+		runChild(t, mode)
+		return
+	}
+	const replay = "replay: MUSTER_SEEDS=3-3 go test ./lab/testkit/simtest -run '^TestRun$'"
+	const digest = "digest lab/testkit/simtest TestRun 4 ba7816bf8f01cfea\n" // the start of SHA-256("abc")
 	for _, c := range []struct {
 		mode, env    string
 		short, fails bool
@@ -58,7 +59,7 @@ func TestRun(t *testing.T) {
 		{mode: "panic", fails: true, want: []string{"panic: crash", replay}},
 		{mode: "random", fails: true, want: []string{"seed 2: two runs differ"}},
 	} {
-		cmd := exec.Command(os.Args[0], "-test.run=^TestChild$", "-test.v", fmt.Sprint("-test.short=", c.short))
+		cmd := exec.Command(os.Args[0], "-test.run=^TestRun$", "-test.v", fmt.Sprint("-test.short=", c.short))
 		cmd.Env = append(strings.Fields(c.env), "SIMTEST_CHILD="+c.mode, "GORACE=atexit_sleep_ms=0")
 		output, err := cmd.CombinedOutput()
 		out := string(output)
