@@ -38,7 +38,8 @@ func Run(t *testing.T, options Options, simulate Simulator) (seeds int) {
 	for ; seed <= to; seed++ {
 		trace, failure := simulate(t, seed)
 		if os.Getenv("MUSTER_DIGESTS") != "" {
-			fmt.Printf("digest %s %s %d %.8x\n", pkg, t.Name(), seed, sha256.Sum256([]byte(trace)))
+			text := strings.ReplaceAll(trace, " ", "") // protobuf varies its spacing from one binary to the next
+			fmt.Printf("digest %s %s %d %.8x\n", pkg, t.Name(), seed, sha256.Sum256([]byte(text)))
 		}
 		if replay {
 			t.Log("trace:\n" + trace)
