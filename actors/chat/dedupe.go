@@ -33,6 +33,7 @@ func (s *Step) dispatchOnce() kernel.Reply {
 	if r.OK() && !s.Out.Wait && s.room.Exists() || s.keepRejection { // the command may have ended the room
 		s.recordClientID(&kernel.DedupeRecord{
 			At: s.Now, Digest: s.In.Digest, Partial: len(r.Refused) > 0, Rejected: s.keepRejection,
+			Existed: r.Body.GetRoomJoin().GetExisted(),
 		})
 	}
 	return r
@@ -49,7 +50,11 @@ func (s *Step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 	case s.command.retry != nil && s.command.access(s, me):
 		return s.command.retry(s, me, first)
 	case s.command.stateField != nil:
-		return s.ReplyWithState()
+		r := s.ReplyWithState()
+		if state := r.Body.GetRoomJoin(); state != nil {
+			state.Existed = first.Existed
+		}
+		return r
 	}
 	return kernel.Reply{Body: &wire.Reply{}}
 }

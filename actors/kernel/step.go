@@ -32,6 +32,7 @@ type Input struct {
 
 	Resumed   bool // the input is repeated after Output.Wait
 	Postponed bool // set by the actor: the command waits before any of it has been applied
+	Created   bool // set by the actor: the command has created the seat or ticket that it waits for
 	Env       any  // what the shard knows that only this kind of actor needs; see EnvOf
 }
 

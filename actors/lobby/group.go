@@ -1,6 +1,7 @@
 package lobby
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 
@@ -76,6 +77,14 @@ func (s *step) awaitsGroup() bool {
 	return false
 }
 
+// tookGroupSeat reports whether the command is a join whose first run has made the caller a member. The client ID is
+// recorded only in the second run, which a failover can prevent, so a retry is recognized by the ID in the seat.
+func (s *step) tookGroupSeat() bool {
+	in, seats := s.chat.In, s.seats()
+	return in.Command.GetRoomJoin() != nil && seats != nil && seats.IsMember(in.User) &&
+		(in.Created || bytes.Equal(seats.JoinID(in.User), in.ClientID[:]))
+}
+
 // requestGroupSeats is takeSeats for an exclusive group. A client cannot add a user who has not asked for it, because
 // that would use up the user's seat in the group or, with `switch`, remove them from their game.
 func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
@@ -96,11 +105,15 @@ func (s *step) requestGroupSeats(wants []seating.Want) kernel.Reply {
 	join, create := in.Command.GetRoomJoin(), in.Command.GetRoomCreate()
 	request := &seating.GroupReservation{First: s.room.Head().Offset == 0, Party: join.GetParty()}
 	request.NeedsBackfill = join != nil && !in.Backend
+	if join != nil && !in.ClientID.IsZero() {
+		request.JoinId = bytes.Clone(in.ClientID[:])
+	}
 	users, r := seats.RequestSeats(wants, request, in.User, join.GetSwitch() || create.GetSwitch())
 	for _, update := range seats.Holdings {
 		update.Hold.ByOther = update.Hold.Switch && update.User != in.User && !in.Backend
 	}
 	s.room.rejections.Clear(users)
+	in.Created = in.Created || slices.Contains(users, in.User)
 	s.chat.Out.Wait = r.OK() && slices.ContainsFunc(wants, func(w seating.Want) bool { return seats.IsPending(w.User) })
 	return s.annotateFull(r)
 }

@@ -166,10 +166,10 @@ func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 		return chat.RejectCreation("lobbies")
 	}
 	if m.Quick == nil || !s.room.Exists() {
-		return s.chat.Execute()
+		return s.executeJoin()
 	}
 	if seats := s.seats(); seats != nil && seats.HasSeat(s.caller()) || s.matchesSearch(m.Quick) {
-		r = s.chat.Execute()
+		r = s.executeJoin()
 	} else {
 		r = kernel.Reject(core.Full, "the lobby no longer matches the search")
 	}

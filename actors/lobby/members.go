@@ -24,6 +24,18 @@ func (s *step) Expects(user string) bool { return s.seats() != nil && s.seats().
 // HasSeated implements chat.Extension.
 func (s *step) HasSeated(user string) bool { return s.seats().IsMember(user) }
 
+// executeJoin executes a room.join, and notes in its reply whether the caller already had what the reply shows.
+func (s *step) executeJoin() kernel.Reply {
+	me, seats := s.chat.Member(s.caller()), s.seats()
+	wasMember, wasAsking := me.IsMember() && !s.tookGroupSeat(), me.Asking
+	wasWaiting := seats != nil && seats.IsWaiting(s.caller())
+	r := s.chat.Execute()
+	if state := r.Body.GetRoomJoin(); state != nil {
+		state.Existed = wasMember || wasAsking && state.Asking || wasWaiting && state.Place > 0
+	}
+	return r
+}
+
 // Admit implements chat.Extension.
 func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
 	switch join, _ := request.(*wire.RoomJoin); {

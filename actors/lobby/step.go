@@ -71,7 +71,11 @@ func (r *Room) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Outp
 	case m != nil:
 		s.chat.Out.Reply = s.handleMessage(m)
 	case in.Command == nil || s.authorizeServer() && !s.awaitsProbe() && !s.awaitsGroup():
+		if !in.Veto.OK() && s.tookGroupSeat() {
+			s.chat.In.Veto = kernel.Reply{} // it is too late to cancel the join
+		}
 		s.chat.Run()
+		in.Created = s.chat.In.Created // after a probe, the command runs on a copy
 	}
 	s.discardUnusedLobby()
 	s.storeAttributes()

@@ -28,6 +28,7 @@ func (s *step) awaitsProbe() bool {
 func (s *step) applyCommand(record *kernel.DedupeRecord) kernel.Reply {
 	r := s.handleCommand()
 	record.Offset = cmp.Or(r.Body.GetQueueJoin().GetId(), r.Body.GetQueueClaim().GetClaim())
+	record.Existed = r.Body.GetQueueJoin().GetExisted()
 	return r
 }
 
@@ -42,6 +43,7 @@ func (s *step) answerRetry(first *kernel.DedupeRecord) kernel.Reply {
 		if t := s.tickets.find(first.Offset); t != nil {
 			shown, s.out.Wait = publicTicket(t), t.Ticket.State == ""
 		}
+		shown.Existed, s.in.Created = first.Existed, !first.Existed // if the retry waits, handleJoin answers it
 		return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
 	case c.GetQueueClaim() != nil && first.Offset != 0:
 		lease := &wire.QueueClaimReply{

@@ -160,6 +160,7 @@ func (q *queue) Step(now time.Time, in *kernel.Input, rows core.Rows) (out kerne
 	case in.Command != nil:
 		if !s.awaitsProbe() {
 			out.Reply = kernel.Deduplicate(s.now, s.in, rows, &out, s.applyCommand, s.answerRetry)
+			in.Created = s.in.Created // after a probe, the command runs on a copy
 		}
 	case m.GetVerdict().AnswersProbe():
 		q.probes.Apply(in.From, m.GetVerdict(), &out)

@@ -51,14 +51,16 @@ func (s *step) handleJoin(m *wire.QueueJoin) kernel.Reply {
 		if r := s.createTicket(m); !r.OK() {
 			return r
 		}
-		t = s.byUser[s.in.User]
+		t, s.in.Created = s.byUser[s.in.User], true
 	} else if !s.in.Resumed {
 		if r := s.updateRequest(t, m); !r.OK() {
 			return r
 		}
 	}
 	s.out.Wait = t.Ticket.State == ""
-	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: publicTicket(t)}}}
+	shown := publicTicket(t)
+	shown.Existed = !s.in.Created
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_QueueJoin{QueueJoin: shown}}}
 }
 
 func (s *step) createTicket(m *wire.QueueJoin) kernel.Reply {

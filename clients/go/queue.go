@@ -369,17 +369,18 @@ func (q *queue) undo(w *Call, reply *wire.Reply) error {
 const clockSlack = time.Second
 
 // hasCreated reports whether a write has created the seat or ticket in its result, which the user may have had before.
+// Servers before 0.4 never set Existed, so the client also uses what it has seen.
 func (q *queue) hasCreated(r record, guard wire.QueueRules_Undo_Guard, result fields) bool {
 	switch guard {
 	case wire.QueueRules_Undo_NEW_SEAT:
 		state := result.message.Interface().(*wire.RoomState)
 		hadSeat := slices.Contains(r.Lobbies, state.GetRoom()) || slices.Contains(q.c.lobbyIDs(), state.GetRoom())
-		return (state.GetLobby() != nil || state.GetPlace() > 0 || state.GetAsking()) && !hadSeat
+		return (state.GetLobby() != nil || state.GetPlace() > 0 || state.GetAsking()) && !state.GetExisted() && !hadSeat
 	case wire.QueueRules_Undo_NEW_TICKET:
 		t := result.message.Interface().(*wire.Ticket)
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		return t.GetState() != "ended" && t.GetId() != q.tickets[t.GetPool()] &&
+		return t.GetState() != "ended" && !t.GetExisted() && t.GetId() != q.tickets[t.GetPool()] &&
 			instant(t.GetSince()).After(r.SentAt.Add(-clockSlack))
 	}
 	return true

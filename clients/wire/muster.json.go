@@ -2815,6 +2815,7 @@ func (x *RoomState) AppendJSON(b []byte) []byte {
 	b = putNumber(b, start, `"place":`, x.Place)
 	b = putMessage(b, start, `"match":`, x.Match)
 	b = putBool(b, start, `"closed_final":`, x.ClosedFinal)
+	b = putBool(b, start, `"existed":`, x.Existed)
 	return append(b, '}')
 }
 
@@ -2868,6 +2869,8 @@ func (x *RoomState) decodeJSON(d *jx.Decoder) error {
 			}
 		case "closed_final":
 			f.boolean(16, "closed_final", &x.ClosedFinal)
+		case "existed":
+			f.boolean(17, "existed", &x.Existed)
 		default:
 			f.skip()
 		}
@@ -3705,6 +3708,7 @@ func (x *Ticket) AppendJSON(b []byte) []byte {
 	b = putString(b, start, `"unmatchable":`, x.Unmatchable)
 	b = putNumbers(b, start, `"avoid":`, x.Avoid)
 	b = putString(b, start, `"paused":`, x.Paused)
+	b = putBool(b, start, `"existed":`, x.Existed)
 	return append(b, '}')
 }
 
@@ -3746,6 +3750,8 @@ func (x *Ticket) decodeJSON(d *jx.Decoder) error {
 			f.numbers(15, "avoid", &x.Avoid)
 		case "paused":
 			f.str(16, "paused", &x.Paused)
+		case "existed":
+			f.boolean(17, "existed", &x.Existed)
 		default:
 			f.skip()
 		}

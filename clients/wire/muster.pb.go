@@ -621,8 +621,8 @@ type QueueRules_Undo_Guard int32
 
 const (
 	QueueRules_Undo_ALWAYS     QueueRules_Undo_Guard = 0
-	QueueRules_Undo_NEW_SEAT   QueueRules_Undo_Guard = 1 // the reply has `lobby`, `place` or `asking`, and the client was not in that lobby already
-	QueueRules_Undo_NEW_TICKET QueueRules_Undo_Guard = 2 // the reply is a ticket that has not ended, and that did not exist before the write
+	QueueRules_Undo_NEW_SEAT   QueueRules_Undo_Guard = 1 // the reply has `lobby`, `place` or `asking` but not `existed`, and the client was not in that lobby
+	QueueRules_Undo_NEW_TICKET QueueRules_Undo_Guard = 2 // the reply is a ticket that has not ended, lacks `existed`, and is new to the client
 )
 
 // Enum value maps for QueueRules_Undo_Guard.
@@ -6676,7 +6676,10 @@ type RoomState struct {
 	// launch hook and the game server.
 	Match *MatchDetails `protobuf:"bytes,90,opt,name=match,proto3" json:"match,omitempty"`
 	// True if the room is closed and only your backend can reopen it.
-	ClosedFinal   bool `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`
+	ClosedFinal bool `protobuf:"varint,45,opt,name=closed_final,json=closedFinal,proto3" json:"closed_final,omitempty"`
+	// True if the user already had this membership, waitlist position or request to join before the request. A join that
+	// takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.
+	Existed       bool `protobuf:"varint,22,opt,name=existed,proto3" json:"existed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6826,6 +6829,13 @@ func (x *RoomState) GetMatch() *MatchDetails {
 func (x *RoomState) GetClosedFinal() bool {
 	if x != nil {
 		return x.ClosedFinal
+	}
+	return false
+}
+
+func (x *RoomState) GetExisted() bool {
+	if x != nil {
+		return x.Existed
 	}
 	return false
 }
@@ -8794,7 +8804,10 @@ type Ticket struct {
 	Avoid []uint64 `protobuf:"varint,87,rep,packed,name=avoid,proto3" json:"avoid,omitempty"`
 	// Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the
 	// pool's exclusive group. The ticket keeps its place. Absent otherwise.
-	Paused        string `protobuf:"bytes,90,opt,name=paused,proto3" json:"paused,omitempty"`
+	Paused string `protobuf:"bytes,90,opt,name=paused,proto3" json:"paused,omitempty"`
+	// True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the
+	// same value.
+	Existed       bool `protobuf:"varint,14,opt,name=existed,proto3" json:"existed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8946,6 +8959,13 @@ func (x *Ticket) GetPaused() string {
 		return x.Paused
 	}
 	return ""
+}
+
+func (x *Ticket) GetExisted() bool {
+	if x != nil {
+		return x.Existed
+	}
+	return false
 }
 
 // TicketMember is one user on a ticket.
@@ -20048,7 +20068,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06offset\x18\x03 \x01(\x04R\x06offset\x12\x1b\n" +
 	"\tclient_id\x18\x04 \x01(\tR\bclientId\"#\n" +
 	"\aRoomGet\x12\x18\n" +
-	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xa4\x04\n" +
+	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\"\xbe\x04\n" +
 	"\tRoomState\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12\x12\n" +
@@ -20068,7 +20088,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04self\x18\x14 \x01(\tB\x04\x88\xb5\x18\x01R\x04self\x12\x14\n" +
 	"\x05place\x18\x15 \x01(\rR\x05place\x12-\n" +
 	"\x05match\x18Z \x01(\v2\x17.muster.v1.MatchDetailsR\x05match\x12!\n" +
-	"\fclosed_final\x18- \x01(\bR\vclosedFinal\"\x86\x01\n" +
+	"\fclosed_final\x18- \x01(\bR\vclosedFinal\x12\x18\n" +
+	"\aexisted\x18\x16 \x01(\bR\aexisted\"\x86\x01\n" +
 	"\fRoomDocument\x12\x1c\n" +
 	"\x06public\x18\x01 \x01(\tB\x04\x88\xb5\x18\x01R\x06public\x12\x1e\n" +
 	"\amembers\x18\x02 \x01(\tB\x04\x88\xb5\x18\x01R\amembers\x12\x1a\n" +
@@ -20260,7 +20281,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"QueueLeave\x12\x18\n" +
 	"\x04pool\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1b\n" +
-	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xdf\x03\n" +
+	"\tclient_id\x18\x02 \x01(\tR\bclientId\"\xf9\x03\n" +
 	"\x06Ticket\x12\x14\n" +
 	"\x02id\x18\x01 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02id\x12\x18\n" +
 	"\x04pool\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x04pool\x12\x1a\n" +
@@ -20281,7 +20302,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\amembers\x18U \x03(\v2\x17.muster.v1.TicketMemberR\amembers\x12 \n" +
 	"\vunmatchable\x18V \x01(\tR\vunmatchable\x12\x14\n" +
 	"\x05avoid\x18W \x03(\x04R\x05avoid\x12\x16\n" +
-	"\x06paused\x18Z \x01(\tR\x06paused\"N\n" +
+	"\x06paused\x18Z \x01(\tR\x06paused\x12\x18\n" +
+	"\aexisted\x18\x0e \x01(\bR\aexisted\"N\n" +
 	"\fTicketMember\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12$\n" +
 	"\n" +

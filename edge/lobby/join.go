@@ -185,7 +185,12 @@ func (j *Join) afterGet(snapshot *wire.Reply, err *wire.Error) stage {
 	case !j.entered:
 		return enter
 	case j.reply.GetRoomJoin() != nil:
-		j.reply.Body = &wire.Reply_RoomJoin{RoomJoin: snapshot.GetRoomGet()}
+		state := snapshot.GetRoomGet()
+		if j.reply.GetRoomJoin().Existed {
+			state = proto.CloneOf(state) // a message from a core node must not be modified
+			state.Existed = true
+		}
+		j.reply.Body = &wire.Reply_RoomJoin{RoomJoin: state}
 	default:
 		j.reply.Body = &wire.Reply_RoomCreate{RoomCreate: snapshot.GetRoomGet()}
 	}

@@ -10,7 +10,7 @@ import (
 var ruleStories = storiesOf(sharedServers,
 	cancelledLobbyJoin, cancelledRepeatedLobbyJoin, cancelledJoinAfterQuit, cancelledJoinOnWaitlist,
 	cancelledRepeatedQueueJoin, cancelledScheduledDirectMessage, expiredCalls, oldCancellation,
-	readAndMarkStayInOrder, independentCalls,
+	cancelledJoinOfBackendSeat, cancelledJoinOfBackendTicket, readAndMarkStayInOrder, independentCalls,
 )
 
 // cancelTooLate makes a call, and cancels it after the server has applied it. The tab is offline afterwards.
@@ -89,6 +89,25 @@ func cancelledRepeatedQueueJoin(r *run) {
 	r.ticketShift.Store(time.Hour.Milliseconds())
 	ann.change(r.ticket("ann"))
 	ann.awaitCalls()
+	ann.cancelTooLate("queue.join", object{"pool": pool})
+	ann.awaitSeatCalls()
+}
+
+// Only the server knows that the user had the seat before.
+func cancelledJoinOfBackendSeat(r *run) {
+	ann := r.open("ann")
+	r.backend("POST /rooms/"+otherLobby+"/join?user=ann", object{})
+	r.ownMembership("ann", otherLobby) // must not change
+	ann.cancelTooLate("room.join", object{"room": otherLobby})
+	ann.awaitSeatCalls()
+}
+
+// The client has not seen the ticket, and its time suggests that the call has created it.
+func cancelledJoinOfBackendTicket(r *run) {
+	r.backend("POST /pools/"+pool+"/tickets?user=ann", object{})
+	r.ticket("ann") // must not change
+	r.ticketShift.Store(time.Hour.Milliseconds())
+	ann := r.open("ann")
 	ann.cancelTooLate("queue.join", object{"pool": pool})
 	ann.awaitSeatCalls()
 }

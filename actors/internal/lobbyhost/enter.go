@@ -60,6 +60,7 @@ func (j *enteringJoin) refreshState(reply *link.Down, now time.Time) {
 			j.sendWithoutEntering(reply)
 			return
 		case acted.Reply.GetRoomJoin() != nil:
+			state.Existed = acted.Reply.GetRoomJoin().Existed
 			acted.Reply = &wire.Reply{Body: &wire.Reply_RoomJoin{RoomJoin: state}}
 		default:
 			acted.Reply = &wire.Reply{Body: &wire.Reply_RoomCreate{RoomCreate: state}}

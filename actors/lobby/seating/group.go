@@ -125,6 +125,9 @@ func (s *Step) RequestSeats(
 	return users, kernel.Reply{}
 }
 
+// JoinID returns the client ID of the join that requested a user's seat in an exclusive group, or nil.
+func (l *Lobby) JoinID(user string) []byte { return l.seats[user].GetReservation().GetJoinId() }
+
 func (s *Step) queueHolding(user string, h *Holding) {
 	h.Number = s.seats[user].Reservation.Number
 	s.Holdings = append(s.Holdings, HoldingUpdate{user, h})
@@ -221,7 +224,7 @@ func (s *Step) grantSeats(users []string) Decided {
 		if isTentative(seat) {
 			s.useBackfill(seat.Shown.Type)
 		}
-		seat.Reservation = &GroupReservation{Number: seat.Reservation.Number}
+		seat.Reservation = &GroupReservation{Number: seat.Reservation.Number, JoinId: seat.Reservation.JoinId}
 		seat.Shown.State, seat.Shown.Until = Taken, 0
 		s.dropPass(&s.waitlist, user, seated)
 		s.dropPass(&s.invites, user, seated)

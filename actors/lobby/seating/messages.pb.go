@@ -676,6 +676,7 @@ type GroupReservation struct {
 	Reserved      *wire.Seat             `protobuf:"bytes,7,opt,name=reserved,proto3" json:"reserved,omitempty"`                                 // the reserved seat to restore after a rejection
 	Plays         bool                   `protobuf:"varint,8,opt,name=plays,proto3" json:"plays,omitempty"`                                      // in a party: the grace period never ends while the user has a seat elsewhere
 	NeedsBackfill bool                   `protobuf:"varint,9,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"` // a running game must have backfill left when the seat is granted
+	JoinId        []byte                 `protobuf:"bytes,10,opt,name=join_id,json=joinId,proto3" json:"join_id,omitempty"`                      // the client ID of the room.join that requested the seat, if it had one
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -771,6 +772,13 @@ func (x *GroupReservation) GetNeedsBackfill() bool {
 		return x.NeedsBackfill
 	}
 	return false
+}
+
+func (x *GroupReservation) GetJoinId() []byte {
+	if x != nil {
+		return x.JoinId
+	}
+	return nil
 }
 
 // Match asks for the lobby of a match to be created.
@@ -1682,7 +1690,7 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"attributes\x18\x04 \x01(\tR\n" +
 	"attributes\x12\x12\n" +
 	"\x04size\x18\x05 \x01(\rR\x04size\x12\x16\n" +
-	"\x06played\x18\x06 \x01(\bR\x06played\"\x8a\x02\n" +
+	"\x06played\x18\x06 \x01(\bR\x06played\"\xa3\x02\n" +
 	"\x10GroupReservation\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05among\x18\x02 \x01(\rR\x05among\x12\x18\n" +
@@ -1692,7 +1700,9 @@ const file_actors_lobby_seating_messages_proto_rawDesc = "" +
 	"\x05party\x18\x06 \x01(\tR\x05party\x12+\n" +
 	"\breserved\x18\a \x01(\v2\x0f.muster.v1.SeatR\breserved\x12\x14\n" +
 	"\x05plays\x18\b \x01(\bR\x05plays\x12%\n" +
-	"\x0eneeds_backfill\x18\t \x01(\bR\rneedsBackfill\"\xc8\x01\n" +
+	"\x0eneeds_backfill\x18\t \x01(\bR\rneedsBackfill\x12\x17\n" +
+	"\ajoin_id\x18\n" +
+	" \x01(\fR\x06joinId\"\xc8\x01\n" +
 	"\x05Match\x12+\n" +
 	"\x05shown\x18\x01 \x01(\v2\x15.muster.v1.LobbyMatchR\x05shown\x12.\n" +
 	"\aplayers\x18\x02 \x03(\v2\x14.muster.lobby.PlayerR\aplayers\x122\n" +

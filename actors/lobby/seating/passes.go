@@ -161,6 +161,9 @@ func (s *Step) JoinWaitlist(w Want) kernel.Reply {
 // WaitlistLength returns the number of waiting users.
 func (l *Lobby) WaitlistLength() int { return len(l.waitlist.of) }
 
+// IsWaiting reports whether a user is on the waitlist.
+func (l *Lobby) IsWaiting(user string) bool { return l.waitlist.of[user] != nil }
+
 // WaitlistPosition returns a user's position among those who compete for the same seat, starting at 1. It is 0 if the
 // user does not wait.
 func (l *Lobby) WaitlistPosition(user string) (n int) {

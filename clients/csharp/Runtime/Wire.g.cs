@@ -1661,6 +1661,8 @@ namespace Muster {
 		public MatchDetails Match;
 		/// <summary>True if the room is closed and only your backend can reopen it.</summary>
 		public bool ClosedFinal;
+		/// <summary>True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.</summary>
+		public bool Existed;
 
 		public static RoomState FromJson(JsonValue json) => !Codec.Has(json) ? null : new RoomState {
 			Room = Codec.String(json["room"]),
@@ -1680,6 +1682,7 @@ namespace Muster {
 			Place = Codec.Uint32(json["place"]),
 			Match = Muster.MatchDetails.FromJson(json["match"]),
 			ClosedFinal = Codec.Bool(json["closed_final"]),
+			Existed = Codec.Bool(json["existed"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -1700,6 +1703,7 @@ namespace Muster {
 			Codec.Put(json, "place", Place);
 			Codec.Put(json, "match", Match);
 			Codec.Put(json, "closed_final", ClosedFinal);
+			Codec.Put(json, "existed", Existed);
 			return json;
 		}
 	}
@@ -2481,6 +2485,8 @@ namespace Muster {
 		public List<ulong> Avoid = new List<ulong>();
 		/// <summary>Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise.</summary>
 		public string Paused = "";
+		/// <summary>True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the same value.</summary>
+		public bool Existed;
 
 		public static Ticket FromJson(JsonValue json) => !Codec.Has(json) ? null : new Ticket {
 			Id = Codec.Uint64(json["id"]),
@@ -2500,6 +2506,7 @@ namespace Muster {
 			Unmatchable = Codec.String(json["unmatchable"]),
 			Avoid = Codec.List(json["avoid"], v => Codec.Uint64(v)),
 			Paused = Codec.String(json["paused"]),
+			Existed = Codec.Bool(json["existed"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -2520,6 +2527,7 @@ namespace Muster {
 			Codec.Put(json, "unmatchable", Unmatchable);
 			Codec.Put(json, "avoid", Avoid);
 			Codec.Put(json, "paused", Paused);
+			Codec.Put(json, "existed", Existed);
 			return json;
 		}
 	}

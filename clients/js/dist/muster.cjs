@@ -482,6 +482,7 @@ function undoOf(write, reply, client) {
 	];
 }
 function hasCreated(write, reply, guard, client) {
+	if (reply.existed) return false;
 	if (guard === "newSeat") {
 		const { room, lobby, place, asking } = reply;
 		const hadSeat = write.lobbies?.includes(room) ?? !write.local;
@@ -4904,7 +4905,8 @@ var Tickets = class {
 		const askedAt = this.#clock;
 		const ticket = await this.#client.write("queue.join", how, { signal });
 		const isNew = ticket.id > (this.#known.get(ticket.pool)?.ticket.id ?? 0);
-		this.apply(ticket, isNew ? this.#clock : askedAt);
+		const { existed: _, ...shown } = ticket;
+		this.apply(shown, isNew ? this.#clock : askedAt);
 		return ticket;
 	}
 	mine() {

@@ -2027,6 +2027,8 @@ export interface RoomState {
     match?: MatchDetails;
     /** True if the room is closed and only your backend can reopen it. */
     closed_final?: boolean;
+    /** True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value. */
+    existed?: boolean;
 }
 /** RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers. */
 export interface RoomDocument {
@@ -2373,6 +2375,8 @@ export interface Ticket {
     avoid?: number[];
     /** Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise. */
     paused?: string;
+    /** True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the same value. */
+    existed?: boolean;
 }
 /** TicketMember is one user on a ticket. */
 export interface TicketMember {

@@ -511,6 +511,7 @@ function undoOf(write, reply, client) {
 }
 /** Returns whether a write has created the seat or ticket in its reply, which the user may have had before. */
 function hasCreated(write, reply, guard, client) {
+	if (reply.existed) return false;
 	if (guard === "newSeat") {
 		const { room, lobby, place, asking } = reply;
 		const hadSeat = write.lobbies?.includes(room) ?? !write.local;
@@ -5362,7 +5363,8 @@ var Tickets = class {
 		const askedAt = this.#clock;
 		const ticket = await this.#client.write("queue.join", how, { signal });
 		const isNew = ticket.id > (this.#known.get(ticket.pool)?.ticket.id ?? 0);
-		this.apply(ticket, isNew ? this.#clock : askedAt);
+		const { existed: _, ...shown } = ticket;
+		this.apply(shown, isNew ? this.#clock : askedAt);
 		return ticket;
 	}
 	mine() {

@@ -115,6 +115,8 @@ export function undoOf(write: WriteData, reply: object, client: UndoContext): Un
 
 /** Returns whether a write has created the seat or ticket in its reply, which the user may have had before. */
 function hasCreated(write: WriteData, reply: object, guard: Undo["guard"], client: UndoContext): boolean {
+  // Servers before 0.4 never set `existed`, so the client also uses what it has seen.
+  if ((reply as wire.RoomState | wire.Ticket).existed) return false;
   if (guard === "newSeat") {
     const { room, lobby, place, asking } = reply as wire.RoomState;
     // Releases before 0.4 saved no `lobbies`, and a join was `local` unless the client had the seat.

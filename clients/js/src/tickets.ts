@@ -20,7 +20,8 @@ export class Tickets {
     const askedAt = this.#clock;
     const ticket = await this.#client.write("queue.join", how, { signal });
     const isNew = ticket.id > (this.#known.get(ticket.pool)?.ticket.id ?? 0);
-    this.apply(ticket, isNew ? this.#clock : askedAt);
+    const { existed: _, ...shown } = ticket; // it describes the request, and is no change of the ticket
+    this.apply(shown, isNew ? this.#clock : askedAt);
     return ticket;
   }
   mine(): Promise<wire.LobbyMineReply> {

@@ -28,7 +28,9 @@ namespace Muster.Internal {
 			var requested = ++sequence;
 			var link = client.Session.Link;
 			var ticket = await client.Loop.Result(client.Sending.Call(how, cancel));
-			var current = Take(ticket, requested) || known.Find(ticket.Pool)?.Id == ticket.Id;
+			var shown = ticket.Copy();
+			shown.Existed = false; // it describes the request, and is no change of the ticket
+			var current = Take(shown, requested) || known.Find(ticket.Pool)?.Id == ticket.Id;
 			// The reply to a retry describes the ticket as it was at first.
 			if (!current || link != client.Session.Link) Refresh();
 			return ticket;

@@ -165,15 +165,16 @@ namespace Muster.Internal {
 		/// <summary>Whether a write has created the seat or ticket in its result, or the user had it before.</summary>
 		bool HasCreated(Write write, JsonValue result) {
 			if (result.IsNull) return false;
+			// Servers before 0.4 never set Existed, so the client also uses what it has seen.
 			switch (write.UndoRule.Guard) {
 				case Guard.NewSeat:
 					var state = RoomState.FromJson(result);
 					var hadSeat = write.EarlierLobbies.Concat(client.Lobbies.Ids).Contains(state.Room);
-					return (state.Lobby != null || state.Place > 0 || state.Asking) && !hadSeat;
+					return (state.Lobby != null || state.Place > 0 || state.Asking) && !state.Existed && !hadSeat;
 				case Guard.NewTicket:
 					var ticket = Ticket.FromJson(result);
 					var known = lastTickets.TryGetValue(ticket.Pool, out var id) && id == ticket.Id;
-					return ticket.State != TicketStates.Ended && !known &&
+					return ticket.State != TicketStates.Ended && !ticket.Existed && !known &&
 						(long)ticket.Since > write.SentAt - ClockSlackMs;
 				default:
 					return true;

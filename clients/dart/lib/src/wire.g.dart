@@ -2048,6 +2048,7 @@ final class RoomState extends Message {
     this.place = 0,
     this.match,
     this.closedFinal = false,
+    this.existed = false,
   });
 
   factory RoomState.fromJson(Json json) => RoomState(
@@ -2068,6 +2069,7 @@ final class RoomState extends Message {
     place: readInt(json['place']),
     match: json['match'] == null ? null : MatchDetails.fromJson(readObject(json['match'])),
     closedFinal: readBool(json['closed_final']),
+    existed: readBool(json['existed']),
   );
 
   /// The room ID.
@@ -2121,6 +2123,9 @@ final class RoomState extends Message {
   /// True if the room is closed and only your backend can reopen it.
   final bool closedFinal;
 
+  /// True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.
+  final bool existed;
+
   /// Returns a copy in which the given fields are replaced.
   RoomState copyWith({
     String? room,
@@ -2140,6 +2145,7 @@ final class RoomState extends Message {
     int? place,
     MatchDetails? match,
     bool? closedFinal,
+    bool? existed,
   }) => RoomState(
     room: room ?? this.room,
     epoch: epoch ?? this.epoch,
@@ -2158,6 +2164,7 @@ final class RoomState extends Message {
     place: place ?? this.place,
     match: match ?? this.match,
     closedFinal: closedFinal ?? this.closedFinal,
+    existed: existed ?? this.existed,
   );
 
   @override
@@ -2179,6 +2186,7 @@ final class RoomState extends Message {
     if (place != 0) 'place': place,
     'match': ?match?.toJson(),
     if (closedFinal != false) 'closed_final': closedFinal,
+    if (existed != false) 'existed': existed,
   };
 }
 
@@ -3575,6 +3583,7 @@ final class Ticket extends Message {
     this.unmatchable = '',
     this.avoid = const [],
     this.paused = '',
+    this.existed = false,
   });
 
   factory Ticket.fromJson(Json json) => Ticket(
@@ -3595,6 +3604,7 @@ final class Ticket extends Message {
     unmatchable: readString(json['unmatchable']),
     avoid: readList(json['avoid'], (v) => readInt(v)),
     paused: readString(json['paused']),
+    existed: readBool(json['existed']),
   );
 
   /// The ticket ID.
@@ -3648,6 +3658,9 @@ final class Ticket extends Message {
   /// Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise.
   final String paused;
 
+  /// True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the same value.
+  final bool existed;
+
   /// Returns a copy in which the given fields are replaced.
   Ticket copyWith({
     int? id,
@@ -3667,6 +3680,7 @@ final class Ticket extends Message {
     String? unmatchable,
     List<int>? avoid,
     String? paused,
+    bool? existed,
   }) => Ticket(
     id: id ?? this.id,
     pool: pool ?? this.pool,
@@ -3685,6 +3699,7 @@ final class Ticket extends Message {
     unmatchable: unmatchable ?? this.unmatchable,
     avoid: avoid ?? this.avoid,
     paused: paused ?? this.paused,
+    existed: existed ?? this.existed,
   );
 
   @override
@@ -3706,6 +3721,7 @@ final class Ticket extends Message {
     if (unmatchable != '') 'unmatchable': unmatchable,
     if (avoid.isNotEmpty) 'avoid': [for (final v in avoid) v],
     if (paused != '') 'paused': paused,
+    if (existed != false) 'existed': existed,
   };
 }
 

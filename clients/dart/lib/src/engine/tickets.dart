@@ -26,7 +26,7 @@ final class Tickets {
 
   /// Applies the reply to `queue.join`. It may be older than the pushes, so only a new ticket is shown. IDs increase.
   void joined(Ticket ticket) {
-    if (ticket.id > lastIdIn(ticket.pool)) pushed(ticket);
+    if (ticket.id > lastIdIn(ticket.pool)) pushed(ticket.copyWith(existed: false));
     refresh();
   }
 

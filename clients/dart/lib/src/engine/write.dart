@@ -163,7 +163,9 @@ final class Write {
   }
 
   /// Whether the write has created the seat or ticket in its reply, which the user may have had before.
+  /// Servers before 0.4 never set `existed`, so the client also uses what it has seen.
   bool _hasCreated(Message reply, Guard guard, Iterable<String> lobbies) => switch ((guard, reply)) {
+    (_, RoomState(existed: true) || Ticket(existed: true)) => false,
     (Guard.newSeat, RoomState(:final room, :final lobby, :final place, :final asking)) =>
       (lobby != null || place > 0 || asking) && !earlierLobbies.contains(room) && !lobbies.contains(room),
     (Guard.newTicket, Ticket(:final id, :final state, :final since)) =>
