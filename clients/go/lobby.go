@@ -90,6 +90,7 @@ func (c *Client) followLobby(ctx context.Context, snapshot *RoomState, entered j
 
 func stateOf(snapshot *RoomState) LobbyState {
 	s := overlay(new(RoomState), snapshot)
+	s.Existed = false // it describes the join, not the lobby
 	s.Document = patchDocument(s.Document, nil)
 	return LobbyState{s}
 }

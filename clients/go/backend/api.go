@@ -1200,6 +1200,10 @@ type AddMembersReply struct {
 	// The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a
 	// later epoch is greater.
 	Epoch string `json:"epoch,omitzero"`
+	// True if the user already had this membership, waitlist position or request to join before the request. A
+	// join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+	// same value.
+	Existed bool `json:"existed,omitzero"`
 	// The offset of the latest entry in the room's log.
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
@@ -2972,6 +2976,10 @@ type RemoveMembersReply struct {
 	// The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a
 	// later epoch is greater.
 	Epoch string `json:"epoch,omitzero"`
+	// True if the user already had this membership, waitlist position or request to join before the request. A
+	// join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+	// same value.
+	Existed bool `json:"existed,omitzero"`
 	// The offset of the latest entry in the room's log.
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
@@ -3322,6 +3330,10 @@ type RoomState struct {
 	// The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a
 	// later epoch is greater.
 	Epoch string `json:"epoch,omitzero"`
+	// True if the user already had this membership, waitlist position or request to join before the request. A
+	// join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+	// same value.
+	Existed bool `json:"existed,omitzero"`
 	// The offset of the latest entry in the room's log.
 	Head int64 `json:"head,omitzero"`
 	// For a lobby, its state as of `head`. Returned to members and to your backend.
@@ -3849,6 +3861,9 @@ type Ticket struct {
 	// The IDs of other tickets that this one should not be matched with, because one user has blocked another.
 	// Returned only by `queue.claim`.
 	Avoid []int64 `json:"avoid,omitzero"`
+	// True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry
+	// returns the same value.
+	Existed bool `json:"existed,omitzero"`
 	// The ticket ID.
 	ID int64 `json:"id"`
 	// Each user on the ticket, with their own attributes. Returned only by `queue.claim`.

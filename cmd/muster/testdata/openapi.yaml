@@ -3028,6 +3028,9 @@ components:
         epoch:
           description: "The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater."
           type: string
+        existed:
+          description: True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.
+          type: boolean
         head:
           description: The offset of the latest entry in the room's log.
           type: integer
@@ -3327,6 +3330,9 @@ components:
           items:
             type: integer
           type: array
+        existed:
+          description: True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the same value.
+          type: boolean
         id:
           description: The ticket ID.
           type: integer
@@ -7949,6 +7955,9 @@ paths:
                   epoch:
                     description: "The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater."
                     type: string
+                  existed:
+                    description: True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.
+                    type: boolean
                   head:
                     description: The offset of the latest entry in the room's log.
                     type: integer
@@ -8184,6 +8193,9 @@ paths:
                   epoch:
                     description: "The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater."
                     type: string
+                  existed:
+                    description: True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value.
+                    type: boolean
                   head:
                     description: The offset of the latest entry in the room's log.
                     type: integer
