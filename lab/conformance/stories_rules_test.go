@@ -99,6 +99,7 @@ func cancelledJoinOfBackendSeat(r *run) {
 	r.backend("POST /rooms/"+otherLobby+"/join?user=ann", object{})
 	r.ownMembership("ann", otherLobby) // must not change
 	ann.cancelTooLate("room.join", object{"room": otherLobby})
+	delete(ann.lobbies, otherLobby) // a cancelled call does not make the client show the lobby
 	ann.awaitSeatCalls()
 }
 
