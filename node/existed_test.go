@@ -14,7 +14,8 @@ import (
 // the seat was disconnected. Both must keep the field existed.
 func TestJoinReportsExistingSeat(t *testing.T) {
 	t.Parallel()
-	ctx, n := patient(t), start(t, node.Config{RoomDefaults: []string{"duel:lobby.group=game", "game:lobby.capacity=8"}})
+	kinds := []string{"duel:lobby.group=game", "game:lobby.capacity=8"}
+	ctx, n := patient(t), start(t, node.Config{RoomDefaults: kinds})
 	for _, kind := range []string{"game", "duel"} {
 		host := connect(t, n, kind+"-host", muster.Options{})
 		lobby := must(host.JoinLobby(ctx, &muster.Join{Quick: &muster.QuickJoin{Kind: kind, Create: &wire.NewLobby{

@@ -469,6 +469,12 @@ export interface AddMembersReply {
      * later epoch is greater.
      */
     epoch?: string;
+    /**
+     * True if the user already had this membership, waitlist position or request to join before the request. A
+     * join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+     * same value.
+     */
+    existed?: boolean;
     /** The offset of the latest entry in the room's log. */
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
@@ -2366,6 +2372,12 @@ export interface RemoveMembersReply {
      * later epoch is greater.
      */
     epoch?: string;
+    /**
+     * True if the user already had this membership, waitlist position or request to join before the request. A
+     * join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+     * same value.
+     */
+    existed?: boolean;
     /** The offset of the latest entry in the room's log. */
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
@@ -2756,6 +2768,12 @@ export interface RoomState {
      * later epoch is greater.
      */
     epoch?: string;
+    /**
+     * True if the user already had this membership, waitlist position or request to join before the request. A
+     * join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the
+     * same value.
+     */
+    existed?: boolean;
     /** The offset of the latest entry in the room's log. */
     head?: number;
     /** For a lobby, its state as of `head`. Returned to members and to your backend. */
@@ -3336,6 +3354,11 @@ export interface Ticket {
      * Returned only by `queue.claim`.
      */
     avoid?: number[];
+    /**
+     * True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry
+     * returns the same value.
+     */
+    existed?: boolean;
     /** The ticket ID. */
     id: number;
     /** Each user on the ticket, with their own attributes. Returned only by `queue.claim`. */
