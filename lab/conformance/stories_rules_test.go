@@ -103,13 +103,18 @@ func cancelledJoinOfBackendSeat(r *run) {
 	ann.awaitSeatCalls()
 }
 
-// The client has not seen the ticket, and its time suggests that the call has created it.
+// The backend creates a ticket while the call is on its way, so neither its ID nor its time tells that it is older.
 func cancelledJoinOfBackendTicket(r *run) {
+	ann := r.open("ann")
+	r.ticketShift.Store(time.Hour.Milliseconds())
+	ann.setFault(holdCommands)
+	join := ann.call("queue.join", object{"pool": pool})
+	ann.awaitHeld(`"queue.join":`)
 	r.backend("POST /pools/"+pool+"/tickets?user=ann", object{})
 	r.ticket("ann") // must not change
-	r.ticketShift.Store(time.Hour.Milliseconds())
-	ann := r.open("ann")
-	ann.cancelTooLate("queue.join", object{"pool": pool})
+	ann.setFault(holdReplies)
+	ann.awaitHeld(`"state":"waiting"`)
+	ann.cancelHeld(join)
 	ann.awaitSeatCalls()
 }
 
