@@ -285,6 +285,13 @@ func (n *Net) epoch(node uint64) *epoch {
 // Connected reports whether there is an epoch with the node.
 func (n *Net) Connected(node uint64) bool { return n.epoch(node) != nil }
 
+// Disconnect ends the epoch with a node, if there is one. Either end may then dial again.
+func (n *Net) Disconnect(node uint64, why error) {
+	if e := n.epoch(node); e != nil {
+		e.fail(why)
+	}
+}
+
 // Skipped returns the number of envelopes that were dropped because one end's build does not support them.
 func (n *Net) Skipped() uint64 { return n.skipped.Load() }
 

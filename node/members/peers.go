@@ -23,7 +23,8 @@ func (n *Node) reconcile() {
 	defer n.reconciling.Unlock()
 	members := newestProcesses(n.gossip.Members())
 	n.observeReleases(members)
-	n.actor.SetPeers(slices.DeleteFunc(slices.Clone(n.retainPeers(n.actorPeers(members))), n.mustDisconnect))
+	n.disconnectRefused(members)
+	n.actor.SetPeers(n.retainPeers(n.actorPeers(members)))
 	if n.raft != nil {
 		n.raft.SetPeers(n.raftPeers(members))
 	}

@@ -40,17 +40,30 @@ func (n *Node) releaseOf(m gossip.Member) release.Level {
 func (n *Node) probeConnected(p stream.Peer) {
 	ctx, cancel := context.WithTimeout(n.ctx, time.Minute)
 	defer cancel()
-	err := n.actor.Stream(ctx, p.Node, 0, nil, strings.NewReader(""))
-	if err != nil && strings.Contains(err.Error(), "nobody takes streams of this kind") {
-		n.probed.Store(presence.Edge{Name: p.Name, Incarnation: p.Incarnation}, release.V02)
-		n.reconcile()
+	for {
+		err := n.actor.Stream(ctx, p.Node, 0, nil, strings.NewReader(""))
+		if rejection, ok := errors.AsType[*stream.RemoteError](err); ok {
+			if strings.Contains(rejection.Text, "nobody takes streams of this kind") {
+				n.probed.Store(presence.Edge{Name: p.Name, Incarnation: p.Incarnation}, release.V02)
+				n.reconcile()
+			}
+			return
+		}
+		select {
+		case <-time.After(probeTimeout): // a relayed connection, which carries no streams, may become direct
+		case <-ctx.Done():
+			return
+		}
 	}
 }
 
-// mustDisconnect reports whether a connected peer must be dropped, because a probe has found that it is too old.
-func (n *Node) mustDisconnect(p stream.Peer) bool {
-	r, _ := n.probed.Load(presence.Edge{Name: p.Name, Incarnation: p.Incarnation})
-	return r == release.V02 && n.actor.Connected(p.Node)
+// disconnectRefused ends the connections with nodes that were admitted before their release or the level was known.
+func (n *Node) disconnectRefused(members []gossip.Member) {
+	for _, m := range members {
+		if why := n.Refusal(m); why != nil {
+			n.actor.Disconnect(m.Node, why)
+		}
+	}
 }
 
 // Refusal returns why this node refuses a member, or nil.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -130,12 +131,14 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			for _, m := range []*testkit.Member{n1, n2, n3} {
 				m.Kill()
 			}
-			f.startOn("", n1, n2, n3)
+			f.startOn("", n1, n2) // n3 holds the level back meanwhile
 			f.publish(n2, "after the upgrade")
 			f.Start(forgotten)
 			forgotten.WaitLine("node e2 runs release " + from)
 			forgotten.Signal(syscall.SIGTERM)
 			forgotten.Wait() // with an error if it never became ready
+			f.awaitGone(forgotten, n1, n2)
+			f.startOn("", n3)
 			f.awaitLevel(n1, release.Current)
 			read := f.reader(n3, "u7")
 			read("before the upgrade")
@@ -211,6 +214,20 @@ func (f *fleet) whole(m *testkit.Member, level release.Level) string {
 		}
 	}
 	return ""
+}
+
+// awaitGone waits until some core nodes no longer list an edge node.
+func (f *fleet) awaitGone(edge *testkit.Member, cores ...*testkit.Member) {
+	f.T.Helper()
+	for _, m := range cores {
+		f.Eventually(edge.Name+" to be gone", func() string {
+			doc, err := f.Describe(m)
+			if err != nil || slices.ContainsFunc(doc.Nodes, func(n node.NodeDoc) bool { return n.Name == edge.Name }) {
+				return fmt.Sprint(doc.Nodes, err)
+			}
+			return ""
+		})
+	}
 }
 
 // awaitReport waits until the output of muster cluster contains a text.
