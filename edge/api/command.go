@@ -26,6 +26,9 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	if bad := line.Check(*from, c); bad != nil {
 		return Fail(bad.Code, bad.Retry, "body%s", strings.TrimPrefix(bad.Message, line.Name))
 	}
+	if serverOf(ctx) == nil {
+		from.ReadAsUser(line)
+	}
 	return nil
 }
 

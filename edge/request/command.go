@@ -13,7 +13,7 @@ import (
 type Caller struct {
 	App, User string
 	Device    string // the device that the request concerns
-	Session   string // empty for the backend
+	Session   string // empty for a caller with the backend's rights
 	Conn      uint64
 	Invisible bool // the user is invisible, or may be
 	Watches   int  // how many users a session may watch
@@ -31,6 +31,15 @@ type Caller struct {
 	Level        func() release.Level     // returns the cluster level; nil means release.Current
 	Subscription func(token string) error // validates a browser's push subscription; nil if Web Push is off
 	Files        FileStore                // nil if attachments are off
+}
+
+// ReadAsUser drops the backend's rights if it reads for a user, so that it gets what that user would. The command's
+// owner then sees a client without a session. Writes keep the backend's rights, and so does a cast.
+func (from *Caller) ReadAsUser(l *Command) {
+	isRead := !l.Spec.GetWrites() && l.Spec.Permission != wire.CommandSpec_CLIENT_ROOMS
+	if isRead && from.User != "" && l.Spec.Owner != wire.CommandSpec_USER { // a user's actor holds only their own data
+		from.Session, from.Sessionless = "backend", true
+	}
 }
 
 // Command validates and routes the requests of one method. [Table] has one for each method that the schema declares.
