@@ -26,7 +26,8 @@ type rule struct {
 const releasePackage = "internal/release"
 
 var rules = map[string]rule{
-	"internal/release": {},
+	"internal/displaytext": {},
+	"internal/release":     {},
 	"actors/match": {
 		module:     []string{"actors/core", "actors/kernel", "actors/lobby/seating", "actors/match", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
@@ -58,7 +59,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/notify": {
-		module:     []string{"actors/core", "actors/kernel", "clients/wire"},
+		module:     []string{"internal/displaytext", "actors/core", "actors/kernel", "clients/wire"},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"actors/profiles": {
@@ -189,7 +190,7 @@ var rules = map[string]rule{
 	"node/push/web/pushtest": {},
 	"edge/webpush/pushtest":  {module: []string{"node/push/web/pushtest"}},
 	"edge/filestore": {
-		module: []string{"actors/link", "clients/wire", "internal/repeats"},
+		module: []string{"internal/displaytext", "actors/link", "clients/wire", "internal/repeats"},
 		thirdParty: []string{ // only the signer, which knows no default endpoint or credentials
 			"github.com/aws/aws-sdk-go-v2/aws", "github.com/prometheus/client_golang", "golang.org/x/sync",
 		},
@@ -200,7 +201,7 @@ var rules = map[string]rule{
 	},
 	"edge/request": {
 		module: []string{
-			"actors/chat/locks", "actors/directory/query", "actors/link", "actors/presence", "clients/wire",
+			"internal/displaytext", "actors/chat/locks", "actors/directory/query", "actors/link", "actors/presence", "clients/wire",
 			"actors/chat/search/query", "edge/publish", "node/config",
 		},
 		thirdParty: []string{"google.golang.org/protobuf", "github.com/google/uuid", "github.com/oklog/ulid"},

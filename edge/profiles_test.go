@@ -77,7 +77,7 @@ func TestInvalidProfiles(t *testing.T) {
 		ann := user(w, "ann|caps=*,profile.set")
 		ann.asks(`"profile.set":{"name":"`+strings.Repeat("鈴", wire.MaxName)+`"}`, `"user":"ann"`)
 		for field, values := range map[string][]string{
-			"name":    {`"a\nb"`, `"` + strings.Repeat("x", wire.MaxName+1) + `"`},
+			"name":    {`"` + strings.Repeat("x", wire.MaxName+1) + `"`},
 			"picture": {`"javascript://%0aalert(1)"`, `"https://"`, `"https://` + strings.Repeat("x", 1024) + `"`},
 			"data":    {`[1]`, `{"a":"` + strings.Repeat("x", 1024) + `"}`},
 		} {

@@ -64,8 +64,8 @@ func TestBackendReadsWhatItsUserMay(t *testing.T) {
 		}
 		path = strings.NewReplacer("{room}", "team:a", "{offset}", "2").Replace(path)
 		for _, user := range []string{"ann", "late", "banned", "outsider"} {
-			wantStatus, direct := testkit.Request(t, testkit.Token(t, user), "http://"+n.Addr().String()+wire.CommandPath,
-				fmt.Sprintf(`{%q:{%s}}`, method, params))
+			wantStatus, direct := testkit.Request(t, testkit.Token(t, user),
+				"http://"+n.Addr().String()+wire.CommandPath, fmt.Sprintf(`{%q:{%s}}`, method, params))
 			status, relayed := testkit.Request(t, node.DevSecret, api+path+"?user="+user+query, "")
 			if user == "ann" && wantStatus != http.StatusOK {
 				t.Errorf("%s by a member: %s", method, direct)

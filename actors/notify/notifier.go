@@ -11,6 +11,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
+	"muster/internal/displaytext"
 )
 
 // NotifierKind is the name of Notifiers.
@@ -216,8 +217,9 @@ func (s *step) applyRule(about string, settings *wire.ConversationSettings, n *N
 		n.Shown, n.ShownLobby, n.ShownEdited, n.PushedAt = t.Offset, t.Lobby, false, s.now
 		e := s.newEvent(about, n, t.Offset)
 		s.pushes = append(s.pushes, e)
-		e.From, e.Preview, e.Mention = t.From, t.Preview, t.Mention
-		e.FromName, e.FromPicture, e.Title = sender.GetName(), sender.GetPicture(), n.Unread.Title
+		e.From, e.Preview, e.Mention = t.From, displaytext.Clean(t.Preview), t.Mention
+		e.FromName, e.FromPicture = displaytext.Clean(sender.GetName()), sender.GetPicture()
+		e.Title = displaytext.Clean(n.Unread.Title)
 		e.Class, e.ClientID, e.ExpiresAt = cmp.Or(t.Class, "normal"), t.ClientId, t.Expires
 		e.Lobby, e.LobbyEvent = t.Lobby, t.LobbyEvent
 	}

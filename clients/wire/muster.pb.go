@@ -5092,7 +5092,7 @@ func (x *Profile) GetData() string {
 // client can send it only if its token's `caps` include `profile.set`.
 type ProfileSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The display name. At most 100 characters, without control characters.
+	// The display name. At most 100 characters. Control characters and direction overrides are removed.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
 	Picture string `protobuf:"bytes,2,opt,name=picture,proto3" json:"picture,omitempty"`
@@ -12116,7 +12116,8 @@ type Upload struct {
 	Room string `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
 	// An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.
 	ClientId string `protobuf:"bytes,2,opt,name=client_id,json=clientId,proto3" json:"client_id,omitempty"`
-	// The file name: at most 255 bytes, without slashes, backslashes or control characters.
+	// The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are
+	// removed.
 	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	// The media type, such as `image/png`. The default is `application/octet-stream`.
 	Type string `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`

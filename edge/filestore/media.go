@@ -1,10 +1,12 @@
 package filestore
 
 import (
+	"cmp"
 	"mime"
 	"slices"
 
 	"muster/clients/wire"
+	"muster/internal/displaytext"
 )
 
 // cacheControl lets a browser keep a download for as long as its URL can be valid.
@@ -35,5 +37,5 @@ func disposition(f *wire.Attachment) string {
 	if slices.Contains(inlineTypes, servedType(f.Type)) {
 		how = "inline"
 	}
-	return mime.FormatMediaType(how, map[string]string{"filename": f.Name})
+	return mime.FormatMediaType(how, map[string]string{"filename": cmp.Or(displaytext.Clean(f.Name), "file")})
 }

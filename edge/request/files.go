@@ -10,6 +10,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/internal/displaytext"
 )
 
 // FileStore holds the bytes of attachments, as *filestore.Store does.
@@ -36,6 +37,7 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 	if m.ClientId == "" {
 		return Bad("upload.client_id: must be a UUIDv7 or a ULID")
 	}
+	m.Name = cleanFileName(m.Name)
 	if bad := cmp.Or(checkFile(m.Name, m.Type, m.Size).In("upload"), checkStore(from, "upload")); bad != nil {
 		return bad
 	}
@@ -43,6 +45,15 @@ func checkUpload(from Caller, m *wire.Upload) *Fault {
 		return rejectSize(limit).In("upload")
 	}
 	return nil
+}
+
+// cleanFileName cleans a name, and replaces it if cleaning leaves no usable name. A missing name stays missing.
+func cleanFileName(name string) string {
+	cleaned := displaytext.Clean(name)
+	if cleaned != name && strings.Trim(cleaned, ".") == "" {
+		return "file"
+	}
+	return cleaned
 }
 
 func checkDownload(from Caller, _ *wire.Download) *Fault { return checkStore(from, "download") }

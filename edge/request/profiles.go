@@ -9,15 +9,17 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
+	"muster/internal/displaytext"
 )
 
 func checkProfileSet(from Caller, m *wire.ProfileSet) *Fault {
+	m.Name = displaytext.Clean(m.Name)
 	scheme, rest, _ := strings.Cut(m.Picture, "://")
 	isURL := (scheme == "https" || scheme == "http") && rest != "" &&
 		!strings.ContainsFunc(rest, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	switch {
-	case utf8.RuneCountInString(m.Name) > wire.MaxName || strings.ContainsFunc(m.Name, unicode.IsControl):
-		return Bad("profile.set.name: must be at most %d characters, without control characters", wire.MaxName)
+	case utf8.RuneCountInString(m.Name) > wire.MaxName:
+		return Bad("profile.set.name: must be at most %d characters", wire.MaxName)
 	case m.Picture != "" && (!isURL || len(m.Picture) > wire.MaxPicture):
 		return Bad("profile.set.picture: must be an https or http URL of at most %d bytes", wire.MaxPicture)
 	case m.Data == "":

@@ -1020,7 +1020,7 @@ namespace Muster {
 
 	/// <summary>ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`.</summary>
 	public sealed class ProfileSet : Request<Profile> {
-		/// <summary>The display name. At most 100 characters, without control characters.</summary>
+		/// <summary>The display name. At most 100 characters. Control characters and direction overrides are removed.</summary>
 		public string Name = "";
 		/// <summary>The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.</summary>
 		public string Picture = "";
@@ -3757,7 +3757,7 @@ namespace Muster {
 		public string Room = "";
 		/// <summary>An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.</summary>
 		public string ClientId = "";
-		/// <summary>The file name: at most 255 bytes, without slashes, backslashes or control characters.</summary>
+		/// <summary>The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are removed.</summary>
 		public string Name = "";
 		/// <summary>The media type, such as `image/png`. The default is `application/octet-stream`.</summary>
 		public string Type = "";

@@ -1612,7 +1612,8 @@ type CreateRoomRequest struct {
 type CreateUploadRequest struct {
 	// An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.
 	ClientID string `json:"client_id,omitzero"`
-	// The file name: at most 255 bytes, without slashes, backslashes or control characters.
+	// The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides
+	// are removed.
 	Name string `json:"name"`
 	// The exact size in bytes, at least 1.
 	Size int64 `json:"size"`
@@ -3750,7 +3751,7 @@ type SetProfileRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// Custom public data: a JSON object of at most 1 KiB.
 	Data any `json:"data,omitzero"`
-	// The display name. At most 100 characters, without control characters.
+	// The display name. At most 100 characters. Control characters and direction overrides are removed.
 	Name string `json:"name,omitzero"`
 	// The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
 	Picture string `json:"picture,omitzero"`

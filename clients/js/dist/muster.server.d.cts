@@ -917,7 +917,10 @@ export interface CreateRoomRequest {
 export interface CreateUploadRequest {
     /** An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file. */
     client_id?: string;
-    /** The file name: at most 255 bytes, without slashes, backslashes or control characters. */
+    /**
+     * The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides
+     * are removed.
+     */
     name: string;
     /** The exact size in bytes, at least 1. */
     size: number;
@@ -3237,7 +3240,7 @@ export interface SetProfileRequest {
     client_id?: string;
     /** Custom public data: a JSON object of at most 1 KiB. */
     data?: unknown;
-    /** The display name. At most 100 characters, without control characters. */
+    /** The display name. At most 100 characters. Control characters and direction overrides are removed. */
     name?: string;
     /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
     picture?: string;

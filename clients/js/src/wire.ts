@@ -383,7 +383,7 @@ export interface Profile {
 
 /** ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`. */
 export interface ProfileSet {
-  /** The display name. At most 100 characters, without control characters. */
+  /** The display name. At most 100 characters. Control characters and direction overrides are removed. */
   name?: string;
   /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
   picture?: string;
@@ -1568,7 +1568,7 @@ export interface Upload {
   room?: string;
   /** An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file. */
   client_id?: string;
-  /** The file name: at most 255 bytes, without slashes, backslashes or control characters. */
+  /** The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are removed. */
   name: string;
   /** The media type, such as `image/png`. The default is `application/octet-stream`. */
   type?: string;

@@ -9860,7 +9860,7 @@ paths:
                   description: "An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file."
                   type: string
                 name:
-                  description: "The file name: at most 255 bytes, without slashes, backslashes or control characters."
+                  description: "The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are removed."
                   type: string
                 size:
                   description: The exact size in bytes, at least 1.
@@ -11291,7 +11291,7 @@ paths:
                 data:
                   description: "Custom public data: a JSON object of at most 1 KiB."
                 name:
-                  description: The display name. At most 100 characters, without control characters.
+                  description: The display name. At most 100 characters. Control characters and direction overrides are removed.
                   type: string
                 picture:
                   description: The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.

@@ -962,7 +962,7 @@ final class ProfileSet extends Request<Profile> {
     clientId: readString(json['client_id']),
   );
 
-  /// The display name. At most 100 characters, without control characters.
+  /// The display name. At most 100 characters. Control characters and direction overrides are removed.
   final String name;
 
   /// The URL of a picture, starting with `https://` or `http://`. At most 1 KiB.
@@ -5980,7 +5980,7 @@ final class Upload extends Request<UploadReply> {
   /// An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file.
   final String clientId;
 
-  /// The file name: at most 255 bytes, without slashes, backslashes or control characters.
+  /// The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are removed.
   final String name;
 
   /// The media type, such as `image/png`. The default is `application/octet-stream`.
