@@ -92,7 +92,10 @@ var bugStories = []story{
 	}},
 	{name: "bugEarlierTicketEnds", body: cancelledQueueJoin, bug: bug{
 		symptom: `the ticket of ann is "off", but should be one of \["on"\]`,
-		output:  func(line string) string { return ticketTime.ReplaceAllString(line, `"since":4000000000000`) },
+		output: func(line string) string { // makes every ticket look new
+			line = strings.ReplaceAll(line, `"existed":true`, `"existed":false`)
+			return ticketTime.ReplaceAllString(line, `"since":4000000000000`)
+		},
 	}},
 	{name: "bugWrongOrder", body: func(r *run) {
 		pinnedConversations(r)[0]()
