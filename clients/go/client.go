@@ -17,6 +17,7 @@ type Client struct {
 	view      *View
 	callbacks *callbacks
 	pace      *pacer
+	patience  patience
 	queue     *queue
 	casts     castLine
 	saved     savedWindows

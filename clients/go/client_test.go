@@ -254,6 +254,7 @@ func TestLongWatchListsAreCut(t *testing.T) {
 
 func TestLiveness(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
+		srv.manualPings = true
 		c, p, _ := srv.dial(srv.options(), `,"done":true`)
 		defer c.Close()
 		begin := time.Now()

@@ -23,9 +23,9 @@ type declaration struct {
 	snapshot  *snapshot
 }
 
-// connect opens a socket and starts or resumes the session on it. On success, the socket has become the client's
-// current one.
-func (c *Client) connect(ctx context.Context) (*socket, error) {
+// connect starts or resumes the session on s, or on a new socket if s is nil. On success, the socket has become the
+// client's current one.
+func (c *Client) connect(ctx context.Context, s *socket) (*socket, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, c.o.Timeout, errors.New("muster: connect timed out"))
 	defer cancel()
 	token, err := c.connectToken(ctx)
@@ -35,9 +35,10 @@ func (c *Client) connect(ctx context.Context) (*socket, error) {
 	if c.isForAnotherUser(token) {
 		return nil, ErrUserChanged
 	}
-	s, err := dial(ctx, c.url, c.o, c.pace.overload, c.handlePush, c.pongFrame)
-	if err != nil {
-		return nil, err
+	if s == nil {
+		if s, err = c.dial(ctx); err != nil {
+			return nil, err
+		}
 	}
 	d, cmd := c.buildConnect(token)
 	adopted, otherUser := false, false

@@ -30,6 +30,8 @@ type server struct {
 	down    bool  // refuse to dial
 	stall   bool  // read one frame of the next sockets and no more
 	refused int
+
+	manualPings bool // pass the command ping to the test instead of answering it; set it before dialing
 }
 
 // peer is the server's end of one socket.
@@ -93,6 +95,11 @@ func (srv *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		_, frame, err := ws.Read(context.Background())
 		if err != nil {
 			return
+		}
+		var cmd wire.Command
+		if !srv.manualPings && wire.Decode(frame, &cmd) == nil && cmd.GetPing() != nil {
+			_ = ws.Write(context.Background(), websocket.MessageText, fmt.Appendf(nil, `{"id":%d,"ping":{}}`, cmd.Id))
+			continue
 		}
 		srv.mu.Lock()
 		stall := srv.stall // before the test has the frame, upon which it may change that

@@ -18,13 +18,13 @@ const stableAfter = 10 * time.Second
 func (c *Client) connectFirst(ctx context.Context) (*socket, error) {
 	var last error // why the previous attempt failed
 	for n := 0; ; n++ {
-		s, err := c.connect(ctx)
+		s, err := c.connect(ctx, nil)
 		if err != nil && ctx.Err() != nil && last != nil {
 			return nil, errors.Join(err, last)
 		}
 		mayRenew := c.o.Token != "" || !closedWith(err, wire.CloseRevoked)
 		if c.dropToken(err) && n == 0 && c.renewable() && mayRenew { // Options.Token was rejected; try TokenFunc at once
-			s, err = c.connect(ctx)
+			s, err = c.connect(ctx, nil)
 			c.dropToken(err)
 		}
 		if err == nil || !c.o.Wait || ctx.Err() != nil || isPermanent(err, c.renewable()) {
@@ -47,6 +47,8 @@ func (c *Client) run(s *socket) {
 		case <-c.ctx.Done():
 			s = c.abandon(s)
 		case <-s.done:
+			s = c.redial(s, 0)
+		case <-s.stalled:
 			s = c.redial(s, 0)
 		case move := <-s.reconnect:
 			c.o.Logger.Info("muster: the server requested a reconnect", "reason", move.GetReason())
@@ -77,9 +79,10 @@ func (c *Client) run(s *socket) {
 
 // redial opens and returns the next socket, or nil if the client stops. If the server has requested the reconnect, wait
 // is its delay, and old stays in use until the new socket is ready. If old dies meanwhile, redial handles that like any
-// lost connection.
+// lost connection. If old has only stalled, and recovers before another socket opens, redial returns old.
 func (c *Client) redial(old *socket, wait time.Duration) *socket {
 	redialed := false // a newer socket has been dialed
+	requested := wait > 0
 	for {
 		if old != nil && isDone(old.done) {
 			if c.stopIfPermanent(old.err, redialed) {
@@ -104,7 +107,14 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 		if c.ctx.Err() != nil {
 			return c.abandon(old)
 		}
-		s, err := c.reconnect()
+		var spare *socket
+		if old != nil {
+			spare = c.openSpare(old)
+			if spare == nil && !requested && !redialed {
+				return old
+			}
+		}
+		s, err := c.reconnect(spare)
 		if err == nil {
 			if old != nil {
 				old.drop(errLost)
@@ -129,11 +139,15 @@ func (c *Client) redial(old *socket, wait time.Duration) *socket {
 
 // reconnect is connect for a running client. A new token may no longer allow the session's rooms or watches, which must
 // not cost it the session.
-func (c *Client) reconnect() (*socket, error) {
-	s, err := c.connect(c.ctx)
+func (c *Client) reconnect(spare *socket) (*socket, error) {
+	s, err := c.connect(c.ctx, spare)
+	if err != nil && spare != nil {
+		spare.drop(err)
+		<-spare.done
+	}
 	if mayBlameSubscriptions(err) && len(c.allRooms())+len(c.view.watched()) > 0 {
 		c.bare = true
-		s, err = c.connect(c.ctx)
+		s, err = c.connect(c.ctx, nil)
 		c.bare = false
 	}
 	return s, err
@@ -147,13 +161,21 @@ func (c *Client) reportFailure(err error) {
 	}
 }
 
-// pause sleeps for wait, or until the client stops. It returns false if old dies first.
+// pause sleeps for wait, or until the client stops or old stalls. It returns false if old dies first.
 func (c *Client) pause(wait time.Duration, old *socket) bool {
-	var died <-chan struct{}
+	var died, stalled <-chan struct{}
 	if old != nil {
 		died = old.done
+		stalled = old.stalled
 	}
-	return sleep(c.ctx, wait, died) || c.ctx.Err() != nil
+	select {
+	case <-died:
+		return c.ctx.Err() != nil
+	case <-stalled:
+	case <-time.After(wait):
+	case <-c.ctx.Done():
+	}
+	return true
 }
 
 func (c *Client) abandon(old *socket) *socket {
@@ -172,10 +194,7 @@ func (c *Client) stopIfPermanent(err error, newer bool) bool {
 		return false // this client's own newer socket replaced it
 	}
 	c.dropToken(err)
-	c.mu.Lock()
-	leaving := c.leaving
-	c.mu.Unlock()
-	if leaving {
+	if c.isLeaving() {
 		<-c.ctx.Done() // Bye is about to close the client
 		return true
 	}
@@ -187,6 +206,13 @@ func (c *Client) stopIfPermanent(err error, newer bool) bool {
 		return true
 	}
 	return c.ctx.Err() != nil
+}
+
+// isLeaving reports whether Bye is ending the session.
+func (c *Client) isLeaving() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.leaving
 }
 
 // retireSocket marks the client as disconnected if s is its current socket.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptrace"
 	"net/netip"
@@ -46,8 +47,10 @@ type socket struct {
 	pong func(*socket) []byte      // returns the response to a ping
 
 	overload *overload // records the outcome of each command
+	patience *patience
 
 	reconnect chan *wire.ReconnectPush // receives requests to reconnect
+	stalled   chan struct{}            // signals that a probe is late
 	retired   chan struct{}            // closed when the client no longer uses it
 
 	mu         sync.Mutex
@@ -59,6 +62,7 @@ type socket struct {
 	probed     bool
 	lastSent   time.Time // when the client last queued a frame
 	disconnect *wire.DisconnectPush
+	stall      stall
 }
 
 // call is a command that awaits its reply. on runs in the reading goroutine, in order with the pushes, and reports
@@ -68,15 +72,13 @@ type call struct {
 	done chan struct{}
 	err  error
 
+	owed  int    // its share of stall.owed
 	round int    // the overload's round when the command was sent
 	scope string // "" if the command is exempt from overload backoff
 }
 
-func dial(
-	ctx context.Context, url string, o Options, overload *overload,
-	push func(*socket, *wire.Push), pong func(*socket) []byte,
-) (*socket, error) {
-	header := o.Header.Clone()
+func (c *Client) dial(ctx context.Context) (*socket, error) {
+	header := c.o.Header.Clone()
 	// The server takes Go's default user agent for a 0.1 client, which supports less JSON nesting.
 	if header.Get("User-Agent") == "" {
 		if header == nil {
@@ -88,14 +90,14 @@ func dial(
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(i httptrace.GotConnInfo) { local = addressOf(i.Conn) },
 	})
-	conn, resp, err := websocket.Dial(ctx, url, &websocket.DialOptions{
-		HTTPClient: o.HTTPClient, HTTPHeader: header, Subprotocols: []string{wire.Subprotocol},
+	conn, resp, err := websocket.Dial(ctx, c.url, &websocket.DialOptions{
+		HTTPClient: c.o.HTTPClient, HTTPHeader: header, Subprotocols: []string{wire.Subprotocol},
 	})
 	if err != nil {
 		if resp != nil && resp.StatusCode != http.StatusSwitchingProtocols {
 			seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
 			return nil, &HandshakeError{
-				Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second, URL: publicURL(url),
+				Status: resp.StatusCode, RetryAfter: time.Duration(max(seconds, 0)) * time.Second, URL: publicURL(c.url),
 			}
 		}
 		return nil, fmt.Errorf("muster: %w", err)
@@ -103,18 +105,20 @@ func dial(
 	conn.SetReadLimit(wire.MaxReply)
 	s := &socket{
 		conn: conn, out: make(chan []byte, 64), done: make(chan struct{}), openedAt: time.Now(), local: local,
-		push: push, pong: pong,
+		push: c.handlePush, pong: c.pongFrame, stalled: make(chan struct{}, 1),
 		calls: map[uint64]*call{}, reconnect: make(chan *wire.ReconnectPush, 1), retired: make(chan struct{}),
-		maxSilence: o.Timeout, overload: overload,
+		maxSilence: c.o.Timeout, overload: c.pace.overload, patience: &c.patience,
 	}
 	s.ctx, s.cancel = context.WithCancelCause(context.Background())
 	s.silence = time.AfterFunc(s.maxSilence, s.handleSilence)
+	s.stall.timer = time.AfterFunc(maxPatience, s.handleLateReply) // does nothing until a reply is due
 	var both sync.WaitGroup
 	both.Go(s.read)
 	both.Go(s.write)
 	go func() {
 		both.Wait()
 		s.silence.Stop()
+		s.stall.timer.Stop()
 		_ = conn.CloseNow()
 		s.end()
 	}()
@@ -157,7 +161,7 @@ func (s *socket) write() {
 
 func (s *socket) read() {
 	for {
-		_, frame, err := s.conn.Read(s.ctx)
+		frame, err := s.readFrame()
 		if err != nil {
 			s.drop(s.closeCause(err))
 			return
@@ -176,10 +180,19 @@ func (s *socket) read() {
 				return
 			}
 		}
+		s.recordLife()
 		if s.pingIsLate() {
 			s.post(s.ctx, s.pong(s))
 		}
 	}
+}
+
+func (s *socket) readFrame() ([]byte, error) {
+	_, frame, err := s.conn.Reader(s.ctx)
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(progressReader{frame, s})
 }
 
 func (s *socket) recordSend() {
@@ -336,6 +349,10 @@ func (s *socket) start(ctx context.Context, cmd *wire.Command, on func(*wire.Rep
 		return c
 	}
 	s.calls[id] = c
+	if cmd.GetConnect() == nil && cmd.GetPing() == nil { // these have their own timeouts
+		c.owed = len(frame)
+		s.expectReply(c.owed)
+	}
 	s.mu.Unlock()
 	if !s.post(ctx, frame) && ctx.Err() != nil {
 		s.forget(id, c) // it was never sent; wait sees that ctx has ended
@@ -347,6 +364,7 @@ func (s *socket) forget(id uint64, c *call) {
 	s.mu.Lock()
 	if s.calls[id] == c {
 		delete(s.calls, id)
+		s.stall.owed -= c.owed
 	}
 	s.mu.Unlock()
 }

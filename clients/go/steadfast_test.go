@@ -176,6 +176,7 @@ func TestSleepAndAnotherNetwork(t *testing.T) {
 	defer func(w func() time.Time, h func(netip.Addr) bool) { wallClock, hasAddress = w, h }(wallClock, hasAddress)
 	for _, slept := range []bool{true, false} {
 		bubble(t, func(t *testing.T, srv *server) {
+			srv.manualPings = true
 			var ahead atomic.Int64
 			var gone atomic.Bool
 			wallClock = func() time.Time { return time.Now().Round(0).Add(time.Duration(ahead.Load())) }

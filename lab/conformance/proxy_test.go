@@ -160,7 +160,8 @@ func (l *link) readClient(s *socket) {
 			s.unanswered[id] = method
 		}
 		l.methods, l.commands = append(l.methods, method), append(l.commands, line)
-		if l.fault == holdCommands && method != "connect" || l.script.holds(method, command) {
+		held := l.fault == holdCommands && method != "connect" && method != "ping"
+		if held || l.script.holds(method, command) {
 			s.heldCommands = append(s.heldCommands, line)
 			return
 		}
@@ -189,6 +190,10 @@ func (l *link) readServer(s *socket) {
 			return
 		}
 		line = l.run.rewriteOutput(l.script.rewritten(line, output))
+		if method == "ping" { // or the client would move whenever a slow machine prolongs a fault
+			l.write(s.client, line)
+			return
+		}
 		ordered := slices.Contains(orderedReplies, method)
 		// A client can't work without its subscriptions, so the only ordered reply that is held is that of a join.
 		s.stalled = s.stalled || l.fault == holdReplies && method == "room.join"

@@ -1,0 +1,181 @@
+package muster
+
+import (
+	"context"
+	"io"
+	"math"
+	"sync"
+	"time"
+
+	"muster/clients/wire"
+)
+
+// This file implements "Late replies" in docs/internals/writing-an-sdk.md.
+
+const (
+	minPatience      = 750 * time.Millisecond
+	maxPatience      = 5 * time.Second
+	patienceHalfLife = time.Minute
+	uploadPerByte    = time.Second / 4000 // on the thinnest line that the client allows for
+	quickSpares      = 3                  // each later spare gets twice as long to open as the one before
+)
+
+// patience is what a client has learned about its network. It outlives the sockets.
+type patience struct {
+	mu        sync.Mutex
+	learned   time.Duration
+	learnedAt time.Time
+	movedAt   time.Time
+}
+
+// current returns how long an answer may take before it is late.
+func (p *patience) current() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	halvings := float64(time.Since(p.learnedAt)) / float64(patienceHalfLife)
+	return max(minPatience, time.Duration(float64(p.learned)*math.Exp2(-halvings)))
+}
+
+func (p *patience) recordRoundTrip(d time.Duration) {
+	learned := min(max(p.current(), 2*d), maxPatience)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.learned = learned
+	p.learnedAt = time.Now()
+}
+
+func (p *patience) recordMove() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.movedAt = time.Now()
+}
+
+// forProbe returns how long to wait for a probe that may be queued behind some bytes. If the last move was needless,
+// its cause is likely to recur, so the new socket gets time to deliver.
+func (p *patience) forProbe(bytesAhead int) time.Duration {
+	wait := p.current() + time.Duration(bytesAhead)*uploadPerByte
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return max(wait, stableAfter-time.Since(p.movedAt))
+}
+
+// stall tracks the silence of a socket that owes replies. The socket's mutex guards it.
+type stall struct {
+	timer   *time.Timer
+	due     time.Time // of the next step; zero while no reply is awaited
+	owed    int       // bytes of the commands that await replies
+	probes  int       // since the last command
+	probing bool      // nothing has arrived since the last probe
+
+	ctx context.Context // set once a probe is late; ends when data arrives or the socket dies
+	end context.CancelFunc
+}
+
+func (st *stall) schedule(wait time.Duration) {
+	st.due = time.Now().Add(wait)
+	st.timer.Reset(wait)
+}
+
+// expectReply notes that a command of some bytes is being sent. s.mu is held.
+func (s *socket) expectReply(bytes int) {
+	s.stall.owed += bytes
+	s.stall.probes = 0
+	if s.stall.due.IsZero() {
+		s.stall.schedule(s.patience.current())
+	}
+}
+
+// recordLife notes that data has arrived.
+func (s *socket) recordLife() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st := &s.stall
+	st.probing = false
+	if st.ctx != nil {
+		st.end()
+		st.ctx = nil
+	}
+	if st.owed > 0 {
+		st.schedule(s.patience.current() << min(st.probes, 2)) // a node that is merely busy gets fewer probes
+	} else {
+		st.due = time.Time{}
+		st.timer.Stop()
+	}
+}
+
+// handleLateReply probes the server. If the probe is late too, it asks the client for a spare socket.
+func (s *socket) handleLateReply() {
+	if !s.advanceStall() {
+		return
+	}
+	sent := time.Now()
+	s.start(s.ctx, &wire.Command{Method: &wire.Command_Ping{Ping: &wire.Ping{}}}, func(*wire.Reply) bool {
+		s.patience.recordRoundTrip(time.Since(sent))
+		return true
+	})
+}
+
+func (s *socket) advanceStall() (probe bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st := &s.stall
+	if st.due.IsZero() || time.Now().Before(st.due) { // data arrived while the timer fired
+		return false
+	}
+	if !st.probing {
+		st.probing = true
+		st.probes++
+		st.schedule(s.patience.forProbe(st.owed))
+		return true
+	}
+	st.ctx, st.end = context.WithCancel(s.ctx)
+	select {
+	case s.stalled <- struct{}{}:
+	default:
+	}
+	return false
+}
+
+// openSpare dials for as long as old is stalled. A socket that opens meanwhile shows that the network works and old
+// does not. It returns nil once old is not stalled, or has died.
+func (c *Client) openSpare(old *socket) *socket {
+	old.mu.Lock()
+	stalled := old.stall.ctx
+	old.mu.Unlock()
+	if stalled == nil {
+		return nil
+	}
+	ctx, cancel := context.WithCancel(stalled)
+	defer cancel()
+	defer context.AfterFunc(c.ctx, cancel)()
+	for n := 1; ctx.Err() == nil && !c.isLeaving(); n++ {
+		// The attempt may be routed to the dead node, so it gets less than Options.Timeout.
+		deadline := time.Now().Add(2 * c.patience.current() << max(n-quickSpares, 0))
+		attempt, stop := context.WithDeadline(ctx, deadline)
+		spare, err := c.dial(attempt)
+		stop()
+		if err == nil {
+			c.o.Logger.Info("muster: the server stopped responding; moving to a new connection")
+			c.patience.recordMove()
+			return spare
+		}
+		sleep(ctx, time.Until(deadline), nil)
+	}
+	return nil
+}
+
+// progressReader reads a frame, and counts each part of a large one as a sign of life.
+type progressReader struct {
+	frame  io.Reader
+	socket *socket
+}
+
+func (r progressReader) Read(p []byte) (int, error) {
+	const part = 2 << 10 // the library blocks until it has filled the buffer
+	p = p[:min(len(p), part)]
+	n, err := r.frame.Read(p)
+	if n == len(p) {
+		r.socket.recordLife()
+	}
+	return n, err
+}
