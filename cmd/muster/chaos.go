@@ -29,6 +29,9 @@ acknowledged write was lost and that every client saw correct presence.
 Network and disk faults require root, which gives each server its own network namespace. Without
 root they are skipped. Without a SCENARIO, all scenarios that this machine supports run.
 
+A drill injects one lasting fault into a cluster with default settings, and measures what users and
+operators see. It ignores --minutes, --faults, --watches and --changes.
+
 Scenarios:
 ` + help.String() + `
 The exit code is 1 if a check fails. See docs/internals/chaos.md for the report.`,
@@ -64,6 +67,10 @@ The exit code is 1 if a check fails. See docs/internals/chaos.md for the report.
 	f.StringVar(&opt.From, "from", "", "older muster binary that the servers start with, until the scenario rolling upgrades them")
 	f.StringVar(&opt.Server, "server", "", "muster binary that the servers run, such as another release (default: this one)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "extra flag for every server, for example --serve=--gogc=50 (repeatable)")
+	f.StringVar(&opt.Proxy, "proxy", "", "connect clients through a real proxy with this nginx.conf, haproxy.cfg or Caddyfile from docs/deploy")
+	f.StringVar(&opt.Clients, "clients", "", "in a drill, the command that runs the users' clients (default: the Go SDK)")
+	f.StringVar(&opt.Victim, "victim", "", "in a drill, the node that fails, such as b1, c1 or e1 (default: chosen by the seed)")
+	f.DurationVar(&opt.Slack, "slack", 0, "in a drill, extra time allowed until users are served and the operator is shown the node")
 	return cmd
 }
 

@@ -13,22 +13,22 @@ import (
 )
 
 const (
-	dialTimeout = time.Second // per server, before the next one is tried
-	downFor     = time.Second // how long a server is the last choice after a failed dial
-	healthEvery = 500 * time.Millisecond
+	dialTimeout  = time.Second      // for the HTTP API
+	proxyTimeout = 2 * time.Second  // for a connection to one server, before the next one is tried
+	downFor      = 10 * time.Second // how long a server is the last choice after a failure
 )
 
-// balancer is a least-connections load balancer that prefers ready servers, as WebSocket load balancers do.
+// balancer is a least-connections load balancer. Like nginx, it has no health checks: it learns of a failure only when
+// a client's connection times out or is refused, and it never closes a connection to a silent server.
 type balancer struct {
 	mu      sync.Mutex
 	servers []*backend
 }
 
 type backend struct {
-	addr    string
-	conns   int
-	failed  time.Time
-	unready bool // its /readyz reported that it is not ready
+	addr   string
+	conns  int
+	failed time.Time
 }
 
 func newBalancer(frontends []nodeSpec) *balancer {
@@ -40,47 +40,54 @@ func newBalancer(frontends []nodeSpec) *balancer {
 }
 
 // dial connects to the first server that answers.
-func (b *balancer) dial(ctx context.Context) (net.Conn, error) {
-	dialer := net.Dialer{Timeout: dialTimeout}
+func (b *balancer) dial(ctx context.Context) (*countedConn, error) {
+	dialer := net.Dialer{Timeout: proxyTimeout, KeepAlive: -1}
 	last := errors.New("no server accepts clients")
 	for tried := []*backend(nil); len(tried) < len(b.servers); {
 		s := b.acquire(tried)
 		conn, err := dialer.DialContext(ctx, "tcp4", s.addr)
 		if err == nil {
-			return &countedConn{Conn: conn, closed: sync.OnceFunc(func() { b.release(s, nil) })}, nil
+			return &countedConn{Conn: conn, server: s, closed: sync.OnceFunc(func() { b.release(s) })}, nil
 		}
-		b.release(s, err)
+		b.release(s)
+		b.markFailed(s)
+		if ctx.Err() != nil {
+			return nil, err
+		}
 		tried, last = append(tried, s), err
 	}
 	return nil, last
 }
 
-// pollReadiness polls every server's /readyz until ctx ends. Without it, the balancer would prefer a draining server,
-// which has the fewest connections but accepts no new ones.
-func (b *balancer) pollReadiness(ctx context.Context) {
-	client := &http.Client{Timeout: dialTimeout, Transport: &http.Transport{}}
-	defer client.CloseIdleConnections()
-	for sleep(ctx, healthEvery) {
-		var all sync.WaitGroup
-		for _, s := range b.all() {
-			all.Go(func() {
-				resp, err := client.Get("http://" + s.addr + "/readyz")
-				if err == nil {
-					_ = resp.Body.Close()
-				}
-				b.mu.Lock()
-				defer b.mu.Unlock()
-				s.unready = err == nil && resp.StatusCode != http.StatusOK // dial detects unreachable servers
-			})
+// RoundTrip sends a request without a body on a new connection. After a 503, it tries another server.
+func (b *balancer) RoundTrip(r *http.Request) (*http.Response, error) {
+	for attempt := 1; ; attempt++ {
+		conn, err := b.dial(r.Context())
+		if err != nil {
+			return nil, err
 		}
-		all.Wait()
+		transport := http.Transport{
+			DialContext:       func(context.Context, string, string) (net.Conn, error) { return conn, nil },
+			DisableKeepAlives: true,
+		}
+		resp, err := transport.RoundTrip(r)
+		if err != nil {
+			conn.Close()
+			b.markFailed(conn.server)
+			return nil, err
+		}
+		if resp.StatusCode != http.StatusServiceUnavailable || attempt == len(b.servers) {
+			return resp, nil
+		}
+		resp.Body.Close()
+		b.markFailed(conn.server)
 	}
 }
 
-func (b *balancer) all() []*backend {
+func (b *balancer) markFailed(s *backend) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return slices.Clone(b.servers)
+	s.failed = time.Now()
 }
 
 // acquire picks the best server that has not been tried, and counts a connection to it. Ties are broken at random.
@@ -92,8 +99,8 @@ func (b *balancer) acquire(tried []*backend) *backend {
 		switch {
 		case slices.Contains(tried, s):
 			return 2 << 30
-		case s.unready || time.Since(s.failed) < downFor:
-			return 1<<30 + s.conns
+		case time.Since(s.failed) < downFor:
+			return 1<<30 - int(time.Since(s.failed).Microseconds()) // the oldest failure first
 		}
 		return s.conns
 	}
@@ -102,19 +109,17 @@ func (b *balancer) acquire(tried []*backend) *backend {
 	return s
 }
 
-// release undoes acquire, after the connection has closed or the dial has failed with err.
-func (b *balancer) release(s *backend, err error) {
+// release undoes acquire, after the connection has closed or the dial has failed.
+func (b *balancer) release(s *backend) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s.conns--
-	if err != nil {
-		s.failed = time.Now()
-	}
 }
 
 // countedConn is a connection that counts toward its server's load until it is closed.
 type countedConn struct {
 	net.Conn
+	server *backend
 	closed func()
 }
 

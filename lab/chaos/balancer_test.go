@@ -1,13 +1,10 @@
 package chaos
 
 import (
-	"context"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"testing"
-
-	"muster/lab/testkit/wait"
 )
 
 // The server with the fewest connections gets the next; one that does not answer is passed over.
@@ -62,14 +59,11 @@ func TestBalancer(t *testing.T) {
 	}))
 	defer drains.Close()
 	b.servers = []*backend{{addr: drains.Listener.Addr().String()}, {addr: ready.Listener.Addr().String(), conns: 5}}
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	go b.pollReadiness(ctx)
-	wait.Until(t, "the balancer to prefer the ready server", func() bool {
-		c := dial()
-		defer c.Close()
-		return c.RemoteAddr().String() == ready.Listener.Addr().String()
-	})
+	resp, err := (&http.Client{Transport: b}).Get("http://muster.invalid/")
+	if err != nil || resp.StatusCode != http.StatusOK {
+		t.Fatalf("the balancer did not try the next server after a 503: %v, %v", resp, err)
+	}
+	resp.Body.Close()
 	b.servers, one = []*backend{one, two}, nil
 	listeners[1].Close()
 	if _, err := b.dial(t.Context()); err == nil {

@@ -52,6 +52,7 @@ type campaign struct {
 	announced  []string        // client IDs of announcements, which the history does not record
 	verdicts   []verdict
 	measures   []Measure // of workloads that measure for themselves
+	outcome    *Outcome  // of a drill
 	formations verdict   // the verdict of a scenario that forms clusters
 	injected   int
 }
@@ -137,6 +138,9 @@ func (c *campaign) run(ctx context.Context) error {
 	}
 	c.load = newWorkload(ctx, c.history, frontends, c.opt)
 	defer c.load.http.CloseIdleConnections()
+	if c.scenario.drill {
+		return c.runDrill(ctx)
+	}
 	first := c.top.specs
 	if c.top.grow {
 		first = slices.DeleteFunc(slices.Clone(first), func(p nodeSpec) bool {
@@ -146,6 +150,16 @@ func (c *campaign) run(ctx context.Context) error {
 	if err := c.launch(ctx, first); err != nil {
 		return err
 	}
+	return c.runWorkload(ctx)
+}
+
+// runWorkload runs the workload and the nemesis on a started cluster, and then stops it.
+func (c *campaign) runWorkload(ctx context.Context) error {
+	stopProxy, err := c.startProxy(ctx)
+	if err != nil {
+		return err
+	}
+	defer stopProxy()
 	clientCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	work, stop := context.WithCancel(clientCtx)
@@ -157,8 +171,7 @@ func (c *campaign) run(ctx context.Context) error {
 			return err
 		}
 	}
-	var err error
-	if c.writers, err = c.startWriters(clientCtx, frontends); err != nil {
+	if c.writers, err = c.startWriters(clientCtx, c.load.frontends); err != nil {
 		return err
 	}
 	awaitWorkload := c.startWorkload(work, clientCtx)
@@ -212,7 +225,6 @@ func (c *campaign) launch(ctx context.Context, places []nodeSpec) error {
 // startWorkload starts the workload and waits until all presence users are connected. Activity stops when work ends,
 // and clients stay connected until clientCtx ends. The returned function waits for the activity to stop.
 func (c *campaign) startWorkload(work, clientCtx context.Context) (end func()) {
-	c.load.running.Go(func() { c.load.balancer.pollReadiness(clientCtx) })
 	c.load.startReaders(clientCtx)
 	c.load.startStatusOps(work, clientCtx)
 	c.load.running.Go(func() { c.load.pollOutboxes(work) })

@@ -20,6 +20,9 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 	if c.scenario.formation {
 		return []verdict{c.formations.finish(), c.processVerdict()}
 	}
+	if c.scenario.drill {
+		return append(c.verdicts, checkLeaks(c.samples), c.processVerdict())
+	}
 	stale := time.Duration(0)
 	if len(c.top.cores()) > 1 {
 		stale = staleReads

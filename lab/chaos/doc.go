@@ -11,13 +11,20 @@
 //   - The checkers examine the history and the servers' audit files, and each returns a verdict. The chat and lobby
 //     checkers also examine events as they arrive. Every checker has tests in which it rejects a bad history.
 //
-// A checker fails if it had nothing to examine, unless it needs a fault that did not occur.
+// A checker fails if it had nothing to examine, unless it needs a fault that did not occur. It counts each case
+// that it exempts from its rule, and the report prints the counts.
 //
 // Times in a history are durations since the campaign's start, on the clock of this process. An operation lasts from
 // call to ret. The seed reproduces the plan, but not the interleaving of the processes.
 //
 // Workload functions often take two contexts. When work ends, they start no new operations. When ctx ends, they close
 // their clients.
+//
+// # Drills
+//
+// A drill is a campaign with one lasting fault, default settings and a workload of its own. Its users, the residents,
+// stay for the whole drill and are mostly idle, so any report that one has left is wrong, unless the drill made them
+// leave. Visitors keep arriving, and compare a fresh snapshot of a room with its residents.
 //
 // # Files
 //
@@ -44,6 +51,14 @@
 //	bots.go, botworker.go                             questions to a bot; its worker processes
 //	lobby.go, lobby_faults.go, player.go, tickets.go  lobbies, players and matchmaking
 //	turns.go                                          games with turns
+//
+// Drills:
+//
+//	drill.go, drill_plan.go, drill_faults.go  one drill from start to end; choosing its fault; injecting it
+//	drill_users.go, drill_backend.go          residents and visitors; what the backend and the operator see
+//	drill_history.go                          what they all have seen
+//	app.go, app_process.go                    a user's client on the Go SDK, or in another process
+//	proxy.go, proxy_config.go                 nginx, HAProxy and Caddy, which other scenarios can use too
 //
 // Results:
 //

@@ -123,7 +123,7 @@ var (
 func (c *flooder) runSocket(ctx context.Context, attempt int, span *nodeSpan) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: c.l.balancedClient(nil)})
+	conn, _, err := websocket.Dial(ctx, c.l.url, &websocket.DialOptions{HTTPClient: c.l.balancedClient(nil)})
 	if err != nil {
 		return err
 	}

@@ -134,7 +134,19 @@ type verdict struct {
 	Violations []string `json:"violations,omitempty"`
 	More       int      `json:"more,omitempty"` // number of violations beyond maxDetails
 	Note       string   `json:"note,omitempty"`
+
+	Exempt map[string]int `json:"exempt,omitempty"` // number of cases that the rule was not applied to, by reason
 }
+
+// exempt counts a case that the checker lets pass without applying its full rule.
+func (v *verdict) exempt(reason string) {
+	if v.Exempt == nil {
+		v.Exempt = map[string]int{}
+	}
+	v.Exempt[reason]++
+}
+
+func (v verdict) violationCount() int { return len(v.Violations) + v.More }
 
 func (v *verdict) fail(format string, args ...any) {
 	if len(v.Violations) == maxDetails {

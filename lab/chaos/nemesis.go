@@ -47,11 +47,7 @@ func (c *campaign) runFault(ctx context.Context, i injection, nodes []*node) (er
 		sleep(ctx, i.hold)
 		inParallel(nodes, func(n *node) { n.signal(syscall.SIGCONT) })
 	case partition, oneWay, bridge, gossipOnly, raftOnly:
-		for _, k := range i.cuts {
-			if err == nil {
-				err = c.net.dropPackets(cut{from: c.top.spec(k[0]), to: c.top.spec(k[1]), only: i.only})
-			}
-		}
+		err = c.cutLinks(i)
 		c.holdPartition(ctx, i)
 		c.net.heal()
 	case slowLine, thinLine:
@@ -96,6 +92,16 @@ func (c *campaign) runFault(ctx context.Context, i injection, nodes []*node) (er
 		err = errors.Join(err, os.Remove(nodes[0].clockFile()))
 	}
 	return err
+}
+
+// cutLinks drops the packets of an injection's cuts until the network is healed.
+func (c *campaign) cutLinks(i injection) error {
+	for _, k := range i.cuts {
+		if err := c.net.dropPackets(cut{from: c.top.spec(k[0]), to: c.top.spec(k[1]), only: i.only}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func inParallel(nodes []*node, f func(*node)) {
@@ -202,6 +208,9 @@ type clusterState struct {
 		State string `json:"state"`
 		Holds int    `json:"holds"`
 		Meta  bool   `json:"meta"`
+		Sick  *struct {
+			Cause string `json:"cause"`
+		} `json:"sick"`
 	} `json:"nodes"`
 	Shards []struct {
 		Shard    uint32   `json:"shard"`

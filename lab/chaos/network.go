@@ -18,15 +18,15 @@ import (
 )
 
 const (
-	resourceName = "muster-chaos" // names the host's link and the mounts, and prefixes namespaces
-	router       = resourceName + "-router"
-	subnet       = "198.18." // reserved for network tests (RFC 2544)
-	hostNet      = 250
-	firstRule    = 1000 // priority of the first routing rule
+	resourceName = "musterchaos"
+	subnet       = "198.19." // reserved for network tests (RFC 2544)
+	maxSlots     = 100       // runs that can be active on one machine
+	firstRule    = 1000      // priority of the first routing rule
 )
 
 // network connects the nodes, through namespaces behind a router or through loopback ports.
 type network struct {
+	slot        int // distinguishes the names and addresses of concurrent runs
 	namespaces  bool
 	supports    map[capability]bool
 	unsupported []string // faults that this machine does not support, for the report
@@ -62,18 +62,40 @@ func openNetwork(loopbackOnly bool) (*network, error) {
 
 func (n *network) addUnsupported(what string) { n.unsupported = append(n.unsupported, what) }
 
-// acquireLock ensures that no other campaign uses namespaces, so that leftovers are safe to remove.
+// acquireLock takes the first slot that no other run uses, so that its leftovers are safe to remove.
 func (n *network) acquireLock() error {
-	f, err := os.OpenFile(filepath.Join(os.TempDir(), resourceName+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return err
-	}
-	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
+	for n.slot = range maxSlots {
+		f, err := os.OpenFile(filepath.Join(os.TempDir(), n.name()+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
+		if err != nil {
+			return err
+		}
+		if unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil {
+			n.lock = f
+			return nil
+		}
 		f.Close()
-		return errors.New("another muster chaos is running on this machine; wait for it or use --loopback")
 	}
-	n.lock = f
-	return nil
+	return errors.New("too many runs of muster chaos are active on this machine; wait or use --loopback")
+}
+
+// name returns the name of the host's link and of the mounts, which is also the prefix of the namespaces.
+func (n *network) name() string { return fmt.Sprintf("%s%02d", resourceName, n.slot) }
+
+func (n *network) router() string { return n.name() + "-router" }
+
+// linkAddresses returns both ends of the router's link to a machine. Machine 0 is the host.
+func (n *network) linkAddresses(machine int) (gateway, address string) {
+	prefix := fmt.Sprint(subnet, n.slot, ".")
+	return fmt.Sprint(prefix, 4*machine+1), fmt.Sprint(prefix, 4*machine+2)
+}
+
+// hostIP returns the address at which the nodes reach this process.
+func (n *network) hostIP() string {
+	if !n.namespaces {
+		return "127.0.0.1"
+	}
+	_, address := n.linkAddresses(0)
+	return address
 }
 
 func ip(args ...string) error {
@@ -95,21 +117,21 @@ func ipSteps(steps ...[]string) error {
 
 // createRouter creates the router's namespace and the host's link to it.
 func (n *network) createRouter() error {
-	host := fmt.Sprint(subnet, hostNet)
+	gateway, host := n.linkAddresses(0)
 	err := ipSteps(
-		[]string{"netns", "add", router},
-		[]string{"-n", router, "link", "set", "lo", "up"},
-		[]string{"link", "add", resourceName, "type", "veth", "peer", "name", "to-host", "netns", router},
-		[]string{"addr", "add", host + ".2/24", "dev", resourceName},
-		[]string{"-n", router, "addr", "add", host + ".1/24", "dev", "to-host"},
-		[]string{"link", "set", resourceName, "up"},
-		[]string{"-n", router, "link", "set", "to-host", "up"},
-		[]string{"route", "add", subnet + "0.0/16", "via", host + ".1"},
+		[]string{"netns", "add", n.router()},
+		[]string{"-n", n.router(), "link", "set", "lo", "up"},
+		[]string{"link", "add", n.name(), "type", "veth", "peer", "name", "to-host", "netns", n.router()},
+		[]string{"addr", "add", host + "/30", "dev", n.name()},
+		[]string{"-n", n.router(), "addr", "add", gateway + "/30", "dev", "to-host"},
+		[]string{"link", "set", n.name(), "up"},
+		[]string{"-n", n.router(), "link", "set", "to-host", "up"},
+		[]string{"route", "add", fmt.Sprint(subnet, n.slot, ".0/24"), "via", gateway},
 	)
 	if err != nil {
 		return err
 	}
-	return exec.Command("ip", "netns", "exec", router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward").Run()
+	return ip("netns", "exec", n.router(), "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
 }
 
 // attachNode assigns a node its address and ports. i is a unique number, starting at 1.
@@ -117,18 +139,19 @@ func (n *network) attachNode(p *nodeSpec, i int) error {
 	if !n.namespaces {
 		return reserveLoopbackPorts(p)
 	}
-	p.ns, p.ports = resourceName+"-"+p.name, fixedPorts
-	link, net24 := "to-"+p.name, fmt.Sprint(subnet, i)
-	p.ip = net24 + ".2"
+	p.ns, p.ports = n.name()+"-"+p.name, fixedPorts
+	link := "to-" + p.name
+	gateway, address := n.linkAddresses(i)
+	p.ip = address
 	return ipSteps(
 		[]string{"netns", "add", p.ns},
 		[]string{"-n", p.ns, "link", "set", "lo", "up"},
-		[]string{"-n", router, "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", p.ns},
-		[]string{"-n", p.ns, "addr", "add", p.ip + "/24", "dev", "eth0"},
-		[]string{"-n", router, "addr", "add", net24 + ".1/24", "dev", link},
+		[]string{"-n", n.router(), "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", p.ns},
+		[]string{"-n", p.ns, "addr", "add", p.ip + "/30", "dev", "eth0"},
+		[]string{"-n", n.router(), "addr", "add", gateway + "/30", "dev", link},
 		[]string{"-n", p.ns, "link", "set", "eth0", "up"},
-		[]string{"-n", router, "link", "set", link, "up"},
-		[]string{"-n", p.ns, "route", "add", "default", "via", net24 + ".1"},
+		[]string{"-n", n.router(), "link", "set", link, "up"},
+		[]string{"-n", p.ns, "route", "add", "default", "via", gateway},
 	)
 }
 
@@ -150,7 +173,7 @@ func (n *network) detectRouterSupport(a, b nodeSpec) {
 		return
 	}
 	passes := func(port int) bool {
-		return ip("-n", router, "route", "get", b.ip, "from", a.ip, "iif", "to-"+a.name, "ipproto", "tcp", "dport",
+		return ip("-n", n.router(), "route", "get", b.ip, "from", a.ip, "iif", "to-"+a.name, "ipproto", "tcp", "dport",
 			strconv.Itoa(port)) == nil
 	}
 	try := func(needed capability, what string, c cut) {
@@ -169,7 +192,7 @@ func (n *network) detectRouterSupport(a, b nodeSpec) {
 	try(canDropByAddress, "partitions: `ip rule … blackhole` has no effect here", cut{from: a, to: b})
 	try(canDropByPort, "partitions of single ports: `ip rule … dport` has no effect here",
 		cut{from: a, to: b, only: "raft"})
-	if late, err := openShaper(); err != nil {
+	if late, err := openShaper(n.router(), n.name()+"t"); err != nil {
 		n.addUnsupported("slow networks: " + err.Error())
 	} else {
 		n.shaper, n.supports[canDelay] = late, true
@@ -210,9 +233,21 @@ func (n *network) dropPackets(c cut) error {
 	return nil
 }
 
+// unplug silently drops all packets from and to a node, including those of clients, until heal is called.
+func (n *network) unplug(p nodeSpec) error {
+	return errors.Join(n.addRule("from", p.ip, "blackhole"), n.addRule("to", p.ip, "blackhole"))
+}
+
+// blockPort drops the packets to one port of a node, as a wrong firewall rule does, until heal is called.
+func (n *network) blockPort(p nodeSpec, port int) error {
+	return errors.Join(
+		n.addRule("to", p.ip, "ipproto", "tcp", "dport", strconv.Itoa(port), "blackhole"),
+		n.addRule("to", p.ip, "ipproto", "udp", "dport", strconv.Itoa(port), "blackhole"))
+}
+
 // addRule adds a routing rule to the router, until heal is called.
 func (n *network) addRule(what ...string) error {
-	err := ip(append([]string{"-n", router, "rule", "add", "pref", strconv.Itoa(firstRule + n.rules)}, what...)...)
+	err := ip(append([]string{"-n", n.router(), "rule", "add", "pref", strconv.Itoa(firstRule + n.rules)}, what...)...)
 	if err == nil {
 		n.rules++
 	}
@@ -223,7 +258,7 @@ func (n *network) addRule(what ...string) error {
 func (n *network) heal() {
 	for n.rules > 0 {
 		n.rules--
-		_ = ip("-n", router, "rule", "del", "pref", strconv.Itoa(firstRule+n.rules))
+		_ = ip("-n", n.router(), "rule", "del", "pref", strconv.Itoa(firstRule+n.rules))
 	}
 }
 
@@ -235,7 +270,7 @@ func (n *network) mount(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
-	if err := unix.Mount(resourceName, dir, "tmpfs", 0, fmt.Sprintf("size=%d", int64(diskSize))); err != nil {
+	if err := unix.Mount(n.name(), dir, "tmpfs", 0, fmt.Sprintf("size=%d", int64(diskSize))); err != nil {
 		return fmt.Errorf("mount a disk at %s: %w", dir, err)
 	}
 	n.mounts = append(n.mounts, dir)
@@ -252,7 +287,7 @@ func (n *network) setFreeSpace(dir string, free int64) error {
 		}
 		size = int64(st.Blocks-st.Bfree)*st.Bsize + free
 	}
-	return unix.Mount(resourceName, dir, "tmpfs", unix.MS_REMOUNT, fmt.Sprintf("size=%d", size))
+	return unix.Mount(n.name(), dir, "tmpfs", unix.MS_REMOUNT, fmt.Sprintf("size=%d", size))
 }
 
 func (n *network) unmount() {
@@ -283,7 +318,7 @@ func (n *network) detachNodes(places []nodeSpec) {
 	for _, p := range places {
 		if p.ns != "" {
 			_ = ip("netns", "del", p.ns)
-			_ = ip("-n", router, "link", "del", "to-"+p.name)
+			_ = ip("-n", n.router(), "link", "del", "to-"+p.name)
 		}
 	}
 }
@@ -302,13 +337,13 @@ func (n *network) close() {
 	}
 }
 
-// removeResources removes the namespaces, links and mounts that are named after resourceName, and kills the processes
+// removeResources removes the namespaces, links and mounts of this slot, and kills the processes
 // in those namespaces. The caller must hold the lock.
 func (n *network) removeResources() {
 	out, _ := exec.Command("ip", "netns", "list").Output()
 	for line := range strings.SplitSeq(string(out), "\n") {
 		name, _, _ := strings.Cut(line, " ")
-		if !strings.HasPrefix(name, resourceName+"-") {
+		if !strings.HasPrefix(name, n.name()+"-") {
 			continue
 		}
 		pids, _ := exec.Command("ip", "netns", "pids", name).Output()
@@ -319,10 +354,10 @@ func (n *network) removeResources() {
 		}
 		_ = ip("netns", "del", name)
 	}
-	_ = ip("link", "del", resourceName)
+	_ = ip("link", "del", n.name())
 	mounts, _ := procfs.GetMounts()
 	for _, m := range mounts {
-		if m.Source == resourceName {
+		if m.Source == n.name() {
 			_ = unix.Unmount(m.MountPoint, unix.MNT_DETACH)
 		}
 	}

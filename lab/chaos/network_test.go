@@ -52,7 +52,7 @@ func TestNetwork(t *testing.T) {
 	}
 	a, b := nodeSpec{name: "ta"}, nodeSpec{name: "tb"}
 	for i, p := range []*nodeSpec{&a, &b} {
-		if err := n.attachNode(p, 101+i); err != nil {
+		if err := n.attachNode(p, 1+i); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -152,7 +152,7 @@ func TestNetwork(t *testing.T) {
 	}
 	n.close()
 	left, _ := exec.Command("ip", "netns", "list").Output()
-	if strings.Contains(string(left), resourceName) || ip("link", "show", resourceName) == nil {
+	if strings.Contains(string(left), n.name()) || ip("link", "show", n.name()) == nil {
 		t.Errorf("left over: %s", left)
 	}
 }

@@ -62,7 +62,7 @@ type observer struct {
 }
 
 func (o *observer) run(ctx context.Context) {
-	conn, _, err := websocket.Dial(ctx, clientURL, &websocket.DialOptions{HTTPClient: o.l.balancedClient(nil)})
+	conn, _, err := websocket.Dial(ctx, o.l.url, &websocket.DialOptions{HTTPClient: o.l.balancedClient(nil)})
 	if err != nil {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +31,10 @@ type Options struct {
 	Server    string        // path of the muster binary that the servers run; "" means this one
 	From      string        // path of the binary that the servers start with, until rolling upgrades them to Server
 	Serve     []string      // extra flags for every server
+	Proxy     string        // path of the nginx.conf, haproxy.cfg or Caddyfile that clients connect through
+	Clients   string        // in a drill, the command that runs the users' clients; "" means the Go SDK
+	Victim    string        // in a drill, the node that fails; "" lets the seed choose
+	Slack     time.Duration // in a drill, added to the time limits for service and for the operator
 	Out       io.Writer     // results
 	Progress  io.Writer     // progress and notes
 	Terminal  bool          // Progress is a terminal
@@ -46,6 +51,7 @@ type Scenario struct {
 	lobbies    bool    // run and check lobbies, matchmaking and games with turns
 	bots       bool    // run and check the bot workload
 	flood      bool    // run clients that overload the cluster
+	drill      bool    // inject one fault, and judge it as users and operators do
 	retries    bool    // every write must succeed when it is retried
 
 	holds map[fault]time.Duration // fixed durations for some faults, instead of random ones
@@ -102,15 +108,35 @@ var Scenarios = []Scenario{
 	{Name: "bots", Help: "kill and freeze workers and nodes while a bot is asked 1,000 questions",
 		bots: true, holds: map[fault]time.Duration{pauseCore: 8 * time.Second, pauseEdge: 8 * time.Second},
 		faults: []fault{killWorker, killWorker, pauseWorker, pauseWorker, killCore, killEdge, pauseCore, pauseEdge}},
+	drillScenario("power-loss", powerLoss, "cut one machine's power, so that no socket is closed"),
+	drillScenario("crash", crash, "kill one node with SIGKILL"),
+	drillScenario("freeze", freeze, "freeze one node with SIGSTOP"),
+	drillScenario("split", split, "separate all nodes from each other for 45 s"),
+	drillScenario("lost-peers", lostPeers, "separate one node from its peers, but not from its clients"),
+	drillScenario("cut-link", cutLink, "cut the link between two nodes"),
+	drillScenario("flapping", flapping, "drop one node's network for 3 s in every 10"),
+	drillScenario("throttled-cpu", throttledCPU, "let one node run for only 25 ms in every 500"),
+	drillScenario("stuttering-disk", stutteringDisk, "make every third sync of one disk take 1.5 s"),
+	drillScenario("hung-disk", hungDisk, "block every sync of one disk"),
+	drillScenario("port-client", clientPort, "block one node's client port"),
+	drillScenario("port-api", apiPort, "block one node's API port"),
+	drillScenario("port-gossip", gossipPort, "block one node's gossip port"),
+	drillScenario("port-actor", actorPort, "block one node's actor port"),
+	drillScenario("port-raft", raftPort, "block one node's Raft port"),
+	drillScenario("calm", noFault, "inject no fault"),
 	{Name: "random", Help: "inject a random sequence of these faults"},
 }
 
+func drillScenario(name string, f fault, help string) Scenario {
+	return Scenario{Name: name, Help: "drill: " + help, faults: []fault{f}, drill: true}
+}
+
 // everyFault lists each fault that can be injected into a running cluster. It omits the announcement and
-// overloads, which are loads that would delay the other faults, and the faults of workers.
+// overloads, which are loads that would delay the other faults, and the faults of workers and drills.
 func everyFault() (list []fault) {
 	for _, s := range Scenarios {
 		for _, f := range s.faults {
-			if !s.formation && !s.flood && !s.bots && f != announcement && !slices.Contains(list, f) {
+			if !s.formation && !s.flood && !s.bots && !s.drill && f != announcement && !slices.Contains(list, f) {
 				list = append(list, f)
 			}
 		}
@@ -175,6 +201,27 @@ func (o *Options) Check() error {
 		return fmt.Errorf("--faults and --hold must not be negative")
 	case o.Length < time.Second:
 		return fmt.Errorf("--minutes must amount to at least one second")
+	}
+	return o.checkDeployment()
+}
+
+// checkDeployment validates the options for proxies and drills.
+func (o *Options) checkDeployment() error {
+	top := newTopology(*o)
+	names := top.where(func(nodeSpec) bool { return true })
+	_, knownProxy := proxyPrograms[filepath.Base(o.Proxy)]
+	o.Clients = strings.TrimSpace(o.Clients)
+	switch {
+	case o.Proxy != "" && !knownProxy:
+		return fmt.Errorf("--proxy must be a file named nginx.conf, haproxy.cfg or Caddyfile")
+	case o.Proxy != "" && len(top.frontends()) > len(shippedUpstreams):
+		return fmt.Errorf("--proxy supports at most %d nodes that accept clients", len(shippedUpstreams))
+	case o.Clients != "" && o.Proxy == "":
+		return fmt.Errorf("--clients requires --proxy")
+	case o.Victim != "" && !slices.Contains(names, o.Victim):
+		return fmt.Errorf("--victim must be one of %s", strings.Join(names, ", "))
+	case o.Slack < 0:
+		return fmt.Errorf("--slack must not be negative")
 	}
 	return nil
 }

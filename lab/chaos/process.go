@@ -79,6 +79,7 @@ func musterCommand(program, ns string, args ...string) (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "MUSTER_") })
+	cmd.Env = append(cmd.Env, "NO_PROXY=*") // all peers are on this machine
 	return cmd, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -37,6 +38,7 @@ type Result struct {
 	Latency  []latencyBucket `json:"latency"`
 	Samples  []sample        `json:"samples"`
 	Measures []Measure       `json:"measures"`
+	Outcome  *Outcome        `json:"outcome,omitempty"` // of a drill
 	Failures []Failure       `json:"failed_processes,omitempty"`
 }
 
@@ -170,7 +172,31 @@ func (r Report) writeTable(w io.Writer) {
 			}
 		}
 	}
+	for _, res := range r.Results {
+		if res.Outcome != nil {
+			fmt.Fprintln(w, res.drillLine())
+		}
+	}
 	fmt.Fprintf(w, "seed %d; to repeat this plan: %s\n", r.Seed, r.Replay)
+}
+
+// drillLine summarizes a drill in one line.
+func (r Result) drillLine() string {
+	var failed []string
+	exempt := 0
+	for _, v := range r.Verdicts {
+		if v.violationCount() > 0 {
+			failed = append(failed, v.Checker)
+		}
+		for _, n := range v.Exempt {
+			exempt += n
+		}
+	}
+	result := "ok"
+	if r.failed() {
+		result = "FAILED: " + cmp.Or(r.Error, strings.Join(failed, ", "))
+	}
+	return fmt.Sprintf("DRILL %s %v exempt=%d | %s", r.Scenario, r.Outcome, exempt, result)
 }
 
 // writeMeasures writes the measurements and their targets as a table.
@@ -196,11 +222,14 @@ func (r Report) writeMeasures(w io.Writer) {
 
 func (v verdict) summary() string {
 	s := "ok"
-	if n := len(v.Violations) + v.More; n > 0 {
+	if n := v.violationCount(); n > 0 {
 		s = fmt.Sprintf("%d VIOLATIONS", n)
 	}
 	if v.Note != "" {
 		s += " (" + v.Note + ")"
+	}
+	for _, reason := range slices.Sorted(maps.Keys(v.Exempt)) {
+		s += fmt.Sprintf("\n%d exempt: %s", v.Exempt[reason], reason)
 	}
 	return s
 }

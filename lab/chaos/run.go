@@ -92,6 +92,9 @@ func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Re
 		wanted = everyFault()
 	}
 	can, skipped := filterFaults(wanted, top, r.net.supports)
+	if s.drill {
+		can, skipped = filterDrill(wanted[0], r.opt, r.net.supports)
+	}
 	res.LeftOut = skipped
 	if len(can) == 0 {
 		res.Skipped = strings.Join(skipped, "; ")
@@ -154,12 +157,13 @@ func (c *campaign) fillResult(res *Result, err error) {
 	defer c.mu.Unlock()
 	res.Faults, res.Samples, res.Gaps = c.faults, c.samples, findGaps(c.probes)
 	res.Failures = c.failures
+	res.Outcome = c.outcome
 	res.Leaders, res.Latency = findLeaderChanges(acks, c.start), latencies(c.sends)
 	fine := map[uint32]bool{}
 	for shard := range fineUsers() {
 		fine[shard] = true
 	}
-	if c.load != nil && !c.scenario.formation {
+	if c.load != nil && !c.scenario.formation && !c.scenario.drill {
 		res.Measures = measureFaults(c.faults, measurePauses(c.sends, res.Leaders, shardOf, fine),
 			c.load.delays.allDelays())
 	}
@@ -229,6 +233,18 @@ func (o Options) replayCommand() string {
 	}
 	if o.From != "" {
 		line = append(line, "--from", o.From)
+	}
+	if o.Proxy != "" {
+		line = append(line, "--proxy", o.Proxy)
+	}
+	if o.Clients != "" {
+		line = append(line, fmt.Sprintf("--clients %q", o.Clients))
+	}
+	if o.Victim != "" {
+		line = append(line, "--victim", o.Victim)
+	}
+	if o.Slack > 0 {
+		line = append(line, "--slack", o.Slack.String())
 	}
 	for _, s := range o.Serve {
 		line = append(line, "--serve="+s)

@@ -41,3 +41,15 @@ func (c *campaign) fetchMetrics(ctx context.Context, p nodeSpec) (map[string]flo
 	defer resp.Body.Close()
 	return metrics.Sums(resp.Body)
 }
+
+// checkNoQuarantines requires that no core node has counted a quarantine since it started.
+func (c *campaign) checkNoQuarantines(ctx context.Context, v *verdict) {
+	for _, name := range c.top.cores() {
+		m, err := c.fetchMetrics(ctx, c.top.spec(name))
+		if err != nil {
+			v.fail("cannot read the metrics of %s: %v", name, err)
+			continue
+		}
+		v.checkQuarantineCount(name, m)
+	}
+}

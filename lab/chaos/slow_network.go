@@ -16,7 +16,6 @@ import (
 )
 
 const (
-	tunName       = "late"                 // name of the TUN device in the router
 	shaperTable   = "100"                  // the routing table that sends packets to the device
 	laneLength    = 10000                  // maximum packets in flight in one direction
 	maxQueueDelay = 500 * time.Millisecond // packets that would queue longer for bandwidth are dropped
@@ -49,7 +48,7 @@ type packet struct {
 }
 
 // openShaper creates the TUN device and moves it into the router's namespace.
-func openShaper() (*shaper, error) {
+func openShaper(router, tunName string) (*shaper, error) {
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return nil, fmt.Errorf("/dev/net/tun: %w", err)

@@ -3,6 +3,7 @@ package chaos
 import (
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 )
 
@@ -102,17 +103,25 @@ var raisedLimits = []string{
 	"--admit-new", "1000000", "--admit-resume", "1000000",
 }
 
-// arguments returns the command line of a node's process. audit is the path of its audit file.
+// arguments returns the command line of a node's process, with the settings that the main workload and its checkers
+// need. audit is the path of its audit file.
 func (t topology) arguments(p nodeSpec, audit string, more []string) []string {
+	args := []string{"--default-audience", "last_seen=everyone,devices=everyone", "--clock-file", p.clockFile()}
+	if p.isCore() {
+		args = append(args, "--audit", audit)
+	}
+	return t.defaultArguments(p, slices.Concat(args, raisedLimits, more))
+}
+
+// defaultArguments returns the command line of a node with default settings.
+func (t topology) defaultArguments(p nodeSpec, more []string) []string {
 	args := []string{
 		"serve", "--node-name", p.name, "--listen", p.listen(), "--api-listen", p.addr(p.ports.api),
-		"--jwt-key", tokenKey, "--api-key", apiKey, "--default-audience", "last_seen=everyone,devices=everyone",
-		"--log-level", "info", "--clock-file", p.clockFile(),
+		"--jwt-key", tokenKey, "--api-key", apiKey, "--log-level", "info",
 	}
 	if p.isCore() {
-		args = append(args, "--data", p.data, "--audit", audit)
+		args = append(args, "--data", p.data)
 	}
-	args = append(args, raisedLimits...)
 	if p.role == single {
 		return append(args, more...)
 	}

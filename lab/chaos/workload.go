@@ -70,7 +70,8 @@ func (r *history) recordLostConnection(user string, cause error) {
 type workload struct {
 	*history
 	frontends    []nodeSpec
-	balancer     *balancer
+	url          string            // to which clients connect
+	transport    http.RoundTripper // reaches url: the built-in balancer, or the way to a real proxy
 	seed         uint64
 	http         *http.Client
 	running      sync.WaitGroup
@@ -88,7 +89,7 @@ func newWorkload(ctx context.Context, r *history, frontends []nodeSpec, o Option
 	arrival := max(3*time.Second, time.Duration(o.Sessions)*time.Second/arrivalRate)
 	return &workload{
 		history: r, receivers: max(minReceivers, o.Sends/sendsPerReceiver),
-		frontends: frontends, balancer: newBalancer(frontends), seed: o.Seed, ctx: ctx,
+		frontends: frontends, url: clientURL, transport: newBalancer(frontends), seed: o.Seed, ctx: ctx,
 		delays: newDelayTracker(r.now), chat: newChatHistory(r.now), arrival: arrival,
 		http: &http.Client{Transport: &http.Transport{
 			DialContext: (&net.Dialer{Timeout: dialTimeout}).DialContext, MaxIdleConnsPerHost: 100,
@@ -106,15 +107,19 @@ var errKeptOffline = errors.New("stays away")
 // balancedClient returns an HTTP client that dials through the balancer. Dials fail while keptOffline, which may be
 // nil, is true.
 func (l *workload) balancedClient(keptOffline *atomic.Bool) *http.Client {
-	return &http.Client{Transport: &http.Transport{
-		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			if keptOffline != nil && keptOffline.Load() {
-				return nil, errKeptOffline
-			}
-			return l.balancer.dial(ctx)
-		},
-		DisableKeepAlives: true,
-	}}
+	return &http.Client{Transport: gatedTransport{l.transport, keptOffline}}
+}
+
+type gatedTransport struct {
+	next        http.RoundTripper
+	keptOffline *atomic.Bool
+}
+
+func (t gatedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if t.keptOffline != nil && t.keptOffline.Load() {
+		return nil, errKeptOffline
+	}
+	return t.next.RoundTrip(r)
 }
 
 // clientURL has a placeholder host, because the balancer chooses the server.
@@ -139,7 +144,7 @@ func (l *workload) dial(
 	if o.DeviceID == "" {
 		o.DeviceID = "d1"
 	}
-	client, err := sdk.Dial(ctx, clientURL, o)
+	client, err := sdk.Dial(ctx, l.url, o)
 	if err != nil && ctx.Err() == nil {
 		l.withLock(func() {
 			l.violations = append(l.violations, fmt.Sprintf("%v: %s was permanently rejected: %v", l.now(), user, err))

@@ -79,7 +79,6 @@ func Writers(ctx context.Context, in io.Reader, out io.Writer) error {
 
 	probing, stopProbes := context.WithCancel(ctx)
 	defer stopProbes()
-	l.running.Go(func() { l.balancer.pollReadiness(probing) })
 	l.startProbes(probing)
 	l.startFineProbes(probing)
 	work, stop := context.WithCancel(ctx)

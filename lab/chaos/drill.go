@@ -1,0 +1,160 @@
+//go:build linux
+
+package chaos
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+)
+
+const (
+	warmUp = 2 * time.Second
+	// lastLook is how long a drill continues after the last departure. Grace periods that wrongly still run end at about
+	// the same time as those of the users who left.
+	lastLook = 3 * time.Second
+)
+
+// drill is a campaign with one fault, which it judges as users and operators do.
+type drill struct {
+	*campaign
+	plan      injection
+	seen      *drillHistory
+	connect   func(ctx context.Context, user string) (app, error)
+	roomsOnly bool // the apps have no messages, lobbies or tickets
+	groups    []*group
+}
+
+// runDrill starts the backend, the cluster, the proxy and the clients' process, and runs the drill on them.
+func (c *campaign) runDrill(ctx context.Context) error {
+	d := &drill{campaign: c, plan: planDrill(c.enabledFaults[0], c.opt), seen: newDrillHistory(c.now)}
+	d.connect = d.connectGoApp
+	backend, err := d.startBackend()
+	if err != nil {
+		return err
+	}
+	defer backend.Close()
+	for _, n := range c.nodes {
+		n.args = c.top.defaultArguments(n.nodeSpec, d.serverFlags(n.name, "http://"+backend.Addr))
+	}
+	if err := c.launch(ctx, c.top.specs); err != nil {
+		return err
+	}
+	c.log("the cluster is ready")
+	stopProxy, err := c.startProxy(ctx)
+	if err != nil {
+		return err
+	}
+	defer stopProxy()
+	if c.opt.Clients != "" {
+		process, err := d.startAppProcess()
+		if err != nil {
+			return err
+		}
+		defer process.stop()
+		hello, err := process.call(ctx, appRequest{Op: "hello", Token: pusherSecret})
+		if err != nil {
+			return err
+		}
+		d.connect = process.connect
+		d.roomsOnly = hello.RoomsOnly
+	}
+	return d.execute(ctx)
+}
+
+// serverFlags enables the features that the drill uses. It changes no timeout or limit.
+func (d *drill) serverFlags(name, backend string) []string {
+	flags := []string{
+		"--webhook", backend, "--webhook-secret", webhookSecret, "--webhook-allow-http", "--room-events", drillLobbyKind,
+		"--pools", fmt.Sprintf("%[1]s:equal=key,%[1]s:client=key", drillPool), "--sync-file", d.syncFile(name),
+		"--room-defaults", drillPool + ":lobby.capacity=2",
+	}
+	if d.opt.Proxy != "" {
+		flags = append(flags, "--trusted-proxy", d.net.hostIP())
+	}
+	if d.opt.Clients != "" {
+		flags = append(flags,
+			"--pusher", "--pusher-key", pusherSecret, "--pusher-secret", pusherSecret, "--pusher-webhook", backend)
+	}
+	return append(flags, d.opt.Serve...)
+}
+
+// execute sets up the residents, injects the fault and records the verdicts.
+func (d *drill) execute(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx) // ends the apps
+	defer cancel()
+	setupTimeout := time.AfterFunc(startTimeout+d.opt.Settle, cancel)
+	defer setupTimeout.Stop()
+	if err := d.setUpResidents(ctx); err != nil {
+		return fmt.Errorf("set up the users: %w", err)
+	}
+	setupTimeout.Stop()
+	before, err := d.readHoldings(ctx)
+	if err != nil {
+		return err
+	}
+	d.awaitStableLeaders(ctx)
+	quarantines := verdict{Checker: "false quarantine", Of: "readings"}
+	d.checkNoQuarantines(ctx, &quarantines)
+	span, err := d.observeFault(ctx)
+	if err != nil {
+		return err
+	}
+	if span.Fault == noFault {
+		d.checkNoQuarantines(ctx, &quarantines)
+	}
+	served := d.callRoll(ctx)
+	after, err := d.readHoldings(ctx)
+	if err != nil {
+		return err
+	}
+	d.sampleProcesses(ctx)
+	d.faults = []faultSpan{span}
+	d.outcome, d.verdicts = d.seen.judge(drillFacts{
+		fault: span, before: before, after: after, quarantines: quarantines, slack: d.opt.Slack,
+	})
+	d.verdicts = append(d.verdicts, served)
+	return os.WriteFile(filepath.Join(d.dir, "timeline.txt"), d.seen.timeline(span), 0o644)
+}
+
+// observeFault keeps the users and the operator active from before the fault until its consequences are over.
+func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
+	requests, abandon := context.WithCancel(ctx)
+	defer abandon()
+	work, stop := context.WithCancel(ctx)
+	defer stop()
+	var active sync.WaitGroup
+	active.Go(func() { d.runVisitors(work, requests) })
+	for _, name := range d.top.cores() {
+		active.Go(func() { d.pollCluster(work, name) })
+	}
+	if !d.roomsOnly {
+		for _, g := range d.groups {
+			active.Go(func() { d.runSender(work, requests, g) })
+		}
+	}
+	sleep(ctx, warmUp)
+
+	d.log(d.plan.String())
+	span := faultSpan{Fault: d.plan.fault, Nodes: d.plan.nodes, From: d.now()}
+	for _, g := range d.groups {
+		active.Go(func() { d.runLeaver(work, g.members[leaver]) })
+	}
+	err := d.holdDrillFault(ctx, d.plan)
+	span.To = d.now()
+	if err == nil {
+		d.log("repaired")
+		sleep(ctx, aftermath-lastLook)
+		for d.seen.awaitsDepartures(span) && sleep(ctx, time.Second) {
+		}
+		sleep(ctx, lastLook)
+	}
+	span.Whole = d.now()
+	stop()
+	defer time.AfterFunc(d.opt.Settle, abandon).Stop()
+	active.Wait()
+	return span, err
+}
