@@ -19,6 +19,11 @@ import (
 	"muster/node"
 )
 
+func TestRelease04Opens(t *testing.T) {
+	t.Parallel()
+	opensWhole(t, "testdata/d44caa8d", oldAnswers.expectFeaturesOf04Continue)
+}
+
 func TestRelease03Opens(t *testing.T) {
 	t.Parallel()
 	opensWhole(t, "testdata/066f4549", oldAnswers.expectFeaturesContinue)
@@ -36,7 +41,7 @@ func TestRecordedDataOpens(t *testing.T) {
 	t.Parallel()
 	dir := cmp.Or(testkit.NewReleaseDir(t), t.TempDir())
 	recordData(t, dir)
-	opensWhole(t, dir, oldAnswers.expectFeaturesContinue)
+	opensWhole(t, dir, oldAnswers.expectFeaturesOf04Continue)
 }
 
 // The lobbies have no connected players, so their timers must be long enough to outlast a test.
@@ -67,6 +72,18 @@ var recordedCalls = [][2]string{
 	{"lobbies/game:running/start", `{}`},
 
 	{"pools/duel/tickets?user=eve", `{"attributes":{"rating":1500}}`},
+
+	{"rooms", `{"room":"forum:ideas","members":["ida","jon"],"settings":{"threads":true}}`},
+	{"rooms/forum:ideas/messages?user=ida", `{"body":"a question"}`},
+	{"rooms/forum:ideas/messages?user=jon", `{"body":"an answer","reply_to":2}`},
+	{"reports?user=ida", `{"room":"forum:ideas","offset":3,"reason":"spam"}`},
+	{"rooms", `{"room":"help:ida","members":["ida","helper"]}`},
+	{"rooms/help:ida/messages?user=ida", `{"body":"unanswered"}`},
+	{"rooms", `{"room":"cards:1","members":["kim","lou"],"settings":{"lobby":{"countdown_ms":0,"turn_ms":900000,` +
+		`"piles":[{"name":"deck","items":["ace","ace"],"deal":1}],` + patientLobby + `}}}`},
+	{"lobbies/cards:1/ready?user=kim", `{"ready":true}`},
+	{"lobbies/cards:1/ready?user=lou", `{"ready":true}`},
+	{"lobbies/cards:1/start", `{}`},
 }
 
 // recordedPaths are read before the server is killed, and must return the same in every later release.
@@ -74,6 +91,7 @@ var recordedPaths = []string{
 	"explain/ann", "users/ann/contacts", "users/cat/outbox", "webpush/key",
 	"rooms/team:general", "rooms/team:general/messages", "rooms/team:general/members", "users/bob/conversations",
 	"rooms/game:open", "rooms/game:running", "users/ann/seats", "users/dan/seats", "users/eve/seats",
+	"rooms/forum:ideas/threads", "users/ida/threads", "reports",
 }
 
 // recordData writes to dir a data directory as kill -9 left it, a backup from the same moment, and the responses of
@@ -82,7 +100,7 @@ func recordData(t *testing.T, dir string) {
 	recorded := oldAnswers{
 		ID: uuid.Must(uuid.NewV7()).String(), Answers: map[string]map[string]any{},
 		Flags: []string{
-			"--push", "--pools", "duel:near=rating:100",
+			"--push", "--pools", "duel:near=rating:100", "--bots", "helper",
 			"--room-defaults", "duel:lobby.group=game,game:lobby.group=game",
 		},
 	}
@@ -96,6 +114,9 @@ func recordData(t *testing.T, dir string) {
 	awaitResponse(t, api, "/v1/rooms/game:running", "", `"in_game"`)
 	awaitResponse(t, api, "/v1/events?types=push.request", "", "c0ffee")
 	awaitResponse(t, api, "/v1/users/bob/conversations", "", `"unread":1`)
+	awaitResponse(t, api, "/v1/rooms/cards:1", "", `"in_game"`)
+	awaitResponse(t, api, "/v1/users/ida/threads", "", "forum:ideas")
+	awaitResponse(t, api, "/v1/reports", "", "forum:ideas")
 	for _, path := range recordedPaths {
 		var response map[string]any
 		if err := json.Unmarshal([]byte(testkit.Call(t, api, "/v1/"+path, "")), &response); err != nil {
@@ -144,6 +165,13 @@ func (was oldAnswers) expectFeaturesContinue(t *testing.T, _, api string) {
 	testkit.Call(t, api, "/v1/rooms/team:quiet/messages?user=ann",
 		fmt.Sprintf(`{"client_id":%q,"body":1,"preview":"after the upgrade"}`, newID))
 	awaitResponse(t, api, "/v1/events?types=push.request", "", "after the upgrade") // to the stored token
+}
+
+// expectFeaturesOf04Continue also has a bot claim its stored work, and a player show a card from their stored hand.
+func (was oldAnswers) expectFeaturesOf04Continue(t *testing.T, url, api string) {
+	was.expectFeaturesContinue(t, url, api)
+	awaitResponse(t, api, "/v1/bots/helper/claim", `{"wait_ms":100}`, "help:ida")
+	testkit.Call(t, api, "/v1/lobbies/cards:1/moves?user=kim", `{"turn":1,"show":[{"pile":"deck","item":"ace"}]}`)
 }
 
 func awaitResponse(t *testing.T, api, path, body, want string) {
