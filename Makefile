@@ -19,11 +19,12 @@ SLOW   ?= 10s
 HISTORY_MB ?= 5000
 MODEL  ?= 1h
 CONFORMANCE ?= 30m
-RELEASE ?= 0.3
+RELEASE ?= 0.4
 # The commit of each release.
 COMMIT_0.1 := 0349bb2
 COMMIT_0.2 := adc6776
 COMMIT_0.3 := 066f4549
+COMMIT_0.4 := d44caa8d
 PEER   := github.com/centrifugal/centrifugo/v6@v6.9.1
 COLYSEUS := @colyseus/core@0.18.17 @colyseus/ws-transport@0.18.4 @colyseus/schema@5.0.34 express@5.3.0
 # What the browser client is built, checked and tested with.
@@ -174,7 +175,7 @@ binaries:
 	@$(LESS_GC) $(MAKE) --no-print-directory build $(RUNNER)
 
 # Fills Go's build cache for later steps, without linking anything.
-compile-ahead: $(addprefix bin/releases/,0.3 0.2 0.1)
+compile-ahead: $(addprefix bin/releases/,0.4 0.3 0.2 0.1)
 	cd lab/release && $(LESS_GC) $(GO) list -export -deps -test ./... >/dev/null
 	$(RACE) $(GO) list -export -deps -test $(RACE_FLAGS) ./actors ./edge ./node ./cluster/... ./persistence >/dev/null
 

@@ -26,7 +26,7 @@ func (n *Node) demoHandler(ctx context.Context, cfg api.Config) http.Handler {
 		ConsoleURL:     func() string { return n.APIURL() + console.Path },
 		StartAssistant: n.assistantStarter(ctx, ownAPI),
 		Seed: func(ctx context.Context, visitor, pictures string) (room string, err error) {
-			if n.level() < release.Current { // the samples use new settings, so they wait for the end of an upgrade
+			if n.level() < release.V04 { // the samples use settings of that release
 				return "", nil
 			}
 			client, err := ownAPI()

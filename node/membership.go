@@ -77,7 +77,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Name: c.NodeName, Version: c.Version, Zone: c.Zone, Core: c.isCore(), Edge: c.isEdge(), Bind: c.Bind,
 		Advertise: c.Advertise, GossipPort: c.GossipPort, ActorPort: c.ActorPort, RaftPort: c.RaftPort, Join: c.Join,
 		Expect: c.Expect, Secrets: c.Secrets, CA: c.readCA, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
-		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Previous), Needs: needs,
+		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
 		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
 		Settings: n.agreement.announcement, Quota: n.quotas.Cluster, Files: c.hasBucket(),
 	})

@@ -80,7 +80,7 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: muster
-        image: muster:0.4.0
+        image: muster:0.5.0
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
         # The port opens only after the node finds its cluster, so allow up to a day for its peers to start.
         startupProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 2, failureThreshold: 43200}
@@ -143,7 +143,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: muster
-        image: muster:0.4.0
+        image: muster:0.5.0
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
         # The port opens only after the node finds its cluster, so allow up to a day for its peers to start.
         startupProbe: {httpGet: {path: /healthz, port: 8000}, periodSeconds: 2, failureThreshold: 43200}

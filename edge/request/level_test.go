@@ -56,7 +56,7 @@ func TestNewCommandsAndFieldsWaitForTheLevel(t *testing.T) {
 			if bad != nil {
 				t.Errorf("%s uses nothing new, but got %v", text, bad)
 			}
-		case bad == nil || !strings.HasPrefix(bad.Message, field+" requires release 0.4 on every node"):
+		case bad == nil || !strings.HasPrefix(bad.Message, field+" requires release 0.5 on every node"):
 			t.Errorf("%s: got %v, want a fault about %s", text, bad, field)
 		case bad.Code != wire.CodeNotReady || !bad.Wire().Retryable || bad.Retry == 0:
 			t.Errorf("%s: got %v, want a retryable NOT_READY", text, bad.Wire())

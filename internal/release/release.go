@@ -9,7 +9,7 @@ import "fmt"
 
 // Version is the version of this build. The binary, the OpenAPI document, the console and the SDK packages take theirs
 // from here: run "make docs" after changing it.
-const Version = "0.4.0"
+const Version = "0.5.0"
 
 // Level identifies a minor release. Levels are stored and sent between nodes, so their numbers never change.
 type Level uint8
@@ -20,13 +20,18 @@ const (
 	V02                  // persistent rooms, lobbies, matchmaking and push
 	V03                  // profiles, attachments, search, reports and archives
 	V04                  // the cluster level; one stored timer
+	V05                  // the failure grace; health verdicts
 )
 
 const (
 	// Current is the release of this build.
-	Current = V04
+	Current = V05
 	// Previous is the oldest release that can share a cluster with this build.
 	Previous = Current - 1
+	// Lowest is the level at which this build runs until it learns of a higher one. It is not Previous, because
+	// assuming a level records it in the data directory and announces it. A node that is started in a cluster of 0.3 by
+	// mistake would then lock 0.3 out.
+	Lowest = V03
 )
 
 // String returns the release's number, such as "0.4".
@@ -41,6 +46,5 @@ func (l Level) Records() uint8 {
 	return uint8(l)
 }
 
-// OfRecords returns the level at which this build runs in a cluster that writes a record version. It is never below
-// Previous, because older nodes cannot be in that cluster.
-func OfRecords(version uint8) Level { return max(Level(version), Previous) }
+// OfRecords returns the level at which this build runs in a cluster that writes a record version.
+func OfRecords(version uint8) Level { return max(Level(version), Lowest) }

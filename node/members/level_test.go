@@ -37,12 +37,12 @@ func TestSettingsThatNeedALevelPreventJoining(t *testing.T) {
 	n := &Node{cfg: Config{Release: release.Current, Needs: release.Current, Setting: "new-thing"}}
 	n.level.init(release.Previous, time.Now())
 	upgraded := gossip.Member{Name: "e1", Cluster: "c", Release: release.Current}
-	older := gossip.Member{Name: "e2", Cluster: "c", AnyUser: true}
+	older := gossip.Member{Name: "e2", Cluster: "c", Release: release.Previous}
 	if err := n.checkCluster([]gossip.Member{upgraded}); err != nil {
 		t.Errorf("beside upgraded nodes: %v", err)
 	}
 	err := n.checkCluster([]gossip.Member{upgraded, older})
-	if !errors.Is(err, meta.ErrVersion) || !strings.Contains(err.Error(), "new-thing requires release 0.4") {
+	if !errors.Is(err, meta.ErrVersion) || !strings.Contains(err.Error(), "new-thing requires release 0.5") {
 		t.Errorf("beside an older node: %v", err)
 	}
 }

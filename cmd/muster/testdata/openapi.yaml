@@ -4359,7 +4359,7 @@ info:
     identifier: Apache-2.0
     name: Apache-2.0
   title: Muster HTTP API
-  version: 0.4.0
+  version: 0.5.0
 openapi: 3.1.0
 paths:
   /v1/actions:

@@ -2,11 +2,9 @@ package cluster
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 
 	"muster/lab/testkit"
-	"muster/node"
 )
 
 // notes are searchable rooms of the user cat, whose indexes pass between two releases during an upgrade.
@@ -41,14 +39,5 @@ func (n *notes) expectAll(m *testkit.Member, search string) {
 	found := testkit.Call(n.f.T, m.API, "/v1/users/cat/search", search)
 	if got, want := strings.Count(found, "needle"), n.sent*len(n.rooms); got != want {
 		n.f.T.Errorf("%s through %s finds %d of %d messages", search, m.Name, got, want)
-	}
-}
-
-// expectNoFilters requires that a filter is rejected, because a node of the previous release would ignore it.
-func (n *notes) expectNoFilters(m *testkit.Member) {
-	n.f.T.Helper()
-	status, text := n.f.Call(m, node.DevSecret, "/v1/users/cat/search", `{"query":"needle","sender":"ann"}`)
-	if status != http.StatusServiceUnavailable || !strings.Contains(text, "NOT_READY") {
-		n.f.T.Errorf("a filter before the level has risen: %d %.200s", status, text)
 	}
 }

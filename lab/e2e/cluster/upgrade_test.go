@@ -56,8 +56,8 @@ func TestRollingUpgrade(t *testing.T) {
 	replace(n1, "")
 	replace(n3, "")
 	load.awaitMore(300) // at least 15 s, after which the level would have risen but for the old edge node
-	f.awaitReport(n1, "the level is held at 0.3 by e1\n")
-	notes.expectNoFilters(newEdge)
+	f.awaitReport(n1, "the level is held at 0.4 by e1\n")
+	notes.expectAll(newEdge, `{"sender":"cat","limit":100}`) // what 0.4 added works during the upgrade
 	mixedBackup := f.backup(n1)
 	if _, err := restore(t, previous, mixedBackup); err != nil {
 		t.Errorf("%v cannot restore a backup of its level: %v", release.Previous, err)
@@ -77,15 +77,15 @@ func TestRollingUpgrade(t *testing.T) {
 	chat.check(newEdge)
 	notes.expectAll(newEdge, `{"sender":"cat","limit":100}`)
 	f.Eventually("an edge node to learn the level", func() string {
-		if _, metrics := f.Call(newEdge, node.DevSecret, "/metrics", ""); !strings.Contains(metrics, "_level 4\n") {
-			return "muster_cluster_level is not 4"
+		if _, metrics := f.Call(newEdge, node.DevSecret, "/metrics", ""); !strings.Contains(metrics, "_level 5\n") {
+			return "muster_cluster_level is not 5"
 		}
 		return ""
 	})
 
 	f.Eventually("n3 to record the level", func() string {
 		format, err := os.ReadFile(filepath.Join(n3.Data(), "FORMAT"))
-		if !strings.Contains(string(format), "format 4") {
+		if !strings.Contains(string(format), "format 5") {
 			return fmt.Sprint(string(format), err)
 		}
 		return ""
@@ -95,12 +95,8 @@ func TestRollingUpgrade(t *testing.T) {
 	}
 	f.Stop(n3)
 	f.expectExit(n3, previous, "STORE_NEWER")
-	f.expectExit(f.Add("n4", "--data", t.TempDir()), previous, "upgraded to 0.4; install 0.4 on it")
-	late := f.Add("e3", "--role", "edge")
-	late.Binary = previous
-	f.Start(late)
-	late.WaitLine("upgraded to 0.4; install 0.4 on it")
-	f.awaitReport(n1, "e3 is refused: node e3 runs release 0.3")
+	f.expectExit(f.Add("n4", "--data", t.TempDir()), previous, "the cluster has been upgraded to")
+	f.expectExit(f.Add("e3", "--role", "edge"), previous, "the cluster has been upgraded to")
 
 	// The other nodes that a backup lists don't hold back a standalone server.
 	dir, err := restore(t, testkit.Binary(t), mixedBackup)
@@ -108,8 +104,8 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, _, api := testkit.Serve(t, "--data", dir)
-	if doc := testkit.Call(t, api, node.ClusterPath, ""); !strings.Contains(doc, `"level":"0.4"`) {
-		t.Errorf("a restored standalone server is not at level 0.4: %.200s", doc)
+	if doc := testkit.Call(t, api, node.ClusterPath, ""); !strings.Contains(doc, `"level":"0.5"`) {
+		t.Errorf("a restored standalone server is not at level 0.5: %.200s", doc)
 	}
 }
 
@@ -117,7 +113,7 @@ func TestRollingUpgrade(t *testing.T) {
 // nodes are stopped, the cluster starts on this build.
 func TestUpgradeFromOlderReleases(t *testing.T) {
 	t.Parallel()
-	for _, from := range []string{"0.1", "0.2"} {
+	for _, from := range []string{"0.1", "0.2", "0.3"} {
 		t.Run(from, func(t *testing.T) {
 			old := testkit.ReleaseBinary(t, from)
 			f := newFleet(t, "n1", "n2", "n3")
@@ -126,7 +122,7 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
 			f.publish(n1, "before the upgrade")
 
-			refusal := "runs release " + from + ", but 0.4 shares a cluster only with 0.3; install 0.3 on every node"
+			refusal := "runs release " + from + ", but 0.5 shares a cluster only with 0.4; install 0.4 on every node"
 			f.expectExit(f.Add("n4", "--data", t.TempDir()), "", refusal)
 			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
 			f.Stop(n3)
@@ -142,6 +138,7 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.publish(n2, "after the upgrade")
 			f.Start(forgotten)
 			forgotten.WaitLine("node e2 runs release " + from)
+			f.awaitReport(n1, "e2 is refused: node e2 runs release "+from)
 			forgotten.Signal(syscall.SIGTERM)
 			forgotten.Wait() // with an error if it never became ready
 			f.awaitGone(forgotten, n1, n2)
@@ -157,14 +154,14 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 // A standalone server has no node to wait for, so its first start ends the chance of a rollback.
 func TestStandaloneUpgrade(t *testing.T) {
 	t.Parallel()
-	dir := testkit.CopyDir(t, "../compat/testdata/066f4549/data")
+	dir := testkit.CopyDir(t, "../compat/testdata/d44caa8d/data")
 	server, _, _ := testkit.Serve(t, "--data", dir)
 	server.Kill()
-	old := testkit.StartCommand(t, exec.Command(testkit.ReleaseBinary(t, "0.3"), "serve", "--dev", "--data", dir,
+	old := testkit.StartCommand(t, exec.Command(testkit.ReleaseBinary(t, "0.4"), "serve", "--dev", "--data", dir,
 		"--listen", testkit.FreeAddress(t), "--api-listen", testkit.FreeAddress(t)))
 	old.WaitLine("STORE_NEWER")
 	if code := old.Wait(); code != 1 {
-		t.Errorf("0.3 exited with code %d, want 1", code)
+		t.Errorf("0.4 exited with code %d, want 1", code)
 	}
 }
 
