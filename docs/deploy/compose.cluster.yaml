@@ -74,7 +74,8 @@ configs:
           lb_try_duration 5s
           health_uri /readyz
           health_port 8000
-          health_interval 2s
+          health_interval 500ms
+          health_timeout 1s
         }
       }
       :8001 {
@@ -83,7 +84,8 @@ configs:
           lb_try_duration 5s
           health_uri /readyz
           health_port 8000
-          health_interval 2s
+          health_interval 500ms
+          health_timeout 1s
         }
       }
 

@@ -72,7 +72,7 @@ func TestProxies(t *testing.T) {
 	node, _ := m.WaitReady()
 	for name, p := range proxies {
 		t.Run(name, func(t *testing.T) {
-			browser, addr := p.start(t, node)
+			browser, addr := p.start(t, node, "127.0.0.1:"+testkit.FreePort(t), "127.0.0.1:"+testkit.FreePort(t))
 			wait.Until(t, "the proxy to listen", func() bool { return visit(t, browser, addr, "https://"+addr) != 0 })
 			for range 6 {
 				if got := visit(t, browser, addr, "https://"+addr); got != http.StatusSwitchingProtocols {
@@ -141,8 +141,8 @@ func visitWithoutSocket(t *testing.T, browser *http.Client, addr string) {
 	}
 }
 
-// start runs the proxy before a node and returns a client that trusts its certificate, and its address.
-func (p proxy) start(t *testing.T, node string) (browser *http.Client, addr string) {
+// start runs the proxy in front of three nodes and returns a client that trusts its certificate, and its address.
+func (p proxy) start(t *testing.T, nodes ...string) (browser *http.Client, addr string) {
 	dir, addr := t.TempDir(), "127.0.0.1:"+testkit.FreePort(t)
 	site := httptest.NewTLSServer(nil) // has a certificate for 127.0.0.1
 	t.Cleanup(site.Close)
@@ -153,12 +153,7 @@ func (p proxy) start(t *testing.T, node string) (browser *http.Client, addr stri
 	keyPEM := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})
 	certPEM := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: site.Certificate().Raw})
 	text := strings.NewReplacer(slices.Concat(p.here(addr), []string{
-		"10.0.0.1:8000",
-		node,
-		"10.0.0.2:8000",
-		"127.0.0.1:" + testkit.FreePort(t),
-		"10.0.0.3:8000",
-		"127.0.0.1:" + testkit.FreePort(t),
+		"10.0.0.1:8000", nodes[0], "10.0.0.2:8000", nodes[1], "10.0.0.3:8000", nodes[2],
 	})...).Replace(deployFile(t, p.file))
 	text = strings.ReplaceAll(text, "/etc/ssl", dir)
 	for name, content := range map[string][]byte{
