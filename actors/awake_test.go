@@ -54,7 +54,7 @@ func TestSeatsOutliveAnEdge(t *testing.T) {
 		c.pipes[1].Close(true)
 		pass(time.Second)
 		e.enter("ann", room, 3)
-		pass(28 * time.Second)
+		pass(time.Minute + 28*time.Second) // the failure grace, and then the lobby's
 		is(2, 2)
 		pass(2 * time.Second)
 		is(3, 1)

@@ -45,7 +45,7 @@ func TestClockIsSetRight(t *testing.T) {
 				if got := e.code(e.publish("ann", clientID(1), `"hi"`)); got != link.Code_OK {
 					t.Errorf("an id of now: %v", got)
 				}
-				pass(20 * time.Second)
+				pass(65 * time.Second)
 				w.saw("wendy>eve: offline")
 				e.detach("bob", "b1", 2, link.Cause_GONE)
 				pass(4 * time.Second)

@@ -11,6 +11,7 @@ import (
 	"muster/actors/occupancy"
 	"muster/actors/presence"
 	"muster/actors/shard"
+	"muster/internal/release"
 )
 
 // A failing activation takes nobody with it; its edges announce it, watchers see nothing.
@@ -161,7 +162,7 @@ func TestRoomLife(t *testing.T) {
 		f.heard("typing bob→desk")
 
 		c.pipes[1].Close(true) // cid's edge dies
-		pass(16 * time.Second)
+		pass(61 * time.Second)
 		e.heard("desk: + ~ -cid of 2")
 
 		for _, u := range []string{"ann", "bob"} {
@@ -217,7 +218,9 @@ func TestRoomGraceOfSession(t *testing.T) {
 
 // Until the edges have announced who is in a room, nobody is told that it is empty.
 func TestSettlingRoomIsNotEmpty(t *testing.T) {
-	onDisk(t, 2, Config{}, func(c *cluster, d *disk) {
+	unstored := Config{}
+	unstored.Level = func() release.Level { return release.V04 }
+	onDisk(t, 2, unstored, func(c *cluster, d *disk) {
 		e, f := c.edges[0], c.edges[1]
 		e.enter("ann", "desk", 1)
 		pass(4 * time.Second)

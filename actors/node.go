@@ -46,7 +46,7 @@ import (
 
 // Config configures a Node. The zero value of a field selects its default. Callbacks must not block.
 type Config struct {
-	shard.Config // New sets Events, ExpandEvent, Unreachable and AfterDrain
+	shard.Config // New sets Events, ExpandEvent, Unreachable and FailureGrace
 
 	Presence *presence.Config // default: presence.DefaultConfig
 	Room     occupancy.Config
@@ -125,18 +125,27 @@ type Stats struct {
 	Rooms atomic.Int64 // gauge: rooms with occupants
 }
 
+// applyPresenceRules returns the rules of presence, and copies those that shards and rooms share.
+func (c *Config) applyPresenceRules() *presence.Config {
+	rules := cmp.Or(c.Presence, new(presence.DefaultConfig()))
+	if c.Graph != nil {
+		rules = new(*rules)
+		rules.Graph = true
+	}
+	c.Events = rules.Events
+	c.Unreachable = rules.Unreachable
+	c.FailureGrace = rules.GraceNodeLost
+	c.Room.GraceNodeLost = rules.GraceNodeLost
+	return rules
+}
+
 // New returns a node that is not started.
 func New(cfg Config) (_ *Node, err error) {
 	n := &Node{store: cfg.Store}
 	if cfg.RowSince == nil {
 		cfg.RowSince = inventory.Since
 	}
-	rules := cmp.Or(cfg.Presence, new(presence.DefaultConfig()))
-	if cfg.Graph != nil {
-		rules = new(*rules)
-		rules.Graph = true
-	}
-	cfg.Events, cfg.Unreachable, cfg.AfterDrain = rules.Events, rules.Unreachable, rules.PresumeDrain
+	rules := cfg.applyPresenceRules()
 	cfg.ExpandEvent = chathost.ExpandEvent
 
 	stats := &n.stats

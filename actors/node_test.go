@@ -100,7 +100,7 @@ func TestCutAndRedial(t *testing.T) {
 		w.saw("wendy>ann: online", "wendy>bob: online")
 
 		c.pipes[0].Cut()
-		pass(100 * time.Second)
+		pass(45 * time.Second)
 		w.saw()
 		e.detach("bob", "b1", 2, link.Cause_BYE) // unheard
 		c.pipes[0].Dial()
@@ -150,7 +150,7 @@ func TestEdgeDies(t *testing.T) {
 		w.saw("wendy>ann: online", "wendy>bob: online")
 		c.pipes[0].Close(true)
 		f.attach("ann", "a1", 3)
-		pass(14 * time.Second)
+		pass(59 * time.Second)
 		w.saw()
 		pass(2 * time.Second)
 		w.saw("wendy>bob: offline")
@@ -180,9 +180,9 @@ func TestEdgeDiesWithPhones(t *testing.T) {
 		}
 		synctest.Wait()
 		c.pipes[0].Close(true)
-		pass(16 * time.Second)
+		pass(61 * time.Second)
 		w.saw("wendy>bob: offline")
-		pass(100 * time.Second)
+		pass(55 * time.Second)
 		w.saw()
 		pass(5 * time.Second)
 		w.saw("wendy>ann: offline")
@@ -190,7 +190,7 @@ func TestEdgeDiesWithPhones(t *testing.T) {
 }
 
 // An edge whose beats stop is unreachable: nothing is lost, and it is asked to announce
-// when it is back. After two minutes it counts as dead.
+// when it is back. Its users go offline after the failure grace.
 func TestUnreachable(t *testing.T) {
 	inBubble(t, 2, Config{}, func(c *cluster) {
 		e, w := c.edges[0], c.edges[1]
@@ -202,12 +202,12 @@ func TestUnreachable(t *testing.T) {
 		if n := c.node.Stats().Unreachable.Load(); n != 1 {
 			t.Fatalf("%d leases lapsed", n)
 		}
-		pass(100 * time.Second)
+		pass(55 * time.Second)
 		c.pipes[0].Mute(false)
 		pass(time.Minute)
 		w.saw()
 		c.pipes[0].Mute(true)
-		pass(150 * time.Second)
+		pass(75 * time.Second)
 		w.saw("wendy>ann: offline")
 	})
 }

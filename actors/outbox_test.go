@@ -454,7 +454,7 @@ func TestEventsFollowTheMarker(t *testing.T) {
 		}
 		e.drop("a1")
 		d.lose(shard, true)
-		pass(20 * time.Second)
+		pass(65 * time.Second)
 		if got := told(); !slices.Equal(got, []string{"user.online", "user.offline"}) {
 			t.Fatalf("nobody announced ann: %v", got)
 		}

@@ -28,6 +28,8 @@ type commons struct {
 	leads [link.Shards]leading
 	term  [link.Shards]uint64
 	truth *truth // nil: nobody checks yet
+
+	written map[uint32]int64 // the time of each shard's last proposal; nil if new leaders are not told
 }
 
 type leading struct {
@@ -43,7 +45,7 @@ type member struct {
 	late time.Duration        // its clock is so much behind what was committed
 }
 
-func (c *member) Propose(id uint32, term, seq uint64, _ int64, writes []row.Write) error {
+func (c *member) Propose(id uint32, term, seq uint64, at int64, writes []row.Write) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l := &c.leads[id]
@@ -51,6 +53,9 @@ func (c *member) Propose(id uint32, term, seq uint64, _ int64, writes []row.Writ
 		return shard.ErrNotLeader
 	}
 	c.rows[id].Write(writes...)
+	if c.written != nil {
+		c.written[id] = at
+	}
 	l.index++
 	if node := c.node.Load(); node != nil {
 		node.Committed(id, term, seq, l.index)
@@ -96,8 +101,9 @@ func (c *member) open(shard uint32) {
 	c.leads[shard].core = c
 	c.term[shard]++
 	term := c.term[shard]
+	at := max(c.committed(), c.written[shard])
 	c.mu.Unlock()
-	c.node.Load().Opened(shard, term, 1, c.committed())
+	c.node.Load().Opened(shard, term, 1, at)
 }
 
 // process is an edge process: what it holds, and its links to all cores.
@@ -281,7 +287,7 @@ func (p *party) forget(e *process, unseen bool) {
 	e.testEdge.mu.Lock()
 	e.changed = nil
 	for _, s := range e.sessions {
-		p.truth.lostConn(s.User, s.Session, s.Conn, 15*time.Second, e.slow)
+		p.truth.lostConn(s.User, s.Session, s.Conn, time.Minute, e.slow)
 		p.truth.unseen(s.User, s.Session, unseen)
 	}
 	e.testEdge.mu.Unlock()

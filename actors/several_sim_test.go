@@ -285,7 +285,6 @@ func (b *severalBug) in() string {
 var severalBugs = []severalBug{
 	{name: "edge leases never expire", config: func(c *Config) { c.Lease = 24 * time.Hour }},
 	{name: "new leader does not wait for edges", config: func(c *Config) { c.Presence.Settle = 0 }},
-	{name: "unannounced sessions end at once", config: func(c *Config) { c.Presence.Presume = 0 }},
 	{name: "last connection to arrive wins", alter: func(m *link.Up) {
 		if a := m.GetAttach(); a != nil {
 			a.Attempt = 0
@@ -317,7 +316,7 @@ func defects() (all []simtest.Bug) {
 			return play(t, seed, b)
 		})})
 	}
-	return append(all, talkDefects()...)
+	return slices.Concat(all, talkDefects(), graceDefects())
 }
 
 // TestSeveralBugs shows that each broken rule is noticed.

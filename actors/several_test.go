@@ -154,7 +154,7 @@ func TestNodeDies(t *testing.T) {
 		for i := 0; i < 60; i += 6 { // every second one of those that the edge held
 			p.attach(p.edges[0], all[i], "s-"+all[i])
 		}
-		pass(10 * time.Second)
+		pass(55 * time.Second)
 		p.quiet()
 		pass(4 * time.Second)
 		p.exact(append(all, "late"))
@@ -166,7 +166,8 @@ func TestNodeDies(t *testing.T) {
 	})
 }
 
-// An edge's machine is lost: its lease and gossip together end its sessions, neither alone.
+// An edge's machine is lost: its users go offline after the failure grace. Gossip alone ends no session, and nor does a
+// silence that is shorter than the grace.
 func TestEdgeDeath(t *testing.T) {
 	inParty(t, 2, 3, Config{}, func(p *party) {
 		all := crowd(30)
@@ -174,7 +175,7 @@ func TestEdgeDeath(t *testing.T) {
 		hung, lost := p.edges[0], p.edges[1]
 		p.gossip(p.edges[2].id, false) // gossip alone
 		p.hang(hung, true)             // its lease alone
-		pass(100 * time.Second)
+		pass(60 * time.Second)
 		p.hang(hung, false)
 		p.gossip(p.edges[2].id, true)
 		pass(5 * time.Second)
@@ -182,12 +183,12 @@ func TestEdgeDeath(t *testing.T) {
 		p.clearLogs()
 		died := time.Now()
 		p.unplug(lost)
-		pass(15 * time.Second)
+		pass(time.Minute)
 		p.quiet()
 		for p.sums()["online"] > 20 {
 			pass(100 * time.Millisecond)
 		}
-		if took := time.Since(died); took > 21*time.Second {
+		if took := time.Since(died); took > 66*time.Second {
 			t.Fatalf("offline %v after the machine was lost", took)
 		}
 		pass(time.Second)
@@ -203,12 +204,12 @@ func TestEdgeComesBack(t *testing.T) {
 		off := p.edges[0]
 		off.testEdge.mu.Lock()
 		for _, s := range off.sessions {
-			p.truth.lost(s.User, s.Session, 15*time.Second, 0)
+			p.truth.lost(s.User, s.Session, time.Minute, 0)
 		}
 		off.testEdge.mu.Unlock()
 		p.hang(off, true)
 		p.gossip(off.id, false)
-		pass(30 * time.Second)
+		pass(75 * time.Second)
 		if n := p.sums(); n["online"] != 10 {
 			t.Fatalf("%v", n)
 		}
@@ -353,8 +354,7 @@ func TestHandOverAfterGoodbye(t *testing.T) {
 	})
 }
 
-// Who is held by an edge that cannot be heard is there for the leader after next, too, as long as the edge lives and for
-// a whole grace after its death.
+// Who is held by an edge that cannot be heard is there for the leader after next, too, for the failure grace.
 func TestHandOverUnheard(t *testing.T) {
 	for name, there := range map[string]func(p *party, e *process){
 		"alone": func(p *party, e *process) { p.attach(e, "ann", "s-ann") },
@@ -372,13 +372,12 @@ func TestHandOverUnheard(t *testing.T) {
 				there(p, e)
 				pass(3 * time.Second)
 				p.hang(e, true)
+				p.forget(e, true)
 				p.clearLogs()
 				for range 2 {
 					p.hand(shardOf("ann"), p.another(shardOf("ann")))
 				}
-				pass(12 * time.Second)
-				p.unplug(e)
-				pass(14 * time.Second)
+				pass(59 * time.Second)
 				w.saw()
 				pass(time.Minute)
 				w.saw("e1>ann: offline")
@@ -480,7 +479,7 @@ func TestMissedEdgeDies(t *testing.T) {
 		w.saw("wendy>bob: online")
 		p.forget(e, true)
 		p.hang(e, true)
-		pass(25 * time.Second)
+		pass(66 * time.Second)
 		w.saw("wendy>bob: offline")
 	})
 }
@@ -527,7 +526,9 @@ func TestStormOverCores(t *testing.T) {
 		p.edges[1].watch("e1", all...)
 		pass(5 * time.Second)
 		p.clearLogs()
-		p.kill(p.edges[0])
+		for _, u := range all {
+			p.leave(p.edges[0], u, "s-"+u, link.Cause_SILENCE)
+		}
 		pass(55 * time.Second)
 		p.quiet()
 		if n := p.sums(); n["detached"] != 600 {

@@ -10,7 +10,7 @@ import (
 	"muster/actors/presence"
 )
 
-// An edge with 600 users dies: the guard, fed by counts that the node gathers from its
+// 600 users fall silent at once: the guard, fed by counts that the node gathers from its
 // shard actors, keeps them for a minute and lets them go over the next 20 s. Who comes back
 // was never gone.
 func TestStorm(t *testing.T) {
@@ -27,7 +27,10 @@ func TestStorm(t *testing.T) {
 		w.log = nil
 		w.mu.Unlock()
 		pass(2 * time.Second) // the counts go round
-		c.pipes[0].Close(true)
+		for i := range n {
+			u := fmt.Sprintf("u%03d", i)
+			e.detach(u, "s-"+u, uint64(i+1), link.Cause_SILENCE)
+		}
 		pass(2 * time.Second)
 		if s := c.countsBy(w); s["storm"] == 0 || s["detached"] != n {
 			t.Fatalf("counts %v", s)

@@ -107,7 +107,7 @@ func TestTicketFollowsTheSessionsAcrossAFailover(t *testing.T) {
 				t.Error("the ticket was not paused")
 			}
 			want("waitingdisconnected")
-			pass(10 * time.Second)
+			pass(55 * time.Second)
 			want("none")
 		})
 	}

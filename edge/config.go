@@ -34,6 +34,8 @@ type Config struct {
 
 	Level func() release.Level // returns the cluster level [release.Current]
 
+	APIOnly bool // the node's role is to take no clients, so they cannot return to it
+
 	ClientRooms bool // tokens without caps may create persistent rooms and write to them
 	Check       runner.Moderation
 

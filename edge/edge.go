@@ -61,7 +61,8 @@ func New(cfg Config) (*Edge, error) {
 	e.hubs = hub.NewGroup(hub.Config{
 		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
 		Sessions: func() int64 { return e.sessions.Count.Sessions.Load() }, ObserveCall: e.answers.add,
-		Log: cfg.Log, Tracer: cfg.Tracer,
+		Refusing: func() bool { return cfg.APIOnly },
+		Log:      cfg.Log, Tracer: cfg.Tracer,
 	}, conns)
 
 	f := &e.features

@@ -346,7 +346,7 @@ func (n *Node) edgeConfig() edge.Config {
 	return edge.Config{
 		Node: n.cfg.NodeName, Auth: n.verifier, Origins: n.cfg.Origin, Loopback: n.cfg.Dev, Level: n.level,
 		ClientRooms: n.cfg.ClientRooms, PingInterval: n.cfg.Ping, PongTimeout: n.cfg.Pong, IdleAfter: n.cfg.AwayAfter,
-		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge,
+		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge, APIOnly: !n.cfg.isEdge(),
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
 		Files: n.fileStore(), TokenProfiles: n.cfg.TokenProfiles, Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
 	}

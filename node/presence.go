@@ -3,6 +3,7 @@ package node
 import (
 	"math"
 
+	"muster/actors/core"
 	"muster/actors/presence"
 )
 
@@ -11,7 +12,7 @@ func (c *Config) presenceConfig() (*presence.Config, error) {
 	p := presence.DefaultConfig()
 	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain,
 		c.GraceInactive
-	p.GraceNodeLost = c.GraceSilence
+	p.GraceNodeLost = max(core.FailureGrace(c.Ping), c.GraceSilence)
 	if !c.StormGuard {
 		p.StormFloor = math.MaxUint64
 	}

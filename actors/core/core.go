@@ -75,17 +75,20 @@ const (
 	NoCause  Cause = iota
 	Bye            // a goodbye, or close code 1000
 	Gone           // close code 1001, or TCP closed without a goodbye
-	Silence        // no response to a ping, too slow, rate limited or cut off
+	Silence        // no response to a ping, too slow or rate limited
 	Drain          // the edge node is draining
 	Kicked         // ended by the backend or another device
 	Revoked        // its token was revoked
-	NodeLost       // its edge node died
+	NodeLost       // a failure of Muster: its edge node died, was cut off or could not serve it
 	Replaced       // a newer connection of the session took over
 	Expired        // its token expired
 )
 
 // Goodbye reports whether the session ends together with its connection, and cannot be resumed.
 func (c Cause) Goodbye() bool { return c == Bye || c == Kicked || c == Revoked }
+
+// Interrupts reports whether Muster itself ended the connection, so that the client is expected back.
+func (c Cause) Interrupts() bool { return c == NodeLost || c == Drain }
 
 // Reason is the explanation that others see when a user goes offline or leaves a room.
 type Reason uint8

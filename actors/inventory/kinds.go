@@ -244,6 +244,9 @@ var Kinds = []*Kind{
 	{Name: "ticket", Place: durable(seating.QueueKind, 'Q'), Value: &match.Entry{}, Erasure: ByActor,
 		Names: "users user owner disconnected playing", Export: "users"},
 
+	{Name: "occupant", Place: durable(row.PlacesKind, row.OfPlace), Value: &link.StoredPlace{}, Erasure: ByActor,
+		Names: "user", Since: release.V05},
+
 	// A channel of the Pusher protocol. An erasure drops the cached events in whose text the user's ID occurs.
 	{Name: "channel cache", Place: durable("channel", 'c'), Value: &link.ChannelEvent{}, Erasure: ByActor,
 		Names: "user user_id", JSON: "data"},

@@ -1148,6 +1148,7 @@ type Beat struct {
 	// From an edge node.
 	Sessions uint64 `protobuf:"varint,4,opt,name=sessions,proto3" json:"sessions,omitempty"`
 	Draining bool   `protobuf:"varint,5,opt,name=draining,proto3" json:"draining,omitempty"`
+	Refusing bool   `protobuf:"varint,10,opt,name=refusing,proto3" json:"refusing,omitempty"` // it accepts no clients, because of its role or a failure
 	// From a core node: the shards that it leads with their terms, and the cluster-wide counts for the storm guard.
 	Shards        []uint32 `protobuf:"varint,6,rep,packed,name=shards,proto3" json:"shards,omitempty"`
 	Terms         []uint64 `protobuf:"varint,7,rep,packed,name=terms,proto3" json:"terms,omitempty"`
@@ -1218,6 +1219,13 @@ func (x *Beat) GetSessions() uint64 {
 func (x *Beat) GetDraining() bool {
 	if x != nil {
 		return x.Draining
+	}
+	return false
+}
+
+func (x *Beat) GetRefusing() bool {
+	if x != nil {
+		return x.Refusing
 	}
 	return false
 }
@@ -4547,6 +4555,7 @@ type HandedPlace struct {
 	Incarnation   uint64                 `protobuf:"varint,3,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
 	Reason        uint32                 `protobuf:"varint,4,opt,name=reason,proto3" json:"reason,omitempty"`               // the reason to report when its grace period ends
 	LeftMs        int64                  `protobuf:"varint,5,opt,name=left_ms,json=leftMs,proto3" json:"left_ms,omitempty"` // the rest of its grace period
+	Interrupted   bool                   `protobuf:"varint,6,opt,name=interrupted,proto3" json:"interrupted,omitempty"`     // Muster itself has ended the connection
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4616,6 +4625,66 @@ func (x *HandedPlace) GetLeftMs() int64 {
 	return 0
 }
 
+func (x *HandedPlace) GetInterrupted() bool {
+	if x != nil {
+		return x.Interrupted
+	}
+	return false
+}
+
+// StoredPlace is the row of a session's place in a room.
+type StoredPlace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Place         *HandedPlace           `protobuf:"bytes,1,opt,name=place,proto3" json:"place,omitempty"`            // left_ms is as of the write, and 0 for a place that has a connection
+	Generation    uint64                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // of the shard
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StoredPlace) Reset() {
+	*x = StoredPlace{}
+	mi := &file_actors_link_link_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StoredPlace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StoredPlace) ProtoMessage() {}
+
+func (x *StoredPlace) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StoredPlace.ProtoReflect.Descriptor instead.
+func (*StoredPlace) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *StoredPlace) GetPlace() *HandedPlace {
+	if x != nil {
+		return x.Place
+	}
+	return nil
+}
+
+func (x *StoredPlace) GetGeneration() uint64 {
+	if x != nil {
+		return x.Generation
+	}
+	return 0
+}
+
 type Claim struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4634,7 +4703,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4646,7 +4715,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[36]
+	mi := &file_actors_link_link_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4659,7 +4728,7 @@ func (x *Claim) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Claim.ProtoReflect.Descriptor instead.
 func (*Claim) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{36}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Claim) GetId() string {
@@ -4743,7 +4812,7 @@ type Rule struct {
 
 func (x *Rule) Reset() {
 	*x = Rule{}
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4755,7 +4824,7 @@ func (x *Rule) String() string {
 func (*Rule) ProtoMessage() {}
 
 func (x *Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[37]
+	mi := &file_actors_link_link_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4768,7 +4837,7 @@ func (x *Rule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rule.ProtoReflect.Descriptor instead.
 func (*Rule) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{37}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Rule) GetField() uint32 {
@@ -4803,7 +4872,7 @@ type Grant struct {
 
 func (x *Grant) Reset() {
 	*x = Grant{}
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4815,7 +4884,7 @@ func (x *Grant) String() string {
 func (*Grant) ProtoMessage() {}
 
 func (x *Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[38]
+	mi := &file_actors_link_link_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4828,7 +4897,7 @@ func (x *Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grant.ProtoReflect.Descriptor instead.
 func (*Grant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{38}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Grant) GetTo() string {
@@ -4862,7 +4931,7 @@ type Audience struct {
 
 func (x *Audience) Reset() {
 	*x = Audience{}
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4874,7 +4943,7 @@ func (x *Audience) String() string {
 func (*Audience) ProtoMessage() {}
 
 func (x *Audience) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[39]
+	mi := &file_actors_link_link_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4887,7 +4956,7 @@ func (x *Audience) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Audience.ProtoReflect.Descriptor instead.
 func (*Audience) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{39}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Audience) GetRules() []*Rule {
@@ -4920,7 +4989,7 @@ type Relations struct {
 
 func (x *Relations) Reset() {
 	*x = Relations{}
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4932,7 +5001,7 @@ func (x *Relations) String() string {
 func (*Relations) ProtoMessage() {}
 
 func (x *Relations) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[40]
+	mi := &file_actors_link_link_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4945,7 +5014,7 @@ func (x *Relations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relations.ProtoReflect.Descriptor instead.
 func (*Relations) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{40}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Relations) GetContactsAdd() []string {
@@ -5009,7 +5078,7 @@ type Kick struct {
 
 func (x *Kick) Reset() {
 	*x = Kick{}
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5021,7 +5090,7 @@ func (x *Kick) String() string {
 func (*Kick) ProtoMessage() {}
 
 func (x *Kick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[41]
+	mi := &file_actors_link_link_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5034,7 +5103,7 @@ func (x *Kick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Kick.ProtoReflect.Descriptor instead.
 func (*Kick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{41}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Kick) GetDevice() string {
@@ -5076,7 +5145,7 @@ type Revoke struct {
 
 func (x *Revoke) Reset() {
 	*x = Revoke{}
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5088,7 +5157,7 @@ func (x *Revoke) String() string {
 func (*Revoke) ProtoMessage() {}
 
 func (x *Revoke) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[42]
+	mi := &file_actors_link_link_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5101,7 +5170,7 @@ func (x *Revoke) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoke.ProtoReflect.Descriptor instead.
 func (*Revoke) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{42}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Revoke) GetBefore() int64 {
@@ -5136,7 +5205,7 @@ type Restrict struct {
 
 func (x *Restrict) Reset() {
 	*x = Restrict{}
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5148,7 +5217,7 @@ func (x *Restrict) String() string {
 func (*Restrict) ProtoMessage() {}
 
 func (x *Restrict) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[43]
+	mi := &file_actors_link_link_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5161,7 +5230,7 @@ func (x *Restrict) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Restrict.ProtoReflect.Descriptor instead.
 func (*Restrict) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{43}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Restrict) GetBannedUntil() int64 {
@@ -5190,7 +5259,7 @@ type Standing struct {
 
 func (x *Standing) Reset() {
 	*x = Standing{}
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5202,7 +5271,7 @@ func (x *Standing) String() string {
 func (*Standing) ProtoMessage() {}
 
 func (x *Standing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[44]
+	mi := &file_actors_link_link_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5215,7 +5284,7 @@ func (x *Standing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Standing.ProtoReflect.Descriptor instead.
 func (*Standing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{44}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Standing) GetBannedUntil() int64 {
@@ -5254,7 +5323,7 @@ type Interest struct {
 
 func (x *Interest) Reset() {
 	*x = Interest{}
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5266,7 +5335,7 @@ func (x *Interest) String() string {
 func (*Interest) ProtoMessage() {}
 
 func (x *Interest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[45]
+	mi := &file_actors_link_link_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5279,7 +5348,7 @@ func (x *Interest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interest.ProtoReflect.Descriptor instead.
 func (*Interest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{45}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Interest) GetCall() uint64 {
@@ -5339,7 +5408,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5351,7 +5420,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[46]
+	mi := &file_actors_link_link_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5364,7 +5433,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{46}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Query) GetCall() uint64 {
@@ -5419,7 +5488,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5431,7 +5500,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[47]
+	mi := &file_actors_link_link_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5444,7 +5513,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{47}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Device) GetClass() uint32 {
@@ -5481,7 +5550,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5493,7 +5562,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[48]
+	mi := &file_actors_link_link_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5506,7 +5575,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{48}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *View) GetMask() uint32 {
@@ -5600,7 +5669,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5612,7 +5681,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[49]
+	mi := &file_actors_link_link_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5625,7 +5694,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{49}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Row) GetUser() string {
@@ -5675,7 +5744,7 @@ type Views struct {
 
 func (x *Views) Reset() {
 	*x = Views{}
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5687,7 +5756,7 @@ func (x *Views) String() string {
 func (*Views) ProtoMessage() {}
 
 func (x *Views) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[50]
+	mi := &file_actors_link_link_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5700,7 +5769,7 @@ func (x *Views) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Views.ProtoReflect.Descriptor instead.
 func (*Views) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{50}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Views) GetCall() uint64 {
@@ -5746,7 +5815,7 @@ type Change struct {
 
 func (x *Change) Reset() {
 	*x = Change{}
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5758,7 +5827,7 @@ func (x *Change) String() string {
 func (*Change) ProtoMessage() {}
 
 func (x *Change) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[51]
+	mi := &file_actors_link_link_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5771,7 +5840,7 @@ func (x *Change) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Change.ProtoReflect.Descriptor instead.
 func (*Change) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{51}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Change) GetApp() string {
@@ -5824,7 +5893,7 @@ type Remask struct {
 
 func (x *Remask) Reset() {
 	*x = Remask{}
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5836,7 +5905,7 @@ func (x *Remask) String() string {
 func (*Remask) ProtoMessage() {}
 
 func (x *Remask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[52]
+	mi := &file_actors_link_link_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5849,7 +5918,7 @@ func (x *Remask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remask.ProtoReflect.Descriptor instead.
 func (*Remask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{52}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Remask) GetApp() string {
@@ -5914,7 +5983,7 @@ type SelfView struct {
 
 func (x *SelfView) Reset() {
 	*x = SelfView{}
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5926,7 +5995,7 @@ func (x *SelfView) String() string {
 func (*SelfView) ProtoMessage() {}
 
 func (x *SelfView) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[53]
+	mi := &file_actors_link_link_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5939,7 +6008,7 @@ func (x *SelfView) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SelfView.ProtoReflect.Descriptor instead.
 func (*SelfView) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{53}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SelfView) GetApp() string {
@@ -6032,7 +6101,7 @@ type Resight struct {
 
 func (x *Resight) Reset() {
 	*x = Resight{}
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6044,7 +6113,7 @@ func (x *Resight) String() string {
 func (*Resight) ProtoMessage() {}
 
 func (x *Resight) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[54]
+	mi := &file_actors_link_link_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6057,7 +6126,7 @@ func (x *Resight) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resight.ProtoReflect.Descriptor instead.
 func (*Resight) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{54}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Resight) GetApp() string {
@@ -6103,7 +6172,7 @@ type Typing struct {
 
 func (x *Typing) Reset() {
 	*x = Typing{}
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6115,7 +6184,7 @@ func (x *Typing) String() string {
 func (*Typing) ProtoMessage() {}
 
 func (x *Typing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[55]
+	mi := &file_actors_link_link_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6128,7 +6197,7 @@ func (x *Typing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typing.ProtoReflect.Descriptor instead.
 func (*Typing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{55}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Typing) GetApp() string {
@@ -6194,7 +6263,7 @@ type TypingOut struct {
 
 func (x *TypingOut) Reset() {
 	*x = TypingOut{}
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6206,7 +6275,7 @@ func (x *TypingOut) String() string {
 func (*TypingOut) ProtoMessage() {}
 
 func (x *TypingOut) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[56]
+	mi := &file_actors_link_link_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6219,7 +6288,7 @@ func (x *TypingOut) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingOut.ProtoReflect.Descriptor instead.
 func (*TypingOut) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{56}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *TypingOut) GetApp() string {
@@ -6277,7 +6346,7 @@ type CloseConn struct {
 
 func (x *CloseConn) Reset() {
 	*x = CloseConn{}
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6289,7 +6358,7 @@ func (x *CloseConn) String() string {
 func (*CloseConn) ProtoMessage() {}
 
 func (x *CloseConn) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[57]
+	mi := &file_actors_link_link_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6302,7 +6371,7 @@ func (x *CloseConn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseConn.ProtoReflect.Descriptor instead.
 func (*CloseConn) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{57}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *CloseConn) GetApp() string {
@@ -6361,7 +6430,7 @@ type Announce struct {
 
 func (x *Announce) Reset() {
 	*x = Announce{}
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6373,7 +6442,7 @@ func (x *Announce) String() string {
 func (*Announce) ProtoMessage() {}
 
 func (x *Announce) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[58]
+	mi := &file_actors_link_link_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6386,7 +6455,7 @@ func (x *Announce) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Announce.ProtoReflect.Descriptor instead.
 func (*Announce) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{58}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Announce) GetId() uint64 {
@@ -6481,7 +6550,7 @@ type Watched struct {
 
 func (x *Watched) Reset() {
 	*x = Watched{}
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6493,7 +6562,7 @@ func (x *Watched) String() string {
 func (*Watched) ProtoMessage() {}
 
 func (x *Watched) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[59]
+	mi := &file_actors_link_link_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6506,7 +6575,7 @@ func (x *Watched) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Watched.ProtoReflect.Descriptor instead.
 func (*Watched) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{59}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Watched) GetApp() string {
@@ -6555,7 +6624,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6567,7 +6636,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[60]
+	mi := &file_actors_link_link_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6580,7 +6649,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{60}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Seen) GetApp() string {
@@ -6608,7 +6677,7 @@ type AnnounceAgain struct {
 
 func (x *AnnounceAgain) Reset() {
 	*x = AnnounceAgain{}
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6620,7 +6689,7 @@ func (x *AnnounceAgain) String() string {
 func (*AnnounceAgain) ProtoMessage() {}
 
 func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[61]
+	mi := &file_actors_link_link_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6633,7 +6702,7 @@ func (x *AnnounceAgain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnnounceAgain.ProtoReflect.Descriptor instead.
 func (*AnnounceAgain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{61}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *AnnounceAgain) GetApp() string {
@@ -6675,7 +6744,7 @@ type RoomCommand struct {
 
 func (x *RoomCommand) Reset() {
 	*x = RoomCommand{}
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6687,7 +6756,7 @@ func (x *RoomCommand) String() string {
 func (*RoomCommand) ProtoMessage() {}
 
 func (x *RoomCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[62]
+	mi := &file_actors_link_link_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6700,7 +6769,7 @@ func (x *RoomCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomCommand.ProtoReflect.Descriptor instead.
 func (*RoomCommand) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{62}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RoomCommand) GetCall() uint64 {
@@ -6855,7 +6924,7 @@ type SessionGrace struct {
 
 func (x *SessionGrace) Reset() {
 	*x = SessionGrace{}
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6867,7 +6936,7 @@ func (x *SessionGrace) String() string {
 func (*SessionGrace) ProtoMessage() {}
 
 func (x *SessionGrace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[63]
+	mi := &file_actors_link_link_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6880,7 +6949,7 @@ func (x *SessionGrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionGrace.ProtoReflect.Descriptor instead.
 func (*SessionGrace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{63}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *SessionGrace) GetClass() uint32 {
@@ -6918,7 +6987,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6930,7 +6999,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6943,7 +7012,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RoomEnter) GetOccupy() bool {
@@ -7008,7 +7077,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7020,7 +7089,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7033,7 +7102,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7129,7 +7198,7 @@ type RoomReply struct {
 
 func (x *RoomReply) Reset() {
 	*x = RoomReply{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7141,7 +7210,7 @@ func (x *RoomReply) String() string {
 func (*RoomReply) ProtoMessage() {}
 
 func (x *RoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7154,7 +7223,7 @@ func (x *RoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomReply.ProtoReflect.Descriptor instead.
 func (*RoomReply) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RoomReply) GetCall() uint64 {
@@ -7281,7 +7350,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7293,7 +7362,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7306,7 +7375,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RoomChange) GetApp() string {
@@ -7391,7 +7460,7 @@ type RoomEntries struct {
 
 func (x *RoomEntries) Reset() {
 	*x = RoomEntries{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7403,7 +7472,7 @@ func (x *RoomEntries) String() string {
 func (*RoomEntries) ProtoMessage() {}
 
 func (x *RoomEntries) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7416,7 +7485,7 @@ func (x *RoomEntries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEntries.ProtoReflect.Descriptor instead.
 func (*RoomEntries) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RoomEntries) GetApp() string {
@@ -7503,7 +7572,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7515,7 +7584,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7528,7 +7597,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Follow) GetCall() uint64 {
@@ -7581,7 +7650,7 @@ type Following struct {
 
 func (x *Following) Reset() {
 	*x = Following{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7593,7 +7662,7 @@ func (x *Following) String() string {
 func (*Following) ProtoMessage() {}
 
 func (x *Following) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7606,7 +7675,7 @@ func (x *Following) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Following.ProtoReflect.Descriptor instead.
 func (*Following) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Following) GetCall() uint64 {
@@ -7665,7 +7734,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7677,7 +7746,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7690,7 +7759,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Admission) GetApp() string {
@@ -7731,7 +7800,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7743,7 +7812,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7756,7 +7825,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -7777,7 +7846,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7789,7 +7858,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7802,7 +7871,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ProfileChange) GetApp() string {
@@ -7830,7 +7899,7 @@ type TokenProfile struct {
 
 func (x *TokenProfile) Reset() {
 	*x = TokenProfile{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7842,7 +7911,7 @@ func (x *TokenProfile) String() string {
 func (*TokenProfile) ProtoMessage() {}
 
 func (x *TokenProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7855,7 +7924,7 @@ func (x *TokenProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenProfile.ProtoReflect.Descriptor instead.
 func (*TokenProfile) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *TokenProfile) GetProfile() *wire.Profile {
@@ -7885,7 +7954,7 @@ type ProfileLookup struct {
 
 func (x *ProfileLookup) Reset() {
 	*x = ProfileLookup{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7897,7 +7966,7 @@ func (x *ProfileLookup) String() string {
 func (*ProfileLookup) ProtoMessage() {}
 
 func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7910,7 +7979,7 @@ func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileLookup.ProtoReflect.Descriptor instead.
 func (*ProfileLookup) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ProfileLookup) GetSource() uint32 {
@@ -7953,7 +8022,7 @@ type ShownUsers struct {
 
 func (x *ShownUsers) Reset() {
 	*x = ShownUsers{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7965,7 +8034,7 @@ func (x *ShownUsers) String() string {
 func (*ShownUsers) ProtoMessage() {}
 
 func (x *ShownUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7978,7 +8047,7 @@ func (x *ShownUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShownUsers.ProtoReflect.Descriptor instead.
 func (*ShownUsers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ShownUsers) GetViewer() string {
@@ -8014,7 +8083,7 @@ type EphemeralCast struct {
 
 func (x *EphemeralCast) Reset() {
 	*x = EphemeralCast{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8026,7 +8095,7 @@ func (x *EphemeralCast) String() string {
 func (*EphemeralCast) ProtoMessage() {}
 
 func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8039,7 +8108,7 @@ func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EphemeralCast.ProtoReflect.Descriptor instead.
 func (*EphemeralCast) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *EphemeralCast) GetApp() string {
@@ -8075,7 +8144,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8087,7 +8156,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8100,7 +8169,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -8132,7 +8201,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8144,7 +8213,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8157,7 +8226,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -8214,7 +8283,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8226,7 +8295,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8239,7 +8308,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Listing) GetApp() string {
@@ -8289,7 +8358,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8301,7 +8370,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8314,7 +8383,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Find) GetUser() string {
@@ -8429,7 +8498,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8441,7 +8510,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8454,7 +8523,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -8496,7 +8565,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8508,7 +8577,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8521,7 +8590,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Found) GetRoom() string {
@@ -8561,7 +8630,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8573,7 +8642,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8586,7 +8655,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -8650,7 +8719,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8662,7 +8731,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8675,7 +8744,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -8711,7 +8780,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8723,7 +8792,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8736,7 +8805,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *Channel) GetRoom() string {
@@ -8819,7 +8888,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8831,7 +8900,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8844,7 +8913,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -9445,7 +9514,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9457,7 +9526,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9470,7 +9539,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -9501,7 +9570,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9513,7 +9582,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9526,7 +9595,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -9563,7 +9632,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9575,7 +9644,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9588,7 +9657,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -9637,7 +9706,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9649,7 +9718,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9662,7 +9731,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Relay) GetEdge() string {
@@ -9750,7 +9819,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9762,7 +9831,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9775,7 +9844,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Post) GetApp() string {
@@ -9831,7 +9900,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9843,7 +9912,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9856,7 +9925,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -9888,7 +9957,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9900,7 +9969,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9913,7 +9982,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Counted) GetApp() string {
@@ -9978,7 +10047,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9990,7 +10059,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10003,7 +10072,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10047,7 +10116,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10059,7 +10128,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10072,7 +10141,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10108,7 +10177,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10120,7 +10189,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10133,7 +10202,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -10168,7 +10237,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10180,7 +10249,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10262,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Erased) GetUser() string {
@@ -10223,7 +10292,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10235,7 +10304,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10248,7 +10317,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Removal) GetUser() string {
@@ -10283,7 +10352,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10295,7 +10364,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10308,7 +10377,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -10337,7 +10406,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10349,7 +10418,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10362,7 +10431,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *PushTest) GetUser() string {
@@ -10389,7 +10458,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10401,7 +10470,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10414,7 +10483,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -10434,7 +10503,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10446,7 +10515,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10459,7 +10528,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -10488,7 +10557,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10500,7 +10569,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10513,7 +10582,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -10550,7 +10619,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10562,7 +10631,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10575,7 +10644,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Consent) GetBy() string {
@@ -10611,7 +10680,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10623,7 +10692,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10636,7 +10705,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Party) GetRoom() string {
@@ -10671,7 +10740,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10683,7 +10752,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10696,7 +10765,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Companion) GetUser() string {
@@ -10732,7 +10801,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10744,7 +10813,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10757,7 +10826,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Naming) GetUser() string {
@@ -10786,7 +10855,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10798,7 +10867,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10811,7 +10880,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -10846,7 +10915,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10858,7 +10927,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10871,7 +10940,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -10906,7 +10975,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10918,7 +10987,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10931,7 +11000,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -10966,7 +11035,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10978,7 +11047,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10991,7 +11060,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11026,7 +11095,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11038,7 +11107,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11051,7 +11120,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -11128,7 +11197,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11140,7 +11209,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11153,7 +11222,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -11187,7 +11256,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11199,7 +11268,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11212,7 +11281,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *Explain) GetUser() string {
@@ -11272,7 +11341,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11284,7 +11353,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11297,7 +11366,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -11559,7 +11628,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11571,7 +11640,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11584,7 +11653,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Export) GetRoom() string {
@@ -11687,13 +11756,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04body\";\n" +
 	"\x05Trace\x12\x19\n" +
 	"\btrace_id\x18\x01 \x01(\fR\atraceId\x12\x17\n" +
-	"\aspan_id\x18\x02 \x01(\fR\x06spanId\"\xf6\x01\n" +
+	"\aspan_id\x18\x02 \x01(\fR\x06spanId\"\x92\x02\n" +
 	"\x04Beat\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\x04R\x05epoch\x12\x12\n" +
 	"\x04sent\x18\x02 \x01(\x04R\x04sent\x12\x1a\n" +
 	"\breceived\x18\x03 \x01(\x04R\breceived\x12\x1a\n" +
 	"\bsessions\x18\x04 \x01(\x04R\bsessions\x12\x1a\n" +
-	"\bdraining\x18\x05 \x01(\bR\bdraining\x12\x16\n" +
+	"\bdraining\x18\x05 \x01(\bR\bdraining\x12\x1a\n" +
+	"\brefusing\x18\n" +
+	" \x01(\bR\brefusing\x12\x16\n" +
 	"\x06shards\x18\x06 \x03(\rR\x06shards\x12\x14\n" +
 	"\x05terms\x18\a \x03(\x04R\x05terms\x12!\n" +
 	"\fall_sessions\x18\b \x01(\x04R\vallSessions\x12\x1f\n" +
@@ -11997,13 +12068,19 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\vincarnation\x18\x03 \x01(\x04R\vincarnation\x12(\n" +
 	"\x05cause\x18\x04 \x01(\x0e2\x12.muster.link.CauseR\x05cause\x12\x15\n" +
 	"\x06ago_ms\x18\x05 \x01(\x03R\x05agoMs\x12\x17\n" +
-	"\aleft_ms\x18\x06 \x01(\x03R\x06leftMs\"\xa4\x01\n" +
+	"\aleft_ms\x18\x06 \x01(\x03R\x06leftMs\"\xc6\x01\n" +
 	"\vHandedPlace\x12.\n" +
 	"\x05enter\x18\x01 \x01(\v2\x18.muster.link.RoomCommandR\x05enter\x12\x12\n" +
 	"\x04edge\x18\x02 \x01(\tR\x04edge\x12 \n" +
 	"\vincarnation\x18\x03 \x01(\x04R\vincarnation\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\rR\x06reason\x12\x17\n" +
-	"\aleft_ms\x18\x05 \x01(\x03R\x06leftMs\"\xf2\x01\n" +
+	"\aleft_ms\x18\x05 \x01(\x03R\x06leftMs\x12 \n" +
+	"\vinterrupted\x18\x06 \x01(\bR\vinterrupted\"]\n" +
+	"\vStoredPlace\x12.\n" +
+	"\x05place\x18\x01 \x01(\v2\x18.muster.link.HandedPlaceR\x05place\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x02 \x01(\x04R\n" +
+	"generation\"\xf2\x01\n" +
 	"\x05Claim\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06source\x18\x02 \x01(\tR\x06source\x12\x14\n" +
@@ -12625,7 +12702,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 119)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -12665,106 +12742,107 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*HandedUser)(nil),            // 35: muster.link.HandedUser
 	(*HandedSession)(nil),         // 36: muster.link.HandedSession
 	(*HandedPlace)(nil),           // 37: muster.link.HandedPlace
-	(*Claim)(nil),                 // 38: muster.link.Claim
-	(*Rule)(nil),                  // 39: muster.link.Rule
-	(*Grant)(nil),                 // 40: muster.link.Grant
-	(*Audience)(nil),              // 41: muster.link.Audience
-	(*Relations)(nil),             // 42: muster.link.Relations
-	(*Kick)(nil),                  // 43: muster.link.Kick
-	(*Revoke)(nil),                // 44: muster.link.Revoke
-	(*Restrict)(nil),              // 45: muster.link.Restrict
-	(*Standing)(nil),              // 46: muster.link.Standing
-	(*Interest)(nil),              // 47: muster.link.Interest
-	(*Query)(nil),                 // 48: muster.link.Query
-	(*Device)(nil),                // 49: muster.link.Device
-	(*View)(nil),                  // 50: muster.link.View
-	(*Row)(nil),                   // 51: muster.link.Row
-	(*Views)(nil),                 // 52: muster.link.Views
-	(*Change)(nil),                // 53: muster.link.Change
-	(*Remask)(nil),                // 54: muster.link.Remask
-	(*SelfView)(nil),              // 55: muster.link.SelfView
-	(*Resight)(nil),               // 56: muster.link.Resight
-	(*Typing)(nil),                // 57: muster.link.Typing
-	(*TypingOut)(nil),             // 58: muster.link.TypingOut
-	(*CloseConn)(nil),             // 59: muster.link.CloseConn
-	(*Announce)(nil),              // 60: muster.link.Announce
-	(*Watched)(nil),               // 61: muster.link.Watched
-	(*Seen)(nil),                  // 62: muster.link.Seen
-	(*AnnounceAgain)(nil),         // 63: muster.link.AnnounceAgain
-	(*RoomCommand)(nil),           // 64: muster.link.RoomCommand
-	(*SessionGrace)(nil),          // 65: muster.link.SessionGrace
-	(*RoomEnter)(nil),             // 66: muster.link.RoomEnter
-	(*Occupant)(nil),              // 67: muster.link.Occupant
-	(*RoomReply)(nil),             // 68: muster.link.RoomReply
-	(*RoomChange)(nil),            // 69: muster.link.RoomChange
-	(*RoomEntries)(nil),           // 70: muster.link.RoomEntries
-	(*Follow)(nil),                // 71: muster.link.Follow
-	(*Following)(nil),             // 72: muster.link.Following
-	(*Admission)(nil),             // 73: muster.link.Admission
-	(*ProfilesQuery)(nil),         // 74: muster.link.ProfilesQuery
-	(*ProfileChange)(nil),         // 75: muster.link.ProfileChange
-	(*TokenProfile)(nil),          // 76: muster.link.TokenProfile
-	(*ProfileLookup)(nil),         // 77: muster.link.ProfileLookup
-	(*ShownUsers)(nil),            // 78: muster.link.ShownUsers
-	(*EphemeralCast)(nil),         // 79: muster.link.EphemeralCast
-	(*ListWanted)(nil),            // 80: muster.link.ListWanted
-	(*Listed)(nil),                // 81: muster.link.Listed
-	(*Listing)(nil),               // 82: muster.link.Listing
-	(*Find)(nil),                  // 83: muster.link.Find
-	(*Quick)(nil),                 // 84: muster.link.Quick
-	(*Found)(nil),                 // 85: muster.link.Found
-	(*ChannelEvent)(nil),          // 86: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),          // 87: muster.link.ChannelQuery
-	(*Channel)(nil),               // 88: muster.link.Channel
-	(*Ask)(nil),                   // 89: muster.link.Ask
-	(*GamesQuery)(nil),            // 90: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 91: muster.link.RoomQuery
-	(*Uploads)(nil),               // 92: muster.link.Uploads
-	(*Relay)(nil),                 // 93: muster.link.Relay
-	(*Post)(nil),                  // 94: muster.link.Post
-	(*Census)(nil),                // 95: muster.link.Census
-	(*Counted)(nil),               // 96: muster.link.Counted
-	(*Bearer)(nil),                // 97: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 98: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 99: muster.link.Evidence
-	(*Erased)(nil),                // 100: muster.link.Erased
-	(*Removal)(nil),               // 101: muster.link.Removal
-	(*Settle)(nil),                // 102: muster.link.Settle
-	(*PushTest)(nil),              // 103: muster.link.PushTest
-	(*Vapid)(nil),                 // 104: muster.link.Vapid
-	(*VapidKey)(nil),              // 105: muster.link.VapidKey
-	(*Viewers)(nil),               // 106: muster.link.Viewers
-	(*Consent)(nil),               // 107: muster.link.Consent
-	(*Party)(nil),                 // 108: muster.link.Party
-	(*Companion)(nil),             // 109: muster.link.Companion
-	(*Naming)(nil),                // 110: muster.link.Naming
-	(*Sights)(nil),                // 111: muster.link.Sights
-	(*ContactsPage)(nil),          // 112: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 113: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 114: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 115: muster.link.Event
-	(*OnlinePage)(nil),            // 116: muster.link.OnlinePage
-	(*Explain)(nil),               // 117: muster.link.Explain
-	(*Answer)(nil),                // 118: muster.link.Answer
-	(*Export)(nil),                // 119: muster.link.Export
-	nil,                           // 120: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 121: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 122: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 123: muster.v1.Reply
-	(*wire.Push)(nil),             // 124: muster.v1.Push
-	(*wire.Profile)(nil),          // 125: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 126: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 127: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 128: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 129: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 130: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 131: muster.v1.RoomList
-	(*wire.Report)(nil),           // 132: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 133: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 134: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 135: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 136: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 137: muster.v1.RoomSummary
+	(*StoredPlace)(nil),           // 38: muster.link.StoredPlace
+	(*Claim)(nil),                 // 39: muster.link.Claim
+	(*Rule)(nil),                  // 40: muster.link.Rule
+	(*Grant)(nil),                 // 41: muster.link.Grant
+	(*Audience)(nil),              // 42: muster.link.Audience
+	(*Relations)(nil),             // 43: muster.link.Relations
+	(*Kick)(nil),                  // 44: muster.link.Kick
+	(*Revoke)(nil),                // 45: muster.link.Revoke
+	(*Restrict)(nil),              // 46: muster.link.Restrict
+	(*Standing)(nil),              // 47: muster.link.Standing
+	(*Interest)(nil),              // 48: muster.link.Interest
+	(*Query)(nil),                 // 49: muster.link.Query
+	(*Device)(nil),                // 50: muster.link.Device
+	(*View)(nil),                  // 51: muster.link.View
+	(*Row)(nil),                   // 52: muster.link.Row
+	(*Views)(nil),                 // 53: muster.link.Views
+	(*Change)(nil),                // 54: muster.link.Change
+	(*Remask)(nil),                // 55: muster.link.Remask
+	(*SelfView)(nil),              // 56: muster.link.SelfView
+	(*Resight)(nil),               // 57: muster.link.Resight
+	(*Typing)(nil),                // 58: muster.link.Typing
+	(*TypingOut)(nil),             // 59: muster.link.TypingOut
+	(*CloseConn)(nil),             // 60: muster.link.CloseConn
+	(*Announce)(nil),              // 61: muster.link.Announce
+	(*Watched)(nil),               // 62: muster.link.Watched
+	(*Seen)(nil),                  // 63: muster.link.Seen
+	(*AnnounceAgain)(nil),         // 64: muster.link.AnnounceAgain
+	(*RoomCommand)(nil),           // 65: muster.link.RoomCommand
+	(*SessionGrace)(nil),          // 66: muster.link.SessionGrace
+	(*RoomEnter)(nil),             // 67: muster.link.RoomEnter
+	(*Occupant)(nil),              // 68: muster.link.Occupant
+	(*RoomReply)(nil),             // 69: muster.link.RoomReply
+	(*RoomChange)(nil),            // 70: muster.link.RoomChange
+	(*RoomEntries)(nil),           // 71: muster.link.RoomEntries
+	(*Follow)(nil),                // 72: muster.link.Follow
+	(*Following)(nil),             // 73: muster.link.Following
+	(*Admission)(nil),             // 74: muster.link.Admission
+	(*ProfilesQuery)(nil),         // 75: muster.link.ProfilesQuery
+	(*ProfileChange)(nil),         // 76: muster.link.ProfileChange
+	(*TokenProfile)(nil),          // 77: muster.link.TokenProfile
+	(*ProfileLookup)(nil),         // 78: muster.link.ProfileLookup
+	(*ShownUsers)(nil),            // 79: muster.link.ShownUsers
+	(*EphemeralCast)(nil),         // 80: muster.link.EphemeralCast
+	(*ListWanted)(nil),            // 81: muster.link.ListWanted
+	(*Listed)(nil),                // 82: muster.link.Listed
+	(*Listing)(nil),               // 83: muster.link.Listing
+	(*Find)(nil),                  // 84: muster.link.Find
+	(*Quick)(nil),                 // 85: muster.link.Quick
+	(*Found)(nil),                 // 86: muster.link.Found
+	(*ChannelEvent)(nil),          // 87: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),          // 88: muster.link.ChannelQuery
+	(*Channel)(nil),               // 89: muster.link.Channel
+	(*Ask)(nil),                   // 90: muster.link.Ask
+	(*GamesQuery)(nil),            // 91: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 92: muster.link.RoomQuery
+	(*Uploads)(nil),               // 93: muster.link.Uploads
+	(*Relay)(nil),                 // 94: muster.link.Relay
+	(*Post)(nil),                  // 95: muster.link.Post
+	(*Census)(nil),                // 96: muster.link.Census
+	(*Counted)(nil),               // 97: muster.link.Counted
+	(*Bearer)(nil),                // 98: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 99: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 100: muster.link.Evidence
+	(*Erased)(nil),                // 101: muster.link.Erased
+	(*Removal)(nil),               // 102: muster.link.Removal
+	(*Settle)(nil),                // 103: muster.link.Settle
+	(*PushTest)(nil),              // 104: muster.link.PushTest
+	(*Vapid)(nil),                 // 105: muster.link.Vapid
+	(*VapidKey)(nil),              // 106: muster.link.VapidKey
+	(*Viewers)(nil),               // 107: muster.link.Viewers
+	(*Consent)(nil),               // 108: muster.link.Consent
+	(*Party)(nil),                 // 109: muster.link.Party
+	(*Companion)(nil),             // 110: muster.link.Companion
+	(*Naming)(nil),                // 111: muster.link.Naming
+	(*Sights)(nil),                // 112: muster.link.Sights
+	(*ContactsPage)(nil),          // 113: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 114: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 115: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 116: muster.link.Event
+	(*OnlinePage)(nil),            // 117: muster.link.OnlinePage
+	(*Explain)(nil),               // 118: muster.link.Explain
+	(*Answer)(nil),                // 119: muster.link.Answer
+	(*Export)(nil),                // 120: muster.link.Export
+	nil,                           // 121: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 122: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 123: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 124: muster.v1.Reply
+	(*wire.Push)(nil),             // 125: muster.v1.Push
+	(*wire.Profile)(nil),          // 126: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 127: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 128: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 129: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 130: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 131: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 132: muster.v1.RoomList
+	(*wire.Report)(nil),           // 133: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 134: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 135: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 136: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 137: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 138: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -12772,79 +12850,79 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	9,   // 2: muster.link.Up.detach:type_name -> muster.link.Detach
 	10,  // 3: muster.link.Up.report:type_name -> muster.link.Report
 	12,  // 4: muster.link.Up.act:type_name -> muster.link.Act
-	47,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
-	57,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
-	48,  // 7: muster.link.Up.query:type_name -> muster.link.Query
-	60,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
-	64,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	89,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	48,  // 5: muster.link.Up.interest:type_name -> muster.link.Interest
+	58,  // 6: muster.link.Up.typing:type_name -> muster.link.Typing
+	49,  // 7: muster.link.Up.query:type_name -> muster.link.Query
+	61,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
+	65,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
+	90,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
 	27,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	32,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	33,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
 	34,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
-	71,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	77,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
-	81,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
-	80,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	72,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
+	78,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
+	82,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
+	81,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
 	4,   // 19: muster.link.Down.trace:type_name -> muster.link.Trace
 	8,   // 20: muster.link.Down.attached:type_name -> muster.link.Attached
 	18,  // 21: muster.link.Down.result:type_name -> muster.link.Result
-	52,  // 22: muster.link.Down.views:type_name -> muster.link.Views
-	53,  // 23: muster.link.Down.change:type_name -> muster.link.Change
-	54,  // 24: muster.link.Down.remask:type_name -> muster.link.Remask
-	55,  // 25: muster.link.Down.self:type_name -> muster.link.SelfView
-	58,  // 26: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	59,  // 27: muster.link.Down.close:type_name -> muster.link.CloseConn
-	63,  // 28: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	68,  // 29: muster.link.Down.room:type_name -> muster.link.RoomReply
-	69,  // 30: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	118, // 31: muster.link.Down.answer:type_name -> muster.link.Answer
+	53,  // 22: muster.link.Down.views:type_name -> muster.link.Views
+	54,  // 23: muster.link.Down.change:type_name -> muster.link.Change
+	55,  // 24: muster.link.Down.remask:type_name -> muster.link.Remask
+	56,  // 25: muster.link.Down.self:type_name -> muster.link.SelfView
+	59,  // 26: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	60,  // 27: muster.link.Down.close:type_name -> muster.link.CloseConn
+	64,  // 28: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	69,  // 29: muster.link.Down.room:type_name -> muster.link.RoomReply
+	70,  // 30: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	119, // 31: muster.link.Down.answer:type_name -> muster.link.Answer
 	29,  // 32: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
 	22,  // 33: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	56,  // 34: muster.link.Down.resight:type_name -> muster.link.Resight
-	70,  // 35: muster.link.Down.entries:type_name -> muster.link.RoomEntries
-	72,  // 36: muster.link.Down.following:type_name -> muster.link.Following
-	73,  // 37: muster.link.Down.admission:type_name -> muster.link.Admission
-	75,  // 38: muster.link.Down.profile:type_name -> muster.link.ProfileChange
-	79,  // 39: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
+	57,  // 34: muster.link.Down.resight:type_name -> muster.link.Resight
+	71,  // 35: muster.link.Down.entries:type_name -> muster.link.RoomEntries
+	73,  // 36: muster.link.Down.following:type_name -> muster.link.Following
+	74,  // 37: muster.link.Down.admission:type_name -> muster.link.Admission
+	76,  // 38: muster.link.Down.profile:type_name -> muster.link.ProfileChange
+	80,  // 39: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
 	15,  // 40: muster.link.Down.bot_news:type_name -> muster.link.BotNews
-	86,  // 41: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	93,  // 42: muster.link.Down.relay:type_name -> muster.link.Relay
-	38,  // 43: muster.link.Attach.claims:type_name -> muster.link.Claim
+	87,  // 41: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	94,  // 42: muster.link.Down.relay:type_name -> muster.link.Relay
+	39,  // 43: muster.link.Attach.claims:type_name -> muster.link.Claim
 	7,   // 44: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
 	0,   // 45: muster.link.Attached.code:type_name -> muster.link.Code
-	55,  // 46: muster.link.Attached.self:type_name -> muster.link.SelfView
+	56,  // 46: muster.link.Attached.self:type_name -> muster.link.SelfView
 	29,  // 47: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
 	1,   // 48: muster.link.Detach.cause:type_name -> muster.link.Cause
 	11,  // 49: muster.link.Report.rows:type_name -> muster.link.Active
-	38,  // 50: muster.link.Act.claim:type_name -> muster.link.Claim
-	41,  // 51: muster.link.Act.audience:type_name -> muster.link.Audience
-	42,  // 52: muster.link.Act.relations:type_name -> muster.link.Relations
-	43,  // 53: muster.link.Act.kick:type_name -> muster.link.Kick
-	44,  // 54: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	39,  // 50: muster.link.Act.claim:type_name -> muster.link.Claim
+	42,  // 51: muster.link.Act.audience:type_name -> muster.link.Audience
+	43,  // 52: muster.link.Act.relations:type_name -> muster.link.Relations
+	44,  // 53: muster.link.Act.kick:type_name -> muster.link.Kick
+	45,  // 54: muster.link.Act.revoke:type_name -> muster.link.Revoke
 	19,  // 55: muster.link.Act.contact:type_name -> muster.link.ContactAct
 	23,  // 56: muster.link.Act.publish:type_name -> muster.link.Publish
 	25,  // 57: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
 	26,  // 58: muster.link.Act.device:type_name -> muster.link.DeviceSet
 	20,  // 59: muster.link.Act.import:type_name -> muster.link.Import
-	121, // 60: muster.link.Act.command:type_name -> muster.v1.Command
+	122, // 60: muster.link.Act.command:type_name -> muster.v1.Command
 	28,  // 61: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	45,  // 62: muster.link.Act.restrict:type_name -> muster.link.Restrict
+	46,  // 62: muster.link.Act.restrict:type_name -> muster.link.Restrict
 	13,  // 63: muster.link.Act.veto:type_name -> muster.link.Veto
-	106, // 64: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	107, // 64: muster.link.Act.viewers:type_name -> muster.link.Viewers
 	16,  // 65: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	122, // 66: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	99,  // 67: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	109, // 68: muster.link.Act.party:type_name -> muster.link.Companion
+	123, // 66: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	100, // 67: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	110, // 68: muster.link.Act.party:type_name -> muster.link.Companion
 	17,  // 69: muster.link.Act.resender:type_name -> muster.link.Resender
-	64,  // 70: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	121, // 71: muster.link.Veto.command:type_name -> muster.v1.Command
+	65,  // 70: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	122, // 71: muster.link.Veto.command:type_name -> muster.v1.Command
 	0,   // 72: muster.link.Veto.code:type_name -> muster.link.Code
 	0,   // 73: muster.link.Result.code:type_name -> muster.link.Code
 	24,  // 74: muster.link.Result.published:type_name -> muster.link.Published
 	21,  // 75: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	123, // 76: muster.link.Result.reply:type_name -> muster.v1.Reply
-	68,  // 77: muster.link.Result.entered:type_name -> muster.link.RoomReply
+	124, // 76: muster.link.Result.reply:type_name -> muster.v1.Reply
+	69,  // 77: muster.link.Result.entered:type_name -> muster.link.RoomReply
 	21,  // 78: muster.link.Import.rows:type_name -> muster.link.ContactRow
 	21,  // 79: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
 	31,  // 80: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
@@ -12857,108 +12935,109 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	36,  // 87: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
 	6,   // 88: muster.link.HandedSession.attach:type_name -> muster.link.Attach
 	1,   // 89: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	64,  // 90: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	39,  // 91: muster.link.Audience.rules:type_name -> muster.link.Rule
-	40,  // 92: muster.link.Audience.grants:type_name -> muster.link.Grant
-	49,  // 93: muster.link.View.devices:type_name -> muster.link.Device
-	50,  // 94: muster.link.Row.view:type_name -> muster.link.View
-	51,  // 95: muster.link.Views.rows:type_name -> muster.link.Row
-	50,  // 96: muster.link.Change.views:type_name -> muster.link.View
-	50,  // 97: muster.link.Remask.views:type_name -> muster.link.View
-	50,  // 98: muster.link.SelfView.view:type_name -> muster.link.View
-	38,  // 99: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	41,  // 100: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	46,  // 101: muster.link.SelfView.standing:type_name -> muster.link.Standing
-	46,  // 102: muster.link.Resight.standing:type_name -> muster.link.Standing
-	6,   // 103: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	61,  // 104: muster.link.Announce.watched:type_name -> muster.link.Watched
-	62,  // 105: muster.link.Announce.seen:type_name -> muster.link.Seen
-	64,  // 106: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	71,  // 107: muster.link.Announce.follows:type_name -> muster.link.Follow
-	66,  // 108: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 109: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	67,  // 110: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	65,  // 111: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	67,  // 112: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 113: muster.link.RoomReply.code:type_name -> muster.link.Code
-	67,  // 114: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	86,  // 115: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	67,  // 116: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	67,  // 117: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	67,  // 118: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	124, // 119: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	124, // 120: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	124, // 121: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 122: muster.link.Following.code:type_name -> muster.link.Code
-	125, // 123: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	125, // 124: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	125, // 125: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	126, // 126: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	82,  // 127: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	127, // 128: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	128, // 129: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	84,  // 130: muster.link.Find.quick:type_name -> muster.link.Quick
-	129, // 131: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	130, // 132: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	116, // 133: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	117, // 134: muster.link.Ask.explain:type_name -> muster.link.Explain
-	112, // 135: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	113, // 136: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	114, // 137: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	111, // 138: muster.link.Ask.sights:type_name -> muster.link.Sights
-	110, // 139: muster.link.Ask.naming:type_name -> muster.link.Naming
-	107, // 140: muster.link.Ask.consent:type_name -> muster.link.Consent
-	104, // 141: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	74,  // 142: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	76,  // 143: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	78,  // 144: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	126, // 145: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	87,  // 146: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	86,  // 147: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	100, // 148: muster.link.Ask.erased:type_name -> muster.link.Erased
-	102, // 149: muster.link.Ask.settle:type_name -> muster.link.Settle
-	101, // 150: muster.link.Ask.removal:type_name -> muster.link.Removal
-	92,  // 151: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	90,  // 152: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	83,  // 153: muster.link.Ask.find:type_name -> muster.link.Find
-	108, // 154: muster.link.Ask.party:type_name -> muster.link.Party
-	93,  // 155: muster.link.Ask.relay:type_name -> muster.link.Relay
-	97,  // 156: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	95,  // 157: muster.link.Ask.census:type_name -> muster.link.Census
-	91,  // 158: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	98,  // 159: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	119, // 160: muster.link.Ask.export:type_name -> muster.link.Export
-	103, // 161: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	14,  // 162: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	131, // 163: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	118, // 164: muster.link.Relay.answer:type_name -> muster.link.Answer
-	94,  // 165: muster.link.Relay.post:type_name -> muster.link.Post
-	95,  // 166: muster.link.Relay.census:type_name -> muster.link.Census
-	132, // 167: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	133, // 168: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	134, // 169: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 170: muster.link.Answer.code:type_name -> muster.link.Code
-	51,  // 171: muster.link.Answer.rows:type_name -> muster.link.Row
-	120, // 172: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	21,  // 173: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	115, // 174: muster.link.Answer.events:type_name -> muster.link.Event
-	106, // 175: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	105, // 176: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	135, // 177: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	125, // 178: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	136, // 179: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	85,  // 180: muster.link.Answer.found:type_name -> muster.link.Found
-	137, // 181: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	99,  // 182: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	109, // 183: muster.link.Answer.party:type_name -> muster.link.Companion
-	88,  // 184: muster.link.Answer.channels:type_name -> muster.link.Channel
-	55,  // 185: muster.link.Answer.self:type_name -> muster.link.SelfView
-	96,  // 186: muster.link.Answer.counted:type_name -> muster.link.Counted
-	187, // [187:187] is the sub-list for method output_type
-	187, // [187:187] is the sub-list for method input_type
-	187, // [187:187] is the sub-list for extension type_name
-	187, // [187:187] is the sub-list for extension extendee
-	0,   // [0:187] is the sub-list for field type_name
+	65,  // 90: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	37,  // 91: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
+	40,  // 92: muster.link.Audience.rules:type_name -> muster.link.Rule
+	41,  // 93: muster.link.Audience.grants:type_name -> muster.link.Grant
+	50,  // 94: muster.link.View.devices:type_name -> muster.link.Device
+	51,  // 95: muster.link.Row.view:type_name -> muster.link.View
+	52,  // 96: muster.link.Views.rows:type_name -> muster.link.Row
+	51,  // 97: muster.link.Change.views:type_name -> muster.link.View
+	51,  // 98: muster.link.Remask.views:type_name -> muster.link.View
+	51,  // 99: muster.link.SelfView.view:type_name -> muster.link.View
+	39,  // 100: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	42,  // 101: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	47,  // 102: muster.link.SelfView.standing:type_name -> muster.link.Standing
+	47,  // 103: muster.link.Resight.standing:type_name -> muster.link.Standing
+	6,   // 104: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	62,  // 105: muster.link.Announce.watched:type_name -> muster.link.Watched
+	63,  // 106: muster.link.Announce.seen:type_name -> muster.link.Seen
+	65,  // 107: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	72,  // 108: muster.link.Announce.follows:type_name -> muster.link.Follow
+	67,  // 109: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 110: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	68,  // 111: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	66,  // 112: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	68,  // 113: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 114: muster.link.RoomReply.code:type_name -> muster.link.Code
+	68,  // 115: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	87,  // 116: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	68,  // 117: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	68,  // 118: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	68,  // 119: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	125, // 120: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	125, // 121: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	125, // 122: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 123: muster.link.Following.code:type_name -> muster.link.Code
+	126, // 124: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	126, // 125: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	126, // 126: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	127, // 127: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	83,  // 128: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	128, // 129: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	129, // 130: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	85,  // 131: muster.link.Find.quick:type_name -> muster.link.Quick
+	130, // 132: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	131, // 133: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	117, // 134: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	118, // 135: muster.link.Ask.explain:type_name -> muster.link.Explain
+	113, // 136: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	114, // 137: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	115, // 138: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	112, // 139: muster.link.Ask.sights:type_name -> muster.link.Sights
+	111, // 140: muster.link.Ask.naming:type_name -> muster.link.Naming
+	108, // 141: muster.link.Ask.consent:type_name -> muster.link.Consent
+	105, // 142: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	75,  // 143: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	77,  // 144: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	79,  // 145: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	127, // 146: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	88,  // 147: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	87,  // 148: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	101, // 149: muster.link.Ask.erased:type_name -> muster.link.Erased
+	103, // 150: muster.link.Ask.settle:type_name -> muster.link.Settle
+	102, // 151: muster.link.Ask.removal:type_name -> muster.link.Removal
+	93,  // 152: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	91,  // 153: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	84,  // 154: muster.link.Ask.find:type_name -> muster.link.Find
+	109, // 155: muster.link.Ask.party:type_name -> muster.link.Party
+	94,  // 156: muster.link.Ask.relay:type_name -> muster.link.Relay
+	98,  // 157: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	96,  // 158: muster.link.Ask.census:type_name -> muster.link.Census
+	92,  // 159: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	99,  // 160: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	120, // 161: muster.link.Ask.export:type_name -> muster.link.Export
+	104, // 162: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	14,  // 163: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	132, // 164: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	119, // 165: muster.link.Relay.answer:type_name -> muster.link.Answer
+	95,  // 166: muster.link.Relay.post:type_name -> muster.link.Post
+	96,  // 167: muster.link.Relay.census:type_name -> muster.link.Census
+	133, // 168: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	134, // 169: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	135, // 170: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 171: muster.link.Answer.code:type_name -> muster.link.Code
+	52,  // 172: muster.link.Answer.rows:type_name -> muster.link.Row
+	121, // 173: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	21,  // 174: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	116, // 175: muster.link.Answer.events:type_name -> muster.link.Event
+	107, // 176: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	106, // 177: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	136, // 178: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	126, // 179: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	137, // 180: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	86,  // 181: muster.link.Answer.found:type_name -> muster.link.Found
+	138, // 182: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	100, // 183: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	110, // 184: muster.link.Answer.party:type_name -> muster.link.Companion
+	89,  // 185: muster.link.Answer.channels:type_name -> muster.link.Channel
+	56,  // 186: muster.link.Answer.self:type_name -> muster.link.SelfView
+	97,  // 187: muster.link.Answer.counted:type_name -> muster.link.Counted
+	188, // [188:188] is the sub-list for method output_type
+	188, // [188:188] is the sub-list for method input_type
+	188, // [188:188] is the sub-list for extension type_name
+	188, // [188:188] is the sub-list for extension extendee
+	0,   // [0:188] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -13044,21 +13123,21 @@ func file_actors_link_link_proto_init() {
 		(*Transfer_Erased)(nil),
 		(*Transfer_ActorMessage)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[43].OneofWrappers = []any{}
-	file_actors_link_link_proto_msgTypes[62].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[44].OneofWrappers = []any{}
+	file_actors_link_link_proto_msgTypes[63].OneofWrappers = []any{
 		(*RoomCommand_Enter)(nil),
 		(*RoomCommand_Leave)(nil),
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[81].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[82].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[87].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[88].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -13097,7 +13176,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_PushTest)(nil),
 		(*Ask_BotRooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[91].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[92].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -13108,7 +13187,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   119,
+			NumMessages:   120,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -204,6 +204,7 @@ func (s *step) notifyPlayers() int64 {
 	if game == nil {
 		return 0
 	}
+	game.StopClocks(s.env.World.InterruptedSince)
 	game.Notify(s.seats().IsDisconnected, func(user string, until int64) {
 		s.sendGameNotice(user, wire.LobbyYourTurn, until)
 		s.chat.PublishStale("lobby.turns", user)

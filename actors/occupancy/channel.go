@@ -33,9 +33,14 @@ func (r *Room) Occupies(user string) bool {
 	return r.members[user] != nil && len(r.members[user].places) > 0
 }
 
-func (r *Room) evict(user string) {
-	for r.Occupies(user) {
-		r.loseConn(r.members[user].places[0], core.Kicked, 0)
+func (r *Room) evict(in Evict) {
+	if !r.Occupies(in.User) {
+		return
+	}
+	for _, p := range slices.Clone(r.members[in.User].places) {
+		if p.lost || !in.OnlyLost {
+			r.loseConn(p, core.Kicked, 0)
+		}
 	}
 }
 

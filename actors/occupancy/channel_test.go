@@ -13,7 +13,7 @@ func subscriber(user, session, edge string) Enter {
 }
 
 func TestChannelListsOncePerEdge(t *testing.T) {
-	r, now := New(Config{Channel: true}, 0, time.Time{}), time.Unix(1, 0)
+	r, now := New(Config{Channel: true}, 0, false), time.Unix(1, 0)
 	for _, c := range []struct {
 		in     Enter
 		listed int
@@ -32,7 +32,7 @@ func TestChannelListsOncePerEdge(t *testing.T) {
 }
 
 func TestChannelPlaceInGraceIsSucceeded(t *testing.T) {
-	r, now := New(Config{Channel: true}, 0, time.Time{}), time.Unix(1, 0)
+	r, now := New(Config{Channel: true}, 0, false), time.Unix(1, 0)
 	old, next := subscriber("ann", "1", "a"), subscriber("ann", "2", "b")
 	r.Step(now, old)
 	r.ClearMembershipChanges()

@@ -4,8 +4,11 @@
 // A session enters a room to occupy it (others see the user), to subscribe (it sees others), or both. A user is an
 // occupant while one of their sessions occupies, and shows the newest info of those sessions. A lost connection starts
 // a grace period that depends on the cause. If the session enters again within it, nobody notices. An explicit leave
-// takes effect immediately. When the shard moves in an orderly way, the places in grace move with it, and edge nodes
-// announce the others to the new leader.
+// takes effect immediately.
+//
+// The caller stores the occupying places. A new leader restores them in the failure grace, so an occupant stays even if
+// one machine held both their socket and the room. The announcements of the surviving edge nodes then confirm or end
+// their places. When the shard moves in an orderly way, a handover adds how much of each grace period is left.
 //
 // A hidden (invisible) occupant is neither counted nor listed and does not change the version. Hiding looks like an
 // explicit leave.
@@ -22,5 +25,6 @@
 // Config.Channel is for clients that cannot resume. A user's new place ends their places in grace, an edge node
 // receives the full list with its first subscriber, and the reply to Enter lists nobody.
 //
-// Read types.go and room.go first, then grace.go (lost connections), publish.go (changes) and mode.go (large rooms).
+// Read types.go and room.go first, then grace.go (lost connections), stored.go (failover), publish.go (changes) and
+// mode.go (large rooms).
 package occupancy

@@ -14,8 +14,10 @@ func (r *Room) graceFor(c core.Cause) time.Duration {
 	switch c {
 	case core.Gone:
 		return r.cfg.GraceGone
-	case core.Silence, core.NodeLost, core.NoCause, core.Replaced:
+	case core.Silence, core.NoCause, core.Replaced:
 		return r.cfg.GraceSilence
+	case core.NodeLost:
+		return r.cfg.GraceNodeLost
 	case core.Drain:
 		return r.cfg.GraceDrain
 	}
@@ -26,19 +28,37 @@ func (in Leave) ends(p *place) bool {
 	if in.Conn.ID == 0 {
 		return in.Cause == core.Bye && in.Attempt >= p.attempt
 	}
-	return p.conn == in.Conn && !p.lost
+	return p.conn == in.Conn && (!p.lost || p.presumed)
+}
+
+// applyLeave ends a place's connection. A leave that only confirms a failure does not restart the failure grace.
+func (r *Room) applyLeave(p *place, in Leave) {
+	grace := r.graceFor(in.Cause)
+	if in.Grace != nil {
+		grace = *in.Grace
+	}
+	if p.presumed && in.Cause == core.NodeLost {
+		grace -= r.cfg.GraceNodeLost - p.until.Sub(r.now)
+	}
+	r.loseConn(p, in.Cause, grace)
 }
 
 // loseConn detaches a place from its connection. The place enters its grace period or ends.
 func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 	r.unsubscribe(p)
-	r.setConnected(p, p.connected && staysConnected(c))
+	if c.Interrupts() {
+		r.setInterrupted(p, cmp.Or(p.interruptedAt, r.now.UnixMilli()))
+	} else {
+		r.setInterrupted(p, 0)
+		r.setConnected(p, false)
+	}
 	p.reason = c.Reason()
 	if grace <= 0 || !p.occupy {
 		r.endPlace(p)
 		return
 	}
 	r.beginGrace(p, r.now.Add(grace))
+	r.markUnsaved(p, true)
 }
 
 func (r *Room) beginGrace(p *place, until time.Time) {
@@ -49,6 +69,8 @@ func (r *Room) beginGrace(p *place, until time.Time) {
 
 func (r *Room) endGrace(p *place) {
 	p.lost = false
+	p.restored = false
+	p.presumed = false
 	r.lost.Remove(p)
 }
 
@@ -79,9 +101,9 @@ func (r *Room) expireGraces() {
 	}
 }
 
-func (r *Room) extendGraces(until time.Time) {
+func (r *Room) extendGraces(until time.Time, applies func(*place) bool) {
 	for _, p := range r.lost {
-		if p.until.Before(until) {
+		if applies(p) && p.until.Before(until) {
 			p.until = until
 		}
 	}
@@ -94,27 +116,37 @@ func (r *Room) applyAnnouncement(in Announce) []core.Edge {
 	for _, e := range in.Places {
 		held[e.holder()] = true
 	}
-	r.loseEdge(in.Edge, held, core.Silence)
+	r.loseEdge(in.Edge, held)
 	for _, e := range in.Places {
 		if e.User != "" && e.Session != "" && (e.Occupy || e.Subscribe) {
 			r.admitSession(e)
+		}
+	}
+	if in.ExplainsLosses {
+		for _, p := range r.placesOn(in.Edge, func(p *place) bool { return p.presumed }) {
+			r.loseConn(p, core.Bye, 0)
 		}
 	}
 	return []core.Edge{in.Edge}
 }
 
 // loseEdge detaches the places of an edge node from their connections, except for the sessions in kept.
-func (r *Room) loseEdge(e core.Edge, kept map[holder]bool, c core.Cause) {
-	var lost []*place
+func (r *Room) loseEdge(e core.Edge, kept map[holder]bool) {
+	for _, p := range r.placesOn(e, func(p *place) bool { return !p.lost && !kept[p.holder] }) {
+		r.loseConn(p, core.NodeLost, r.cfg.GraceNodeLost)
+		p.presumed = p.lost
+	}
+}
+
+// placesOn returns the matching places whose last connection was on an edge node, sorted by session.
+func (r *Room) placesOn(e core.Edge, matches func(*place) bool) (found []*place) {
 	for _, p := range r.places {
-		if p.conn.Holder() == e && !p.lost && !kept[p.holder] {
-			lost = append(lost, p)
+		if p.conn.Holder() == e && matches(p) {
+			found = append(found, p)
 		}
 	}
-	slices.SortFunc(lost, bySession)
-	for _, p := range lost {
-		r.loseConn(p, c, r.graceFor(c))
-	}
+	slices.SortFunc(found, bySession)
+	return found
 }
 
 const (

@@ -10,7 +10,7 @@ import (
 
 // Ann's tab is loaded again with Bob's token, and offers the session that it has stored.
 func TestSessionOfAnotherUserIsAnotherPlace(t *testing.T) {
-	r, now := New(Config{}, 0, time.Time{}), time.Unix(1, 0)
+	r, now := New(Config{}, 0, false), time.Unix(1, 0)
 	ann, bob := subscriber("ann", "1", "a"), subscriber("bob", "1", "a")
 	r.Step(now, ann)
 	r.Step(now, Leave{User: "ann", Session: "1", Conn: ann.Conn, Cause: core.Gone})

@@ -12,7 +12,7 @@ import (
 // each subscriber is shown to nobody.
 func TestTypingInLargeRooms(t *testing.T) {
 	for mode, names := range map[Mode]int{Merged: 100, Counted: 10} {
-		r, conn := New(Config{Grows: true, Occupants: 5, Names: names}, 0, time.Time{}), core.Conn{Edge: "e", ID: 1}
+		r, conn := New(Config{Grows: true, Occupants: 5, Names: names}, 0, false), core.Conn{Edge: "e", ID: 1}
 		for i := range 20 {
 			user := fmt.Sprint("u", i)
 			sight := uint64(i / 19)
@@ -39,7 +39,7 @@ func TestTypingInLargeRooms(t *testing.T) {
 
 // Neither a page nor a change grows with the room, however long infos are.
 func TestPagesEndByBytes(t *testing.T) {
-	r, info := New(Config{Grows: true}, 0, time.Time{}), string(make([]byte, 1024))
+	r, info := New(Config{Grows: true}, 0, false), string(make([]byte, 1024))
 	for i := range 1000 {
 		user := fmt.Sprint("u", i)
 		r.Step(start, Enter{User: user, Session: user, Occupy: true, Subscribe: true, Info: info})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"muster/actors/core"
 )
@@ -60,13 +59,8 @@ func differs(a, b Occupant) bool {
 
 // publish returns the messages that are due: the next change, and the full list for the edge nodes in all.
 func (r *Room) publish(all []core.Edge) (sends []Send) {
-	if !r.settle.IsZero() {
-		if r.now.Before(r.settle) {
-			return nil
-		}
-		r.settle = time.Time{}
-		r.version++ // so that subscribers accept the list even if it is unchanged or empty
-		all = r.Edges()
+	if r.settling {
+		return nil
 	}
 	outgrown := r.mode == Full && r.isLarge()
 	if outgrown || r.hasPendingChange() && !r.now.Before(r.flushed.Add(r.tickInterval())) {

@@ -24,17 +24,18 @@ type Room struct {
 	lost             core.Heap[*place] // places in their grace period
 	edges            []subscribers
 	typists          []typist
-	connected        map[string]int  // connected places, by user
-	connectedChanged bool            // in this step
-	moved            map[string]bool // users who joined or left a channel
-	updated          map[string]bool // members of a channel whose info changed
+	connected        map[string][]*place // by user
+	connectedChanged bool                // in this step
+	unsaved          []Unsaved           // in this step
+	moved            map[string]bool     // users who joined or left a channel
+	updated          map[string]bool     // members of a channel whose info changed
 
 	mode      Mode               // of the last change
 	published uint64             // its version
 	roster    roster             // with Config.Grows
 	dirty     map[*member]uint64 // members with unpublished changes, and the version of the first
 	flushed   time.Time
-	settle    time.Time // nothing is published before this time; zero once settled
+	settling  bool // the shard is waiting for announcements, so nothing is published
 }
 
 // holder identifies a place. It includes the user because a tab keeps its session ID when another user signs in.
@@ -45,17 +46,20 @@ func (in Enter) holder() holder { return holder{in.User, in.Session} }
 // place is the presence of one session in the room.
 type place struct {
 	holder
-	conn      core.Conn
-	attempt   uint64
-	info      string
-	infoAt    int64 // Unix ms
-	occupy    bool
-	subscribe bool
-	lost      bool
-	connected bool
-	until     time.Time // with lost
-	heapIndex int32     // with lost
-	reason    core.Reason
+	conn          core.Conn
+	attempt       uint64
+	info          string
+	infoAt        int64 // Unix ms
+	occupy        bool
+	subscribe     bool
+	lost          bool
+	connected     bool
+	restored      bool      // with lost: it is only known from its row
+	presumed      bool      // with lost: its edge node has not reported the loss, and may yet announce the place
+	interruptedAt int64     // since when Muster has failed the connection, in Unix ms, or 0
+	until         time.Time // with lost
+	heapIndex     int32     // with lost
+	reason        core.Reason
 }
 
 // member is one user's occupancy, and what subscribers last received about it.
@@ -77,14 +81,14 @@ type subscribers struct {
 	n    int
 }
 
-// New returns an empty room whose versions continue after version. Unless settle is zero, the room publishes nothing
-// until then or until it receives Settled.
-func New(cfg Config, version uint64, settle time.Time) *Room {
-	r := &Room{cfg: cfg.withDefaults(), version: version, settle: settle,
+// New returns an empty room whose versions continue after version. If its shard is settling, the room publishes nothing
+// until it receives Settled.
+func New(cfg Config, version uint64, settling bool) *Room {
+	r := &Room{cfg: cfg.withDefaults(), version: version, settling: settling,
 		places: map[holder]*place{}, members: map[string]*member{}, dirty: map[*member]uint64{}}
 	r.mode = r.requiredMode(100)
 	if cfg.TracksConnected {
-		r.connected = map[string]int{}
+		r.connected = map[string][]*place{}
 	}
 	return r
 }
@@ -101,10 +105,10 @@ func (r *Room) Occupant(user string) (Occupant, bool) {
 }
 
 // Settling reports whether some occupants may not have been announced yet.
-func (r *Room) Settling() bool { return !r.settle.IsZero() }
+func (r *Room) Settling() bool { return r.settling }
 
 // Empty reports whether the room can be discarded without losing state.
-func (r *Room) Empty() bool { return len(r.places) == 0 && len(r.dirty) == 0 && r.settle.IsZero() }
+func (r *Room) Empty() bool { return len(r.places) == 0 && len(r.dirty) == 0 && !r.settling }
 
 // Step applies one input at time now and returns what its caller must do. It never
 // blocks, and equal inputs give equal outputs.
@@ -120,11 +124,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		out.Reply = r.enter(in)
 	case Leave:
 		if p := r.places[holder{in.User, in.Session}]; p != nil && in.ends(p) {
-			grace := r.graceFor(in.Cause)
-			if in.Grace != nil {
-				grace = *in.Grace
-			}
-			r.loseConn(p, in.Cause, grace)
+			r.applyLeave(p, in)
 		}
 		out.Reply = &Reply{Version: r.version, Count: r.visible}
 	case List:
@@ -137,23 +137,32 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 	case Announce:
 		all = r.applyAnnouncement(in)
 	case EdgeLost:
-		r.loseEdge(in.Edge, nil, core.NodeLost)
+		r.loseEdge(in.Edge, nil)
+	case EdgeLate:
+		r.noteLateEdge(in)
+	case Restore:
+		r.restore(in.Places)
 	case Handover:
 		r.takeHandover(in)
 	case Evict:
-		r.evict(in.User)
+		r.evict(in)
 	case ClearInfo:
 		r.clearInfo(in.User)
 	case ExtendGrace:
-		r.extendGraces(in.Until)
+		r.extendGraces(in.Until, func(*place) bool { return true })
+	case AwaitClients:
+		r.extendGraces(in.Until, (*place).isInterrupted)
 	case Settled:
-		if !r.settle.IsZero() {
-			r.settle = r.now
+		if r.settling {
+			r.settling = false
+			r.version++ // so that subscribers accept the list even if it is unchanged or empty
+			all = r.Edges()
 		}
 	case Tick:
 		r.expireGraces()
 	}
 	out.ConnectedChanged, r.connectedChanged = r.connectedChanged, false
+	out.Unsaved, r.unsaved = r.unsaved, nil
 	large := r.isLarge() // a large room replies with its published state
 	if !large {
 		r.fillReply(in, out.Reply)
@@ -173,9 +182,7 @@ func (r *Room) Deadline() (at time.Time, ok bool) {
 			at, ok = t, true
 		}
 	}
-	if !r.settle.IsZero() {
-		earliest(r.settle)
-	} else if r.hasPendingChange() {
+	if !r.settling && r.hasPendingChange() {
 		earliest(r.flushed.Add(r.tickInterval()))
 	}
 	if len(r.lost) > 0 {
@@ -227,8 +234,13 @@ func (r *Room) admitSession(in Enter) {
 	case !p.lost && in.Attempt < p.attempt:
 		return
 	}
+	r.noteEnter(p, in)
+	if p.restored { // the row may lack a change that has no version of its own
+		r.update(Update{User: in.User, State: in.State, Version: in.Version, Hidden: in.Hidden, Sight: in.Sight})
+	}
 	r.unsubscribe(p)
 	r.endGrace(p)
+	r.setInterrupted(p, 0)
 	p.conn, p.attempt, p.reason = in.Conn, in.Attempt, core.NoReason
 	r.setConnected(p, true)
 	p.subscribe = in.Subscribe
@@ -282,6 +294,7 @@ func (r *Room) vacate(p *place, why core.Reason) {
 		return
 	}
 	p.occupy = false
+	r.markUnsaved(p, true)
 	m := r.members[p.user]
 	r.changeMember(m, func() {
 		m.places = slices.DeleteFunc(m.places, func(q *place) bool { return q == p })
@@ -324,6 +337,7 @@ func (r *Room) clearInfo(user string) {
 	r.changeMember(m, func() {
 		for _, p := range m.places {
 			p.info = ""
+			r.markUnsaved(p, true)
 		}
 		m.now.Info = ""
 	})
@@ -339,6 +353,11 @@ func (r *Room) update(in Update) {
 
 // setState sets a member's public state. Hiding looks like an explicit leave, and unhiding like entering.
 func (r *Room) setState(m *member, s core.State, v core.Version, hidden bool, sight uint64) {
+	if private := hidden != m.hidden || sight != m.now.Sight; private || s != m.now.State {
+		for _, p := range m.places {
+			r.markUnsaved(p, private)
+		}
+	}
 	if hidden {
 		m.now.Reason = core.ReasonExplicit
 	} else if m.hidden && !m.isShown {
@@ -354,7 +373,8 @@ func (r *Room) fillReply(in Input, reply *Reply) {
 		return
 	}
 	reply.Version, reply.Count = r.listVersion()
-	reply.Mode, reply.Partial = r.mode, r.Settling()
+	reply.Mode = r.mode
+	reply.Partial = r.settling && (!r.cfg.Stored || r.isLarge())
 	switch {
 	case reply.Partial && r.isLarge(), r.cfg.Channel && !lists:
 	case lists && r.mode > Full:

@@ -24,6 +24,8 @@ type seat struct {
 	Enter
 	until time.Time // zero: it has its conn
 	said  int       // when it said its info
+
+	unreported bool // its edge node has not said why it lost its conn
 }
 
 // occupants is who is visible at time now.
@@ -73,7 +75,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 			m.recheck(in.Sight)
 		}
 	case Leave:
-		if p, ok := m.seats[in.Session]; ok && p.User == in.User && p.Conn == in.Conn && p.until.IsZero() {
+		if p, ok := m.seats[in.Session]; ok && p.User == in.User && p.Conn == in.Conn && (p.until.IsZero() || p.unreported) {
 			m.lose(now, in.Session, in.Cause)
 		}
 	case Update:
@@ -84,7 +86,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	case EdgeLost:
 		m.loseAll(now, in.Edge, nil, core.NodeLost)
 	case Announce:
-		m.loseAll(now, in.Edge, in.Places, core.Silence)
+		m.loseAll(now, in.Edge, in.Places, core.NodeLost)
 		for _, e := range in.Places {
 			m.enter(e)
 		}
@@ -130,13 +132,14 @@ func (m *model) recheck(reported uint64) {
 
 func (m *model) lose(now time.Time, session string, c core.Cause) {
 	grace := map[core.Cause]time.Duration{core.Gone: 5 * time.Second, core.Silence: 15 * time.Second,
-		core.NodeLost: 15 * time.Second, core.Drain: time.Minute}[c]
+		core.NodeLost: time.Minute, core.Drain: time.Minute}[c]
 	p := m.seats[session]
 	if grace == 0 || !p.Occupy {
 		delete(m.seats, session)
 		return
 	}
 	p.until = now.Add(grace)
+	p.unreported = c == core.NodeLost
 	m.seats[session] = p
 }
 
@@ -279,7 +282,11 @@ func (s *sim) replicate(in Input, out Output) {
 func (s *sim) move() {
 	handed := s.room.Handovers()
 	fmt.Fprintf(&s.trace, "%v moves with %d\n", s.now.Sub(start), len(handed))
-	s.room = New(s.bug.config(), 0, s.now.Add(3*time.Second))
+	s.room = New(s.bug.config(), 0, true)
+	for session, p := range s.model.seats {
+		p.unreported = false
+		s.model.seats[session] = p
+	}
 	clear(s.versions)
 	clear(s.torn)
 	if s.crowd != nil {
@@ -418,7 +425,7 @@ func (s *sim) run(n int) {
 
 // simulate runs one seed and says what was wrong; "" if nothing was.
 func simulate(seed int64, b bug) (trace, wrong string) {
-	s := &sim{bug: b, rng: rand.New(rand.NewPCG(uint64(seed), 1)), now: start, room: New(b.config(), 0, time.Time{}),
+	s := &sim{bug: b, rng: rand.New(rand.NewPCG(uint64(seed), 1)), now: start, room: New(b.config(), 0, false),
 		model:    &model{seats: map[string]seat{}, shows: map[string]Update{}},
 		replicas: map[core.Edge]map[string]string{}, versions: map[core.Edge]uint64{}, torn: map[core.Edge]bool{}}
 	if b.grows {
@@ -477,7 +484,7 @@ func FuzzRoom(f *testing.F) {
 	f.Add([]byte("enter and leave"), int64(1))
 	f.Add([]byte("enter and grow"), int64(2))
 	f.Fuzz(func(t *testing.T, ops []byte, n int64) {
-		s := &sim{rng: rand.New(rand.NewPCG(uint64(n), 2)), now: start, room: New(Config{Occupants: 2, Places: 5, Names: 3, Page: 1, Grows: n%2 == 0}, 0, start.Add(3*time.Second))}
+		s := &sim{rng: rand.New(rand.NewPCG(uint64(n), 2)), now: start, room: New(Config{Occupants: 2, Places: 5, Names: 3, Page: 1, Grows: n%2 == 0}, 0, true)}
 		for _, op := range ops {
 			in := []Input{s.place(), Leave{User: fmt.Sprint("u", op%6), Session: fmt.Sprint("s", op%12)}, List{}, Tick{}, Settled{},
 				Announce{Edge: s.edge(int(op % 3)), Places: []Enter{s.place(), {}, s.place()}}, EdgeLost{s.edge(int(op % 3))},

@@ -17,7 +17,7 @@ var start = time.Date(2030, 1, 2, 3, 0, 0, 0, time.UTC)
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata/story", func(t *testing.T, path string) {
 		s := &story{now: start}
-		s.room = New(Config{}, 0, time.Time{})
+		s.room = New(Config{}, 0, false)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			return s.run(t, d)
 		})
@@ -33,14 +33,10 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 	switch d.Cmd {
 	case "room":
 		var cfg Config
-		var settle time.Time
 		if d.HasArg("occupants") {
 			d.ScanArgs(t, "occupants", &cfg.Occupants)
 		}
-		if d.HasArg("settle") {
-			settle = s.now.Add(duration(t, d, "settle"))
-		}
-		s.room = New(cfg, 0, settle)
+		s.room = New(cfg, 0, d.HasArg("settling"))
 		return ""
 	case "wait":
 		return s.wait(duration(t, d, d.CmdArgs[0].Key))

@@ -17,14 +17,15 @@ type Config struct {
 	Names int  // visible occupants up to which the mode is Merged; default 5,000
 	Page  int  // occupants in a page, and in a merged change; default 500
 
-	TracksConnected bool // enables IsConnected
+	TracksConnected bool // enables IsConnected and InterruptedSince
+	Stored          bool // its places are restored after a failover, so a reply can list them before it has settled
 	Channel         bool // a channel of the Pusher protocol; see channel.go
 
 	Coalesce time.Duration // minimum time between two changes; default 100 ms
 
-	// Grace periods after a lost connection, by cause: Gone 5 s; Silence and NodeLost 15 s; Drain 60 s.
+	// Grace periods after a lost connection, by cause: Gone 5 s; Silence 15 s; Drain and NodeLost 60 s.
 	// Causes that are not listed here end a place at once.
-	GraceGone, GraceSilence, GraceDrain time.Duration
+	GraceGone, GraceSilence, GraceDrain, GraceNodeLost time.Duration
 }
 
 func (c Config) withDefaults() Config {
@@ -37,6 +38,7 @@ func (c Config) withDefaults() Config {
 	c.GraceGone = cmp.Or(c.GraceGone, 5*time.Second)
 	c.GraceSilence = cmp.Or(c.GraceSilence, 15*time.Second)
 	c.GraceDrain = cmp.Or(c.GraceDrain, 60*time.Second)
+	c.GraceNodeLost = cmp.Or(c.GraceNodeLost, core.DefaultFailureGrace)
 	return c
 }
 
@@ -97,46 +99,68 @@ type Typing struct {
 type Announce struct {
 	Edge   core.Edge
 	Places []Enter
+	// ExplainsLosses means that a Leave has preceded for each lost connection, so any other place has said goodbye.
+	ExplainsLosses bool
 }
 
 // EdgeLost reports that an edge process is gone.
 type EdgeLost struct{ Edge core.Edge }
 
+// EdgeLate reports since when an edge node has been silent. A zero time means that it no longer is.
+type EdgeLate struct {
+	Edge  core.Edge
+	Since time.Time
+}
+
+// AwaitClients is like ExtendGrace for the places whose connection Muster itself has interrupted.
+type AwaitClients struct{ Until time.Time }
+
 // ExtendGrace extends every running grace period to Until. The storm guard uses it.
 type ExtendGrace struct{ Until time.Time }
 
-// Handover is a place in grace from the shard's previous leader. A place that the room already has takes precedence.
+// Handover is a place in grace from the shard's previous leader. A place that the room already has takes precedence,
+// unless it was only restored.
 type Handover struct {
-	Enter  Enter       // as an edge would announce it
-	Reason core.Reason // why it leaves when its grace is over
-	Until  time.Time   // when its grace is over
+	Enter       Enter       // as an edge would announce it
+	Reason      core.Reason // why it leaves when its grace is over
+	Until       time.Time   // when its grace is over
+	Interrupted bool        // Muster itself has ended the connection
 }
 
-// Evict immediately ends all occupying places of a user, without notifying their edge nodes.
-type Evict struct{ User string }
+// Restore gives a new room the places that were stored for it, as Room.Place returned them.
+type Restore struct{ Places []Handover }
+
+// Evict immediately ends the occupying places of a user, without notifying their edge nodes.
+type Evict struct {
+	User     string
+	OnlyLost bool // leave those that have a connection to their edge nodes
+}
 
 // ClearInfo removes a user's info until one of their sessions enters again.
 type ClearInfo struct{ User string }
 
-// Settled reports that every edge node has announced its places.
+// Settled reports that the shard has stopped waiting for announcements.
 type Settled struct{}
 
 // Tick ends the grace periods that are over. No other input does.
 type Tick struct{}
 
-func (Enter) input()       {}
-func (Leave) input()       {}
-func (List) input()        {}
-func (Update) input()      {}
-func (Typing) input()      {}
-func (Announce) input()    {}
-func (EdgeLost) input()    {}
-func (ExtendGrace) input() {}
-func (Handover) input()    {}
-func (Evict) input()       {}
-func (ClearInfo) input()   {}
-func (Settled) input()     {}
-func (Tick) input()        {}
+func (Enter) input()        {}
+func (Leave) input()        {}
+func (List) input()         {}
+func (Update) input()       {}
+func (Typing) input()       {}
+func (Announce) input()     {}
+func (EdgeLost) input()     {}
+func (ExtendGrace) input()  {}
+func (Handover) input()     {}
+func (EdgeLate) input()     {}
+func (AwaitClients) input() {}
+func (Restore) input()      {}
+func (Evict) input()        {}
+func (ClearInfo) input()    {}
+func (Settled) input()      {}
+func (Tick) input()         {}
 
 // Occupant is what subscribers see of a user.
 type Occupant struct {
@@ -186,6 +210,7 @@ type Send struct {
 // Output is the result of a step. The caller delivers Sends, then Reply.
 type Output struct {
 	Sends            []Send
-	ConnectedChanged bool // a result of IsConnected may have changed
+	ConnectedChanged bool // a result of IsConnected or InterruptedSince may have changed
+	Unsaved          []Unsaved
 	Reply            *Reply
 }

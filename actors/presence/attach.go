@@ -66,6 +66,7 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 		}
 		u.sessions = append(slices.Grow(u.sessions, 1), session{id: a.Session, device: a.Device})
 		i = len(u.sessions) - 1
+		u.noteReturn()
 	}
 	s := &u.sessions[i]
 	repeated := s.phase() == live && s.conn == a.Conn && s.id == a.Session
@@ -83,7 +84,7 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 			what = didTakeOver
 		}
 	}
-	if s.phase() == inGrace && s.cause != Drain {
+	if s.phase() == inGrace && !s.cause.Interrupts() {
 		u.lost--
 	}
 	minute := uint32(at / 60000)

@@ -67,17 +67,17 @@ func (w *world) vconn(c *client) (*vedge, *vconn) {
 // lose ends the client's socket for a cause, from its own side.
 func (w *world) lose(c *client, why Cause) {
 	d := w.cfg.GraceSilence
-	switch why {
-	case Gone:
+	if why == Gone {
 		d = w.cfg.GraceGone
-	case NodeLost:
-		d = w.cfg.GraceNodeLost
 	}
 	if c.class == Mobile && c.inactive {
 		d = max(d, w.cfg.GraceInactive)
 	}
 	if c.grace >= 0 {
 		d = c.grace
+	}
+	if why == NodeLost {
+		d = max(d, w.cfg.GraceNodeLost)
 	}
 	if why == Drain {
 		d = max(d, w.cfg.GraceDrain)
@@ -177,7 +177,7 @@ func (w *world) missed(user string) bool {
 		return false
 	}
 	for _, lost := range []time.Time{w.silent[user], w.opened} {
-		if !lost.IsZero() && !w.now.Before(lost.Add(w.cfg.Presume)) {
+		if !lost.IsZero() && !w.now.Before(lost.Add(w.cfg.GraceNodeLost)) {
 			return false
 		}
 	}

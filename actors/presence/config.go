@@ -1,8 +1,10 @@
 package presence
 
 import (
-	"muster/node/config"
 	"time"
+
+	"muster/actors/core"
+	"muster/node/config"
 )
 
 // Limits are the per-user limits that an operator can configure. Package config derives the settings from the struct
@@ -19,8 +21,8 @@ type Limits struct {
 type Config struct {
 	// Grace periods: how long a session still counts as present after its connection has ended.
 	GraceGone     time.Duration // TCP closed without a goodbye, or close code 1001
-	GraceSilence  time.Duration // no response, too slow, cut off, or the token expired
-	GraceNodeLost time.Duration // the edge node died
+	GraceSilence  time.Duration // no response, too slow, or the token expired
+	GraceNodeLost time.Duration // a failure of Muster, also for presumed sessions; see core.FailureGrace
 	GraceDrain    time.Duration // the edge node is draining
 	GraceInactive time.Duration // a mobile app in the background, whatever the cause
 	// The longest grace periods that a client may request, normally and for a mobile app in the background.
@@ -50,10 +52,8 @@ type Config struct {
 	Graph      bool      // contacts come from SetGraph, and are unknown until it arrives
 
 	// Settings of a Shard.
-	Unreachable  time.Duration // how long an edge node's state is kept after its link is lost
+	Unreachable  time.Duration // how long after the loss of its link an edge node counts as lost
 	Settle       time.Duration // the longest wait for announcements after the shard opens
-	Presume      time.Duration // the grace period of presumed sessions, counted from the opening
-	PresumeDrain time.Duration // replaces Presume if an edge node was draining within this period
 	StormFloor   uint64        // the minimum number of sessions lost within 5 s for a storm
 	StormPercent float64       // the percentage of all sessions that those must exceed
 	StormGrace   time.Duration // the grace period during a storm
@@ -65,7 +65,7 @@ func DefaultConfig() Config {
 	c := Config{
 		GraceGone:        5 * time.Second,
 		GraceSilence:     15 * time.Second,
-		GraceNodeLost:    15 * time.Second,
+		GraceNodeLost:    core.DefaultFailureGrace,
 		GraceDrain:       60 * time.Second,
 		GraceInactive:    120 * time.Second,
 		MaxGrace:         120 * time.Second,
@@ -84,10 +84,8 @@ func DefaultConfig() Config {
 		OutboxTTL:        7 * 24 * time.Hour,
 		Audience:         DefaultAudience(),
 		Reciprocal:       FieldLastSeen,
-		Unreachable:      120 * time.Second,
+		Unreachable:      5 * time.Second,
 		Settle:           3 * time.Second,
-		Presume:          15 * time.Second,
-		PresumeDrain:     60 * time.Second,
 		StormFloor:       500,
 		StormPercent:     2,
 		StormGrace:       60 * time.Second,

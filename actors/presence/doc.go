@@ -21,7 +21,7 @@
 //
 // Sessions and watches are not stored. After a failover or a lost link, edge nodes announce them again. Until all have
 // done so, the Shard is settling, and reports users as pending instead of offline. After that, a user who was online
-// but has not been announced gets a presumed session, which keeps them online for a grace period.
+// but has not been announced gets a presumed session, which keeps them online for the failure grace.
 //
 // # Storage
 //
@@ -55,6 +55,7 @@
 //	input.go, durable_input.go, output.go              the inputs and outputs of a User
 //	user.go, deadline.go                               a User's step and timers
 //	attach.go, session.go, grace.go, handover.go       sessions and grace periods
+//	missing.go                                         devices that have not returned after a failover
 //	guest.go, sessionless.go                           guests; requests without a session
 //	claim.go, view.go, joinable.go                     computing a user's presence
 //	standing.go                                        bans and mutes; who has blocked the user

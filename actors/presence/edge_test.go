@@ -10,7 +10,6 @@ type vedge struct {
 	incarnation uint64
 	alive       bool
 	linked      bool
-	draining    bool
 	outbox      []ShardInput
 	inbox       []down
 	conns       map[uint64]*vconn

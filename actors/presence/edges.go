@@ -12,8 +12,7 @@ type edge struct {
 	users      []*watchedUser // the users who may have sessions on it, unordered
 	watches    int
 	up         bool
-	downAt     int64 // Unix ms
-	draining   bool
+	downAt     int64         // Unix ms
 	marking    bool          // the current announcement marks the watches that it confirms
 	announcing *announcement // nil unless an announcement is in progress
 }
@@ -54,17 +53,6 @@ func (s *Shard) edgeDown(now int64, e Edge) {
 	}
 }
 
-func (s *Shard) edgeDraining(now int64, in EdgeDraining) {
-	slot, ok := s.slots[in.Edge]
-	if !ok {
-		return
-	}
-	if e := s.edges[slot]; e.draining || in.On {
-		s.draining = now
-		e.draining = in.On
-	}
-}
-
 // edgeDead removes an edge process and all of its older incarnations.
 func (s *Shard) edgeDead(now int64, dead Edge, out *Effects) {
 	for _, old := range s.edges {
@@ -77,21 +65,12 @@ func (s *Shard) edgeDead(now int64, dead Edge, out *Effects) {
 
 // removeEdge detaches all sessions of an edge node and removes its watches.
 func (s *Shard) removeEdge(now int64, dead Edge, out *Effects) {
-	switch { // if it never announced, the grace period of its users starts now
-	case s.barrier[dead]:
-		s.graceStart = now
-	case s.silent[dead]:
-		s.presumeSilent(now, out)
-	}
 	s.leaveBarrier(now, dead, out)
 	slot, ok := s.slots[dead]
 	if !ok {
 		return
 	}
 	e := s.edges[slot]
-	if e.draining {
-		s.draining = now
-	}
 	s.sweepWatches(slot, func(*watch) bool { return false })
 	for _, k := range e.userKeys() {
 		u := s.users[k]

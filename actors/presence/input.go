@@ -143,6 +143,10 @@ type EdgeLost struct{ Edge Edge }
 // ExtendGrace extends the grace periods of detached sessions to Until. It never shortens one.
 type ExtendGrace struct{ Until time.Time }
 
+// AwaitClients is like ExtendGrace for the sessions that Muster itself has interrupted, whose clients have no node to
+// return to. A Shard passes it on to its users.
+type AwaitClients struct{ Until time.Time }
+
 // Presume reports that the user was online before this activation, and that no edge node has announced them yet. The
 // user gets a presumed session that keeps them online until the given time, or goes offline now if that time has
 // passed. Presume is ignored if the user has a live session.
@@ -170,6 +174,7 @@ func (Kick) userInput()         {}
 func (Revoke) userInput()       {}
 func (EdgeLost) userInput()     {}
 func (ExtendGrace) userInput()  {}
+func (AwaitClients) userInput() {}
 func (Presume) userInput()      {}
 func (EdgeSessions) userInput() {}
 func (Tick) userInput()         {}

@@ -109,12 +109,6 @@ type EdgeDown struct{ Edge Edge }
 // EdgeDead reports that an edge process and all of its older incarnations are known to be gone.
 type EdgeDead struct{ Edge Edge }
 
-// EdgeDraining reports that an edge node has started or stopped draining.
-type EdgeDraining struct {
-	Edge Edge
-	On   bool
-}
-
 // Cluster carries the cluster-wide counts for the storm guard. It arrives once per second.
 type Cluster struct {
 	Sessions uint64
@@ -133,7 +127,7 @@ func (Announce) shardInput()       {}
 func (EdgeUp) shardInput()         {}
 func (EdgeDown) shardInput()       {}
 func (EdgeDead) shardInput()       {}
-func (EdgeDraining) shardInput()   {}
+func (AwaitClients) shardInput()   {}
 func (Cluster) shardInput()        {}
 func (Tick) shardInput()           {}
 
@@ -248,7 +242,6 @@ type Open struct {
 	Term              uint64
 	Barrier           []Edge // the edge nodes that must announce before the shard reports anyone as offline
 	BarrierIncomplete bool   // Barrier may be incomplete, so the shard waits for all of Config.Settle
-	Draining          bool   // an edge node has been draining within the last Config.PresumeDrain
 	Online            []Key  // the users whose stored Marker is online
 	Version           uint64 // the last version assigned, if the shard reopens in the same term
 }

@@ -361,6 +361,9 @@ func (m *model) restore(records []Record) {
 				m.online, m.since, m.reason = r.Since, time.Time{}, NoReason
 			}
 			m.active = m.seen
+			if r.OtherSessions > 0 {
+				m.missing = 1 + int(r.OtherSessions)
+			}
 		}
 	}
 }

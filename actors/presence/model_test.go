@@ -37,6 +37,9 @@ type model struct {
 	online   time.Time // since when, by the marker
 	reason   Reason
 	why      Cause
+
+	missing      int // sessions that the marker counts and that have not returned
+	missingUntil time.Time
 }
 
 type modelSession struct {
@@ -82,6 +85,7 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 	m.asker = ""
 	if m.restored {
 		m.restored = false
+		m.missingUntil = now.Add(m.cfg.GraceNodeLost)
 		m.tick(now)
 	}
 	switch in := in.(type) {
@@ -94,7 +98,7 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 			s.a.Away, s.a.Inactive = in.Away, in.Inactive
 			m.touch(s, in.ActiveAt, now)
 			m.detach(now, s, in.Cause)
-		} else if p := m.sessions[""]; p != nil && p.phase == "grace" && !m.knows(in.Session) {
+		} else if p := m.sessions[""]; p != nil && p.phase == "grace" && !m.knows(in.Session) && in.Cause != NodeLost {
 			m.presume(now, now.Add(m.grace(&modelSession{a: Attach{Grace: -1}}, in.Cause)))
 		}
 	case Active:
@@ -119,6 +123,12 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 				s.end = in.Until
 			}
 		}
+	case AwaitClients:
+		for _, s := range m.sessions {
+			if s.phase == "grace" && (s.cause == NodeLost || s.cause == Drain) && s.end.Before(in.Until) {
+				s.end = in.Until
+			}
+		}
 	case Presume:
 		m.presume(now, in.Until)
 	case EdgeSessions:
@@ -129,6 +139,12 @@ func (m *model) step(owner string, now time.Time, in Input) (r result) {
 		m.tick(now)
 	default:
 		r = m.act(now, in)
+	}
+	if !now.Before(m.missingUntil) || m.erased || m.why == Kicked || m.why == Revoked || m.why == NodeLost {
+		m.missing = 0
+	}
+	if lives, graces := m.counts(); m.missing > 0 && m.why != NoCause && lives+graces == 0 {
+		m.presume(now, m.missingUntil)
 	}
 	for offset, e := range m.box.entries {
 		if x := m.rel[e.Sender]; x != nil && x.blocked {
@@ -228,6 +244,7 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 		}
 		m.born++
 		s.born = m.born
+		m.missing = max(m.missing-1, 0)
 		if m.sessions[""] != nil && a.Resume {
 			delete(m.sessions, "") // it goes on for others, but its claims are not known
 		}
@@ -328,6 +345,9 @@ func (m *model) grace(s *modelSession, c Cause) time.Duration {
 	if s.a.Grace >= 0 {
 		d = min(s.a.Grace, most)
 	}
+	if c == NodeLost {
+		d = max(d, m.cfg.GraceNodeLost)
+	}
 	if c == Drain {
 		d = max(d, m.cfg.GraceDrain)
 	}
@@ -396,7 +416,7 @@ func (m *model) announced(now time.Time, in EdgeSessions) (r result) {
 	for _, s := range m.ordered() {
 		held := slices.ContainsFunc(in.Sessions, func(a Attach) bool { return a.Conn == s.a.Conn })
 		if s.phase == "live" && s.a.Conn.Holder() == in.Edge && !held {
-			m.detach(now, s, Silence)
+			m.detach(now, s, NodeLost)
 		}
 	}
 	return r

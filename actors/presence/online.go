@@ -150,10 +150,6 @@ func (s *Shard) Version() uint64 { return s.version }
 // Settling reports whether the shard is still waiting for announcements.
 func (s *Shard) Settling() bool { return s.settling }
 
-// HasSilentEdges reports whether a live edge node has yet to announce, although the shard has settled. In that case,
-// Cluster inputs keep extending the presumed sessions.
-func (s *Shard) HasSilentEdges() bool { return len(s.silent) > 0 }
-
 // AwaitsAnnouncement reports whether the user's sessions may be incomplete, because an announcement is still expected or being
 // applied.
 func (s *Shard) AwaitsAnnouncement(k Key) bool {

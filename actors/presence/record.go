@@ -91,6 +91,7 @@ type (
 		LastConnected time.Time
 		Since         time.Time // when the user came online or went offline
 		Reason        Reason
+		OtherSessions uint8 // while online: how many sessions the user has besides one
 	}
 )
 

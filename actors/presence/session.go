@@ -68,11 +68,8 @@ func (s *session) graceOf(cfg *Config, c Cause) int64 {
 		return 0
 	}
 	grace, most := cfg.GraceSilence, cfg.MaxGrace
-	switch c {
-	case Gone:
+	if c == Gone {
 		grace = cfg.GraceGone
-	case NodeLost:
-		grace = cfg.GraceNodeLost
 	}
 	if s.class == Mobile && s.flags&flagInactive != 0 {
 		grace, most = max(grace, cfg.GraceInactive), max(most, cfg.MaxGraceInactive)
@@ -81,8 +78,11 @@ func (s *session) graceOf(cfg *Config, c Cause) int64 {
 	if s.grace >= 0 {
 		ms = min(int64(s.grace), most.Milliseconds())
 	}
-	if c == Drain {
+	switch c { // a client cannot shorten these, because it has not caused them
+	case Drain:
 		ms = max(ms, cfg.GraceDrain.Milliseconds())
+	case NodeLost:
+		ms = max(ms, cfg.GraceNodeLost.Milliseconds())
 	}
 	return ms
 }
@@ -150,6 +150,9 @@ func (u *User) detachConn(now int64, d *Detach) Reply {
 // detachUnannounced handles the detach of a session that ended before it was announced. If the user has a presumed
 // session, that gets the detached session's grace period.
 func (u *User) detachUnannounced(now int64, d *Detach) {
+	if d.Cause == NodeLost { // it only confirms the failure whose grace is running
+		return
+	}
 	if slices.ContainsFunc(u.sessions, func(s session) bool { return s.id == "" && s.phase() == inGrace }) {
 		u.presume(now, now+(&session{grace: -1}).graceOf(u.cfg, d.Cause))
 	}
@@ -173,7 +176,7 @@ func (u *User) detach(now int64, i int, c Cause) {
 		u.endSession(now, i, c, CloseConn{}, nil)
 		return
 	}
-	if c != Drain {
+	if !c.Interrupts() {
 		u.lost++
 	}
 	s.detachedAt, s.cause = now, c
@@ -258,6 +261,15 @@ func (u *User) extendGrace(until int64) {
 	}
 }
 
+// awaitClients extends the grace periods of interrupted and presumed sessions to until.
+func (u *User) awaitClients(until int64) {
+	for i := range u.sessions {
+		if s := &u.sessions[i]; s.phase() == inGrace && s.cause.Interrupts() {
+			s.graceEnd = max(s.graceEnd, until)
+		}
+	}
+}
+
 func (u *User) presume(now, until int64) {
 	p := -1
 	for i := range u.sessions {
@@ -317,7 +329,7 @@ func (u *User) replaceSessions(now int64, in *EdgeSessions, out *Output) {
 		s := &u.sessions[i]
 		held := slices.ContainsFunc(in.Sessions, func(a Attach) bool { return a.Conn == s.conn })
 		if s.phase() == live && s.conn.Holder() == in.Edge && !held {
-			u.detach(now, i, Silence)
+			u.detach(now, i, NodeLost) // the cause is unknown, and the link has failed
 		}
 	}
 	u.dirty = max(u.dirty, dirtyCounts)

@@ -22,7 +22,7 @@ func TestAttachSentAgainIsAnsweredAlike(t *testing.T) {
 	}
 	attach(1, false) // not known here
 	attach(2, true)
-	now = now.Add(cfg.GraceSilence)
+	now = now.Add(cfg.GraceNodeLost)
 	u.Step(now, Tick{})
 	attach(3, false) // after the grace
 	attach(4, true)

@@ -8,7 +8,6 @@ import (
 
 // leaveBarrier stops waiting for an edge node, because it has announced or is dead.
 func (s *Shard) leaveBarrier(now int64, e Edge, out *Effects) {
-	delete(s.silent, e)
 	if s.barrier[e] {
 		delete(s.barrier, e)
 		s.settleIfReported(now, out)
@@ -40,11 +39,7 @@ func (s *Shard) settleIfReported(now int64, out *Effects) {
 // watchers of all other pending users get their views.
 func (s *Shard) settle(now int64, out *Effects) {
 	s.settling = false
-	grace := s.cfg.Presume
-	if s.draining != 0 && s.draining >= s.opened-s.cfg.PresumeDrain.Milliseconds() {
-		grace = s.cfg.PresumeDrain
-	}
-	until := s.graceStart + grace.Milliseconds()
+	until := s.opened + s.cfg.GraceNodeLost.Milliseconds()
 	for _, k := range slices.SortedFunc(maps.Keys(s.expected), Key.Compare) {
 		u := s.ensureUser(k)
 		if u.live > 0 {
@@ -63,7 +58,6 @@ func (s *Shard) settle(now int64, out *Effects) {
 	for k := range s.unreported {
 		s.ensureUser(k).owesAnswer = true // until the activation reports
 	}
-	s.silent, s.presumedAt = s.barrier, now
 	s.expected, s.barrier, s.handedOver, s.unreported = nil, nil, nil, nil
 	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.owesAnswer }) {
 		s.resolvePending(now, s.users[k], out)
@@ -80,21 +74,10 @@ func (s *Shard) keysWhere(matches func(*watchedUser) bool) (keys []Key) {
 	return sortKeys(keys)
 }
 
-// presumeEvery is how often presumed sessions are extended. It must be less than Config.Presume.
-const presumeEvery = 5000 // ms
-
-// presumeSilent extends the presumed sessions while a live edge node has not announced, because that node may hold
-// them. It gives up after Config.Unreachable, as for any unreachable edge node.
-func (s *Shard) presumeSilent(now int64, out *Effects) {
-	if now >= s.opened+s.cfg.Unreachable.Milliseconds() {
-		s.silent = nil
-	}
-	if len(s.silent) == 0 {
-		return
-	}
-	s.presumedAt = now
-	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.presumed }) {
-		s.sendToUser(s.users[k], Presume{instant(now + s.cfg.Presume.Milliseconds())}, out)
+// awaitClients passes the input on to every user who has a session in its grace period.
+func (s *Shard) awaitClients(in AwaitClients, out *Effects) {
+	for _, k := range s.keysWhere(func(u *watchedUser) bool { return u.detached > 0 }) {
+		s.sendToUser(s.users[k], in, out)
 	}
 }
 
@@ -105,9 +88,6 @@ func (s *Shard) presumeSilent(now int64, out *Effects) {
 // Losses that continue for more than twice StormGrace count as normal traffic. Another storm can start only after a
 // StormGrace without such losses.
 func (s *Shard) updateStormGuard(now int64, in Cluster, out *Effects) {
-	if now >= s.presumedAt+presumeEvery {
-		s.presumeSilent(now, out)
-	}
 	storm := in.Lost >= s.cfg.StormFloor && float64(in.Lost)*100 > s.cfg.StormPercent*float64(in.Sessions+in.Lost)
 	grace := s.cfg.StormGrace.Milliseconds()
 	if storm {

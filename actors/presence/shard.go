@@ -21,15 +21,11 @@ type Shard struct {
 	edges          []*edge // indexed by slot; nil if the slot is free
 	slots          map[Edge]uint16
 	barrier        map[Edge]bool // edge nodes that have yet to announce
-	silent         map[Edge]bool // live edge nodes that had not announced when the shard settled
-	presumedAt     int64         // when presumed sessions were last extended for those, in Unix ms
-	graceStart     int64         // when the shard opened or an edge node in barrier last died, in Unix ms
 	expected       map[Key]bool  // users known to have been online
 	unreported     map[Key]bool  // users announced while settling whose activations have not reported
 	handedOver     map[Key]bool  // users whose sessions were all handed over by the previous leader
 	settling       bool
-	mayBeMoreEdges bool  // barrier may be incomplete
-	draining       int64 // when an edge node was last known to be draining, in Unix ms
+	mayBeMoreEdges bool // barrier may be incomplete
 	storm          bool
 	stormSince     int64                        // when the current or last storm began, in Unix ms
 	stormSeen      int64                        // when the losses last exceeded the storm thresholds
@@ -92,10 +88,6 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 	for _, k := range open.Online {
 		s.expected[k] = true
 	}
-	if open.Draining {
-		s.draining = s.opened
-	}
-	s.graceStart = s.opened
 	s.mayBeMoreEdges = open.BarrierIncomplete
 	s.settling = s.mayBeMoreEdges || len(s.barrier) > 0 || len(s.expected) > 0
 	return s
@@ -130,8 +122,8 @@ func (s *Shard) Step(now time.Time, in ShardInput) (out Effects) {
 		s.edgeDown(t, in.Edge)
 	case EdgeDead:
 		s.edgeDead(t, in.Edge, &out)
-	case EdgeDraining:
-		s.edgeDraining(t, in)
+	case AwaitClients:
+		s.awaitClients(in, &out)
 	case Cluster:
 		s.updateStormGuard(t, in, &out)
 	case Tick:
@@ -301,12 +293,7 @@ func (s *Shard) activationLost(now int64, k Key, out *Effects) {
 	if u == nil {
 		return
 	}
-	until := now + s.cfg.Presume.Milliseconds()
-	for _, h := range u.holders {
-		if ed := s.edges[h.edge]; !ed.up { // it cannot announce until its link is back
-			until = max(until, ed.downAt+s.cfg.Unreachable.Milliseconds())
-		}
-	}
+	until := now + s.cfg.GraceNodeLost.Milliseconds()
 	s.removeHolders(u)
 	u.active, u.routed, u.handled, u.announced = false, 0, 0, false
 	if u.live > 0 || u.detached > 0 || u.state() != Offline || u.owesAnswer {

@@ -300,9 +300,8 @@ func (s *sim) fault() {
 	case n < 52:
 		sessions, lost := s.gw.Load(s.now)
 		s.toShard(Cluster{sessions, lost})
-	case n < 54 && e.linked:
-		e.draining = !e.draining
-		e.send(EdgeDraining{e.id(), e.draining})
+	case n < 54:
+		s.toShard(AwaitClients{s.now.Add(s.cfg.GraceNodeLost)})
 	case n < 58 && e.linked && e.holdBack:
 		e.holdBack = false
 		e.announce(s.world)

@@ -125,9 +125,6 @@ func (s *story) edgeStep(e *vedge, name, what string) {
 	case "announces":
 		e.holdBack = false
 		e.announce(s.world)
-	case "drains":
-		e.draining = true
-		e.send(EdgeDraining{e.id(), true})
 	default:
 		s.t.Fatalf("edge step %s", what)
 	}

@@ -20,7 +20,7 @@ type User struct {
 	seen          uint32 // see Seen
 	endCause      Cause  // why the last session that ended in this step ended
 	logged        uint8  // the number of log entries that this step added
-	lost          int8   // sessions that this step detached without a goodbye, minus those that reconnected
+	lost          int8   // sessions that count toward a storm in this step, minus those that reconnected
 	dirty         dirty
 }
 
@@ -49,9 +49,10 @@ type optional struct {
 	serial     uint64                           // the serial of the last contact request
 	ids        recentCache[sentID, Known]       // recent client IDs
 	transfers  recentCache[TransferTaken, Code] // recently received transfers
-	restored   bool                             // there has been no step since Restore
-	erased     bool                             // this step has erased the user
-	visibility uint64                           // the last value published to the edge nodes
+	missing    missing
+	restored   bool   // there has been no step since Restore
+	erased     bool   // this step has erased the user
+	visibility uint64 // the last value published to the edge nodes
 }
 
 // NewUser returns a User without sessions. lastSeen is the value of Shard.LastSeen, which is zero if it is unknown.
@@ -77,10 +78,13 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	named := u.references()
 	if m := u.optional; m != nil && m.restored {
 		m.restored = false
+		m.missing.until = t + u.cfg.GraceNodeLost.Milliseconds()
 		u.expireDue(t, &out)
 	}
 	active := u.lastInputAt
+	others := u.otherSessions()
 	u.apply(t, in, &out)
+	u.presumeMissing(t)
 	u.updateGuest(t, in, &out)
 	u.deliverPending(t, &out)
 	if o := u.outbox(); o != nil {
@@ -88,7 +92,7 @@ func (u *User) Step(now time.Time, in Input) (out Output) {
 	}
 	u.publishView(t, &out)
 	u.notifyReferenced(named, in, &out)
-	u.recordInput(active, &out)
+	u.refreshMarker(active, others, &out)
 	u.endCause, u.logged, u.lost, u.dirty = NoCause, 0, 0, clean
 	return out
 }
@@ -128,6 +132,8 @@ func (u *User) apply(now int64, in Input, out *Output) {
 		u.edgeLost(now, in.Edge)
 	case ExtendGrace:
 		u.extendGrace(in.Until.UnixMilli())
+	case AwaitClients:
+		u.awaitClients(in.Until.UnixMilli())
 	case Presume:
 		u.presume(now, in.Until.UnixMilli())
 	case EdgeSessions:
@@ -232,15 +238,17 @@ func (u *User) marker() Marker {
 		Since: u.view.Since, Reason: u.view.Reason}
 	if u.onlineSince != 0 {
 		m.Online, m.LastSeen, m.Since, m.Reason = true, instant(u.lastInputAt), instant(u.onlineSince), NoReason
+		m.OtherSessions = u.otherSessions()
 	}
 	return m
 }
 
-// recordInput writes a Marker for the first input in each minute while the user is online. Otherwise the last-seen time
-// would be lost if the user does not reconnect after a restart. was is the last input before this step.
-func (u *User) recordInput(was int64, out *Output) {
+// refreshMarker keeps what a failover needs to know about an online user up to date: the minute of their last input,
+// which becomes their last-seen time, and the number of their sessions. It takes the values from before this step.
+func (u *User) refreshMarker(lastInput int64, others uint8, out *Output) {
 	isMarker := func(r Record) bool { _, is := r.(Marker); return is }
-	if u.onlineSince != 0 && u.lastInputAt/60000 > was/60000 && !slices.ContainsFunc(out.Records, isMarker) {
+	outdated := u.lastInputAt/60000 > lastInput/60000 || u.otherSessions() != others
+	if u.onlineSince != 0 && outdated && !slices.ContainsFunc(out.Records, isMarker) {
 		out.Records = append(out.Records, u.marker())
 	}
 }
@@ -298,7 +306,7 @@ func (u *User) releaseUnused(now int64) {
 		m.outbox = nil
 	}
 	published := m.visibility&^7 == u.visibility()&^7 // if not, this step must still publish the new visibility
-	if published && m.outbox == nil && !m.hasSettings() && !m.erased &&
+	if published && m.outbox == nil && !m.hasSettings() && !m.erased && m.missing.sessions == 0 &&
 		m.serial < uint64(now) && len(m.ids.rows)+len(m.transfers.rows) == 0 {
 		u.optional = nil
 	}

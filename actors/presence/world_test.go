@@ -100,7 +100,6 @@ func (w *world) open() {
 	for _, e := range w.edgeList() {
 		if e.alive {
 			o.Barrier = append(o.Barrier, e.id())
-			o.Draining = o.Draining || e.draining
 		}
 	}
 	for _, user := range sortedKeys(w.records) {

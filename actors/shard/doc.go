@@ -34,6 +34,7 @@
 //	freshids.go                         recognizing new client IDs without a read
 //	events.go                           the event log
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
+//	grace.go                            when the failure grace starts, and when it does not count
 //	mailbox.go, outlet.go               the way in and the way out
 //
 // # Commit, then publish, then reply
@@ -56,8 +57,8 @@
 // state again. A leader that gives a shard away first hands over what they cannot announce, for the next term only.
 //
 // An edge process counts as dead if its connection was reset and the redial refused, or if its lease has expired and
-// gossip considers it dead. Neither the lease nor gossip alone ends a session. An edge node whose lease has expired is
-// unreachable, and its state is kept for Config.Unreachable. If it sends a beat again, it is asked to announce.
+// gossip considers it dead. An edge node whose lease has expired is unreachable, and counts as lost after
+// Config.Unreachable. Either starts its clients' failure grace. If it sends a beat again, it is asked to announce.
 //
 // # Faults
 //

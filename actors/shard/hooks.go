@@ -34,6 +34,9 @@ type Hooks struct {
 	Announced Hook[func(e core.Edge, all *link.Announce, now time.Time)]
 	// Edge reports a change of an edge node.
 	Edge Hook[func(e core.Edge, change EdgeChange, now time.Time)]
+	// AwaitClients runs every few seconds while no node accepts clients. Whatever waits for an interrupted client must
+	// wait until the given time.
+	AwaitClients Hook[func(until, now time.Time)]
 
 	// HandOver collects what the next leader needs and no edge node can announce. For each item, reserve returns the
 	// message to append it to.
@@ -70,7 +73,6 @@ type Start struct {
 	Linked        []core.Edge // the edge nodes that have a link
 	Awaited       []core.Edge // the edge nodes that are expected to announce
 	AllKnown      bool        // gossip knows of no edge node beyond Awaited
-	Draining      bool        // an edge node is draining or did so recently, so its clients may return late
 }
 
 // EdgeChange is what happened to an edge node.
@@ -81,8 +83,8 @@ const (
 	EdgeUnreachable                   // its link or its lease has ended; keep what it holds
 	EdgeLost                          // it is dead, replaced, or unreachable for too long; drop what it holds
 	EdgeDead                          // follows EdgeLost if the process is known to be gone
-	EdgeDraining
-	EdgeUndrained
+	EdgeLate                          // it has sent no beat for LateAfter, so its clients may be cut off
+	EdgeOnTime                        // it was late, and has sent a beat
 )
 
 // Timer is a deadline that the shard's timer serves. The shard asks for it after every message.

@@ -18,7 +18,9 @@ type edgeLink struct {
 	lease      time.Time     // when it ends
 	state      edgeState
 	gossipDead bool // gossip considers it dead
-	draining   bool
+	late       bool // see EdgeLate
+	refusing   bool // its last beat reported that it accepts no clients
+	hasClients bool // its last beat reported sessions, and it has not failed or begun to drain since
 }
 
 // edgeState is the state of an edge node's lease.
@@ -53,6 +55,7 @@ func (n *Node) EdgeUp(edge string, incarnation, epoch uint64, down link.Downlink
 	l := &edgeLink{epoch: epoch, down: down, lease: n.clock.Now().Add(n.cfg.Lease)}
 	if old := n.links[e]; old != nil {
 		l.gossipDead = old.gossipDead // gossip reports it only once
+		l.refusing = old.refusing
 	}
 	n.links[e] = l
 	n.postToAll(edgeEvent{edge: e, change: EdgeUp}) // first, so that it precedes all messages of the link
@@ -118,16 +121,15 @@ func (n *Node) Beat(edge string, incarnation uint64, b *link.Beat) {
 		n.publishLinks() // first, or the request to announce would be dropped
 		n.postToAll(edgeEvent{edge: e, change: EdgeUp, returned: true})
 	}
-	if b.GetDraining() {
-		n.drained.Store(n.clock.Now().UnixMilli())
+	if l.late {
+		l.late = false
+		n.postToAll(edgeEvent{edge: e, change: EdgeOnTime})
 	}
-	if l.draining != b.GetDraining() {
-		change := EdgeUndrained
-		if l.draining = b.GetDraining(); l.draining {
-			change = EdgeDraining
-		}
-		n.postToAll(edgeEvent{edge: e, change: change})
+	l.refusing = b.GetRefusing()
+	if l.refusing {
+		n.noteFailure(l)
 	}
+	l.hasClients = b.GetSessions() > 0 && !l.refusing && !b.GetDraining()
 }
 
 // EdgeDown ends an epoch of a link. The edge node's state is kept for a while, unless its process is gone.
@@ -173,6 +175,7 @@ func (n *Node) markDead(e core.Edge) {
 	n.gone[e] = n.clock.Now()
 	if l := n.links[e]; l != nil {
 		l.state = dead
+		n.noteFailure(l)
 	}
 	n.postToAll(edgeEvent{edge: e, change: EdgeDead})
 }
@@ -222,11 +225,6 @@ func (n *Node) awaitedEdges() (edges []core.Edge, all bool) {
 	return slices.Compact(edges), all
 }
 
-// isDraining reports whether an edge node is draining, or did so recently.
-func (n *Node) isDraining() bool {
-	return n.clock.Now().UnixMilli()-n.drained.Load() < n.cfg.AfterDrain.Milliseconds()
-}
-
 // run is the node's loop. It expires leases, and once a second sends beats and the storm guard's counts.
 func (n *Node) run() {
 	tick := time.NewTicker(turn / leasesPerTurn)
@@ -249,6 +247,9 @@ func (n *Node) run() {
 		n.postPeriodic(second{sessions, lost}, all)
 		if ticks%(leasesPerTurn*flushEvery) == 0 {
 			n.postPeriodic(flush{}, all)
+		}
+		if ticks%(leasesPerTurn*awaitEvery) == 0 {
+			n.holdGraceWithoutService()
 		}
 		for _, down := range *n.downlinks.Load() {
 			down.Beat(n.beat())
@@ -293,8 +294,8 @@ func (n *Node) shiftTimes(by time.Duration) {
 	for e, at := range n.gone {
 		n.gone[e] = at.Add(by)
 	}
-	if at := n.drained.Load(); at != 0 {
-		n.drained.Store(at + by.Milliseconds())
+	if at := n.returning.Load(); at != 0 {
+		n.returning.Store(at + by.Milliseconds())
 	}
 }
 
@@ -320,8 +321,14 @@ func (n *Node) expireLeases() {
 
 // expireLease checks an edge node's lease. An expired one keeps its link, and the next beat revives it.
 func (n *Node) expireLease(e core.Edge, l *edgeLink, now time.Time) {
+	if lastBeat := l.lease.Add(-n.cfg.Lease); now.Sub(lastBeat) >= LateAfter {
+		n.markLate(e, l)
+	}
+	if !now.After(l.lease) {
+		return
+	}
+	n.noteFailure(l)
 	switch {
-	case !now.After(l.lease):
 	case l.gossipDead && l.state != dead:
 		n.cfg.Logger.Warn("edge is dead", "edge", e.Name, "incarnation", e.Incarnation)
 		n.markDead(e)

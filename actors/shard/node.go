@@ -62,10 +62,10 @@ type Config struct {
 	// and is required if events are read.
 	ExpandEvent func(store Store, shard uint32, e *link.Event) error
 
-	Lease       time.Duration // of an edge node, renewed by each beat; default 5 s
-	Unreachable time.Duration // how long an edge node's state is kept after its lease has ended
-	AfterDrain  time.Duration // how long Start.Draining stays set after a drain
-	Parking     time.Duration // how long an actor is suspended after its third panic in a minute; default 30 s
+	Lease        time.Duration // of an edge node, renewed by each beat; default 5 s
+	Unreachable  time.Duration // how long an edge node's state is kept after its lease has ended
+	FailureGrace time.Duration // see core.FailureGrace
+	Parking      time.Duration // how long an actor is suspended after its third panic in a minute; default 30 s
 }
 
 func (c *Config) setDefaults() {
@@ -136,8 +136,8 @@ type Node struct {
 	terms       [link.Shards]atomic.Uint64 // 0 while the shard is closed
 	stormCounts [link.Shards]stormCounts
 
-	created time.Time
-	drained atomic.Int64 // when an edge node was last seen draining, in Unix ms
+	created   time.Time
+	returning atomic.Int64 // see Shard.ClientsReturnBy; Unix ms
 
 	mu        sync.Mutex
 	links     map[core.Edge]*edgeLink

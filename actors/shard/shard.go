@@ -179,7 +179,7 @@ func (s *Shard) receive(ctx actor.Context) {
 
 func (s *Shard) handle(msg any, now time.Time) {
 	switch msg.(type) {
-	case second, flush:
+	case second, flush, noService:
 	default:
 		s.stayAwake(now)
 	}
@@ -226,6 +226,8 @@ func (s *Shard) handle(msg any, now time.Time) {
 		s.resumeRead(m, now)
 	case edgeEvent:
 		s.edges.apply(m, now)
+	case noService:
+		s.awaitClients(now)
 	case clockWentBack:
 		s.rewind(now)
 	case Step:

@@ -92,7 +92,7 @@ func (s *Shard) start(out *outlet, start Start) {
 		k.waiting = map[core.Key][]waiter{}
 	}
 	start.Awaited, start.AllKnown = n.awaitedEdges()
-	start.Linked, start.Draining = n.linkedEdges(), n.isDraining()
+	start.Linked = n.linkedEdges()
 	for _, f := range s.On.Start {
 		f(start, s.Now())
 	}

@@ -30,9 +30,37 @@ func (h *Head) deadline() (at int64) {
 // any number of outages thus gets all of their time when it is next loaded.
 func (h *Head) lag(downtime int64) int64 { return max(downtime-h.Downtime, 0) }
 
-// compensateOutage moves the turn's times by the lag.
+// creditEvery is how often the times of a game with stopped clocks are moved, in ms.
+const creditEvery = 2000
+
+// StopClocks stops the clocks if a failure of Muster keeps a waiting player from moving, and otherwise lets them run.
+// interruptedSince, which may be nil, returns when that began for a user, or 0. Call it at the end of each step.
+func (s *Step) StopClocks(interruptedSince func(user string) int64) {
+	var since int64
+	if s.Running() && interruptedSince != nil {
+		for _, seat := range s.head.Status.Waiting {
+			since = core.Earlier(since, interruptedSince(s.head.Players[s.head.indexOfSeat(seat)].User))
+		}
+	}
+	s.stopped = since != 0
+	if s.stopped {
+		s.credited = max(s.credited, since, int64(s.head.Status.Since))
+	}
+}
+
+// owed returns the time that the waiting players have lost to failures and have not been given back yet.
+func (s *Step) owed() int64 {
+	lag := s.head.lag(s.Downtime)
+	if s.stopped {
+		return max(lag, s.Now-s.credited)
+	}
+	return lag
+}
+
+// compensateOutage moves the turn's times by what is owed.
 func (s *Step) compensateOutage() {
-	if lag, status := s.head.lag(s.Downtime), s.head.Status; lag > 0 {
+	if lag, status := s.owed(), s.head.Status; lag > 0 {
+		s.credited = max(s.credited, s.Now)
 		status.Since, status.Until = status.Since+uint64(lag), status.Until+uint64(lag)
 		s.head.TurnEnds, s.logStatus = s.head.TurnEnds+lag, true
 	}
@@ -87,6 +115,9 @@ func (s *Step) timeOut(i int) {
 func (g *Game) NextTimer() int64 {
 	if !g.Running() {
 		return 0
+	}
+	if g.stopped {
+		return g.credited + creditEvery
 	}
 	status := g.head.Status
 	for _, seat := range status.Waiting {

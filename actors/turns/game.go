@@ -37,6 +37,11 @@ type Game struct {
 	head      Head
 	secrets   Secrets
 	submitted map[uint64]*wire.GameMove // by seat
+
+	// While the clocks are stopped, the game's times are moved forward every few seconds. That leaves so little to lose
+	// in a failover that these are not stored.
+	stopped  bool
+	credited int64 // the game's times include every stop up to this time, in Unix ms
 }
 
 // Restore reads a game from its room's rows. If the lobby has had none, the result is not running.

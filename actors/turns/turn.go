@@ -99,7 +99,7 @@ func (s *Step) checkMove(i int, m *wire.GameMove) kernel.Reply {
 		return s.rejectConflict("the user has already moved in this turn")
 	case !slices.Contains(status.Waiting, m.Seat):
 		return s.rejectConflict("it is not the user's turn")
-	case s.head.deadlineOf(i)+s.head.lag(s.Downtime) <= s.Now:
+	case s.head.deadlineOf(i)+s.owed() <= s.Now:
 		return s.rejectConflict("the time for the move is over")
 	case status.SealedTurn && m.State != "":
 		return kernel.Reject(core.BadRequest, "lobby.move.state: not allowed in a sealed turn")

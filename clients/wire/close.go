@@ -74,7 +74,7 @@ var closes = []CloseInfo{
 	{CloseNoConnect, "no_connect", GraceNone,
 		"the client did not send `connect` within 5 seconds of opening the socket",
 		"Reconnect."},
-	{CloseCutOff, "cut_off", GraceSilence, "the node cannot reach the user's shard",
+	{CloseCutOff, "cut_off", GraceDrain, "the node cannot reach the user's shard",
 		"Reconnect, to another node if possible."},
 	{CloseUnauthorized, "unauthorized", GraceNone, "the server rejected the token",
 		"Don't reconnect with this token. Get a new one, which may require the user to sign in again."},

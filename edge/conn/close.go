@@ -86,6 +86,9 @@ func (s *Socket) Lost(err error) {
 
 // reportEnd notifies the layers above that the socket has left the given phase and is closing.
 func (s *Socket) reportEnd(from Phase, why CloseReason) {
+	if s.server.isOwnFailure(why) {
+		why.Cause = link.Cause_NODE_LOST
+	}
 	if s.Is(Traced) {
 		s.server.hubs.AbortWrites(s, why.Code)
 	}

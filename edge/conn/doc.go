@@ -17,6 +17,7 @@
 //	work.go, casts.go                   the budgets for expensive commands and for casts
 //	write.go, frame.go, sequencer.go    encoding frames and writing them in order
 //	cork.go                             letting frames share a write
+//	failure.go                          which sockets end through a failure of this node
 //	wheel.go, drain.go                  pings and deadlines; graceful shutdown
 //	stream.go                           the transport for server-sent events
 //	dialect.go, shallow.go              sockets that speak another protocol; clients of the first release

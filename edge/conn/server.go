@@ -67,6 +67,7 @@ type Server struct {
 	poller     *netpoll.Poller
 	readers    *workers.Pool[readJob]
 	wheel      wheel
+	pauses     pauses
 	admission  admission
 	unverified atomic.Int64 // bytes in the read buffers of unauthenticated sockets
 

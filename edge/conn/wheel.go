@@ -65,6 +65,7 @@ func (srv *Server) runWheel() {
 		case <-ticker.C:
 		}
 		now := srv.Now()
+		srv.pauses.recordTurn(now)
 		for more := true; more; {
 			due, more = srv.wheel.advance(now, &srv.Sockets, due)
 			for _, s := range due {
@@ -156,6 +157,9 @@ func (s *Socket) runHeartbeat(now int64) (next int64, alive bool) {
 		default:
 			return min(due, now+timeout), true
 		}
+	}
+	if s.speaker != nil && now >= s.nextPing { // a dialect's clients ping by themselves, and then need no ping
+		s.nextPing = s.lastRead.Load() + s.pingInterval()
 	}
 	if now < s.nextPing {
 		return s.nextPing, true

@@ -114,6 +114,9 @@ func (a *Announcement) send() {
 // announce collects and sends an announcement. If the link is down, it closes the shard.
 func (h *Hub) announce(shard uint32, user conn.UserKey) *Announcement {
 	a := &Announcement{Shard: shard, hub: h, id: h.Group.NextID(), user: user, next: &link.Announce{}}
+	if a.Whole() {
+		h.repeatDepartures(shard)
+	}
 	for _, f := range h.features {
 		if f.AnnounceSessions != nil {
 			f.AnnounceSessions(a)

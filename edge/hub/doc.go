@@ -21,6 +21,7 @@
 //	calls.go, gather.go        requests to shards; waiting for several of them
 //	waiting.go                 requests that wait for a shard to open
 //	links.go, announce.go      who leads each shard; what a new leader is told
+//	departures.go              repeating why sockets have ended
 //	output.go, ring.go         batched and delayed writes to sockets
 //	broadcast.go, yield_*.go   writing broadcasts in slices
 //	trace.go                   the spans of writes

@@ -24,6 +24,7 @@ type Config struct {
 	ShortTimeout time.Duration // of Hub.CallShort
 
 	Sessions    func() int64   // returns the number of attached sessions, which beats report to core nodes
+	Refusing    func() bool    // reports whether the node accepts no clients, likewise; may be nil
 	ObserveCall func(ms int64) // receives the duration of every call
 
 	Log    *slog.Logger

@@ -38,9 +38,10 @@ type Hub struct {
 
 // shard is a hub's connection to the leader of one shard.
 type shard struct {
-	term    uint64      // the highest known
-	link    link.Uplink // nil unless the shard is open
-	waiting waitingCalls
+	term       uint64      // the highest known
+	link       link.Uplink // nil unless the shard is open
+	waiting    waitingCalls
+	departures departures
 }
 
 func newHub(g *Group, index int) *Hub {

@@ -165,8 +165,10 @@ func (g *Group) EverySecond() {
 	}
 	overdue := g.checkRoutes(g.Conns.Now())
 	g.links.mu.Unlock()
+	sessions := uint64(max(g.cfg.Sessions(), 0))
+	refusing := g.cfg.Refusing != nil && g.cfg.Refusing()
 	for _, up := range ups { // each link numbers its own beats, so they cannot share one
-		up.Beat(&link.Beat{Sessions: uint64(max(g.cfg.Sessions(), 0)), Draining: g.Conns.Draining()})
+		up.Beat(&link.Beat{Sessions: sessions, Draining: g.Conns.Draining(), Refusing: refusing})
 	}
 	if overdue != [link.Shards]int64{} {
 		g.Conns.CutOff(&overdue)

@@ -19,7 +19,9 @@ import (
 	"muster/edge/request"
 )
 
-const activityTimeout = 30 // seconds of silence after which a client pings
+// activityTimeout is the silence after which a client pings, in seconds. Pusher's clients then wait 30 s for the answer
+// and up to 15 s for a new connection, and all of that must fit into the failure grace.
+const activityTimeout = 15
 
 // client is the Pusher protocol's state for one socket.
 type client struct {

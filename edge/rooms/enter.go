@@ -300,7 +300,11 @@ func (sv *Service) leave(s *conn.Socket, room string, cause link.Cause, grace *l
 		if sub != nil {
 			m := sub.leaveCommand(key, cause)
 			m.Grace = grace
-			owner.hub.Notify(shard, toRoom(m))
+			if cause == link.Cause_BYE { // an announcement implies it, and the socket may enter again
+				owner.hub.Notify(shard, toRoom(m))
+			} else {
+				owner.hub.NotifyDeparture(shard, toRoom(m))
+			}
 		}
 		if c != nil {
 			s.Reply(request.Of(c).Done(c))

@@ -37,7 +37,7 @@ func (sv *Service) endSession(s *conn.Socket, cause link.Cause) {
 		sv.rooms.LeaveAll(s, cause)
 	}
 	if cause != link.Cause_CAUSE_UNSPECIFIED {
-		sv.hub.Notify(s.User.Shard, &link.Up{Body: &link.Up_Detach{Detach: &link.Detach{
+		sv.hub.NotifyDeparture(s.User.Shard, &link.Up{Body: &link.Up_Detach{Detach: &link.Detach{
 			App: s.User.Key.App, User: s.User.Key.ID, Session: s.Session.ID, Conn: s.ID, Attempt: s.Session.Attempt,
 			Cause: cause, Inactive: s.Is(conn.Inactive), Away: s.Is(away), ActiveAt: sv.all.lastInput(s),
 		}}})

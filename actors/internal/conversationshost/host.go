@@ -164,7 +164,7 @@ func (h *host) queryConsent(q *shard.Query, c *link.Consent, now time.Time) {
 // the rest is certain to happen.
 func (h *host) eraseIndexed(q *shard.Query, m *link.Erased, now time.Time) {
 	k, st, erasures := q.Key(m.GetUser()), &h.shard.Storage, h.users.Erasures()
-	if !h.occupancy.EraseFromChannels(q, k, now) {
+	if !h.occupancy.Erase(q, k, now) {
 		return
 	}
 	q.SetCode(st.Admit(shard.NeedsReserve))

@@ -91,7 +91,11 @@ func (h *host) prepare(step *roomhost.Step, now time.Time) {
 	env.World = seating.World{
 		Name: step.Key.App + " " + step.Key.ID, Hook: h.cfg.Launcher() != nil,
 		Term: s.Term(), Opened: opened.UnixMilli(), Outage: outage.Milliseconds(),
-		Here: func(user string) bool { return occupied != nil && occupied.IsConnected(user) },
+		Here:  func(user string) bool { return occupied != nil && occupied.IsConnected(user) },
+		Grace: s.Config.FailureGrace.Milliseconds(), ReturnBy: core.Millis(s.ClientsReturnBy()),
+	}
+	if occupied != nil {
+		env.World.InterruptedSince = occupied.InterruptedSince
 	}
 }
 

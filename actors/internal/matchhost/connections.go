@@ -38,7 +38,15 @@ func (h *host) loadAttendees(start shard.Start, now time.Time) {
 		return true
 	})
 	for k := range h.attendees {
-		h.attendees[k] = &attendee{presumed: now.Add(h.users.Config().Presume)}
+		h.attendees[k] = &attendee{presumed: now.Add(h.users.Config().GraceNodeLost)}
+	}
+}
+
+func (h *host) awaitAttendees(until, now time.Time) {
+	for _, a := range h.attendees {
+		if now.Before(a.presumed) {
+			a.presumed = until
+		}
 	}
 }
 

@@ -91,6 +91,7 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	})
 	s.On.Start.Add(h.loadAttendees)
 	s.On.Stop.Add(func() { h.attendees = nil })
+	s.On.AwaitClients.Add(h.awaitAttendees)
 	s.On.Second.Add(h.checkAttendees)
 	users.On.Stepped.Add(h.checkAttendee)
 	s.On.Start.Add(h.findQueues)
@@ -155,7 +156,7 @@ func (h *host) recordTickets(step *shard.DurableStep, p *shard.Proposal, now tim
 
 func (h *host) eraseSeats(p *shard.Proposal, k core.Key, _ bool, now time.Time) {
 	if a := h.attendees[k]; a != nil { // the erasure ends the ticket, not the loss of the sessions
-		a.presumed = now.Add(h.users.Config().Presume)
+		a.presumed = now.Add(h.users.Config().GraceNodeLost)
 	}
 	if match.Holds(h.seats.Rows(k)) {
 		erased := &seating.Message{What: &seating.Message_Erased{Erased: true}}

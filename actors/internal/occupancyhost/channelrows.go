@@ -1,7 +1,6 @@
 package occupancyhost
 
 import (
-	"cmp"
 	"time"
 
 	"muster/actors/core"
@@ -10,9 +9,8 @@ import (
 	"muster/actors/row"
 )
 
-// Unlike other rooms, a channel has rows, though no subscriber waits for them. Its clients cannot resume, so the next
-// leader must know whom to presume present until they are back. Webhooks must also report each arrival and each
-// departure exactly once.
+// A channel stores its members instead of its places, because its clients cannot resume. The next leader presumes them
+// present until they are back. Webhooks must also report each arrival and each departure exactly once.
 
 var (
 	cacheRow    = core.Row{Kind: 'c'} // the last event
@@ -29,6 +27,7 @@ type channel struct {
 	name        string
 	occupied    bool // as stored
 	vacateAt    time.Time
+	awaited     bool // vacateAt is the end of a failure grace
 	cachedUntil time.Time
 	missedAt    time.Time // the last cache_miss webhook
 	retryAt     time.Time // of changes that the disk could not take
@@ -52,11 +51,27 @@ func (r *room) inUse() bool {
 	return users+subscriptions > 0
 }
 
+// awaitSubscribers keeps a channel occupied for the failure grace if a failure has taken its last subscriber.
+func (r *room) awaitSubscribers(in occupancy.Input, now time.Time) {
+	failed := false
+	switch in := in.(type) {
+	case occupancy.EdgeLost, occupancy.Announce:
+		failed = true
+	case occupancy.Leave:
+		failed = in.Cause == core.NodeLost
+	}
+	if c := r.channel; failed && c.occupied && c.vacateAt.IsZero() && !r.inUse() {
+		c.vacateAt = now.Add(r.host.shard.Config.FailureGrace)
+		c.awaited = true
+	}
+}
+
 // storeChannel brings a channel's rows up to date with its occupancy.
 func (r *room) storeChannel(now time.Time) {
 	h, c := r.host, r.channel
 	if r.inUse() {
 		c.vacateAt = time.Time{}
+		c.awaited = false
 	} else if c.occupied && c.vacateAt.IsZero() {
 		c.vacateAt = now.Add(vacateAfter)
 	}
@@ -94,6 +109,7 @@ func (r *room) diffChannel(now time.Time) (next channel, puts []core.Put, webhoo
 	}
 	if !next.vacateAt.IsZero() && !now.Before(next.vacateAt) {
 		next.occupied, next.vacateAt = false, time.Time{}
+		next.awaited = false
 		change(core.Put{Row: occupiedRow}, webhook{Name: "channel_vacated"})
 	}
 	if !next.cachedUntil.IsZero() && !now.Before(next.cachedUntil) {
@@ -109,7 +125,7 @@ func putMember(o occupancy.Occupant) core.Put {
 // restoreChannels activates the channels that have rows. Their members get the grace period for a dead node, because
 // some of them were connected to one.
 func (h *Host) restoreChannels(now time.Time) {
-	s, until := h.shard, now.Add(cmp.Or(h.cfg.Room.GraceSilence, 15*time.Second))
+	s, until := h.shard, now.Add(h.shard.Config.FailureGrace)
 	s.Storage.MustScan(row.AllChannels(), func(key, v []byte) bool {
 		k, at, err := row.ParseChannel(key)
 		s.Must(err)
@@ -120,6 +136,7 @@ func (h *Host) restoreChannels(now time.Time) {
 		switch at.Kind {
 		case occupiedRow.Kind:
 			r.channel.occupied, r.channel.vacateAt = true, until
+			r.channel.awaited = true
 		case cacheRow.Kind:
 			last := &link.ChannelEvent{}
 			s.Must(row.DecodeDurable(v, last))
@@ -128,7 +145,7 @@ func (h *Host) restoreChannels(now time.Time) {
 			o := &link.Occupant{}
 			s.Must(row.DecodeDurable(v, o))
 			enter := occupancy.Enter{User: at.ID, Session: "presumed " + at.ID, Info: o.Info}
-			r.state.Step(now, occupancy.Handover{Enter: enter, Until: until})
+			r.state.Step(now, occupancy.Handover{Enter: enter, Until: until, Interrupted: true})
 			r.state.ClearMembershipChanges()
 		}
 		r.UpdateDeadline()

@@ -120,10 +120,10 @@ func (r *room) broadcast(m *link.ChannelEvent) {
 	}
 }
 
-// EraseFromChannels removes an erased user from this shard's presence channels, and so from their rows. Only the
+// eraseFromChannels removes an erased user from this shard's presence channels, and so from their rows. Only the
 // channels know these sockets, which need not have signed in. It also drops the cached events that name the user. If it
 // cannot do so now, it sets the query's error and returns false.
-func (h *Host) EraseFromChannels(q *shard.Query, user core.Key, now time.Time) bool {
+func (h *Host) eraseFromChannels(q *shard.Query, user core.Key, now time.Time) bool {
 	if !h.cfg.Channels {
 		return true
 	}

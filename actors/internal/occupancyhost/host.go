@@ -1,8 +1,7 @@
 // Package occupancyhost runs package occupancy in a shard, for rooms and for the channels of the Pusher protocol.
 //
-// Rooms have no rows. After a failover, edge nodes announce their places again, and the places in grace are lost unless
-// the previous leader handed them over. Read host.go, route.go and room.go first. channels.go and channelrows.go add
-// channels, and offers.go the enters that come with a lobby join.
+// Read host.go, route.go and room.go first. places.go stores the occupants for the next leader. channels.go and
+// channelrows.go add channels, and offers.go the enters that come with a lobby join.
 package occupancyhost
 
 import (
@@ -15,6 +14,7 @@ import (
 	"muster/actors/internal/presencehost"
 	"muster/actors/link"
 	"muster/actors/occupancy"
+	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
 )
@@ -52,6 +52,7 @@ type Host struct {
 	users    *presencehost.Host
 	rooms    *shard.Kind[*room]
 	offers   map[offerKey]offer
+	places   placeStore
 	floor    uint64 // the highest version of a room that has ended
 	settling bool   // some places may not have been announced yet
 }
@@ -66,6 +67,9 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.Query.Add(h.answerQuery)
 	s.On.Announced.Add(h.applyAnnouncement)
 	s.On.Edge.Add(h.applyEdgeChange)
+	s.On.AwaitClients.Add(h.awaitClients)
+	s.On.Timers.Add(&h.places)
+	s.On.Flush.Add(h.places.flush)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.Second.Add(h.extendGraceInStorm)
@@ -83,9 +87,13 @@ func (h *Host) Room(k core.Key) *occupancy.Room {
 	return nil
 }
 
-func (h *Host) start(_ shard.Start, now time.Time) {
+func (h *Host) start(start shard.Start, now time.Time) {
 	h.offers = map[offerKey]offer{}
 	h.settling = h.users.State().Settling()
+	if start.NewTerm {
+		h.places = newPlaceStore(h)
+	}
+	h.places.restore(row.AllDurable(row.PlacesKind), now)
 	if h.cfg.Channels {
 		h.restoreChannels(now)
 	}
@@ -98,13 +106,9 @@ func (h *Host) activate(k core.Key, now time.Time) *room {
 	if r := h.rooms.Get(k); r != nil || h.shard.Parked(roomActor(k), now) {
 		return r
 	}
-	var settle time.Time
-	if _, failed := h.shard.Failed(roomActor(k)); failed || h.settling {
-		settle = now.Add(h.users.Config().Settle)
-	}
 	cfg := h.roomConfig(k)
 	cfg.TracksConnected = cfg.Grows && h.On.TracksConnected(k)
-	r := &room{host: h, state: occupancy.New(cfg, h.floor, settle)}
+	r := &room{host: h, state: occupancy.New(cfg, h.floor, h.settling)}
 	if name, ok := link.ChannelOf(k.ID); ok {
 		r.channel = &channel{name: name}
 	}
@@ -118,6 +122,7 @@ func (h *Host) roomConfig(k core.Key) occupancy.Config {
 		cfg.Info, cfg.Occupants = h.cfg.UserInfo, link.ChannelMembers(h.cfg.UserInfo)
 	} else {
 		cfg.Grows = wire.ValidRoom(k.ID) // a persistent room may have any size
+		cfg.Stored = h.places.enabled
 	}
 	return cfg
 }
@@ -129,16 +134,31 @@ func (h *Host) sendToAll(in occupancy.Input) {
 }
 
 // recoverRoom asks for the whole shard again, because edge nodes cannot announce a single room.
-func (h *Host) recoverRoom(core.Key, time.Time) {
+func (h *Host) recoverRoom(k core.Key, now time.Time) {
+	h.places.restore(row.PlacesOf(k), now)
 	for _, e := range h.shard.Edges() {
 		h.shard.RequestAnnouncement(e, core.Key{})
 	}
 }
 
-func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, _ time.Time) {
-	if change == shard.EdgeLost {
+func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Time) {
+	switch change {
+	case shard.EdgeLost:
 		h.dropOffersOf(e)
 		h.sendToAll(occupancy.EdgeLost{Edge: e})
+	case shard.EdgeLate:
+		h.sendToAll(occupancy.EdgeLate{Edge: e, Since: now.Add(-shard.LateAfter)})
+	case shard.EdgeOnTime:
+		h.sendToAll(occupancy.EdgeLate{Edge: e})
+	}
+}
+
+func (h *Host) awaitClients(until, _ time.Time) {
+	for _, r := range h.rooms.All() {
+		if r.channel != nil && r.channel.awaited {
+			r.channel.vacateAt = until
+		}
+		r.send(occupancy.AwaitClients{Until: until}, nil)
 	}
 }
 
@@ -161,17 +181,10 @@ func (h *Host) endSettling() {
 
 // handOver passes the places in grace to the shard's next leader.
 func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Time) {
+	h.places.flush(now)
 	for k, r := range h.rooms.All() {
 		for _, p := range r.state.Handovers() {
-			e := &p.Enter
-			enter := &link.RoomEnter{Occupy: true, Info: e.Info, InfoAt: e.InfoAt, Occupant: &link.Occupant{
-				User: e.User, State: uint32(e.State), Term: e.Version.Term, Version: e.Version.Number, Hidden: e.Hidden,
-				Sight: e.Sight, EnteredAt: e.EnteredAt}}
-			place := &link.HandedPlace{Edge: e.Conn.Edge, Incarnation: e.Conn.Incarnation, Reason: uint32(p.Reason),
-				LeftMs: p.Until.Sub(now).Milliseconds(),
-				Enter: &link.RoomCommand{App: k.App, Room: k.ID, User: e.User,
-					Session: e.Session, Conn: e.Conn.ID, Attempt: e.Attempt,
-					What: &link.RoomCommand_Enter{Enter: enter}}}
+			place := encodePlace(k, p, now)
 			m := reserve(place)
 			m.Places = append(m.Places, place)
 		}
@@ -180,13 +193,12 @@ func (h *Host) handOver(reserve func(proto.Message) *link.Handover, now time.Tim
 
 func (h *Host) takeOver(m *link.Handover, waited time.Duration, now time.Time) {
 	for _, p := range m.GetPlaces() {
-		c, until := p.GetEnter(), now.Add(presencehost.Duration(p.GetLeftMs())-waited)
-		if !h.shard.Holds(roomOf(c), link.KindRoom) || c.GetEnter() == nil || !until.After(now) {
+		c := p.GetEnter()
+		if !h.shard.Holds(roomOf(c), link.KindRoom) || c.GetEnter() == nil {
 			continue
 		}
 		if r := h.activate(roomOf(c), now); r != nil {
-			r.send(occupancy.Handover{Enter: decodeEnter(core.Edge{Name: p.Edge, Incarnation: p.Incarnation}, c),
-				Reason: presencehost.Enum[core.Reason](p.Reason), Until: until}, nil)
+			r.send(decodePlace(p, now.Add(-waited)), nil)
 		}
 	}
 }

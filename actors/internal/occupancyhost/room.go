@@ -65,8 +65,10 @@ func (r *room) Removed() { r.host.floor = max(r.host.floor, r.state.Version()) }
 func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) *occupancy.Reply {
 	s, out := r.host.shard, r.state.Step(now, in)
 	if r.channel != nil {
+		r.awaitSubscribers(in, now)
 		r.storeChannel(now)
 	}
+	r.host.places.note(r, out.Unsaved, now)
 	r.UpdateDeadline()
 	if r.state.Empty() {
 		r.Emit(&emptied{room: r, handled: r.handled})

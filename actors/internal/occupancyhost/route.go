@@ -55,11 +55,11 @@ func (h *Host) routeCommand(m *link.Up, c *link.RoomCommand, now time.Time) (lin
 		}
 	case (enters || c.GetList()) && !h.admits(k, c.User, now):
 		return link.Code_NOT_FOUND, "there is no room " + k.ID
-	case lists && (h.settling || r != nil && r.state.Settling()):
+	case lists && h.settling:
 		return link.Code_UNAVAILABLE, presencehost.Recovering
 	case r == nil && !enters && !h.shard.Parked(roomActor(k), now): // an empty room needs no activation to answer
 		if c.Call != 0 {
-			empty := occupancy.New(h.roomConfig(k), h.floor, time.Time{})
+			empty := occupancy.New(h.roomConfig(k), h.floor, false)
 			h.shard.Send(e, encodeReply(c, empty.Step(now, occupancy.List{}).Reply))
 		}
 		return link.Code_OK, ""
@@ -144,14 +144,19 @@ func (h *Host) applyAnnouncement(e core.Edge, all *link.Announce, now time.Time)
 	}
 	for k, r := range h.rooms.All() {
 		if places[k] == nil {
-			r.send(occupancy.Announce{Edge: e}, nil)
+			r.announce(e, nil)
 		}
 	}
 	for _, k := range slices.SortedFunc(maps.Keys(places), core.Key.Compare) {
 		if r := h.activate(k, now); r != nil {
-			r.send(occupancy.Announce{Edge: e, Places: h.checkPlaces(e, k, places[k], now)}, nil)
+			r.announce(e, h.checkPlaces(e, k, places[k], now))
 		}
 	}
+}
+
+// announce relies on repeated leaves from the level at which places are stored. Edge nodes repeat none for channels.
+func (r *room) announce(e core.Edge, places []occupancy.Enter) {
+	r.send(occupancy.Announce{Edge: e, Places: places, ExplainsLosses: r.host.places.enabled && r.channel == nil}, nil)
 }
 
 // admits reports whether a user may enter a room or list its occupants. Only persistent rooms restrict that.
@@ -187,6 +192,11 @@ func (h *Host) Expel(k core.Key, users []string, all bool) {
 	}
 	now := h.shard.Now()
 	if users = slices.DeleteFunc(users, func(user string) bool { return h.admits(k, user, now) }); len(users) > 0 {
+		for _, user := range users {
+			if r := h.rooms.Get(k); r != nil {
+				r.send(occupancy.Evict{User: user, OnlyLost: true}, nil)
+			}
+		}
 		m := &link.Admission{App: k.App, Room: k.ID, Expelled: users}
 		for _, e := range h.shard.Edges() {
 			h.shard.Send(e, &link.Down{Body: &link.Down_Admission{Admission: m}})

@@ -11,8 +11,7 @@
 //
 // A shard that opens waits up to 3 s for the announcements of the edge nodes that are alive. A node that has just
 // started may not know all of them, and waits the full time. Users who were online and were not announced are then
-// presumed online for 15 s. If one of those edge nodes is alive but still silent, it may hold them, so they stay
-// presumed for the two minutes that an unreachable edge node gets. If it dies, they get the usual grace period.
+// presumed online for the failure grace.
 //
 // While the disk is full, presence that needs no write continues, and lazy records wait.
 package presencehost

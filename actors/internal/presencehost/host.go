@@ -104,6 +104,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.Query.Add(h.answerQuery)
 	s.On.Announce.Add(h.applyAnnouncement)
 	s.On.Edge.Add(h.applyEdgeChange)
+	s.On.AwaitClients.Add(h.awaitClients)
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.Second.Add(h.exchangeLoad)
@@ -144,8 +145,7 @@ func (h *Host) start(start shard.Start, _ time.Time) {
 	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
 	now := h.shard.Now() // after the scan, which may take a while
 	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),
-		Barrier: start.Awaited, BarrierIncomplete: !start.AllKnown, Draining: start.Draining,
-		Online: online, Version: h.version})
+		Barrier: start.Awaited, BarrierIncomplete: !start.AllKnown, Online: online, Version: h.version})
 	for _, e := range start.Linked {
 		h.state.Step(now, presence.EdgeUp{Edge: e})
 	}
@@ -205,7 +205,7 @@ func (h *Host) exchangeLoad(now time.Time) (busy bool) {
 	liveHere, lostHere := h.state.Load(now)
 	sessions, lost := h.shard.ReportLoad(liveHere, lostHere)
 	h.step(presence.Cluster{Sessions: sessions, Lost: lost}, nil, now)
-	return lostHere > 0 || lost > 0 || h.state.HasSilentEdges()
+	return lostHere > 0 || lost > 0
 }
 
 func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Time) {
@@ -216,9 +216,11 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 		h.step(presence.EdgeDown{Edge: e}, nil, now)
 	case shard.EdgeDead:
 		h.step(presence.EdgeDead{Edge: e}, nil, now)
-	case shard.EdgeDraining, shard.EdgeUndrained:
-		h.step(presence.EdgeDraining{Edge: e, On: change == shard.EdgeDraining}, nil, now)
 	}
+}
+
+func (h *Host) awaitClients(until, now time.Time) {
+	h.step(presence.AwaitClients{Until: until}, nil, now)
 }
 
 // recoverUser asks the edge nodes to announce a user whose activation was discarded.

@@ -170,7 +170,7 @@ func isReport(in presence.Input) bool {
 	case presence.Attach:
 		return in.NoRoom // otherwise the device may have been told that it is registered
 	case presence.Detach, presence.Active, presence.SetGraph, presence.EdgeSessions, presence.Handover,
-		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.Tick, presence.Wake,
+		presence.Presume, presence.EdgeLost, presence.ExtendGrace, presence.AwaitClients, presence.Tick, presence.Wake,
 		presence.ForgetSender:
 		return true
 	}

@@ -72,6 +72,7 @@ func New(s *shard.Shard, hasEvents func(kind string) bool) *Host {
 		Admit: h.admit, Prepare: h.prepare, Index: h.index, Propose: h.propose, Finish: h.finish,
 	})
 	s.On.Start.Add(func(shard.Start, time.Time) { h.retained = map[core.Key]*Room{} })
+	s.On.Stop.Add(func() { clear(h.retained) }) // a host that starts earlier may call Peek
 	return h
 }
 

@@ -11,7 +11,7 @@ const Disconnected = "disconnected"
 // Grace periods, in ms.
 const (
 	hiddenAbsence    = 2000   // members do not see a shorter absence
-	failoverGrace    = 10_000 // the time that a new leader gives everyone to reconnect
+	minPostponement  = 10_000 // of a member's deadline, for a failure
 	defaultGrace     = 30_000
 	defaultGameGrace = 120_000
 	defaultUnready   = 10_000
@@ -63,6 +63,26 @@ func (s *Step) applyAbsence(user string) {
 	}
 	if until := int64(seat.Shown.Until); until != 0 && until <= s.Now && s.shown().Cause == ServerGone {
 		s.FreeSeat(user, ServerGone)
+	}
+}
+
+// awaitInterrupted postpones the deadlines that a client may be about to miss through a failure of Muster. The lobby
+// sees the connections of its members. Anybody else who must act may have been on the node that failed.
+func (s *Step) awaitInterrupted() {
+	returning := s.Now < s.World.ReturnBy
+	if ends := s.leaseEnds(); returning && ends != 0 && ends <= s.Now {
+		s.RenewLease()
+	}
+	isDue := func(_ string, seat *Seat) bool { return s.expiryOf(seat) != 0 && s.expiryOf(seat) <= s.Now }
+	for _, user := range s.usersWith(isDue) {
+		switch shown := s.seats[user].Shown; {
+		case shown.State == Reserved && returning:
+			shown.Until = uint64(s.World.ReturnBy)
+			s.markChanged(user, "")
+		case shown.State == Taken && s.World.InterruptedSince != nil && s.World.InterruptedSince(user) != 0:
+			shown.ReadyBy = uint64(s.Now + minPostponement)
+			s.markChanged(user, "")
+		}
 	}
 }
 

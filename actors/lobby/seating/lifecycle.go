@@ -13,6 +13,13 @@ type World struct {
 	Term   uint64                 // the shard's term
 	Opened int64                  // when the shard opened in that term, in Unix ms
 	Outage int64                  // how long the shard had no leader before that, in ms
+
+	Grace int64 // the failure grace, in ms
+	// ReturnBy is when the clients of the last edge node that failed have had time to return, in Unix ms.
+	ReturnBy int64
+	// InterruptedSince returns since when a failure of Muster has kept a user who counts as Here from acting, in Unix
+	// ms, or 0. It may be nil.
+	InterruptedSince func(user string) int64
 }
 
 // volatile is the state that a lobby does not store. A new leader restarts these timers.
@@ -69,6 +76,7 @@ func (s *Step) Reconcile() {
 	for _, user := range s.usersWith(s.mayBeAbsent) {
 		s.applyAbsence(user)
 	}
+	s.awaitInterrupted()
 	s.expirePhase()
 }
 
@@ -84,15 +92,15 @@ func (s *Step) compensateOutage() {
 	life.Ends, life.Shown.Until = postpone(life.Ends, by), postpone(life.Shown.Until, by)
 	for _, user := range s.users() {
 		if shown := s.seats[user].Shown; shown.ReadyBy != 0 {
-			shown.ReadyBy = postpone(shown.ReadyBy, max(by, failoverGrace))
+			shown.ReadyBy = postpone(shown.ReadyBy, max(by, minPostponement))
 			s.markChanged(user, "")
 		}
 		switch seat := s.seats[user]; {
 		case seat.Shown.State == Taken:
-			s.markAbsent(user, max(s.Now, s.World.Opened+failoverGrace))
+			s.markAbsent(user, max(s.Now, s.World.Opened+max(s.World.Grace, minPostponement)))
 		case seat.Shown.State == Disconnected:
-			seat.Lost += max(by, failoverGrace)
-			seat.Shown.Until = postpone(seat.Shown.Until, max(by, failoverGrace))
+			seat.Lost += max(by, minPostponement)
+			seat.Shown.Until = postpone(seat.Shown.Until, max(by, minPostponement))
 			s.markChanged(user, "")
 		case seat.Shown.Until != 0:
 			seat.Shown.Until = postpone(seat.Shown.Until, by)

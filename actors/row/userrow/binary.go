@@ -23,6 +23,9 @@ const (
 	bitInput // of who is online, last seen is the last input
 )
 
+// The upper bits of the flags hold Marker.OtherSessions. Releases before 0.5 ignore them.
+const otherSessionsShift = 4
+
 // encodeProfile returns the value of a profile.
 func encodeProfile(p Profile) []byte {
 	var flags byte
@@ -32,7 +35,7 @@ func encodeProfile(p Profile) []byte {
 	if !p.Marked {
 		return []byte{codec.Base, flags}
 	}
-	flags |= bitMarked
+	flags |= bitMarked | p.Marker.OtherSessions<<otherSessionsShift
 	if p.Marker.Online {
 		flags |= bitOnline | bitInput
 	}
@@ -52,6 +55,7 @@ func DecodeProfile(v []byte) (p Profile, err error) {
 		return p, r.End()
 	}
 	p.Marker.Online = flags&bitOnline != 0
+	p.Marker.OtherSessions = flags >> otherSessionsShift
 	p.Marker.Reason = presence.Reason(r.Byte())
 	seen := r.Varint()
 	p.Marker.LastSeen = core.FromMillis(seen)

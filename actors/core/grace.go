@@ -1,0 +1,21 @@
+package core
+
+import "time"
+
+// What the protocol allows a client whose node has fallen silent. Every released SDK stays within these times.
+const (
+	defaultPing    = 20 * time.Second
+	clientPatience = 10 * time.Second // after a missing ping, until it gives up the connection
+	clientAttempt  = 10 * time.Second // for one attempt that a load balancer sends to the silent node again
+	clientBackoff  = 20 * time.Second // the longest pause between two attempts
+)
+
+// DefaultFailureGrace is the FailureGrace with default settings.
+const DefaultFailureGrace = defaultPing + clientPatience + clientAttempt + clientBackoff
+
+// FailureGrace returns how long a user keeps everything after Muster has lost their connection through a failure of its
+// own. ping is the longest interval between pings. One below the default does not shorten the result, because Pusher
+// clients keep their own interval.
+func FailureGrace(ping time.Duration) time.Duration {
+	return DefaultFailureGrace + max(ping-defaultPing, 0)
+}

@@ -1,0 +1,219 @@
+package actors
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/presence"
+	"muster/clients/wire"
+	"muster/internal/release"
+	"muster/lab/testkit/simtest"
+)
+
+const (
+	slowestReturn = 55 * time.Second // of a client, after the service's return
+	goneWithin    = 75 * time.Second // for a user who does not return
+	timeToMove    = 20 * time.Second // in the simulator's games
+)
+
+// graceSim injects one fault into three machines, each with an edge node and a core node. All players are connected to
+// the first machine. Each is in a room, owns a lobby, and is to move in a game. The simulator judges by what another
+// user is shown.
+type graceSim struct {
+	*party
+	rng      *rand.Rand
+	observer *process
+	players  []*gracePlayer
+	trace    []string
+	wrong    []string
+}
+
+type gracePlayer struct {
+	name    string
+	returns time.Duration // after the service's return; 0 if the player has really left
+}
+
+func (u *gracePlayer) room() string { return "desk-" + u.name }
+func (u *gracePlayer) game() string { return "game:" + u.name }
+
+// graceFaults return when clients have a node to return to.
+var graceFaults = []struct {
+	name   string
+	inject func(*graceSim)
+}{
+	{"kill -9", func(s *graceSim) {
+		s.kill(s.edges[0])
+		s.die(s.cores[0], 50*time.Millisecond)
+	}},
+	{"power loss", func(s *graceSim) {
+		s.unplug(s.edges[0])
+		s.die(s.cores[0], 1500*time.Millisecond)
+	}},
+	{"an edge node is unreachable, but gossips", func(s *graceSim) {
+		s.hang(s.edges[0], true)
+		s.forget(s.edges[0], true)
+	}},
+	{"shards have no leader for 45 s", func(s *graceSim) {
+		for id := range uint32(link.Shards) {
+			s.leader(id).node.Load().Closed(id, s.term[id])
+		}
+		s.unplug(s.edges[0])
+		pass(45 * time.Second)
+		for id := range uint32(link.Shards) {
+			s.next(int(id)).lead(id)
+		}
+	}},
+	{"no edge node for three minutes", func(s *graceSim) {
+		for len(s.edges) > 0 {
+			s.kill(s.edges[0])
+		}
+		pass(3 * time.Minute)
+		s.observer = s.edge("e3")
+		synctest.Wait()
+		for _, u := range s.players {
+			s.observe(u)
+		}
+	}},
+}
+
+func (s *graceSim) observe(u *gracePlayer) {
+	s.observer.watch("rival", u.name)
+	s.observer.enter("rival", u.game(), 1)
+}
+
+func (s *graceSim) connect(e *process, u *gracePlayer) {
+	s.attach(e, u.name, "s-"+u.name)
+	e.enter(u.name, u.room(), s.lives)
+	e.enter(u.name, u.game(), s.lives)
+	synctest.Wait()
+}
+
+func (s *graceSim) addPlayer(name string) {
+	u := &gracePlayer{name: name}
+	if s.rng.IntN(4) > 0 {
+		u.returns = time.Duration(1+s.rng.IntN(int(slowestReturn/time.Second))) * time.Second
+	}
+	s.players = append(s.players, u)
+	s.trace = append(s.trace, fmt.Sprintf("%s returns after %v", name, u.returns))
+	e := s.edges[0]
+	e.replied(e.orders(name, u.game(), fmt.Sprintf(`"room.create":{"kind":"game","settings":{"join":"everyone",`+
+		`"lobby":{"turn_ms":%d,"start":"ready","countdown_ms":0}}}`, timeToMove.Milliseconds())))
+	e.replied(e.orders("rival", u.game(), `"room.join":{}`))
+	s.connect(e, u)
+	s.observe(u)
+	for _, user := range []string{"rival", name} {
+		e.replied(e.orders(user, u.game(), `"lobby.ready":{"ready":true}`))
+	}
+}
+
+// inRoom reports whether the room lists the player. known is false while its shard is settling.
+func (s *graceSim) inRoom(u *gracePlayer) (listed, known bool) {
+	call := s.observer.room("", "", u.room(), 0, &link.RoomCommand{What: &link.RoomCommand_List{List: true}})
+	synctest.Wait()
+	reply := s.observer.answer(call).GetRoom()
+	return len(reply.GetOccupants()) == 1, reply != nil && reply.Code == link.Code_OK
+}
+
+func (s *graceSim) isShownOffline(u *gracePlayer) bool {
+	s.observer.testEdge.mu.Lock()
+	defer s.observer.testEdge.mu.Unlock()
+	return presenceOf(s.observer.shown["rival>"+u.name]) == "offline"
+}
+
+func (s *graceSim) require(ok bool, u *gracePlayer, otherwise string) {
+	if !ok {
+		s.wrong = append(s.wrong, u.name+" "+otherwise)
+	}
+}
+
+// checkReturn requires that a player has kept everything, and then reconnects them.
+func (s *graceSim) checkReturn(u *gracePlayer) {
+	e := s.observer
+	s.require(!s.isShownOffline(u), u, "is shown offline")
+	listed, known := s.inRoom(u)
+	s.require(listed || !known, u, "has left their room")
+	seats := e.replied(e.orders("rival", u.game(), `"room.get":{}`)).GetRoomGet().GetLobby().GetSeats()
+	isOwner := func(seat *wire.Seat) bool { return seat.User == u.name && seat.Owner && seat.State == "taken" }
+	s.require(slices.ContainsFunc(seats, isOwner), u, fmt.Sprint("has lost their seat or their lobby: ", seats))
+	s.connect(e, u)
+	games := e.gamesOf(u.name, roomShardOf(u.game()))
+	keptTime := len(games) == 1 && games[0].YourTurn &&
+		time.Until(time.UnixMilli(int64(games[0].Until))) >= timeToMove-5*time.Second
+	s.require(keptTime, u, "has lost clock time")
+}
+
+func (s *graceSim) run(seed uint64) {
+	for i := range 8 {
+		s.addPlayer(fmt.Sprintf("p%d-%d", seed, i))
+	}
+	pass(time.Duration(150+s.rng.IntN(2800)) * time.Millisecond)
+	fault := graceFaults[int(seed)%len(graceFaults)]
+	s.trace = append(s.trace, fault.name)
+	fault.inject(s)
+	rebalances := time.Duration(12+s.rng.IntN(90)) * time.Second
+	for elapsed := time.Second; elapsed <= goneWithin; elapsed += time.Second {
+		pass(time.Second)
+		for _, u := range s.players {
+			if u.returns == elapsed {
+				s.checkReturn(u)
+			}
+			if rebalances == elapsed {
+				for _, id := range []uint32{shardOf(u.name), roomShardOf(u.room()), roomShardOf(u.game())} {
+					s.hand(id, s.next(s.rng.IntN(3)))
+				}
+			}
+		}
+	}
+	for _, u := range s.players {
+		listed, _ := s.inRoom(u)
+		if u.returns == 0 {
+			s.require(s.isShownOffline(u) && !listed, u, "is a ghost")
+		}
+	}
+	pass(time.Minute)
+	for _, u := range s.players {
+		s.require(len(s.observer.gamesOf(u.name, roomShardOf(u.game()))) == 0, u, "has a clock that never runs again")
+	}
+}
+
+func playGrace(t *testing.T, seed uint64, bug func(*Config)) (trace, failure string) {
+	cfg := Config{Presence: new(presence.DefaultConfig())}
+	bug(&cfg)
+	inParty(t, 3, 3, cfg, func(p *party) {
+		p.commons.mu.Lock()
+		p.written = map[uint32]int64{}
+		p.commons.mu.Unlock()
+		s := &graceSim{party: p, rng: rand.New(rand.NewPCG(seed, 5)), observer: p.edges[2]}
+		s.run(seed)
+		trace, failure = simtest.JoinLines(s.trace, s.wrong)
+	})
+	return trace, failure
+}
+
+func TestGraceSim(t *testing.T) {
+	simtest.Run(t, simtest.Options{Seeds: 15}, func(t *testing.T, seed uint64) (trace, failure string) {
+		return playGrace(t, seed, func(*Config) {})
+	})
+}
+
+func graceDefects() (all []simtest.Bug) {
+	checkers := simtest.Checkers{
+		{Name: "false offline", Says: "is shown offline"}, {Name: "false leave", Says: "has left their room"},
+		{Name: "seat and clock kept", Says: "has lost"}, {Name: "departure shown in time", Says: "is a ghost"},
+	}
+	add := func(name string, bug func(*Config)) {
+		try := checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) { return playGrace(t, seed, bug) })
+		all = append(all, simtest.Bug{Name: name, In: "core", Within: 20, Sample: 20, Try: try})
+	}
+	add("failure grace is shorter than a client's return", func(c *Config) {
+		c.Presence.GraceNodeLost = 15 * time.Second
+	})
+	add("occupants are not stored", func(c *Config) { c.Level = func() release.Level { return release.V04 } })
+	add("an unreachable edge node is given up late", func(c *Config) { c.Presence.Unreachable = 2 * time.Minute })
+	return all
+}

@@ -1,0 +1,158 @@
+package occupancyhost
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"muster/actors/core"
+	"muster/actors/internal/presencehost"
+	"muster/actors/link"
+	"muster/actors/occupancy"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/internal/release"
+)
+
+// saveEvery is the period at whose end urgent changes are proposed. All shards use the same moments, and share a sync.
+const saveEvery = 100 * time.Millisecond
+
+// placeStore keeps a row for each occupying place in a shard's rooms. Nobody waits for these writes, so a failover can
+// lose the latest ones. The announcements make up for that, except for an edge node that failed at the same time.
+type placeStore struct {
+	host    *Host
+	enabled bool                 // the cluster level allows the rows
+	unsaved map[string]row.Write // by key
+	due     time.Time            // of the urgent ones, or zero
+}
+
+func newPlaceStore(h *Host) placeStore {
+	return placeStore{host: h, enabled: h.shard.Config.Level() >= release.V05, unsaved: map[string]row.Write{}}
+}
+
+// note records the current state of places that have changed.
+func (ps *placeStore) note(r *room, changed []occupancy.Unsaved, now time.Time) {
+	if !ps.enabled {
+		return
+	}
+	for _, c := range changed {
+		put := core.Put{Row: row.PlaceRow(c.User, c.Session)}
+		if p, ok := r.state.Place(c.User, c.Session); ok {
+			put.Value = &link.StoredPlace{Place: encodePlace(r.Key, p, now), Generation: ps.host.shard.Generation()}
+		}
+		write := row.Puts(nil, core.Actor{Kind: row.PlacesKind, Key: r.Key}, []core.Put{put})[0]
+		ps.unsaved[string(write.Key)] = write
+		if c.Urgent && ps.due.IsZero() {
+			ps.due = now.Truncate(saveEvery).Add(saveEvery)
+		}
+	}
+}
+
+// Deadline implements shard.Timer.
+func (ps *placeStore) Deadline() (time.Time, bool) { return ps.due, !ps.due.IsZero() }
+
+// Fire implements shard.Timer. While the disk is behind, the changes wait for the periodic flush.
+func (ps *placeStore) Fire(now time.Time) {
+	ps.due = time.Time{}
+	if ps.host.shard.Storage.KeepsUp() {
+		ps.flush(now)
+	}
+}
+
+// flush proposes all changes, and reports whether it has to be called again.
+func (ps *placeStore) flush(now time.Time) (busy bool) {
+	s := ps.host.shard
+	if !ps.enabled {
+		if s.Config.Level() < release.V05 {
+			return ps.host.rooms.Len() > 0
+		}
+		ps.enabled = true
+		for _, r := range ps.host.rooms.All() {
+			ps.note(r, r.state.AllUnsaved(), now)
+		}
+	}
+	if len(ps.unsaved) == 0 {
+		return false
+	}
+	writes := make([]row.Write, 0, len(ps.unsaved))
+	for _, key := range slices.Sorted(maps.Keys(ps.unsaved)) {
+		writes = append(writes, ps.unsaved[key])
+	}
+	if _, err := s.Storage.NewProposal(writes).Propose(now); err == nil {
+		ps.unsaved = map[string]row.Write{}
+	}
+	return true
+}
+
+// restore activates the rooms that have rows in a range. It deletes the rows of an earlier generation, because a backup
+// does not tell who is connected now.
+func (ps *placeStore) restore(span row.Range, now time.Time) {
+	s := ps.host.shard
+	places := map[core.Key][]occupancy.Handover{}
+	s.Storage.MustScan(span, func(key, value []byte) bool {
+		if newer, ok := ps.unsaved[string(key)]; ok { // after a panic
+			value = newer.Value
+		}
+		if value == nil {
+			return true
+		}
+		stored := &link.StoredPlace{}
+		s.Must(row.DecodeDurable(value, stored))
+		if stored.Generation != s.Generation() {
+			ps.unsaved[string(key)] = row.Delete(slices.Clone(key))
+			return true
+		}
+		p := decodePlace(stored.Place, now)
+		if stored.Place.LeftMs == 0 {
+			p.Until = time.Time{}
+		}
+		k := roomOf(stored.Place.Enter)
+		places[k] = append(places[k], p)
+		return true
+	})
+	ps.enabled = ps.enabled || len(places) > 0 // this node may learn of the level after the previous leader
+	for _, k := range slices.SortedFunc(maps.Keys(places), core.Key.Compare) {
+		if r := ps.host.activate(k, now); r != nil {
+			r.state.Step(now, occupancy.Restore{Places: places[k]})
+			r.UpdateDeadline()
+		}
+	}
+}
+
+func encodePlace(room core.Key, p occupancy.Handover, now time.Time) *link.HandedPlace {
+	e := &p.Enter
+	enter := &link.RoomEnter{Occupy: true, Info: e.Info, InfoAt: e.InfoAt, Occupant: &link.Occupant{
+		User: e.User, State: uint32(e.State), Term: e.Version.Term, Version: e.Version.Number, Hidden: e.Hidden,
+		Sight: e.Sight, EnteredAt: e.EnteredAt}}
+	place := &link.HandedPlace{
+		Edge: e.Conn.Edge, Incarnation: e.Conn.Incarnation, Reason: uint32(p.Reason), Interrupted: p.Interrupted,
+		Enter: &link.RoomCommand{App: room.App, Room: room.ID, User: e.User, Session: e.Session, Conn: e.Conn.ID,
+			Attempt: e.Attempt, What: &link.RoomCommand_Enter{Enter: enter}},
+	}
+	if !p.Until.IsZero() {
+		place.LeftMs = max(p.Until.Sub(now).Milliseconds(), 1)
+	}
+	return place
+}
+
+// decodePlace counts the rest of the grace period from a given time.
+func decodePlace(p *link.HandedPlace, from time.Time) occupancy.Handover {
+	return occupancy.Handover{
+		Enter:       decodeEnter(core.Edge{Name: p.Edge, Incarnation: p.Incarnation}, p.Enter),
+		Reason:      presencehost.Enum[core.Reason](p.Reason),
+		Until:       from.Add(presencehost.Duration(p.LeftMs)),
+		Interrupted: p.Interrupted,
+	}
+}
+
+// Erase removes an erased user from this shard's rooms and channels. If it cannot do so now, it sets the query's error
+// and returns false.
+func (h *Host) Erase(q *shard.Query, user core.Key, now time.Time) bool {
+	for k, r := range h.rooms.All() {
+		if k.App == user.App && r.channel == nil && r.state.Occupies(user.ID) {
+			r.send(occupancy.Evict{User: user.ID, OnlyLost: true}, nil)
+		}
+	}
+	h.places.flush(now)
+	return h.eraseFromChannels(q, user, now)
+}

@@ -1,0 +1,65 @@
+package shard
+
+import (
+	"time"
+
+	"muster/actors/core"
+)
+
+const (
+	// LateAfter is the silence after which an edge node is late. It sends a beat every second.
+	LateAfter = 2 * time.Second
+
+	awaitEvery = 5 // turns between two calls of Hooks.AwaitClients
+)
+
+// noService tells the shards that no node accepts clients.
+type noService struct{}
+
+// ClientsReturnBy returns the end of the failure grace of the last edge node that failed while it had clients. It is
+// for deadlines of users whose connections the shard cannot see.
+func (s *Shard) ClientsReturnBy() time.Time { return core.FromMillis(s.node.returning.Load()) }
+
+func (n *Node) expectClients() {
+	n.returning.Store(n.clock.Now().Add(n.cfg.FailureGrace).UnixMilli())
+}
+
+// markLate notifies the shards, once, that an edge node has stopped sending beats.
+func (n *Node) markLate(e core.Edge, l *edgeLink) {
+	if !l.late {
+		l.late = true
+		n.postToAll(edgeEvent{edge: e, change: EdgeLate})
+	}
+}
+
+// noteFailure is called when an edge node has died, has lost its lease or cannot serve.
+func (n *Node) noteFailure(l *edgeLink) {
+	if l.hasClients {
+		l.hasClients = false
+		n.expectClients()
+	}
+}
+
+// holdGraceWithoutService keeps the failure grace from running out while clients have no node to return to. A shard
+// without a leader needs no such help, because the grace starts again in its next term.
+func (n *Node) holdGraceWithoutService() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, l := range n.links {
+		if !l.late && !l.refusing {
+			return
+		}
+	}
+	if n.returning.Load() > n.clock.Now().UnixMilli() {
+		n.expectClients()
+	}
+	n.postToAll(noService{})
+}
+
+// awaitClients leaves a whole grace period to clients, even if the service returns just before the next call.
+func (s *Shard) awaitClients(now time.Time) {
+	until := now.Add(awaitEvery*turn + s.Config.FailureGrace)
+	for _, f := range s.On.AwaitClients {
+		f(until, now)
+	}
+}

@@ -1,0 +1,50 @@
+package edge_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"muster/actors/link"
+)
+
+// usersLedBy returns n users whose shards a core node leads.
+func (c *cluster) usersLedBy(m *member, n int) (names []string) {
+	for i := 0; len(names) < n; i++ {
+		if name := fmt.Sprint("u", i); c.home[shardOf(name)] == m {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func (c *cluster) occupant(name, room string) *client {
+	u := user(&c.world, name)
+	u.asks(fmt.Sprintf(`"room.enter":{"room":%q}`, room))
+	return u
+}
+
+// Three occupants go while their room has no leader. Each gets the grace period that fits the cause.
+func TestNewLeaderLearnsWhyOccupantsAreMissing(t *testing.T) {
+	inCluster(t, 2, faults{}, func(t *testing.T, c *cluster) {
+		shard := link.ShardOf(app, link.KindRoom, "desk")
+		next := c.other(shard)
+		names := append(c.usersLedBy(next, 3), c.usersLedBy(c.home[shard], 1)...)
+		observer := c.occupant(names[0], "desk")
+		leaver := c.occupant(names[1], "desk")
+		reloader := c.occupant(names[2], "desk")
+		c.occupant(names[3], "desk") // will be cut off
+		named := func(i int) string { return fmt.Sprintf(`"user":%q`, names[i]) }
+		observer.heard(time.Second, named(3))
+
+		c.home[shard].link.Cut()
+		leaver.asks(`"room.leave":{"room":"desk"}`)
+		reloader.ws.CloseNow()
+		time.Sleep(45 * time.Second)
+		c.move(shard, next)
+		observer.heard(time.Second, `"all":true`, "!"+named(1), named(2), named(3))
+		observer.heard(5*time.Second, `"leave":[{`+named(2))
+		observer.heard(53*time.Second, `!"leave"`)
+		observer.heard(2*time.Second, `"leave":[{`+named(3)+`,"reason":"node_lost"`)
+	})
+}
