@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"math"
 
 	"muster/actors/core"
@@ -12,7 +13,7 @@ func (c *Config) presenceConfig() (*presence.Config, error) {
 	p := presence.DefaultConfig()
 	p.GraceGone, p.GraceSilence, p.GraceDrain, p.GraceInactive = c.GraceGone, c.GraceSilence, c.GraceDrain,
 		c.GraceInactive
-	p.GraceNodeLost = max(core.FailureGrace(c.Ping), c.GraceSilence)
+	p.GraceNodeLost = cmp.Or(c.GraceFailure, max(core.FailureGrace(c.Ping), c.GraceSilence))
 	if !c.StormGuard {
 		p.StormFloor = math.MaxUint64
 	}

@@ -302,7 +302,7 @@ func TestPusherChannelOutlivesItsNode(t *testing.T) {
 		}
 	}
 	cfg := pusherConfig()
-	cfg.Data, cfg.PusherWebhook, cfg.GraceSilence = t.TempDir(), app.URL, time.Second
+	cfg.Data, cfg.PusherWebhook, cfg.GraceFailure = t.TempDir(), app.URL, time.Second
 	a := startPusher(t, cfg)
 	a.connect().join("presence-a", `{"user_id":"ann"}`)
 	hooked(`{"name":"member_added","channel":"presence-a","user_id":"ann"}`)
