@@ -4258,6 +4258,67 @@ var Input = class {
 		if (this.#at > conn.inputAt) this.#report(conn);
 	}
 };
+// src/stall.ts
+const MIN_PATIENCE_MS = 750;
+const MAX_PATIENCE_MS = 5e3;
+const HALF_LIFE_MS = 6e4;
+const AFTER_MOVE_MS = 1e4;
+const QUICK_SPARES = 3;
+const since = (time) => Math.abs(Date.now() - time);
+var Patience = class {
+	#learned = 0;
+	#learnedAt = 0;
+	#movedAt = 0;
+	get ms() {
+		return Math.max(MIN_PATIENCE_MS, this.#learned / 2 ** (since(this.#learnedAt) / HALF_LIFE_MS));
+	}
+	recordRoundTrip(ms) {
+		this.#learned = Math.min(Math.max(this.ms, 2 * ms), MAX_PATIENCE_MS);
+		this.#learnedAt = Date.now();
+	}
+	recordMove() {
+		this.#movedAt = Date.now();
+	}
+	forProbe(bytesAhead) {
+		return Math.max(this.ms + bytesAhead / 4, AFTER_MOVE_MS - since(this.#movedAt));
+	}
+};
+var Stall = class {
+	#patience;
+	#socket;
+	#timer;
+	#probes = 0;
+	#spares = 0;
+	constructor(patience, socket) {
+		this.#patience = patience;
+		this.#socket = socket;
+	}
+	get active() {
+		return this.#spares > 0;
+	}
+	expectReply() {
+		this.#probes = 0;
+		this.#timer ??= setTimeout(() => this.#probe(), this.#patience.ms);
+	}
+	reset(owed) {
+		clearTimeout(this.#timer);
+		this.#spares = 0;
+		const wait = this.#patience.ms * 2 ** Math.min(this.#probes, 2);
+		this.#timer = owed ? setTimeout(() => this.#probe(), wait) : void 0;
+	}
+	#probe() {
+		const sentAt = Date.now();
+		this.#probes++;
+		this.#timer = setTimeout(() => this.#openSpare(), this.#patience.forProbe(this.#socket.owedBytes()));
+		this.#socket.ping().then(() => this.#patience.recordRoundTrip(since(sentAt)), () => {});
+	}
+	#openSpare() {
+		this.#spares++;
+		const wait = 2 * this.#patience.ms * 2 ** Math.max(this.#spares - QUICK_SPARES, 0);
+		this.#timer = setTimeout(() => this.#openSpare(), wait);
+		this.#socket.openSpare();
+	}
+};
 // src/conn.ts
 const ANSWER_MS = 1e4;
 const UNREADABLE = [
@@ -4277,6 +4338,11 @@ function subjectOf(method, params) {
 	const { user, room, id } = params ?? {};
 	return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
+const isOwed = ({ sent, method }) => !!sent && method !== "connect" && method !== "ping";
+function isRepeatable({ method, text, wanted, unpaced }) {
+	if (wanted || unpaced) return true;
+	return !(method in QUEUE_RULES || method === "cast") || !!JSON.parse(text)[method]?.client_id;
+}
 var HeldBack = class extends MusterError {};
 var Conn = class {
 	#ws;
@@ -4289,21 +4355,28 @@ var Conn = class {
 	#sentAt = 0;
 	#watchdog;
 	#probing = false;
+	#stall;
 	asked = /* @__PURE__ */ new Set();
 	unasked = /* @__PURE__ */ new Set();
 	entered = /* @__PURE__ */ new Map();
 	inactive = false;
 	inputAt = 0;
 	followed = false;
+	abandoned = false;
 	openedAt = 0;
 	closeNotice = null;
 	cause = "";
 	limits;
 	restricted = false;
-	constructor(ws, pace, on) {
+	constructor(ws, pace, patience, on) {
 		this.#ws = ws;
 		this.#pace = pace;
 		this.#listener = on;
+		this.#stall = new Stall(patience, {
+			owedBytes: () => this.#owed().reduce((sum, call) => sum + size(call.text), 0),
+			ping: () => this.call("ping", {}, void 0, { unpaced: true }),
+			openSpare: () => this.stalled && on.stalled(this)
+		});
 		ws.onopen = () => {
 			this.#resetWatchdog();
 			on.open(this);
@@ -4314,6 +4387,19 @@ var Conn = class {
 			this.cause ||= e?.message || e?.error?.code || "";
 		};
 		this.#resetWatchdog();
+	}
+	get opening() {
+		return this.#ws.readyState === 0;
+	}
+	get stalled() {
+		return this.#stall.active && this.#owed().every(isRepeatable);
+	}
+	#owed() {
+		return [...this.#calls.values()].filter(isOwed);
+	}
+	#owesReply() {
+		for (const call of this.#calls.values()) if (isOwed(call)) return true;
+		return false;
 	}
 	expectPings(ms) {
 		this.#pingIntervalMs = ms || 2e4;
@@ -4329,7 +4415,7 @@ var Conn = class {
 		this.#watchdog = setTimeout(then, ms);
 	}
 	check() {
-		if (this.#ws.readyState === 0 || this.#pingIntervalMs) this.#probe();
+		if (this.opening || this.#pingIntervalMs) this.#probe();
 	}
 	#probe() {
 		if (this.#probing) return;
@@ -4418,12 +4504,16 @@ var Conn = class {
 		call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
 		call.sent = true;
 		call.round = round;
+		if (isOwed(call)) this.#stall.expectReply();
 		this.#write(call.text);
 		return true;
 	}
 	handOver(all = false) {
 		const held = new HeldBack(setback("DISCONNECTED", LOST));
-		for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+		for (const [id, call] of [...this.#calls]) {
+			const repeat = this.abandoned && isRepeatable(call);
+			if (all || repeat || !call.sent) this.#settle(id, (c) => c.reject(held));
+		}
 	}
 	end(code, reason = "") {
 		this.handOver(code === TOO_FAST);
@@ -4432,6 +4522,7 @@ var Conn = class {
 	}
 	discard(code, unreadable = "") {
 		clearTimeout(this.#watchdog);
+		this.#stall.reset(false);
 		const ws = this.#ws;
 		ws.onopen = ws.onmessage = ws.onclose = null;
 		try {
@@ -4456,6 +4547,7 @@ var Conn = class {
 		} catch (error) {
 			this.#listener.strayError(fault("BAD_MESSAGE", `invalid message from the server: ${error.message}`));
 		}
+		this.#stall.reset(this.#owesReply());
 		if (this.#pingIntervalMs && Date.now() - this.#sentAt >= this.#pingIntervalMs + PING_MS) this.send(this.#listener.pong(this));
 		this.#pace.go();
 	}
@@ -4598,6 +4690,8 @@ var Session = class {
 	#token;
 	#transports;
 	#next = null;
+	#spare = false;
+	#patience = new Patience();
 	#timer;
 	#tries = 0;
 	#ends = 0;
@@ -4633,9 +4727,11 @@ var Session = class {
 		this.#tries = 0;
 		this.setConnection({ state: "connecting" });
 	}
-	async dial() {
-		clearTimeout(this.#timer);
+	async dial(spare = false) {
+		if (!spare) clearTimeout(this.#timer);
+		this.#dropSpare();
 		if (this.#next || this.connection.state === "closed") return;
+		this.#spare = spare;
 		const { state, reason } = this.connection;
 		if (!this.conn && state !== "connecting") this.setConnection({
 			state: "connecting",
@@ -4652,16 +4748,18 @@ var Session = class {
 			const Socket = transport === "sse" ? void 0 : this.#socket ?? await nodeSocket();
 			if (this.#next !== placeholder) return;
 			const socket = !Socket ? this.#transports.openStream(this.url, () => this.#token.current ?? token) : open(Socket, this.url);
-			this.#next = new Conn(socket, this.pace, {
+			this.#next = new Conn(socket, this.pace, this.#patience, {
 				open: (conn) => this.#open(conn, token, transport),
 				push: (conn, push) => this.#push(conn, push),
 				pong: (conn) => this.#owner.pong(conn),
 				strayError: (error) => this.#owner.error(error),
+				stalled: (conn) => conn === this.conn && this.#openSpare(conn),
 				lost: (conn, code, reason) => this.#lost(conn, code, reason),
 				answered: this.#owner.answered?.bind(this.#owner)
 			});
 		} catch (error) {
 			if (this.#next !== placeholder) return;
+			if (spare) return this.#dropSpare();
 			this.#next = null;
 			if (error instanceof FatalError) return this.end(error, {
 				state: "closed",
@@ -4670,6 +4768,19 @@ var Session = class {
 			this.#owner.error(error);
 			this.#retry(0, String(asError(error).message), 0);
 		}
+	}
+	#openSpare(stalled) {
+		if (this.#next instanceof Conn && this.#next.opening) {
+			this.#next.discard();
+			this.#next = null;
+			this.dial(this.#spare);
+		} else if (!this.#next && !stalled.followed) this.dial(true);
+	}
+	#dropSpare() {
+		if (!this.#spare) return;
+		this.#spare = false;
+		this.#next?.discard();
+		this.#next = null;
 	}
 	redial(ms, needless) {
 		clearTimeout(this.#timer);
@@ -4682,6 +4793,12 @@ var Session = class {
 		if (this.connection.state === "waiting" && !this.connection.ordered) this.dial();
 	}
 	async #open(conn, token, transport) {
+		if (this.conn?.stalled) {
+			this.#spare = false;
+			this.conn.abandoned = true;
+			this.#patience.recordMove();
+		}
+		if (this.#spare) return this.#dropSpare();
 		if (this.conn) this.conn.followed = true;
 		const [wants, take] = this.#owner.declare(conn, this.#plain);
 		try {
@@ -4758,8 +4875,10 @@ var Session = class {
 	}
 	#lost(conn, code, reason) {
 		const opening = conn === this.#next;
+		if (opening && this.#spare) return this.#dropSpare();
 		if (opening) this.#next = null;
 		else if (conn === this.conn) {
+			this.#dropSpare();
 			this.conn = null;
 			if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
 			this.#owner.lost();
@@ -7191,6 +7310,7 @@ const FRAME = {
 	bytes: 65536
 };
 const TRY_MS = 5e3;
+const COPY_MS = 1e3;
 const CLOSES = {
 	101: 4504,
 	109: 4013
@@ -7243,6 +7363,7 @@ var Stream = class {
 			const events = (rest + decoder.decode(part.value, { stream: true })).split("\n\n");
 			rest = events.pop() ?? "";
 			for (const event of events) this.#onEvent(event);
+			if (rest && this.readyState === 1) this.onmessage?.({ data: "" });
 		}
 		return this.#key ? "" : `HTTP ${response.status}`;
 	}
@@ -7274,7 +7395,7 @@ var Stream = class {
 		};
 		const until = Date.now() + ANSWER_MS;
 		for (let n = 0; !this.#abort.signal.aborted; n++) {
-			const error = await this.#attemptPost(body, numbered);
+			const error = this.#frames === 1 ? await this.#attemptFirstPost(body, numbered) : await this.#attemptPost(body, numbered);
 			if (!error) return;
 			if (error.name === "EXPIRED") return;
 			const code = CLOSES[error.code ?? 0];
@@ -7288,6 +7409,13 @@ var Stream = class {
 			if (!error.retryable || Date.now() > until) return this.#end(1006, error.message);
 			await new Promise((again) => setTimeout(again, backoff(Math.min(n, 2), error.retry_after_ms)));
 		}
+	}
+	#attemptFirstPost(body, numbered) {
+		return new Promise((resolve) => {
+			const attempt = () => this.#attemptPost(body, numbered).then(resolve);
+			const timer = setTimeout(attempt, COPY_MS + size(body) / 4);
+			attempt().then(() => clearTimeout(timer));
+		});
 	}
 	async #attemptPost(body, numbered) {
 		const late = new AbortController();

@@ -512,7 +512,8 @@ declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> 
     leave(id: string): void;
     /**
      * Sends any protocol command once, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with
-     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes.
+     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes. If the client
+     * leaves a silent connection, it repeats only queries and commands with a `client_id`.
      */
     call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
 }
@@ -651,7 +652,8 @@ declare class PresenceClient<Events = PresenceEvents> extends Target<Events> {
     room(id: string): Room | undefined;
     /**
      * Sends any protocol command once, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with
-     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes.
+     * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes. If the client
+     * leaves a silent connection, it repeats only queries and commands with a `client_id`.
      */
     call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>>;
 }

@@ -1,8 +1,9 @@
 import { FULL } from "./edition.js";
 import { MusterError, fault, setback } from "./error.js";
-import { decode, encode, checkLimits } from "./frame.js";
+import { decode, encode, checkLimits, size } from "./frame.js";
 import type { Pace } from "./pace.js";
-import { LAST_WINS, SKIPS_BACKOFF } from "./rules.js";
+import { LAST_WINS, QUEUE_RULES, SKIPS_BACKOFF } from "./rules.js";
+import { type Patience, Stall } from "./stall.js";
 import type * as wire from "./wire.js";
 
 /** The subset of the WebSocket API that the client uses. */
@@ -34,6 +35,8 @@ export interface Listener {
   strayError(error: MusterError): void;
   /** Sees the result of each command. `scope` is its room, or else its method. */
   answered?(method: Method, scope: string, error: wire.Error | undefined): void;
+  /** Asks for a spare socket, because this one does not answer a probe. It repeats while the silence lasts. */
+  stalled(conn: Conn): void;
   lost(conn: Conn, code: number, reason: string): void;
 }
 
@@ -85,9 +88,19 @@ function subjectOf(method: Method, params: object | undefined): string {
   return LAST_WINS.includes(method) ? `${method.split(".")[0]} ${user ?? room ?? id}` : "";
 }
 
+/** Returns whether the server owes a reply to a call. `connect` and `ping` have their own timeouts. */
+const isOwed = ({ sent, method }: Call) => !!sent && method !== "connect" && method !== "ping";
+
+/** Returns whether a call that the server may have processed can be handed over to the next socket. */
+function isRepeatable({ method, text, wanted, unpaced }: Call): boolean {
+  if (wanted || unpaced) return true; // its caller decides whether to send it again
+  const hasEffect = method in QUEUE_RULES || method === "cast";
+  return !hasEffect || !!JSON.parse(text)[method]?.client_id;
+}
+
 /**
- * @internal The error of a command that the rate limit had delayed when its socket closed. Resend it on the next
- * socket.
+ * @internal The error of a command that the rate limit had delayed when its socket closed, or that the client has taken
+ * from a stalled socket. Resend it on the next socket.
  */
 export class HeldBack extends MusterError {}
 
@@ -103,6 +116,7 @@ export class Conn {
   #sentAt = 0; // when the last frame was sent
   #watchdog?: ReturnType<typeof setTimeout>; // fires if the next frame is late
   #probing = false;
+  #stall: Stall;
   asked = new Set<string>(); // users whom the client has asked the server to watch
   unasked = new Set<string>(); // users whose watch the client has yet to remove
   // The rooms that the client has asked to enter, with the parameters of `room.enter`.
@@ -110,6 +124,7 @@ export class Conn {
   inactive = false;
   inputAt = 0; // the time of the last user input that `connect` reported
   followed = false; // a newer socket of this client is taking over the session
+  abandoned = false; // it is followed because it has stalled
   openedAt = 0; // when the reply to `connect` arrived
   closeNotice: CloseNotice | null = null;
   /** The best explanation of why the socket failed: the error reply to `connect`, or the network error. */
@@ -121,10 +136,15 @@ export class Conn {
   /** The token has been denied a subscription on this socket, so a new token may restore it. */
   restricted = false;
 
-  constructor(ws: Socket, pace: Pace, on: Listener) {
+  constructor(ws: Socket, pace: Pace, patience: Patience, on: Listener) {
     this.#ws = ws;
     this.#pace = pace;
     this.#listener = on;
+    this.#stall = new Stall(patience, {
+      owedBytes: () => this.#owed().reduce((sum, call) => sum + size(call.text), 0),
+      ping: () => this.call("ping", {}, undefined, { unpaced: true }),
+      openSpare: () => this.stalled && on.stalled(this),
+    });
     ws.onopen = () => {
       this.#resetWatchdog();
       on.open(this);
@@ -136,6 +156,22 @@ export class Conn {
       this.cause ||= e?.message || e?.error?.code || "";
     };
     this.#resetWatchdog();
+  }
+
+  /** Whether the handshake is still running. */
+  get opening(): boolean {
+    return this.#ws.readyState === 0;
+  }
+  /** Whether the socket looks dead, and no call would fail if the client moved. */
+  get stalled(): boolean {
+    return this.#stall.active && this.#owed().every(isRepeatable);
+  }
+  #owed(): Call[] {
+    return [...this.#calls.values()].filter(isOwed);
+  }
+  #owesReply(): boolean {
+    for (const call of this.#calls.values()) if (isOwed(call)) return true;
+    return false;
   }
 
   /** Starts expecting a ping at this interval. A missing ping triggers a liveness check. */
@@ -158,8 +194,7 @@ export class Conn {
   }
   /** Checks that the connection is alive, and closes it unless a frame arrives within 2 s. */
   check(): void {
-    const opening = this.#ws.readyState === 0;
-    if (opening || this.#pingIntervalMs) this.#probe(); // not while `connect` is pending, which can be slow
+    if (this.opening || this.#pingIntervalMs) this.#probe(); // not while `connect` is pending, which can be slow
   }
   #probe(): void {
     if (this.#probing) return;
@@ -244,6 +279,7 @@ export class Conn {
     call.timer = setTimeout(() => this.#settle(id, (c) => c.reject(late)), ANSWER_MS);
     call.sent = true;
     if (FULL) call.round = round;
+    if (isOwed(call)) this.#stall.expectReply();
     this.#write(call.text);
     return true;
   }
@@ -251,7 +287,10 @@ export class Conn {
   /** Rejects the unsent calls, or all calls, with HeldBack, so that they are resent on the next socket. */
   handOver(all = false): void {
     const held = new HeldBack(setback("DISCONNECTED", LOST));
-    for (const [id, { sent }] of [...this.#calls]) if (all || !sent) this.#settle(id, (c) => c.reject(held));
+    for (const [id, call] of [...this.#calls]) {
+      const repeat = this.abandoned && isRepeatable(call);
+      if (all || repeat || !call.sent) this.#settle(id, (c) => c.reject(held));
+    }
   }
 
   /** Closes the socket and reports code at once, without waiting for the peer. */
@@ -267,6 +306,7 @@ export class Conn {
    */
   discard(code?: number, unreadable = ""): void {
     clearTimeout(this.#watchdog);
+    this.#stall.reset(false);
     const ws = this.#ws;
     ws.onopen = ws.onmessage = ws.onclose = null;
     try {
@@ -295,6 +335,7 @@ export class Conn {
         this.#listener.strayError(fault("BAD_MESSAGE", `invalid message from the server: ${(error as Error).message}`));
       }
     }
+    this.#stall.reset(this.#owesReply());
     // A ping may be stuck behind a backlog of frames. Answer it in advance, so that the server does not time out.
     if (this.#pingIntervalMs && Date.now() - this.#sentAt >= this.#pingIntervalMs + PING_MS)
       this.send(this.#listener.pong(this));

@@ -168,7 +168,8 @@ export class PresenceClient<Events = PresenceEvents> extends Target<Events> {
 
   /**
    * Sends any protocol command once, after waiting up to 10 s for a connection. Resolves to the reply, or rejects with
-   * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes.
+   * a {@link MusterError}. It bypasses the write queue, so prefer the other methods for changes. If the client
+   * leaves a silent connection, it repeats only queries and commands with a `client_id`.
    */
   call<M extends Method>(method: M, params: Params<M>, onPart?: (part: Answer<M>) => void): Promise<Answer<M>> {
     return this.#client.session.call(method, params, onPart);

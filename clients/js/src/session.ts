@@ -4,6 +4,7 @@ import { FULL } from "./edition.js";
 import { MusterError, asError, fault, setback } from "./error.js";
 import { Pace } from "./pace.js";
 import { backoff, verdict } from "./retry.js";
+import { Patience } from "./stall.js";
 import { Token, type TokenSource, capsOf } from "./token.js";
 import type { Transport, Transports } from "./transports.js";
 import type * as wire from "./wire.js";
@@ -76,6 +77,8 @@ export class Session {
   #token: Token;
   #transports: Transports | undefined; // without it, only WebSockets are used
   #next: Conn | { discard(code?: number): void } | null = null; // the socket that is being opened
+  #spare = false; // #next is wanted only while the established connection is stalled
+  #patience = new Patience();
   #timer?: ReturnType<typeof setTimeout>; // for the next dial
   #tries = 0;
   #ends = 0; // counts the calls to `end`
@@ -120,9 +123,11 @@ export class Session {
     this.setConnection({ state: "connecting" });
   }
 
-  async dial(): Promise<void> {
-    clearTimeout(this.#timer);
+  async dial(spare = false): Promise<void> {
+    if (!spare) clearTimeout(this.#timer);
+    this.#dropSpare();
     if (this.#next || this.connection.state === "closed") return;
+    this.#spare = spare;
     const { state, reason } = this.connection;
     if (!this.conn && state !== "connecting") this.setConnection({ state: "connecting", reason });
     const placeholder = (this.#next = { discard() {} }); // prevents another dial while the token is fetched
@@ -138,21 +143,37 @@ export class Session {
       const socket = FULL && !Socket
         ? (this.#transports as Transports).openStream(this.url, () => this.#token.current ?? token)
         : open(Socket as SocketClass, this.url);
-      this.#next = new Conn(socket, this.pace, {
+      this.#next = new Conn(socket, this.pace, this.#patience, {
         open: (conn) => this.#open(conn, token, transport),
         push: (conn, push) => this.#push(conn, push),
         pong: (conn) => this.#owner.pong(conn),
         strayError: (error) => this.#owner.error(error),
+        stalled: (conn) => conn === this.conn && this.#openSpare(conn),
         lost: (conn, code, reason) => this.#lost(conn, code, reason),
         ...(FULL && { answered: this.#owner.answered?.bind(this.#owner) }),
       });
     } catch (error) {
       if (this.#next !== placeholder) return;
+      if (spare) return this.#dropSpare();
       this.#next = null;
       if (error instanceof FatalError) return this.end(error, { state: "closed", reason: error.message });
       this.#owner.error(error);
       this.#retry(0, String(asError(error).message), 0);
     }
+  }
+  /** Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node. */
+  #openSpare(stalled: Conn): void {
+    if (this.#next instanceof Conn && this.#next.opening) {
+      this.#next.discard();
+      this.#next = null;
+      void this.dial(this.#spare);
+    } else if (!this.#next && !stalled.followed) void this.dial(true); // a failed `connect` has its own backoff
+  }
+  #dropSpare(): void {
+    if (!this.#spare) return;
+    this.#spare = false;
+    this.#next?.discard();
+    this.#next = null;
   }
   /** Opens a new socket after a delay, unless `needless` returns true by then. The current socket stays in use. */
   redial(ms: number, needless?: () => boolean): void {
@@ -172,6 +193,12 @@ export class Session {
 
   /** Sends `connect`, which declares the session's whole desired state in one frame. */
   async #open(conn: Conn, token: string, transport: Transport): Promise<void> {
+    if (this.conn?.stalled) {
+      this.#spare = false;
+      this.conn.abandoned = true;
+      this.#patience.recordMove();
+    }
+    if (this.#spare) return this.#dropSpare(); // the old socket has recovered
     if (this.conn) this.conn.followed = true;
     const [wants, take] = this.#owner.declare(conn, this.#plain);
     try {
@@ -243,8 +270,10 @@ export class Session {
 
   #lost(conn: Conn, code: number, reason: string): void {
     const opening = conn === this.#next;
+    if (opening && this.#spare) return this.#dropSpare();
     if (opening) this.#next = null;
     else if (conn === this.conn) {
+      this.#dropSpare();
       this.conn = null;
       if (Date.now() - conn.openedAt > STEADY_MS) this.#tries = 0;
       this.#owner.lost();

@@ -1,10 +1,12 @@
 import { ANSWER_MS, type Socket } from "./conn.js";
 import { size } from "./frame.js";
 import { backoff } from "./retry.js";
+import { BYTES_PER_MS } from "./stall.js";
 import type * as wire from "./wire.js";
 
 const FRAME = { lines: 64, bytes: 65_536 };
 const TRY_MS = 5_000; // the timeout of one POST; a retry may reach another node
+const COPY_MS = 1_000; // how long the first POST may take before a copy is sent
 const CLOSES: Record<number, number> = { 101: 4504, 109: 4013 }; // maps token errors to close codes
 
 /** @internal Returns the URL of an HTTP endpoint on the same server as a WebSocket URL. */
@@ -61,6 +63,7 @@ export class Stream implements Socket {
       const events = (rest + decoder.decode(part.value, { stream: true })).split("\n\n");
       rest = events.pop() ?? "";
       for (const event of events) this.#onEvent(event);
+      if (rest && this.readyState === 1) this.onmessage?.({ data: "" }); // a part of an event is a sign of life
     }
     return this.#key ? "" : `HTTP ${response.status}`;
   }
@@ -92,7 +95,9 @@ export class Stream implements Socket {
     const numbered = { "Muster-Stream": this.#key, "Muster-Frame": String(++this.#frames) };
     const until = Date.now() + ANSWER_MS;
     for (let n = 0; !this.#abort.signal.aborted; n++) {
-      const error = await this.#attemptPost(body, numbered);
+      const error = this.#frames === 1
+        ? await this.#attemptFirstPost(body, numbered)
+        : await this.#attemptPost(body, numbered);
       if (!error) return;
       if (error.name === "EXPIRED") return; // the stream may still deliver the reason for the close
       const code = CLOSES[error.code ?? 0];
@@ -103,6 +108,14 @@ export class Stream implements Socket {
       if (!error.retryable || Date.now() > until) return this.#end(1006, error.message);
       await new Promise((again) => setTimeout(again, backoff(Math.min(n, 2), error.retry_after_ms)));
     }
+  }
+  /** Sends a late `connect` twice, because it may have been routed to a dead node, and no probe covers it. */
+  #attemptFirstPost(body: string, numbered: Record<string, string>): Promise<Partial<wire.Error> | undefined> {
+    return new Promise((resolve) => {
+      const attempt = () => this.#attemptPost(body, numbered).then(resolve);
+      const timer = setTimeout(attempt, COPY_MS + size(body) / BYTES_PER_MS);
+      void attempt().then(() => clearTimeout(timer));
+    });
   }
   async #attemptPost(body: string, numbered: Record<string, string>): Promise<Partial<wire.Error> | undefined> {
     const late = new AbortController();

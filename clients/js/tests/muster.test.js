@@ -727,7 +727,7 @@ test("rooms: more than a connect or a session can have", async () => {
   for (let i = 0; i < 40; i++) m.leave(`r${i}`);
   s.break();
   await pass(100);
-  s = await welcome(Socket.all[1], { resumed: true });
+  s = await welcome(Socket.all.at(-1), { resumed: true });
   for (let i = 0; i < 4; i++) await pass(2_000); // it leaves the others, too
   assert.deepEqual(rooms(s), [11, 49]);
   assert.ok(JSON.stringify(s.of("connect")[0].connect.rooms).length < 12_300);

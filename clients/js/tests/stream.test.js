@@ -126,3 +126,25 @@ test("it looks for WebSockets more and more seldom, and moves its session when o
   assert.deepEqual([m.transport, socket.of("connect")[0].connect.session_id], ["websocket", "s1"]);
   assert.deepEqual([s.streams.length, s.streams[0].signal.aborted], [1, true]);
 });
+
+test("a silent stream is replaced, even if the new one's first POST goes to the dead node", async (t) => {
+  const s = server(t);
+  const m = await streaming(s, "sse");
+  s.answer = () => new Promise(() => {});
+  m.call("contacts", {}).catch(() => {});
+  for (const ms of [0, 750, 800]) await pass(ms).then(settle);
+  s.answer = () => ({ status: 204 });
+  await pass(1_100);
+  await s.welcome();
+  const posts = s.posts.filter(({ headers }) => headers["Muster-Stream"] === "k2");
+  const sent = posts.map(({ number, lines }) => `${number} ${Object.keys(lines[0])[1]}`);
+  assert.deepEqual(sent, ["1 connect", "1 connect", "2 contacts"]);
+});
+
+test("each part of a large event is a sign of life", async (t) => {
+  const s = server(t);
+  const m = await streaming(s, "sse");
+  m.call("contacts", {}).catch(() => {});
+  for (let i = 0; i < 10; i++) await s.streams[0].write("data").then(() => pass(700));
+  assert.deepEqual([s.streams.length, s.posts.length], [1, 2]);
+});

@@ -44,7 +44,7 @@ for (const [name, first, second, waits] of [
     if (!waits) return;
     await answer(s, MOVING);
     const next = await reconnect(s);
-    await pass(1_000);
+    await pass(700);
     assert.deepEqual(next.sent.slice(1).map(({ id, ...c }) => c), s.sent.slice(1, 2).map(({ id, ...c }) => c));
     await answer(next, { id: 1, pool: "p" });
     assert.equal(methods(next).length, 2);
