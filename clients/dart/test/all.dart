@@ -6,6 +6,7 @@ import 'phone_tests.dart' as phone;
 import 'push_tests.dart' as push;
 import 'runner.dart';
 import 'server_tests.dart' as server;
+import 'stall_tests.dart' as stalls;
 import 'vector_tests.dart' as vectors;
 import 'view_tests.dart' as views;
 
@@ -17,6 +18,7 @@ Future<void> main(List<String> arguments) {
   access.main();
   views.main();
   limits.main();
+  stalls.main();
   server.main();
   return runTests(arguments.firstOrNull ?? '');
 }

@@ -14,6 +14,9 @@ void simTest(String name, Future<void> Function(Sim sim) body) => test(name, () 
   return runZoned(() => body(sim), zoneSpecification: virtualTime);
 });
 
+void _after(int ms, void Function() action) =>
+    ms == 0 ? scheduleMicrotask(action) : Timer(Duration(milliseconds: ms), action);
+
 final class _Timer implements Timer {
   _Timer(this.at, this.action);
 
@@ -58,7 +61,10 @@ final class SimSocket implements MusterSocket {
   /// Whether frames vanish in both directions, as on a network that is gone.
   bool isDead = false;
 
-  void receive(Json frame) => scheduleMicrotask(() => isDead ? null : _listener.onFrame(jsonEncode(frame)));
+  /// How long frames take to reach the client.
+  int delayMs = 0;
+
+  void receive(Json frame) => _after(delayMs, () => isDead ? null : _listener.onFrame(jsonEncode(frame)));
 
   void push(Push push) => receive({'push': push});
 
@@ -91,6 +97,7 @@ final class Sim implements Transport, MusterClock {
   String user = 'ann';
   int tokens = 0, tokenLifetime = 0, revision = 1;
   bool isReachable = true, resumes = true;
+  int openMs = 0; // how long a handshake takes
 
   @override
   int monotonic = 0;
@@ -199,7 +206,7 @@ final class Sim implements Transport, MusterClock {
 
   @override
   MusterSocket open(Uri url, SocketListener listener) {
-    scheduleMicrotask(isReachable ? listener.onOpen : () => listener.onClose(1006, 'network is unreachable'));
+    _after(openMs, isReachable ? listener.onOpen : () => listener.onClose(1006, 'network is unreachable'));
     sockets.add(SimSocket(this, listener));
     return socket;
   }

@@ -9,6 +9,7 @@ import '../wire.g.dart';
 import 'pacer.dart';
 import 'scheduler.dart';
 import 'session.dart';
+import 'stall.dart';
 
 typedef OnError = void Function(MusterException error);
 
@@ -28,6 +29,9 @@ final class Call {
 
   /// Whether the server may have processed the command.
   bool sent = false;
+
+  /// Whether the server owes a reply. `connect` and `ping` have their own timeouts.
+  bool get _isOwed => sent && _spec.method != 'connect' && _spec.method != 'ping';
 
   /// What a `BUSY` may be limited to.
   String get _scope => '${_body['room'] ?? _spec.method}';
@@ -58,6 +62,13 @@ final class Link implements SocketListener {
   final _calls = <int, Call>{};
   final _failures = <(String, String), int>{}; // in a row, by method and scope
   late final MusterSocket _socket;
+  late final _stall = Stall(
+    _scheduler,
+    _session.patience,
+    owedBytes: () => _owed.fold(0, (sum, call) => sum + utf8.encode(jsonEncode(call._body)).length),
+    ping: (onReply) => call(const Ping(), urgent: true, onReply: (_) => onReply()),
+    openSpare: _session.openSpare,
+  );
   late Alarm _watchdog;
   int _lastId = 0, _receivedAt = 0, _sentAt = 0;
   int _pingMs = 0; // 0 until the server has accepted the connect
@@ -75,6 +86,10 @@ final class Link implements SocketListener {
   bool superseded = false;
 
   bool get isAccepted => _pingMs > 0;
+
+  bool get isStalled => _stall.isActive;
+
+  Iterable<Call> get _owed => _calls.values.where((call) => call._isOwed);
 
   void accept(int pingMs) {
     _pingMs = pingMs > 0 ? pingMs : 20000;
@@ -151,6 +166,7 @@ final class Link implements SocketListener {
       replyMs,
       () => _fail(call, clientError('TIMEOUT', '$method timed out', retryable: true)),
     );
+    if (call._isOwed) _stall.expectReply();
     _send(jsonEncode({'id': id, ...call._options, method: call._body}));
     return true;
   }
@@ -200,6 +216,7 @@ final class Link implements SocketListener {
         _session.engine.report(_badMessage(error));
       }
     }
+    _stall.reset(owed: _owed.isNotEmpty);
     // The server's ping can be stuck behind a lot of data.
     if (isAccepted && _receivedAt - _sentAt >= _pingMs + _pingSlackMs) _send('{}');
   }
@@ -294,6 +311,7 @@ final class Link implements SocketListener {
     if (_closed) return;
     _closed = true;
     _watchdog.cancel();
+    _stall.reset(owed: false);
     _socket.close();
     for (final call in _calls.values.toList()) {
       final isSuspect = call.sent && Codes.isUnreadable(code);

@@ -9,6 +9,7 @@ import 'engine.dart';
 import 'link.dart';
 import 'pacer.dart';
 import 'scheduler.dart';
+import 'stall.dart';
 import 'term.dart';
 import 'tokens.dart';
 
@@ -26,6 +27,7 @@ final class Session {
   final Engine engine;
   final connection = Variable(const Connection(ConnectionStatus.idle));
   late final pacer = Pacer(_scheduler);
+  late final patience = Patience(_scheduler);
   final Scheduler _scheduler;
   late final Tokens _tokens;
   final _connecting = <(Completer<void>, int)>[]; // callers of connect, with the rejections that they tolerate
@@ -37,6 +39,7 @@ final class Session {
   int revision = 0;
 
   Link? _next; // the socket that is being opened
+  bool _isSpare = false; // that socket is wanted only while the accepted one is stalled
   String _nextToken = '';
   Object? _fetching; // identifies the running request for a token
   Alarm? _redial;
@@ -174,7 +177,26 @@ final class Session {
     _next = _fetching = null;
   }
 
+  /// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
+  void openSpare() {
+    if (_next case final next? when !next.isOpen) {
+      next.discard();
+      _next = null;
+      _dial(spare: _isSpare);
+    } else if (_fetching == null && link?.superseded == false) {
+      _dial(spare: true); // once a connect has been sent, its failure has its own backoff
+    }
+  }
+
+  void _dropSpare() {
+    if (!_isSpare) return;
+    _isSpare = false;
+    _next?.discard();
+    _next = _fetching = null;
+  }
+
   void _dropLink() {
+    _dropSpare();
     link?.discard();
     link = null;
     _tokens.cancelRenewal();
@@ -187,12 +209,14 @@ final class Session {
     _redial = _scheduler.after(ms, _dial);
   }
 
-  Future<void> _dial() async {
-    _redial?.cancel();
+  Future<void> _dial({bool spare = false}) async {
+    if (!spare) _redial?.cancel();
+    _dropSpare();
     if (_next != null || _fetching != null || !isRunning || _status == ConnectionStatus.suspended) return;
     if (_status == ConnectionStatus.waiting) {
       _become(ConnectionStatus.connecting, connection.value.code, connection.value.reason);
     }
+    _isSpare = spare;
     final fetching = _fetching = Object();
     try {
       final usable = _tokens.usable;
@@ -214,6 +238,11 @@ final class Session {
   }
 
   void opened(Link opened) {
+    if (link?.isStalled ?? false) {
+      _isSpare = false;
+      patience.recordMove();
+    }
+    if (_isSpare) return _dropSpare(); // the old socket has recovered
     link?.superseded = true;
     _noticeJump();
     final jumps = _jumps;
@@ -282,6 +311,7 @@ final class Session {
 
   void lost(Link lost, int code, String reason) {
     final wasOpening = lost == _next;
+    if (wasOpening && _isSpare) return _dropSpare();
     if (wasOpening) {
       _next = null;
     } else {
