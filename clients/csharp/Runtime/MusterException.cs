@@ -30,7 +30,7 @@ namespace Muster {
 				cause) { }
 
 		/// <summary>
-		/// Whether the command was not processed before its socket closed, so the next socket should send it.
+		/// Whether the next socket should send the command: it was not processed, or is a query on a stalled socket.
 		/// </summary>
 		internal bool HeldBack;
 		/// <summary>Whether the server has rejected the command itself, and for good.</summary>

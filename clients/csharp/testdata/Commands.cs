@@ -81,7 +81,7 @@ static class Commands {
 	}
 
 	public static void ItKeepsToTheServersRate() {
-		var sim = new Sim().Connected();
+		var sim = new Sim { AnswersPings = true }.Connected();
 		for (var i = 0; i < 100; i++) sim.Client.CallAsync(new Contacts());
 		Want.Equal(sim.All("contacts").Count, 40);
 		sim.Pass(1120);

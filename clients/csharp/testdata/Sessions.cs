@@ -164,6 +164,7 @@ static class Sessions {
 			var call = sim.Client.CallAsync(new Contacts());
 			sim.Wall += jump;
 			sim.Answer("ping", $"{{'server_at':{sim.ServerAt}}}");
+			sim.AnswersPings = true;
 			Want.Equal(sim.Until(() => call.IsCompleted), 10000);
 			Want.Failed(call, "TIMEOUT");
 			Want.Equal($"{sim.Client.ServerTime} {sim.Tokens} {sim.Sockets.Count}", sim.ServerAt + " 1 1");
@@ -290,9 +291,9 @@ static class Sessions {
 		sim.Connected(more: ",'exp_at':" + (sim.ServerAt + 3600000));
 		var lobby = Rooms.Sit(sim);
 		lobby.UntilAsync(l => l.Seats.Any(seat => seat.Ready));
-		lobby.SendAsync(1);
+		lobby.SendAsync(new string('x', 30000)); // its probe gets so long that no spare socket opens
 		lobby.SendAsync(2);
-		sim.Pass(100);
+		sim.Pass(1000);
 		var before = GC.GetAllocatedBytesForCurrentThread();
 		for (var i = 0; i < 500; i++) {
 			sim.Pass(Sim.Frame);

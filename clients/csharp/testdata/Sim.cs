@@ -26,12 +26,13 @@ sealed class Sim : IClock {
 	public readonly List<Socket> Sockets = new List<Socket>();
 	public readonly List<string> Errors = new List<string>();
 	public int Tokens;
+	public bool SparesHang, AnswersPings;
 
 	public Sim(Action<MusterOptions> set = null) {
 		var options = new MusterOptions {
 			Url = "ws://muster.example/v1/ws", Token = () => Task.FromResult("t" + ++Tokens), Clock = this,
 			Socket = url => {
-				Sockets.Add(new Socket());
+				Sockets.Add(new Socket { State = SparesHang ? SocketState.Opening : SocketState.Open });
 				return Last;
 			},
 		};
@@ -51,6 +52,7 @@ sealed class Sim : IClock {
 			Wall += Frame;
 			ServerAt += Frame;
 			Client.Update();
+			if (AnswersPings && Open("ping") != null) Answer("ping", $"{{'server_at':{ServerAt}}}");
 		}
 	}
 

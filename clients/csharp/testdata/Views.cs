@@ -79,7 +79,7 @@ static class Views {
 	}
 
 	public static void ARoomIsReadOnlyWhileVisibleToAnActiveUser() {
-		var sim = new Sim().Connected();
+		var sim = new Sim { AnswersPings = true }.Connected();
 		var room = Open(sim, 1, 2);
 		sim.Pass(2000);
 		sim.Client.Background = room.Visible = true;

@@ -2,6 +2,7 @@ namespace Muster.Internal {
 	using System;
 	using System.Collections.Generic;
 	using System.Linq;
+	using System.Text;
 
 	/// <summary>Wraps one socket. It matches replies to commands, and detects an unresponsive server.</summary>
 	sealed class Link {
@@ -29,6 +30,9 @@ namespace Muster.Internal {
 			public Action<MusterException> Failed;
 			public Wait Timer;
 
+			/// <summary>Whether the server owes a reply. Connect and ping have their own timeouts.</summary>
+			public bool Owed => Sent && Method != "connect" && Method != "ping";
+
 			/// <summary>The room, or else the method. A BUSY error may apply to just one scope.</summary>
 			public string Scope => Body["room"].IsNull ? Method : Body["room"].AsString;
 
@@ -50,6 +54,7 @@ namespace Muster.Internal {
 		readonly Session session;
 		readonly Loop loop;
 		readonly Pace pace;
+		readonly Stall stall;
 		readonly SortedDictionary<ulong, Pending> calls = new SortedDictionary<ulong, Pending>();
 		ulong lastId;
 		long receivedAt, sentAt; // when the last frame was received and sent
@@ -64,6 +69,11 @@ namespace Muster.Internal {
 		public MusterException Rejection;
 		/// <summary>Whether a newer socket of this client is taking over the session.</summary>
 		public bool Followed;
+		/// <summary>Whether it is followed because it has stalled.</summary>
+		public bool Abandoned;
+		public bool Stalled => stall.Active;
+		/// <summary>The size of the commands that await replies.</summary>
+		public int OwedBytes => calls.Values.Where(c => c.Owed).Sum(c => Encoding.UTF8.GetByteCount(c.Body.ToString()));
 		/// <summary>Whether the WebSocket handshake has succeeded.</summary>
 		public bool Opened { get; private set; }
 
@@ -72,6 +82,7 @@ namespace Muster.Internal {
 			this.session = session;
 			this.loop = loop;
 			this.pace = pace;
+			stall = new Stall(this, session, loop);
 			receivedAt = loop.Now;
 		}
 
@@ -91,6 +102,7 @@ namespace Muster.Internal {
 				receivedAt = loop.Now;
 				silentAt = 0;
 				foreach (var line in frame.Split('\n')) Take(line);
+				RecordLife();
 				// A ping may be stuck behind a backlog of frames, so answer it in advance.
 				if (PingMs > 0 && receivedAt - sentAt >= PingMs + PingLateMs) Write("{}");
 				loop.Run();
@@ -100,7 +112,11 @@ namespace Muster.Internal {
 			else if (loop.Now - receivedAt >= (PingMs > 0 ? PingMs + PingLateMs : AnswerMs)) {
 				Probe(PingMs > 0 ? AliveMs : 0);
 			}
+			if ((socket as NetSocket)?.TakeProgress() == true) RecordLife();
+			if (!gone) stall.Poll();
 		}
+
+		void RecordLife() => stall.Reset(calls.Count > 0 && calls.Values.Any(c => c.Owed));
 
 		/// <summary>Checks that the connection is alive, and closes it unless a frame arrives within 2 s.</summary>
 		public void Check() {
@@ -185,6 +201,7 @@ namespace Muster.Internal {
 			if (!calls.TryGetValue(id, out var call)) return false;
 			call.Sent = true;
 			call.Round = round;
+			if (call.Owed) stall.ExpectReply();
 			call.Timer = loop.After(AnswerMs,
 				() => Fail(call, new MusterException("TIMEOUT", call.Method + " timed out", true)));
 			Write($"{{\"id\":{id},{call.Options}\"{call.Method}\":{call.Body}}}");
@@ -265,8 +282,9 @@ namespace Muster.Internal {
 			socket.Close();
 			foreach (var call in calls.Values.ToList()) {
 				var unreadable = call.Sent && Codes.Unreadable(code);
+				var repeat = Abandoned && !call.Transient && !Rules.IsWrite(call.Method, call.Body); // a query
 				Fail(call, unreadable ? new MusterException("UNREADABLE", $"closed with code {code}", true) :
-					Lost(!call.Sent || code == Codes.TooFast));
+					Lost(!call.Sent || repeat || code == Codes.TooFast));
 			}
 		}
 

@@ -20,6 +20,7 @@ namespace Muster.Internal {
 		readonly SemaphoreSlim room = new SemaphoreSlim(MaxWaiting), unsent = new SemaphoreSlim(0);
 		readonly CancellationTokenSource over = new CancellationTokenSource();
 		volatile SocketState state = SocketState.Opening;
+		int progress; // 1 if a part of a frame has arrived
 
 		public NetSocket(Uri url) { Task.Run(() => Run(url)); }
 
@@ -32,6 +33,9 @@ namespace Muster.Internal {
 			room.Release();
 			return frame;
 		}
+
+		/// <summary>Returns whether a part of an unfinished frame has arrived since the last call.</summary>
+		public bool TakeProgress() => Interlocked.Exchange(ref progress, 0) != 0;
 
 		public void Send(string frame) {
 			outgoing.Enqueue(frame);
@@ -72,7 +76,10 @@ namespace Muster.Internal {
 					return;
 				}
 				frame.Write(buffer, 0, part.Count);
-				if (!part.EndOfMessage) continue;
+				if (!part.EndOfMessage) {
+					Interlocked.Exchange(ref progress, 1);
+					continue;
+				}
 				await room.WaitAsync(over.Token);
 				incoming.Enqueue(Encoding.UTF8.GetString(frame.GetBuffer(), 0, (int)frame.Length));
 				frame.SetLength(0);

@@ -16,6 +16,7 @@ namespace Muster.Internal {
 		readonly Uri url;
 		readonly Token token;
 		Link next; // the link that is being opened
+		bool nextIsSpare; // it is wanted only while the established link is stalled
 		object dial; // identifies the dial that is waiting for a token
 		Wait timer; // for the next dial
 		int tries;
@@ -37,6 +38,7 @@ namespace Muster.Internal {
 		/// <summary>Why the session has ended, or null unless the client is closed.</summary>
 		public MusterException Ending { get; private set; }
 		public Pace Pace { get; }
+		public Patience Patience { get; }
 		public RepeatedFailures Failures { get; }
 		/// <summary>The user that the last token names, or null. Only a connect reply confirms it.</summary>
 		public string TokenUser { get; private set; }
@@ -53,6 +55,7 @@ namespace Muster.Internal {
 			this.url = url;
 			loop = client.Loop;
 			Pace = new Pace(loop);
+			Patience = new Patience(loop);
 			Failures = new RepeatedFailures(Report);
 			token = new Token(client.Options.Token, this, loop);
 			lastNow = loop.Now;
@@ -134,8 +137,30 @@ namespace Muster.Internal {
 			loop.Post(Dial);
 		}
 
+		/// <summary>
+		/// Opens a socket beside a stalled one. It replaces one that is still opening, which may lead to the dead node.
+		/// </summary>
+		public void OpenSpare() {
+			if (next != null && !next.Opened) {
+				next.Discard();
+				Open();
+			} else if (token.Current != null && dial == null && !Link.Followed) { // a failed connect has its backoff
+				nextIsSpare = true;
+				tokenIsNew = false;
+				Open();
+			}
+		}
+
+		void DropSpare() {
+			if (!nextIsSpare) return;
+			nextIsSpare = false;
+			next?.Discard();
+			next = null;
+		}
+
 		void Dial() {
 			timer?.Stop();
+			DropSpare();
 			if (next != null || dial != null || !Begun) return;
 			if (Connection.State == ConnectionState.Waiting) {
 				Become(ConnectionState.Connecting, Connection.Code, Connection.Reason);
@@ -181,6 +206,14 @@ namespace Muster.Internal {
 
 		/// <summary>Sends connect, which declares the session's whole desired state in one frame.</summary>
 		public void Opened(Link link) {
+			if (Link != null && Link.Stalled) {
+				nextIsSpare = false;
+				Link.Abandoned = true;
+				Patience.RecordMove();
+			} else if (nextIsSpare) { // the old socket has recovered
+				DropSpare();
+				return;
+			}
 			if (Link != null) Link.Followed = true;
 			jumpsBeforeConnect = jumps;
 			attempt = Math.Max(attempt + 1, (ulong)Math.Max(ServerTime, 0));
@@ -229,6 +262,10 @@ namespace Muster.Internal {
 
 		public void Lost(Link link, int code, string reason) {
 			var opening = link == next;
+			if (opening && nextIsSpare) {
+				DropSpare();
+				return;
+			}
 			if (opening) {
 				next = null;
 			} else {
@@ -291,6 +328,7 @@ namespace Muster.Internal {
 		}
 
 		void Drop() {
+			DropSpare();
 			Link?.Discard();
 			Link = null;
 			token.Stop();

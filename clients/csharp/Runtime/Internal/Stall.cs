@@ -1,0 +1,95 @@
+namespace Muster.Internal {
+	using System;
+
+	/// <summary>What a client has learned about its network. It outlives the sockets.</summary>
+	sealed class Patience {
+		const int MinMs = 750, MaxMs = 5000, AfterMoveMs = 10000;
+		const double HalfLifeMs = 60000;
+		const int BytesPerMs = 4; // on the thinnest line that the client allows for
+
+		readonly Loop loop;
+		long learned, learnedAt, staysUntil;
+
+		public Patience(Loop loop) {
+			this.loop = loop;
+			learnedAt = staysUntil = loop.Now;
+		}
+
+		/// <summary>How long an answer may take before it is late.</summary>
+		public long Ms => Math.Max(MinMs, (long)(learned * Math.Pow(0.5, (loop.Now - learnedAt) / HalfLifeMs)));
+
+		public void RecordRoundTrip(long ms) {
+			learned = Math.Min(Math.Max(Ms, 2 * ms), MaxMs);
+			learnedAt = loop.Now;
+		}
+
+		/// <summary>If the move was needless, its cause may recur, so the new socket gets time to deliver.</summary>
+		public void RecordMove() => staysUntil = loop.Now + AfterMoveMs;
+
+		/// <summary>Returns how long to wait for a probe that may be queued behind some bytes.</summary>
+		public long ForProbe(int bytesAhead) => Math.Max(Ms + bytesAhead / BytesPerMs, staysUntil - loop.Now);
+	}
+
+	/// <summary>
+	/// Tracks the silence of a socket that owes replies. See "Late replies" in docs/internals/writing-an-sdk.md.
+	/// </summary>
+	sealed class Stall {
+		const int QuickSpares = 3; // each later spare gets twice as long to open as the one before
+
+		readonly Link link;
+		readonly Session session;
+		readonly Loop loop;
+		long? due; // of the next step
+		bool probing; // nothing has arrived since the last probe
+		int probes; // since the last command
+		int spares; // since the last data
+
+		public Stall(Link link, Session session, Loop loop) {
+			this.link = link;
+			this.session = session;
+			this.loop = loop;
+		}
+
+		/// <summary>Whether a probe is late, and nothing has arrived since.</summary>
+		public bool Active => spares > 0;
+
+		public void ExpectReply() {
+			probes = 0;
+			due = due ?? loop.Now + session.Patience.Ms;
+		}
+
+		/// <summary>Ends the silence. If replies are still owed, a new one begins.</summary>
+		public void Reset(bool owed) {
+			probing = false;
+			spares = 0;
+			due = null;
+			if (owed) due = loop.Now + (session.Patience.Ms << Math.Min(probes, 2)); // a busy node gets fewer probes
+		}
+
+		public void Poll() {
+			if (due == null || loop.Now < due) return;
+			if (probing) OpenSpare();
+			else Probe();
+		}
+
+		void Probe() {
+			var sentAt = loop.Now;
+			probing = true;
+			probes++;
+			due = sentAt + session.Patience.ForProbe(link.OwedBytes);
+			link.Start(new Link.Pending {
+				Method = "ping", Body = new PingRequest().Freeze(), Transient = true, Failed = error => { },
+				Take = reply => {
+					session.Patience.RecordRoundTrip(loop.Now - sentAt);
+					return true;
+				},
+			});
+		}
+
+		void OpenSpare() {
+			spares++;
+			due = loop.Now + ((2 * session.Patience.Ms) << Math.Max(spares - QuickSpares, 0));
+			session.OpenSpare();
+		}
+	}
+}
