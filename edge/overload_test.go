@@ -48,6 +48,21 @@ func TestOverloadRejectsHeavyUsersFirst(t *testing.T) {
 	})
 }
 
+// Clients leave a node that does not answer their probe, so a ping must not wait for the commands before it.
+func TestPingOvertakesWaitingCommands(t *testing.T) {
+	talking(t, func(t *testing.T, w *world) {
+		ann := user(w, "ann")
+		w.occupyHubs(time.Second)
+		began := time.Now()
+		status := ann.send(commandOf(t, `"status":{"text":"a"}`))
+		ann.reply(ann.send(commandOf(t, `"ping":{}`)))
+		if waited := time.Since(began); waited > 100*time.Millisecond {
+			t.Errorf("the ping waited for %v", waited)
+		}
+		ann.reply(status)
+	})
+}
+
 func TestOnePauseRejectsNothing(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
 		ann := user(w, "ann")

@@ -57,7 +57,7 @@ func TestConformance(t *testing.T) {
 		{"sessions", sessionStories}, {"pace", paceStories}, {"uploads", uploadStories}, {"status", statusStories},
 		{"overload", overloadStories}, {"views", viewStories}, {"calls", callStories}, {"rules", ruleStories},
 		{"changes", changeStories()}, {"chat", chatStories}, {"files", fileStories},
-		{"bugs", bugStories},
+		{"stalls", stallStories}, {"bugs", bugStories},
 	} {
 		if *groupFlag == "" || slices.Contains(strings.Split(*groupFlag, ","), group.name) {
 			stories = append(stories, group.stories...)

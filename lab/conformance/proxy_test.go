@@ -48,6 +48,7 @@ type link struct {
 	methods  []string // of all commands so far, with their JSON in commands
 	commands []string
 
+	handshakes   []int // the statuses with which the next handshakes fail
 	uploadFaults []uploadFault
 	refusedURLs  map[string]int // the statuses with which the link answers a PUT before it has read the body
 	script       script
@@ -64,6 +65,7 @@ type socket struct {
 	heldCommands   []string
 	heldOutput     []string
 	stalled        bool // an ordered reply is held, so everything after it is too
+	silent         bool // everything is held, even pings
 }
 
 func (r *run) newLink(initial fault) *link {
@@ -82,6 +84,9 @@ func (l *link) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	}
 	if req.URL.Path != "/v1/ws" {
 		http.NotFound(w, req)
+		return
+	}
+	if l.failHandshake(w, req) {
 		return
 	}
 	server := l.dialServer(req.Context())
@@ -161,7 +166,7 @@ func (l *link) readClient(s *socket) {
 		}
 		l.methods, l.commands = append(l.methods, method), append(l.commands, line)
 		held := l.fault == holdCommands && method != "connect" && method != "ping"
-		if held || l.script.holds(method, command) {
+		if held || s.silent || l.script.holds(method, command) {
 			s.heldCommands = append(s.heldCommands, line)
 			return
 		}
@@ -190,13 +195,13 @@ func (l *link) readServer(s *socket) {
 			return
 		}
 		line = l.run.rewriteOutput(l.script.rewritten(line, output))
-		if method == "ping" { // or the client would move whenever a slow machine prolongs a fault
+		if method == "ping" && !s.silent { // or the client would move whenever a slow machine prolongs a fault
 			l.write(s.client, line)
 			return
 		}
 		ordered := slices.Contains(orderedReplies, method)
 		// A client can't work without its subscriptions, so the only ordered reply that is held is that of a join.
-		s.stalled = s.stalled || l.fault == holdReplies && method == "room.join"
+		s.stalled = s.stalled || s.silent || l.fault == holdReplies && method == "room.join"
 		if s.stalled || l.fault == holdReplies && isReply && !ordered || l.fault == holdPushes && !isReply {
 			s.heldOutput = append(s.heldOutput, line)
 			return
@@ -208,9 +213,14 @@ func (l *link) readServer(s *socket) {
 	})
 	l.mu.Lock()
 	s.serverGone = true
-	l.flushOutput(s)
+	silent := s.silent
+	if !silent {
+		l.flushOutput(s)
+	}
 	l.mu.Unlock()
-	closeWith(s.client, code)
+	if !silent {
+		closeWith(s.client, code)
+	}
 }
 
 // methodOf returns the name of a command: the key whose value is an object.
@@ -263,6 +273,7 @@ func (l *link) set(f fault, cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, s := range l.sockets {
+		s.silent = false
 		if cut {
 			s.cut()
 		} else if !s.clientGone && !s.serverGone {
