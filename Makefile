@@ -107,7 +107,7 @@ FAST := . ./internal/... ./actors/... ./edge/... ./clients/go/... ./clients/wire
 # State machines and codecs. They start no goroutines, so the race detector has nothing to find in them, and their tests
 # never wait in real time, so they can run in the background.
 PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match/... notify occupancy presence)
-PURE += ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./lab/limitsgen
+PURE += ./cluster/health ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./lab/limitsgen
 E2E  := ./lab/e2e/... ./lab/model
 # The race detector slows tests down tenfold, so it skips these, and they run without it.
 # Simulators that run in a single goroutine:
@@ -259,7 +259,7 @@ packages:
 
 ## sim: the seeded simulators, many seeds; SEEDS=n for the pure cores, SHELLS=n for what is around them, RAFT=n for the Raft host
 sim:
-	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/chat/search ./actors/lobby ./actors/directory ./actors/match ./actors/files
+	MUSTER_SEEDS=$(SEEDS) $(GO) test -timeout 4h -run 'Test(Mixed|Lobby|Backfill)?Sim$$' ./actors/presence ./actors/occupancy ./actors/chat ./actors/chat/search ./actors/lobby ./actors/directory ./actors/match ./actors/files ./cluster/health
 	MUSTER_SEEDS=$(SHELLS) $(GO) test -timeout 4h -run 'Sim$$|TestHistories$$' ./actors ./edge ./cluster/meta
 	MUSTER_SEEDS=$(RAFT) $(GO) test -timeout 8h -run 'TestSim$$' ./cluster
 

@@ -175,6 +175,7 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/hashicorp/memberlist", "google.golang.org/protobuf"},
 	},
 	"cluster/bootstrap": {},
+	"cluster/health":    {},
 	"internal/nonblock": {},
 	"internal/codel":    {},
 	"internal/repeats":  {},
@@ -508,7 +509,7 @@ func pure(dir string) bool {
 		"actors/core", "actors/kernel", "actors/presence", "actors/occupancy", "actors/chat", "actors/conversations",
 		"actors/bots",
 		"actors/notify", "actors/lobby", "actors/directory", "actors/match", "actors/erasure", "actors/reports",
-		"actors/turns", "actors/files", "actors/profiles", "actors/quota",
+		"actors/turns", "actors/files", "actors/profiles", "actors/quota", "cluster/health",
 	}) || dir == "edge/request"
 }
 

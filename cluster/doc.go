@@ -21,7 +21,7 @@
 //	repeats.go                    bounds on what raft resends while a follower defers its writes
 //	engine.go, loop.go, write.go  the engine's API, its goroutine and its disk writes
 //	window.go                     the optional minimum time between two syncs
-//	space.go, syncstats.go        disks that are low, full or slow
+//	space.go, probe.go            disks that are low or full; the probes of package health
 //	transport.go, mesh.go         the transport interface; an in-process transport with fault injection
 //	clock.go                      the node's time, checked against its peers
 //
@@ -90,7 +90,8 @@
 // wait only during the transfer itself. A node yields if it is stopping (HandOver), is low on disk space or has a wrong
 // clock: it transfers its leaderships, four groups at a time, and campaigns last. A node that is low on space keeps a
 // leadership that it receives, for longer each time, because some node must lead when all disks are full. A node that
-// is stopping or has a wrong clock reports that in its heartbeat responses, so that no planned transfer targets it.
+// is stopping or has a wrong clock reports that in its heartbeat responses, so that no planned transfer targets it. So
+// does a node that its peers have quarantined (package health), which transfers all of its groups at once.
 //
 // # Snapshots
 //

@@ -97,7 +97,9 @@ type Engine struct {
 	clockChecked bool      // the clock is verified, or cannot be: the node may campaign
 	writing      *write    // the disk write in progress, or nil
 	diskTimer    *time.Timer
-	nextSync     time.Duration // relative to start; see applyWindow
+	nextSync     time.Duration   // relative to start; see applyWindow
+	diskProbes   []chan struct{} // they wait for the next sync
+	quickSyncAt  time.Time       // when the last quick sync began
 
 	writes  chan *write // one at a time
 	written chan error
@@ -113,7 +115,7 @@ type Engine struct {
 	stalledAt      atomic.Int64 // Unix ns
 	behind         atomic.Bool  // the store is falling behind
 	writeStartedAt atomic.Int64 // when the current write began, in Unix ns; 0 if none
-	syncStats      syncStats
+	quarantined    atomic.Bool
 	failovers      atomic.Uint64
 }
 
@@ -255,15 +257,11 @@ func (e *Engine) Leader(shard uint32) (node, term uint64) {
 // failed or was unreachable, or there was none yet.
 func (e *Engine) Failovers() uint64 { return e.failovers.Load() }
 
-// Transfer starts to transfer the shard's leadership to node, or to the best voter if node is 0. It returns ErrBusy
-// after a long sync of the disk (see syncStats.hadLongSync).
+// Transfer starts to transfer the shard's leadership to node, or to the best voter if node is 0.
 func (e *Engine) Transfer(shard uint32, node uint64) error {
 	return e.call(func() error {
 		if e.crashAt(BeforeTransfer) {
 			return ErrNotLeader
-		}
-		if e.syncStats.hadLongSync(time.Now()) {
-			return ErrBusy
 		}
 		return e.host.Transfer(shard, node)
 	})
@@ -326,6 +324,15 @@ func (e *Engine) call(f func() error) error {
 // YieldReason returns why the node is yielding leadership, as a phrase to follow the node's name. It returns "" if the
 // node is not yielding.
 func (e *Engine) YieldReason() string {
+	why := e.Impairment()
+	if why == "" && e.quarantined.Load() {
+		return "is quarantined"
+	}
+	return why
+}
+
+// Impairment is like YieldReason, but returns only what the node has found out by itself.
+func (e *Engine) Impairment() string {
 	switch {
 	case e.leaving.Load():
 		return "is shutting down"
@@ -336,9 +343,6 @@ func (e *Engine) YieldReason() string {
 	}
 	return ""
 }
-
-// Slow reports whether this node's disk syncs slowly, so that other nodes would be better leaders.
-func (e *Engine) Slow() bool { return e.syncStats.isSlow(time.Now()) }
 
 // NotReady returns the reasons why the node should not receive clients, if any. After startup, any leaderless shard is
 // a reason, so that a rolling restart waits for elections. Once all shards have had a leader, leaderless shards count

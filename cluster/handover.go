@@ -61,7 +61,14 @@ func (h *Host) Refuse(reason string) {
 	h.advanceTransfers()
 }
 
-func (h *Host) yielding() bool { return h.yield || h.refusing != "" }
+// Quarantine makes the node yield all of its leaderships at once, because a sick node may rarely get to run. It keeps
+// those that no healthy voter can take. A node that is too sick even for this misses its pings, and is deposed.
+func (h *Host) Quarantine(on bool) {
+	h.quarantined = on
+	h.advanceTransfers()
+}
+
+func (h *Host) yielding() bool { return h.yield || h.quarantined || h.refusing != "" }
 
 // Led returns the number of groups that this node leads and that another voter could lead.
 func (h *Host) Led() (n int) {
@@ -91,7 +98,8 @@ func (h *Host) advanceTransfers() {
 		}
 	}
 	for _, g := range h.order {
-		if under < maxTransfers && g.open != 0 && !g.transferring() && g.mayTransfer() && g.transfer(0) == nil {
+		due := h.quarantined || (under < maxTransfers && g.mayTransfer())
+		if due && g.open != 0 && !g.transferring() && g.transfer(0) == nil {
 			under++
 			h.lastTransferAt = h.now
 		}
@@ -130,6 +138,9 @@ func (g *group) transfer(node uint64) error {
 		if id == g.state.Replica || typ != raft.ProgressTypePeer || !g.isLive(id) ||
 			node != 0 && (g.node(id) != node || g.yields[id]) {
 			return
+		}
+		if g.host.quarantined && (g.yields[id] || g.lowOnSpace[id]) {
+			return // it would pass the leadership back
 		}
 		if best == 0 || p.Match > match || p.Match == match && g.host.cfg.Rand.IntN(2) == 0 {
 			best, match = id, p.Match
@@ -211,6 +222,12 @@ func (e *Engine) HandOver(ctx context.Context) error {
 			return fmt.Errorf("cluster: leadership of %d groups was not transferred: %w", left, ctx.Err())
 		}
 	}
+}
+
+// Quarantine turns the node's quarantine on or off; see Host.Quarantine.
+func (e *Engine) Quarantine(on bool) {
+	e.quarantined.Store(on)
+	e.post(func() { e.host.Quarantine(on) })
 }
 
 // updateYield makes the host yield while the node is shutting down or its clock is wrong.

@@ -37,6 +37,7 @@ type Host struct {
 	late           time.Duration // see Late
 	refusing       string
 	yield          bool
+	quarantined    bool          // see Quarantine
 	stopping       bool          // incoming entries are dropped
 	holdsBack      bool          // see HoldBack
 	lastTransferAt time.Duration // when yielding last began a transfer

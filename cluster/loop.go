@@ -58,7 +58,7 @@ func (e *Engine) findWork() bool {
 	runtime.Gosched()
 	took := e.drainInbox()
 	e.applyWindow()
-	return took || e.host.Busy()
+	return took || e.host.Busy() || e.hasDiskProbes()
 }
 
 // pollTick returns how late a pending tick is, or -1 if none is pending. Ticks must continue under constant load, or

@@ -20,6 +20,9 @@ var errCrashed = errors.New("cluster: a failpoint")
 type write struct {
 	turn *Turn
 	rows []*persistence.Staged // the rows for turn.Ingests
+
+	began  time.Time
+	probes []chan struct{} // see ProbeDisk
 }
 
 // writeLoop is the disk goroutine. It writes one turn at a time.
@@ -40,18 +43,14 @@ func (e *Engine) write(w *write) error {
 			return errCrashed
 		}
 	}
-	if len(t.Updates) == 0 {
+	if len(t.Updates)+len(w.probes) == 0 {
 		return nil
 	}
 	if t.Sync && e.hitsFailpoint(BeforeAppend) {
 		return errCrashed
 	}
-	begun := time.Now()
 	if err := e.cfg.Store.Write(t.Updates, t.Sync); err != nil {
 		return err
-	}
-	if now := time.Now(); t.Sync {
-		e.syncStats.recordSync(now, now.Sub(begun))
 	}
 	if t.Sync && e.hitsFailpoint(AfterAppendBeforeSend) {
 		return errCrashed
@@ -71,15 +70,16 @@ func (e *Engine) runTurn() {
 			return
 		}
 	}
-	if e.dead || !e.host.Busy() {
+	if e.dead || (!e.host.Busy() && !e.hasDiskProbes()) {
 		return
 	}
 	t := e.host.Turn()
 	e.dispatchEvents(t.Closed)
 	e.send(t.Before)
 	rows, err := e.takeStaged(t.Ingests)
-	e.writing = &write{turn: t, rows: rows}
-	if err != nil || len(t.Ingests)+len(t.Updates) == 0 {
+	e.writing = &write{turn: t, rows: rows, began: time.Now()}
+	e.attachDiskProbes(e.writing)
+	if err != nil || len(t.Ingests)+len(t.Updates)+len(e.writing.probes) == 0 {
 		e.finishTurn(err)
 		return
 	}
@@ -106,13 +106,15 @@ func (e *Engine) runWithoutDisk() {
 
 // finishTurn completes a turn after its write.
 func (e *Engine) finishTurn(err error) {
-	t := e.writing.turn
+	w := e.writing
+	t := w.turn
 	e.writing = nil
 	e.writeStartedAt.Store(0)
 	if err != nil {
 		e.fatal(err)
 		return
 	}
+	e.finishDiskProbes(w)
 	e.host.Wrote(t)
 	e.send(t.After)
 	if len(t.Events) > 0 && e.crashAt(AfterCommitBeforeAck) {

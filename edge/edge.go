@@ -102,11 +102,20 @@ func (e *Edge) Close() error {
 // to resume.
 func (e *Edge) Drain(ctx context.Context) error { return e.conns.Drain(ctx) }
 
+// Refuse makes the node unready, and rejects new connections with status 503. An empty reason ends that.
+func (e *Edge) Refuse(reason string) { e.conns.Refuse(reason) }
+
+// Shed sends a share of the clients, from 0 to 1, to other nodes.
+func (e *Edge) Shed(share float64) { e.conns.Shed(share) }
+
 // Ready returns why the node should not be sent new connections, or nil.
 func (e *Edge) Ready() error {
+	refusal := e.conns.Refusal()
 	switch routing := e.hubs.Routing(); {
 	case e.conns.Draining():
 		return errors.New("draining")
+	case refusal != "":
+		return errors.New(refusal)
 	case !routing.Linked:
 		return hub.ErrUnreachable
 	case 2*routing.Unready >= link.Shards:

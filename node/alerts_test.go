@@ -56,6 +56,7 @@ func lastBackup(instance string) string {
 var sicknesses = map[string][]series{
 	"MusterNodeDown":        {{`up{job="muster"}`: turnsOff, `up{job="other"}`: "0x41"}},
 	"MusterNotReady":        {{"muster_ready": "1x18 0 0 0x20"}},
+	"MusterNodeSick":        {{`muster_cluster_sick{name="n3",cause="slow_disk"}`: turnsOn}},
 	"MusterCoreMissing":     {{"muster_cluster_cores_missing": turnsOn}},
 	"MusterFailover":        {{"muster_raft_failovers_total": "64x35 85x5"}},
 	"MusterUnderReplicated": {{"muster_cluster_shards_under_replicated": "0x18 64 64 0x5 1x15"}},

@@ -65,6 +65,8 @@ type NodeDoc struct {
 	Waits   string `json:"waits,omitempty" doc:"Why the node's shards cannot be moved away, and what to do about it."`
 	Problem string `json:"problem,omitempty" doc:"Why the node gives up leadership or is refused, such as: is low on disk space."`
 
+	Sick *SickDoc `json:"sick,omitempty" doc:"The verdict of the node's peers. Absent if the node is healthy."`
+
 	Counters *CountersDoc `json:"counters,omitempty" doc:"The node's counters, if you passed ?counters and the node responded."`
 }
 
@@ -97,6 +99,7 @@ func (n *Node) getCluster(ctx context.Context, in *queryFlags) (doc ClusterDoc, 
 			return doc, err
 		}
 		doc = viewDoc(view, n.members.Members())
+		n.addVerdicts(&doc, view)
 		n.explainUpgrade(&doc, view.Nodes)
 		doc.Differences = n.compareSettings(ctx)
 	}
@@ -146,10 +149,7 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 		if i, ok := at[m.Node]; ok {
 			doc.Nodes[i].Role = roleName(m.Role)
 		} else if m.Role == gossip.Edge {
-			doc.Nodes = append(doc.Nodes, NodeDoc{
-				ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: edgeState(m), Zone: m.Zone, Version: m.Version,
-				Address: m.Gossip,
-			})
+			doc.Nodes = append(doc.Nodes, edgeDoc(m, edgeState(m)))
 		}
 	}
 	doc.Meta = names[v.Leader]
@@ -184,6 +184,13 @@ func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	}
 	slices.SortFunc(doc.Nodes, func(a, b NodeDoc) int { return strings.Compare(a.Name, b.Name) })
 	return doc
+}
+
+func edgeDoc(m gossip.Member, state string) NodeDoc {
+	return NodeDoc{
+		ID: nodeID(m.Node), Name: m.Name, Role: "edge", State: state, Zone: m.Zone, Version: m.Version,
+		Address: m.Gossip,
+	}
 }
 
 func edgeState(m gossip.Member) string {

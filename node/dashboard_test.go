@@ -147,5 +147,6 @@ func TestPrometheus(t *testing.T) {
 	victim := slices.MaxFunc(nodes, func(a, b *node.Node) int { return a.Disk().Leads() - b.Disk().Leads() })
 	victim.Kill()
 	p.await(ctx, t, nothing, `ALERTS{alertname="MusterCoreMissing"}`, `ALERTS{alertname="MusterFailover"}`,
+		fmt.Sprintf(`ALERTS{alertname="MusterNodeSick",name="%s",cause="unreachable"}`, victim.Name()),
 		fmt.Sprintf(`ALERTS{alertname="MusterNodeDown",instance="%s"}`, victim.APIAddr()))
 }

@@ -197,6 +197,7 @@ func (t histogram) Collect(out chan<- prometheus.Metric) {
 }
 
 func registerMembers(r prometheus.Registerer, m *members.Node) {
+	r.MustRegister(verdictMetrics{m})
 	for i, port := range []string{"gossip", "actor", "raft"} {
 		r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 			Name: "muster_cluster_sent_bytes_total", Help: "Bytes sent to other nodes, by port.",

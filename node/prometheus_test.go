@@ -38,7 +38,7 @@ type prometheus string
 // startPrometheus scrapes nodes with the files of docs/deploy, but more often.
 func startPrometheus(ctx context.Context, t *testing.T, nodes node.Cluster) prometheus {
 	dir := t.TempDir()
-	here := []string{"15s", "500ms", "alerts.yml", must(filepath.Abs(deploy + "alerts.yml"))}
+	here := []string{"5s", "500ms", "alerts.yml", must(filepath.Abs(deploy + "alerts.yml"))}
 	for i, n := range nodes {
 		here = append(here, fmt.Sprintf("10.0.0.%d:8001", i+1), n.APIAddr().String())
 	}

@@ -214,12 +214,12 @@ func inConf(c *raftpb.ConfState, id uint64) bool {
 }
 
 // pickSuccessor returns the node that should lead the group next, or 0 if there is none. Among the eligible voters, it
-// prefers a disk that is not slow, and then the fewest leaderships.
+// prefers one that is not on probation, and then the fewest leaderships.
 func (p *planner) pickSuccessor(v *groupView, without []uint64) (to uint64) {
 	leads := p.countLeaderships()
 	better := func(a, b uint64) bool {
-		if slow := p.slowDisk(a); slow != p.slowDisk(b) {
-			return !slow
+		if probation := p.reports[a].Probation; probation != p.reports[b].Probation {
+			return !probation
 		}
 		return leads[a] < leads[b] || leads[a] == leads[b] && score(v.id, a) > score(v.id, b)
 	}

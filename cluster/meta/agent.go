@@ -24,7 +24,6 @@ type Engine interface {
 	Change(group uint32, c cluster.Change) error
 	Transfer(shard uint32, node uint64) error
 	YieldReason() string
-	Slow() bool
 	Create(group uint32, replica uint64) error
 	Destroy(group uint32, min uint64) error
 }
@@ -58,6 +57,8 @@ type Config struct {
 	MayRaise func(records uint8) bool
 	// Admit rejects a joining node by returning an error. Default: it admits all.
 	Admit func(Node) error
+	// OnProbation reports whether a node's health keeps it out of leadership balancing. Default: it does not.
+	OnProbation func(Node) bool
 }
 
 const (
@@ -100,6 +101,9 @@ func NewAgent(cfg Config) *Agent {
 	}
 	if cfg.Admit == nil {
 		cfg.Admit = func(Node) error { return nil }
+	}
+	if cfg.OnProbation == nil {
+		cfg.OnProbation = func(Node) bool { return false }
 	}
 	if cfg.OnNodes == nil {
 		cfg.OnNodes = func(Cluster, []Node) {}

@@ -367,11 +367,10 @@ func settled(v View, nodes int) error {
 	return nil
 }
 
-// settle waits, with clocks that run fast.
+// settle waits until the replicas and leaderships are balanced.
 func (w *world) settle(nodes int) {
 	w.t.Helper()
 	began := time.Now()
-	w.skew.Add(int64(steadyFor))
 	wait.UntilNoError(w.t, wait.LongTimeout, fmt.Sprint("settled on ", nodes), func() error { return settled(w.view(), nodes) })
 	w.t.Log(nodes, "nodes after", time.Since(began))
 }

@@ -152,7 +152,7 @@ func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (
 	}
 	r := Report{
 		Node: a.cfg.Self.ID, Incarnation: a.cfg.Self.Incarnation, UpMs: a.cfg.Now().Sub(a.began).Milliseconds(),
-		Reason: engine.YieldReason(), Slow: engine.Slow(),
+		Reason: engine.YieldReason(),
 	}
 	r.Yields = r.Reason != ""
 	holds := map[uint32]uint64{}

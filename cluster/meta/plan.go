@@ -11,7 +11,6 @@ const (
 	downAfter = 10 * time.Second // a node is down after this long without a report
 	lostAfter = 5 * time.Minute  // a node is lost after being down this long
 	lostQuiet = time.Minute      // the current leader of group 0 must also have had no report for this long
-	steadyFor = 10 * time.Second // how long a node must be up and active before balancing gives it leaderships
 	stuckFor  = 10 * time.Minute // a learner that makes no progress for this long is abandoned
 
 	maxCaughtUpLag = 64   // the most entries that a replica may lack to be promoted or become leader
@@ -95,27 +94,6 @@ func (p *planner) usable(node uint64) bool {
 // mayLead reports whether a node can be given leaderships. A yielding node cannot: if it is shutting down, the shard
 // would be closed for a second.
 func (p *planner) mayLead(node uint64) bool { return p.usable(node) && !p.reports[node].Yields }
-
-// slowDisk reports whether a node's disk is slow while most are not. A commit waits for the leader's disk and one more,
-// so moving leaders gains nothing if half of the disks are slow.
-func (p *planner) slowDisk(node uint64) bool {
-	slow, all := 0, 0
-	for _, id := range p.ids {
-		if p.usable(id) {
-			all++
-			if p.reports[id].Slow {
-				slow++
-			}
-		}
-	}
-	return p.reports[node].Slow && 2*slow < all
-}
-
-// steady reports whether a node takes part in balancing leaderships.
-func (p *planner) steady(node uint64) bool {
-	up := time.Duration(p.reports[node].UpMs) * time.Millisecond
-	return p.mayLead(node) && !p.reports[node].Slow && p.now.Sub(time.UnixMilli(p.Nodes[node].Since)) >= steadyFor && (up == 0 || up >= steadyFor)
-}
 
 // leaving reports whether a node's replicas must move elsewhere.
 func (p *planner) leaving(node uint64) bool {

@@ -119,14 +119,12 @@ func TestWhoIsGivenLeaderships(t *testing.T) {
 		others bool // yield
 		want   []uint64
 	}{
-		"it runs":                         {Report{UpMs: steadyFor.Milliseconds()}, false, []uint64{3, 3}},
-		"it does not say since when":      {Report{}, false, []uint64{3, 3}},
-		"it was restarted a moment ago":   {Report{UpMs: steadyFor.Milliseconds() - 1}, false, nil},
-		"it gives away what it leads now": {Report{UpMs: steadyFor.Milliseconds(), Yields: true}, false, nil},
+		"it runs":                         {Report{}, false, []uint64{3, 3}},
+		"it gives away what it leads now": {Report{Yields: true}, false, nil},
 		"the others have no room":         {Report{}, true, []uint64{3, 3, 3, 3, 3, 3, 3}},
 		"nobody has room":                 {Report{Yields: true}, true, nil},
-		"its disk is slow":                {Report{Slow: true}, false, nil},
-		"who has room has a slow disk":    {Report{Slow: true}, true, []uint64{3, 3, 3, 3, 3, 3, 3}},
+		"it is on probation":              {Report{Probation: true}, false, nil},
+		"who has room is on probation":    {Report{Probation: true}, true, []uint64{3, 3, 3, 3, 3, 3, 3}},
 	} {
 		if got := given(c.third, c.others); !slices.Equal(got, c.want) {
 			t.Errorf("%s: leaderships go to %v, want %v", name, got, c.want)
@@ -135,44 +133,6 @@ func TestWhoIsGivenLeaderships(t *testing.T) {
 	for _, yield := range []bool{false, true} {
 		if got := given(Report{}, yield, 3); got != nil {
 			t.Errorf("the others do not hear it, yield: %v: leaderships go to %v", yield, got)
-		}
-	}
-}
-
-// TestSlowDisksLeadNothing while most others are better.
-func TestSlowDisksLeadNothing(t *testing.T) {
-	now := time.Unix(1_700_000_000, 0)
-	conf := &raftpb.ConfState{Voters: []uint64{1, 2, 3}}
-	for _, c := range []struct {
-		slow []uint64
-		want []uint64 // whose leaderships go elsewhere
-	}{
-		{nil, nil}, {[]uint64{2}, []uint64{2}}, {[]uint64{1, 2}, nil}, {[]uint64{1, 2, 3}, nil},
-	} {
-		s, reports := State{Cluster: Cluster{ID: "c", Shards: 6}, Nodes: map[uint64]Node{}}, Reports{}
-		for id := range uint64(3) {
-			s.Nodes[id+1] = Node{ID: id + 1, State: Active, Since: now.Add(-time.Hour).UnixMilli()}
-			r := Report{Node: id + 1, Incarnation: 1, Asked: now, Slow: slices.Contains(c.slow, id+1)}
-			for group := range uint32(7) {
-				own := ReplicaReport{Group: group, ID: id + 1, Term: 7, Applied: 9, Conf: conf}
-				if uint32(id) == group%3 {
-					own.Open, own.Behind = 7, map[uint64]uint64{1: 0, 2: 0, 3: 0}
-				}
-				r.Replicas = append(r.Replicas, own)
-			}
-			reports[id+1] = r
-		}
-		for range 7 {
-			s.Groups = append(s.Groups, Group{Next: 4, Replicas: []Replica{{1, 1, true}, {2, 2, true}, {3, 3, true}}})
-		}
-		var from []uint64
-		for _, step := range Plan(s, reports, now) {
-			if o, ok := step.(Order); ok && o.Lead != 0 && !slices.Contains(c.slow, o.Lead) {
-				from = append(from, o.Node)
-			}
-		}
-		if from = slices.Compact(from); !slices.Equal(from, c.want) {
-			t.Errorf("disks of %v are slow: leaderships leave %v, want %v", c.slow, from, c.want)
 		}
 	}
 }

@@ -62,6 +62,10 @@ func (a *Agent) round(ctx context.Context) (busy bool) {
 		return true
 	}
 	d.updateProgress(s, reports, now)
+	for id, r := range reports {
+		r.Probation = a.cfg.OnProbation(s.Nodes[id])
+		reports[id] = r
+	}
 	steps := Plan(s, reports, now)
 	var cmds []Command
 	var orders []Order

@@ -59,6 +59,8 @@ func (v *View) describeAbsence(id uint64) string {
 	switch n := v.node(id); {
 	case n.Superseded:
 		return "the new " + n.Name + " is still copying data"
+	case !n.State.running() && v.Yielding[id] != "":
+		return fmt.Sprintf("%s is %v (it %s)", n.Name, n.State, v.Yielding[id])
 	case !n.State.running():
 		return fmt.Sprintf("%s is %v", n.Name, n.State)
 	case v.Yielding[id] != "":

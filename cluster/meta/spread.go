@@ -90,7 +90,7 @@ func (p *planner) countLeaderships() map[uint64]int {
 	return leads
 }
 
-// placeLeaders plans leadership transfers. It first moves leaderships off departing nodes, slow disks and yielding
+// placeLeaders plans leadership transfers. It first moves leaderships off departing nodes and yielding
 // nodes, which may not know a suitable target themselves. It then evens out the number per node.
 func (p *planner) placeLeaders() {
 	for i := range p.groups {
@@ -98,11 +98,10 @@ func (p *planner) placeLeaders() {
 		if v.leader == nil || v.busy {
 			continue
 		}
-		must, lags := p.leaving(v.node) || p.reports[v.node].Yields, p.slowDisk(v.node)
-		if !must && !lags {
+		if !p.leaving(v.node) && !p.reports[v.node].Yields {
 			continue
 		}
-		if to := p.pickSuccessor(v, nil); to != 0 && (must || !p.slowDisk(to)) {
+		if to := p.pickSuccessor(v, nil); to != 0 {
 			p.orderTransfer(v, to)
 			v.node, v.busy = to, true
 		}
@@ -134,7 +133,7 @@ type handOff struct {
 func (p *planner) findTransferChain(leads map[uint64]int) []handOff {
 	var nodes []uint64
 	for _, n := range p.ids {
-		if p.steady(n) {
+		if p.mayLead(n) && !p.reports[n].Probation {
 			nodes = append(nodes, n)
 		}
 	}

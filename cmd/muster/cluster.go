@@ -67,7 +67,11 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 		if n.SinceAt > 0 {
 			since = now.Sub(time.UnixMilli(n.SinceAt)).Round(time.Second).String()
 		}
-		t.AppendRow(table.Row{n.Name, orNone(n.Role), n.State, since, n.Zone, n.Leads, n.Holds, n.Address, n.Version})
+		state := n.State
+		if n.Sick != nil {
+			state += ", sick"
+		}
+		t.AppendRow(table.Row{n.Name, orNone(n.Role), state, since, n.Zone, n.Leads, n.Holds, n.Address, n.Version})
 	}
 	t.Render()
 	if len(doc.LevelHeldBy) > 0 {
@@ -75,7 +79,7 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 	}
 	for _, n := range doc.Nodes {
 		if n.Problem != "" {
-			fmt.Fprintf(out, "%s %s\n", n.Name, n.Problem)
+			fmt.Fprintf(out, "%s %s%s\n", n.Name, n.Problem, describeVerdict(n.Sick))
 		}
 		if n.Waits != "" {
 			fmt.Fprintf(out, "%s: %s\n", n.Name, n.Waits)
@@ -88,6 +92,20 @@ func printCluster(out io.Writer, doc node.ClusterDoc, shards bool, now time.Time
 	if doc.Backup != nil {
 		printBackup(out, doc.Backup)
 	}
+}
+
+// describeVerdict returns the words that follow a sick node's problem.
+func describeVerdict(sick *node.SickDoc) string {
+	switch {
+	case sick == nil:
+		return ""
+	case !sick.Quarantined:
+		return fmt.Sprintf(" (%s); it is not quarantined", sick.Cause)
+	case sick.RemainingMs == 0:
+		return fmt.Sprintf(" (%s); it is quarantined until it recovers", sick.Cause)
+	}
+	remaining := (time.Duration(sick.RemainingMs) * time.Millisecond).Round(time.Second)
+	return fmt.Sprintf(" (%s); it is quarantined until it has been well for another %v", sick.Cause, remaining)
 }
 
 func printBackup(out io.Writer, b *node.BackupDoc) {

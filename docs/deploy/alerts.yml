@@ -17,6 +17,10 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} is not ready; see /readyz for the reason"}
+      - alert: MusterNodeSick
+        expr: max by (job, name, cause) (muster_cluster_sick) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Node {{ $labels.name }} in {{ $labels.job }} is sick: {{ $labels.cause }}"}
       - alert: MusterCoreMissing
         expr: max by (job) (muster_cluster_cores_missing) > 0
         for: 1m

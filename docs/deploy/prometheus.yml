@@ -1,7 +1,7 @@
 # Scrapes a three-node cluster. Each target is a node's api-listen address. /metrics needs no API key.
 global:
-  scrape_interval: 15s
-  evaluation_interval: 15s
+  scrape_interval: 5s
+  evaluation_interval: 5s
 rule_files: [alerts.yml]
 scrape_configs:
   - job_name: muster # use one job per cluster; the alerts expect "muster" in its name

@@ -71,6 +71,7 @@ type Server struct {
 	admission  admission
 	unverified atomic.Int64 // bytes in the read buffers of unauthenticated sockets
 
+	refusal           atomic.Value // a string; see Refuse
 	draining, stopped atomic.Bool
 	done              chan struct{}
 	running           sync.WaitGroup

@@ -100,6 +100,9 @@ func (srv *Server) NewSocket(addr string) (*Socket, *wire.Error) {
 	if srv.draining.Load() {
 		return nil, wire.CodeNotReady.Error("this node is shutting down", time.Second)
 	}
+	if why := srv.Refusal(); why != "" {
+		return nil, wire.CodeNotReady.Error(why, time.Second)
+	}
 	if wait, ok := srv.Admit(true); !ok {
 		return nil, wire.CodeBusy.Error("too many new connections", wait)
 	}

@@ -8,7 +8,8 @@
 // Source files:
 //
 //	members.go, bootstrap.go, restored.go, secrets.go  starting, and creating or joining a cluster
-//	peers.go, links.go, cores.go, health.go, marks.go  the other nodes, and the connections to them
+//	peers.go, links.go, cores.go, marks.go             the other nodes, and the connections to them
+//	probes.go, verdicts.go, replication.go             the health of nodes (package health) and of shards
 //	level.go, releases.go                              the cluster level, and which releases may join
 //	backup.go, current.go, purge.go                    work that spans nodes
 //	counters.go, settings.go                           what nodes report about themselves

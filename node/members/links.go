@@ -11,6 +11,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/cluster/gossip"
+	"muster/cluster/health"
 	"muster/cluster/stream"
 )
 
@@ -82,6 +83,9 @@ func (n *Node) roleOf(node uint64) gossip.Role {
 }
 
 func (n *Node) peerDown(p stream.Peer, refused bool) {
+	if refused {
+		n.withMonitor(func(m *health.Monitor, _ time.Duration) { m.Exited(p.Name) })
+	}
 	if f := n.remoteTo(p.Node); f != nil && f.incarnation == p.Incarnation {
 		f.Down(refused)
 	}

@@ -18,6 +18,7 @@ import (
 	"muster/cluster"
 	"muster/cluster/bootstrap"
 	"muster/cluster/gossip"
+	"muster/cluster/health"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
 	"muster/edge/listen"
@@ -81,7 +82,8 @@ type Node struct {
 	transport   cluster.Transport
 	agent       *meta.Agent
 	engine      atomic.Pointer[cluster.Engine]
-	health      health
+	shares      shares
+	checker     checker
 	level       level
 	probed      sync.Map // the release of each process that was probed, by presence.Edge
 
@@ -110,6 +112,8 @@ type Node struct {
 type Edge interface {
 	Core() link.Edge
 	Leads(core link.Edge, shard uint32) bool
+	Refuse(reason string)
+	Shed(share float64)
 }
 
 // counts is another core node's number of sessions and of lost sessions, for the storm guard.
@@ -132,6 +136,9 @@ func Start(cfg Config) (_ *Node, err error) {
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone,
 		Version: cfg.Version, Expect: cfg.Expect,
 	}
+	n.checker.monitor = health.NewMonitor(health.Peer{Name: cfg.Name, Core: cfg.Core})
+	n.checker.own = health.Status{Incarnation: n.self.Incarnation, Clients: cfg.Edge}
+	n.checker.targets = map[string]*target{}
 	n.level.init(cfg.Level, n.startedAt)
 	if cfg.Core {
 		n.self.Role |= gossip.Core
@@ -250,8 +257,8 @@ func (n *Node) CreateAgent(store *persistence.Store) (*meta.Agent, error) {
 	}
 	id := store.Identity()
 	cfg := meta.Config{
-		Self: n.metaNode(), Known: n.nodeTable, Rows: store, Net: n.raft, Logger: n.log, Peers: n.coreIDs,
-		OnNodes: n.updateNodeTable, Now: n.cfg.Clock.Now,
+		Self: n.metaNode(), Known: n.nodeTable, Rows: store, Net: metaNet{n}, Logger: n.log, Peers: n.coreIDs,
+		OnNodes: n.updateNodeTable, Now: n.cfg.Clock.Now, OnProbation: n.onProbation,
 	}
 	cfg.Sizes, cfg.MayRaise, cfg.Admit = store, n.mayRaise, n.admitJoiner
 	if !id.Joined {
@@ -263,9 +270,11 @@ func (n *Node) CreateAgent(store *persistence.Store) (*meta.Agent, error) {
 	n.nodeTable = n.agent.Nodes() // the stored addresses work even if gossip reaches no other node
 	n.mu.Unlock()
 	for _, m := range meta.Methods() {
-		n.raft.Handle(m.Name, m.Open, func(ctx context.Context, from stream.Peer, req []byte) ([]byte, error) {
+		handle := func(ctx context.Context, from stream.Peer, req []byte) ([]byte, error) {
 			return n.agent.Handle(ctx, m.Name, from.Node, req)
-		})
+		}
+		n.raft.Handle(m.Name, m.Open, handle)
+		n.actor.Handle(m.Name, false, handle) // see metaNet
 	}
 	return n.agent, nil
 }
@@ -283,6 +292,7 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 	n.core, n.edge = core, edge
 	n.mu.Unlock()
 	n.engine.Store(engine)
+	n.handleProbes()
 	if err := n.gossip.Update(func(m *gossip.Member) { m.Cluster, m.Expect, m.Level = id, 0, n.Level() }); err != nil {
 		return err
 	}
@@ -291,13 +301,14 @@ func (n *Node) Serve(id string, core *actors.Node, edge Edge, engine *cluster.En
 		n.raft.SetCluster(id)
 		n.running.Go(func() { n.agent.Run(n.ctx, engine) })
 		n.running.Go(n.rejoin)
-		n.running.Go(func() { n.health.follow(n.ctx, n.self.Node, n.View) })
+		n.running.Go(func() { n.shares.follow(n.ctx, n.self.Node, n.View) })
 		n.running.Go(n.saveMarks)
 	}
 	n.serving.Store(true)
 	n.reconcile()
 	n.running.Go(n.reconcileOnDisconnect)
 	n.running.Go(n.publishLevel)
+	n.running.Go(n.watchHealth)
 	return nil
 }
 
@@ -337,7 +348,7 @@ func (n *Node) NotReady() []string {
 		return nil
 	}
 	why := n.agent.NotReady()
-	if shortfall := n.health.shortfall(); shortfall != "" {
+	if shortfall := n.shares.shortfall(); shortfall != "" {
 		why = append(why, "cluster: "+shortfall)
 	}
 	return why

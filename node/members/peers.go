@@ -8,6 +8,7 @@ import (
 
 	"muster/actors/presence"
 	"muster/cluster/gossip"
+	"muster/cluster/health"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
 	"muster/internal/release"
@@ -217,7 +218,9 @@ func (n *Node) reportLiveEdges(members []gossip.Member) {
 // reconcile reports it again.
 func (n *Node) memberDead(m gossip.Member, left bool) {
 	n.log.Info("node gone", "node", m.Name, "left", left)
-	if !left {
+	if left {
+		n.withMonitor(func(monitor *health.Monitor, _ time.Duration) { monitor.Leaving(m.Name, m.Incarnation) })
+	} else {
 		n.level.hold(m.Name, n.releaseOf(m), lostHold)
 	}
 	n.reconciling.Lock()
@@ -256,6 +259,7 @@ func (n *Node) encodeNote() []byte {
 
 // receiveNote records the counts, the disk mark and the clock reading in a peer's pong.
 func (n *Node) receiveNote(from stream.Peer, note []byte, clock time.Time, rtt time.Duration) {
+	n.withMonitor(func(m *health.Monitor, now time.Duration) { m.Heard(now, from.Name) })
 	sessions, k := binary.Uvarint(note)
 	lost, l := binary.Uvarint(note[max(k, 0):])
 	if k > 0 && l > 0 {

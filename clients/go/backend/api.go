@@ -3143,6 +3143,8 @@ type NodeDoc struct {
 	Problem string `json:"problem,omitzero"`
 	// The node's role: core, edge or both. Empty if gossip does not currently see the node.
 	Role string `json:"role"`
+	// The verdict of the node's peers. Absent if the node is healthy.
+	Sick *SickDoc `json:"sick,omitzero"`
 	// When the node entered its current state, in Unix milliseconds.
 	SinceAt int64  `json:"since_at,omitzero"`
 	State   string `json:"state"`
@@ -4765,6 +4767,19 @@ type ShardUsage struct {
 	// The number of persistent rooms, including lobbies.
 	Rooms int64 `json:"rooms"`
 	Shard int64 `json:"shard"`
+}
+
+type SickDoc struct {
+	// One of unreachable, actor_port, raft_port, gossip_port, client_port, api_port, cut_link, hung_disk,
+	// slow_disk, slow, crashed and flapping. Later releases may add more.
+	Cause string `json:"cause"`
+	// The cause as a sentence.
+	Detail string `json:"detail"`
+	// True if the node gives up its shards and clients. False if that would not help, or if the cluster cannot
+	// spare it.
+	Quarantined bool `json:"quarantined"`
+	// How long the verdict lasts if the node is well from now on.
+	RemainingMs int64 `json:"remaining_ms,omitzero"`
 }
 
 // StopBotsRequest holds the parameters of StopBots.

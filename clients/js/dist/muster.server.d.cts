@@ -2541,6 +2541,8 @@ export interface NodeDoc {
     problem?: string;
     /** The node's role: core, edge or both. Empty if gossip does not currently see the node. */
     role: string;
+    /** The verdict of the node's peers. Absent if the node is healthy. */
+    sick?: SickDoc;
     /** When the node entered its current state, in Unix milliseconds. */
     since_at?: number;
     state: string;
@@ -4322,6 +4324,22 @@ export interface ShardUsage {
     /** The number of persistent rooms, including lobbies. */
     rooms: number;
     shard: number;
+}
+export interface SickDoc {
+    /**
+     * One of unreachable, actor_port, raft_port, gossip_port, client_port, api_port, cut_link, hung_disk,
+     * slow_disk, slow, crashed and flapping. Later releases may add more.
+     */
+    cause: string;
+    /** The cause as a sentence. */
+    detail: string;
+    /**
+     * True if the node gives up its shards and clients. False if that would not help, or if the cluster cannot
+     * spare it.
+     */
+    quarantined: boolean;
+    /** How long the verdict lasts if the node is well from now on. */
+    remaining_ms?: number;
 }
 /** StopBotsRequest holds the parameters of StopBots. */
 export interface StopBotsRequest {

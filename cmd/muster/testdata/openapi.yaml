@@ -975,6 +975,9 @@ components:
         role:
           description: "The node's role: core, edge or both. Empty if gossip does not currently see the node."
           type: string
+        sick:
+          $ref: "#/components/schemas/SickDoc"
+          description: The verdict of the node's peers. Absent if the node is healthy.
         since_at:
           description: When the node entered its current state, in Unix milliseconds.
           format: int64
@@ -1766,6 +1769,27 @@ components:
         - history_bytes
         - messages
         - rooms
+      type: object
+    SickDoc:
+      additionalProperties: true
+      properties:
+        cause:
+          description: One of unreachable, actor_port, raft_port, gossip_port, client_port, api_port, cut_link, hung_disk, slow_disk, slow, crashed and flapping. Later releases may add more.
+          type: string
+        detail:
+          description: The cause as a sentence.
+          type: string
+        quarantined:
+          description: True if the node gives up its shards and clients. False if that would not help, or if the cluster cannot spare it.
+          type: boolean
+        remaining_ms:
+          description: How long the verdict lasts if the node is well from now on.
+          format: int64
+          type: integer
+      required:
+        - cause
+        - detail
+        - quarantined
       type: object
     StatusRequestBody:
       additionalProperties: false

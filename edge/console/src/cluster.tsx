@@ -2,7 +2,7 @@ import { useRef, useState } from "preact/hooks";
 import { Charts, span } from "./charts";
 import type { Backup, Cluster } from "./documents";
 import { type Live, useDesk, useLive } from "./live";
-import { isGone, Nodes, Shards } from "./nodes";
+import { isGone, Nodes, Shards, stateOf } from "./nodes";
 import { Facts, Shown, Title } from "./parts";
 import { type Interval, level, rate, type Sample, sample } from "./rates";
 import { count, distance, figure, instant, listed } from "./words";
@@ -81,7 +81,7 @@ function Summary({ cluster, now }: { cluster: Cluster; now: Interval[] }) {
   return (
     <Facts
       of={{
-        "Active nodes": <Part are={nodes.filter((n) => n.state === "active").length} of={nodes.length} />,
+        "Active nodes": <Part are={nodes.filter((n) => stateOf(n) === "active").length} of={nodes.length} />,
         "Shards with a leader": <Part are={cluster.shards.filter((s) => s.leader).length} of={cluster.shards.length} />,
         "Shards with 3 live voters": cluster.nodes.length > 1 && (
           <Part are={cluster.shards.filter((s) => s.live.length >= 3).length} of={cluster.shards.length} />

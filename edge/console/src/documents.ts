@@ -34,6 +34,9 @@ export interface Node {
   leads: number;
   holds: number;
   waits?: string;
+  problem?: string;
+  /** Absent if the node's peers judge it healthy. */
+  sick?: { cause: string; quarantined: boolean };
   counters?: Counters;
 }
 

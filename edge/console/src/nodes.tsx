@@ -8,6 +8,8 @@ import { count, distance, figure, listed } from "./words";
 
 export const isGone = (n: Node) => n.state === "left" || n.state === "lost";
 
+export const stateOf = (n: Node) => (n.sick && n.state === "active" ? "sick" : n.state);
+
 const colours = 8;
 
 /** The class that gives a node its colour. */
@@ -18,7 +20,7 @@ export function Nodes({ cluster, now }: { cluster: Cluster; now: Interval[] }) {
   const optional = (...column: Column<Node>) => (cluster.nodes.some(column[1]) ? [column] : []);
   const columns: Column<Node>[] = [
     ["Node", (n) => <b class={`node ${colourOf(cluster, n.name)}`}>{n.name}</b>],
-    ["State", (n) => <State is={n.state} />],
+    ["State", (n) => <State is={stateOf(n)} />],
     ["Role", (n) => listed(n.role === "both" ? "core and edge" : n.role, n.name === cluster.meta && "meta leader")],
     ...optional("Zone", (n) => n.zone),
     ...optional("Version", (n) => n.version),
@@ -29,11 +31,17 @@ export function Nodes({ cluster, now }: { cluster: Cluster; now: Interval[] }) {
     ["Memory", (n) => (n.counters?.rss ? `${count(Math.round(n.counters.rss / 2 ** 20))} MiB` : "–"), "number"],
     ["Action", (n) => n.role !== "edge" && cluster.nodes.length > 1 && <Order node={n} />, "act"],
   ];
+  const troubled = cluster.nodes.filter((n) => n.problem);
   const waiting = cluster.nodes.filter((n) => n.waits);
   const silent = cluster.nodes.filter((n) => !n.counters && !isGone(n)).map((n) => n.name);
   return (
     <Card id="nodes" title="Nodes" note={silent.length ? `no metrics from ${listed(...silent)}` : ""}>
       <Table rows={cluster.nodes} columns={columns} name={(n) => n.id} />
+      {troubled.map((n) => (
+        <p class="notice" key={n.id}>
+          <b>{n.name}</b> {n.problem}.{n.sick?.quarantined && " It is quarantined."}
+        </p>
+      ))}
       {waiting.map((n) => (
         <p class="notice" key={n.id}>
           <b>{n.name}</b> {n.waits}

@@ -132,7 +132,7 @@ const moods: Record<string, string> = Object.fromEntries(
   Object.entries({
     good: "online active live taken open in_game OK",
     wary: "away joining draining grace presumed reserved pending disconnected ready countdown allocating",
-    bad: "dnd down lost",
+    bad: "dnd down lost sick",
   }).flatMap(([mood, words]) => words.split(" ").map((word) => [word, mood])),
 );
 

@@ -14,7 +14,7 @@ func TestHealth(t *testing.T) {
 		}
 	}
 	unknown := Replication{UnderReplicated: 65, Leaderless: 1}
-	var h health
+	var h shares
 	if h.shortfall() == "" || h.replication() != unknown {
 		t.Errorf("before the first view: shortfall %q, %+v", h.shortfall(), h.replication())
 	}

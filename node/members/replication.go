@@ -18,7 +18,8 @@ const (
 )
 
 // View returns the meta group's view of the cluster. Replicas on nodes that this node cannot reach, or that are
-// shutting down, do not count as live, even if their last report was recent. Only a core node may call it.
+// shutting down, do not count as live, even if their last report was recent. Sick nodes count as yielding. Only a core
+// node may call it.
 func (n *Node) View(ctx context.Context) (meta.View, error) {
 	view, err := n.agent.View(ctx)
 	stopping := slices.DeleteFunc(n.Members(), func(m gossip.Member) bool { return !m.Draining })
@@ -26,6 +27,14 @@ func (n *Node) View(ctx context.Context) (meta.View, error) {
 		return id != n.self.Node && !n.raft.Connected(id) ||
 			slices.ContainsFunc(stopping, func(m gossip.Member) bool { return m.Node == id })
 	})
+	if view.Yielding == nil {
+		view.Yielding = map[uint64]string{}
+	}
+	for name, r := range n.Health() {
+		if core, ok := view.Find(name); ok && r.Cause != "" {
+			view.Yielding[core.ID] = r.Phrase()
+		}
+	}
 	return view, err
 }
 
@@ -37,20 +46,20 @@ type Replication struct {
 
 // Replication returns the counts as of a few seconds ago. While the meta group does not respond, nothing confirms
 // that any group is replicated, so all of them count as under-replicated.
-func (n *Node) Replication() Replication { return n.health.replication() }
+func (n *Node) Replication() Replication { return n.shares.replication() }
 
-// health follows the meta group's view, for readiness and metrics.
+// shares follows the meta group's view, for readiness and metrics.
 //
 // Once the node has held its share of the shards, it stays ready. A later rebalancing or another node's failure is no
 // reason to take clients away from it.
-type health struct {
+type shares struct {
 	mu       sync.Mutex
 	hasShare bool
 	missing  string       // why hasShare is false; "" before the first view
 	counts   *Replication // nil: the last request for a view failed
 }
 
-func (h *health) follow(ctx context.Context, self uint64, fetch func(context.Context) (meta.View, error)) {
+func (h *shares) follow(ctx context.Context, self uint64, fetch func(context.Context) (meta.View, error)) {
 	for {
 		attempt, cancel := context.WithTimeout(ctx, viewTimeout)
 		view, err := fetch(attempt)
@@ -68,7 +77,7 @@ func (h *health) follow(ctx context.Context, self uint64, fetch func(context.Con
 	}
 }
 
-func (h *health) record(self uint64, view meta.View, err error) {
+func (h *shares) record(self uint64, view meta.View, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if err != nil {
@@ -91,7 +100,7 @@ func (h *health) record(self uint64, view meta.View, err error) {
 }
 
 // shortfall returns why the node is not ready yet, or "" once it has held its share of the shards.
-func (h *health) shortfall() string {
+func (h *shares) shortfall() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.hasShare && h.missing == "" {
@@ -100,7 +109,7 @@ func (h *health) shortfall() string {
 	return h.missing
 }
 
-func (h *health) replication() Replication {
+func (h *shares) replication() Replication {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.counts == nil {

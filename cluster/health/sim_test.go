@@ -1,0 +1,323 @@
+package health
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"muster/lab/testkit/simtest"
+)
+
+func anyNode(*node) bool        { return true }
+func isCore(n *node) bool       { return n.Core }
+func takesClients(n *node) bool { return n.status.Clients }
+func serves(n *node) bool       { return n.monitor.Standing() == Standing{} }
+func idle(time.Duration)        {}
+
+// fault sets a node's condition at a time since the fault began.
+type fault func(n *node, since time.Duration)
+
+func powerLoss(n *node, _ time.Duration)    { n.off = true }
+func freeze(n *node, _ time.Duration)       { n.paused = true }
+func isolate(n *node, _ time.Duration)      { n.isolated = true }
+func hangDisk(n *node, _ time.Duration)     { n.diskStalled = true }
+func slowDisk(n *node, _ time.Duration)     { n.sync = 400 * time.Millisecond }
+func overload(n *node, _ time.Duration)     { n.lag = 400 * time.Millisecond }
+func stutter(n *node, since time.Duration)  { n.diskStalled = since%(31*step) < 30*step }
+func throttle(n *node, since time.Duration) { n.paused = since%(12*step) < 11*step }
+func block(path Path) fault                 { return func(n *node, _ time.Duration) { n.blocked[path] = true } }
+
+// starve is throttle with a gap that is long enough to count as an outage.
+func starve(n *node, since time.Duration) {
+	throttle(n, since)
+	n.paused = n.paused || (since > 3*second && since < 5500*time.Millisecond)
+}
+
+var scenarios = []struct {
+	name string
+	run  func(*world)
+}{
+	{"power loss", sickens(anyNode, powerLoss, Unreachable)},
+	{"freeze", sickens(anyNode, freeze, Unreachable)},
+	{"isolation", sickens(anyNode, isolate, Unreachable)},
+	{"throttled CPU", sickens(anyNode, throttle, Slow)},
+	{"starved CPU", (*world).starveOne},
+	{"hung disk", sickens(isCore, hangDisk, HungDisk)},
+	{"slow disk", sickens(isCore, slowDisk, SlowDisk)},
+	{"stuttering disk", sickens(isCore, stutter, SlowDisk)},
+	{"actor port", sickens(isCore, block(Actor), ActorPort)},
+	{"Raft port", sickens(isCore, block(Raft), RaftPort)},
+	{"gossip port", sickens(anyNode, block(Gossip), GossipPort)},
+	{"client port", sickens(takesClients, block(Client), ClientPort)},
+	{"all disks slow", affectsAll(slowDisk)},
+	{"all disks stutter", affectsAll(stutter)},
+	{"all overloaded", affectsAll(overload)},
+	{"all frozen", affectsAll(freeze)},
+	{"a new firewall before all client ports", affectsAll(block(Client))},
+	{"hot room", (*world).hotRoom},
+	{"one link cut", (*world).cutLink},
+	{"API port", (*world).blockAPI},
+	{"all split", (*world).splitAll},
+	{"graceful restarts", (*world).restartGracefully},
+	{"one crash", (*world).crashOnce},
+	{"crash loop", (*world).crashLoop},
+	{"flapping", (*world).flap},
+	{"relapses", (*world).relapse},
+	{"another node fails", (*world).failAnother},
+}
+
+// checkInnocent fails if any node but the faulty ones has a verdict or refuses clients.
+func (w *world) checkInnocent(faulty ...*node) {
+	for _, n := range w.nodes {
+		if !slices.Contains(faulty, n) && (!serves(n) || w.shown(n).Cause != "") {
+			simtest.Fail("%v: %s is innocent, but has %+v, %+v", w.now, n.Name, n.monitor.Standing(), w.shown(n))
+		}
+	}
+}
+
+func (w *world) checkOut(n *node, causes ...Cause) {
+	if r := w.shown(n); !slices.Contains(causes, r.Cause) {
+		simtest.Fail("%v: %s is not out for %v: %+v", w.now, n.Name, causes, r)
+	}
+	if n.runs() && n.monitor.Standing().Shed < 1 {
+		simtest.Fail("%v: %s is not out: %+v", w.now, n.Name, n.monitor.Standing())
+	}
+}
+
+// heal ends a node's fault, and returns how long the node takes to serve again.
+func (w *world) heal(n *node, within time.Duration) (took time.Duration) {
+	if n.off {
+		w.start(n)
+	}
+	n.condition = condition{}
+	for ; !serves(n) || w.shown(n).Cause != ""; took += second {
+		if took >= within {
+			simtest.Fail("%v: %s has not recovered: %+v", w.now, n.Name, w.shown(n))
+		}
+		w.run(second, func(time.Duration) { w.checkInnocent(n) })
+	}
+	return took
+}
+
+func sickens(suits func(*node) bool, inject fault, cause Cause) func(*world) {
+	return func(w *world) {
+		n := w.pick(suits)
+		w.run(30*second, func(since time.Duration) {
+			inject(n, since)
+			w.checkInnocent(n)
+			if since >= 10*second && w.shown(n).Cause != cause {
+				simtest.Fail("%v: %s is not out: the operator sees %+v", w.now, n.Name, w.shown(n))
+			}
+			if since >= 13*second {
+				w.checkOut(n, cause)
+			}
+		})
+		w.heal(n, 25*second)
+	}
+}
+
+func affectsAll(inject fault) func(*world) {
+	return func(w *world) {
+		w.run(40*second, func(since time.Duration) {
+			for i, n := range w.nodes {
+				n.condition = condition{}
+				if own := since - time.Duration(i)*3*step; own >= 0 && own < 20*second {
+					inject(n, own)
+				}
+				if w.verdicts > 0 || !serves(n) {
+					simtest.Fail("%v: all are innocent: %d verdicts, %+v", w.now, w.verdicts, n.monitor.Standing())
+				}
+			}
+		})
+	}
+}
+
+func (w *world) runInnocent(length time.Duration) {
+	w.run(length, func(time.Duration) { w.checkInnocent() })
+}
+
+func (w *world) starveOne() {
+	n := w.pick(anyNode)
+	w.run(12*second, func(since time.Duration) { starve(n, since) })
+	w.checkOut(n, Slow)
+}
+
+func (w *world) hotRoom() {
+	n := w.pick(anyNode)
+	n.status.CPU = 1
+	overload(n, 0)
+	w.runInnocent(30 * second)
+}
+
+func (w *world) cutLink() {
+	n := w.pick(isCore)
+	n.cutFrom = w.pick(func(other *node) bool { return other != n && other.Core })
+	w.checkWarning(CutLink, n, n.cutFrom)
+}
+
+func (w *world) blockAPI() {
+	n := w.pick(anyNode)
+	n.blocked[API] = true
+	w.checkWarning(APIPort, n)
+}
+
+// checkWarning requires that all nodes keep serving, and that exactly one of the suspects is shown with the cause.
+func (w *world) checkWarning(cause Cause, suspects ...*node) {
+	w.runInnocent(9 * second)
+	shown := slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return w.shown(n).Shown() != cause })
+	if len(shown) != 1 || !slices.Contains(suspects, shown[0]) {
+		simtest.Fail("%d nodes are shown with %s, or an innocent one is", len(shown), cause)
+	}
+	w.runInnocent(15 * second)
+}
+
+// splitAll isolates all nodes. They find each other again at different times, and gossip takes longest.
+func (w *world) splitAll() {
+	w.run(30*second, func(since time.Duration) {
+		for i, n := range w.nodes {
+			end := 20*second + time.Duration(i)*second/2
+			n.isolated = since < end
+			n.blocked[Gossip] = since < end+3*second
+		}
+	})
+	w.checkInnocent()
+	if w.verdicts > 0 {
+		simtest.Fail("all are innocent, but there were %d verdicts", w.verdicts)
+	}
+}
+
+// restartGracefully restarts a node, whose later processes have a client port that peers never reach.
+func (w *world) restartGracefully() {
+	n := w.pick(anyNode)
+	for range 3 {
+		for _, other := range w.nodes {
+			other.monitor.Leaving(n.Name, n.status.Incarnation)
+		}
+		w.runInnocent(second)
+		n.off = true
+		n.blocked[Client] = true
+		w.runInnocent(w.between(0, 10*second))
+		w.start(n)
+		w.runInnocent(5 * second)
+		early := w.shown(n).Settled()
+		w.runInnocent(10 * second)
+		if early || !w.shown(n).Settled() {
+			simtest.Fail("%s has not recovered on schedule: %+v", n.Name, w.shown(n))
+		}
+	}
+}
+
+func (w *world) crashOnce() {
+	n := w.pick(anyNode)
+	for range 2 { // the first crash is forgiven before the second
+		n.off = true
+		w.run(w.between(0, 10*second), idle)
+		w.start(n)
+		w.run(forgiveAfter+5*second, func(time.Duration) {
+			if !serves(n) {
+				simtest.Fail("%v: %s has not recovered from one crash: %+v", w.now, n.Name, w.shown(n))
+			}
+		})
+	}
+}
+
+func (w *world) crashLoop() {
+	n := w.pick(anyNode)
+	for i := range 6 {
+		w.start(n)
+		w.run(6*second, func(time.Duration) { w.checkInnocent(n) })
+		if i > 0 {
+			w.checkOut(n, Flapping)
+		}
+	}
+}
+
+func (w *world) flap() {
+	n := w.pick(anyNode)
+	w.run(60*second, func(since time.Duration) {
+		n.isolated = since%(10*second) < 3*second
+		w.checkInnocent(n)
+		if since > 5*second && w.shown(n).Settled() {
+			simtest.Fail("%v: %s is not out of balancing", w.now, n.Name)
+		}
+		if since > 17*second {
+			w.checkOut(n, Unreachable, Flapping)
+		}
+	})
+}
+
+func (w *world) relapse() {
+	n := w.pick(anyNode)
+	var before time.Duration
+	for i := range 4 {
+		w.run(6*second, func(time.Duration) { n.isolated = true })
+		w.director = nil
+		took := w.heal(n, time.Minute)
+		if i > 0 && took < before+5*second {
+			simtest.Fail("%s is not out for longer after a relapse: %v, then %v", n.Name, before, took)
+		}
+		before = took
+		w.run(5*second, idle)
+	}
+}
+
+// failAnother quarantines a node, and then stops others of its kind until the cluster needs it.
+func (w *world) failAnother() {
+	n := w.pick(anyNode)
+	w.run(10*second, func(time.Duration) { n.blocked[Gossip] = true })
+	w.checkOut(n, GossipPort)
+	for range len(w.cores) / 2 {
+		w.pick(func(other *node) bool { return other != n && other.Core == n.Core && !other.off }).off = true
+	}
+	w.run(20*second, func(since time.Duration) {
+		if since > 5*second && !serves(n) {
+			simtest.Fail("%v: %s is needed, but has %+v", w.now, n.Name, n.monitor.Standing())
+		}
+	})
+}
+
+func simulator(b bugs) simtest.Simulator {
+	return func(_ *testing.T, seed uint64) (trace, failure string) {
+		w, scenario := newWorld(seed, b), scenarios[seed%uint64(len(scenarios))]
+		defer func() {
+			trace = strings.Join(w.trace, "\n")
+			if failure != "" {
+				failure = scenario.name + ": " + failure
+			}
+		}()
+		defer simtest.Recover(&failure)
+		w.runInnocent(w.between(12*second, 13*second))
+		scenario.run(w)
+		return "", ""
+	}
+}
+
+func TestSim(t *testing.T) {
+	simtest.Run(t, simtest.Options{Seeds: 100, RepeatEvery: 11}, simulator(bugs{}))
+}
+
+func injectedBugs() []simtest.Bug {
+	checkers := simtest.Checkers{
+		{Name: "no false verdict", Says: "innocent"}, {Name: "sick node is out", Says: "is not out"},
+		{Name: "recovery", Says: "has not recovered"}, {Name: "needed node serves", Says: "is needed"},
+	}
+	bug := func(name, by string, b bugs) simtest.Bug {
+		return simtest.Bug{Name: name, In: "health", By: by, Within: 200, Sample: 100, Try: checkers.Try(simulator(b))}
+	}
+	return []simtest.Bug{
+		bug("one witness convicts", "no false verdict", bugs{oneWitness: true}),
+		bug("limits ignore the other nodes", "no false verdict", bugs{absoluteLimits: true}),
+		bug("a busy node counts as slow", "no false verdict", bugs{ignoreLoad: true}),
+		bug("a graceful stop counts as a failure", "no false verdict", bugs{blameStops: true}),
+		bug("relapses are not counted", "sick node is out", bugs{noRelapses: true}),
+		bug("a new director drops the board", "sick node is out", bugs{dropBoard: true}),
+		bug("an isolated node waits for its verdict", "sick node is out", bugs{neverCutOff: true}),
+		bug("any node can be spared", "needed node serves", bugs{spareAny: true}),
+	}
+}
+
+func TestInjectedBugs(t *testing.T) { simtest.Found(t, injectedBugs()) }
+
+// TestVerification compares testdata/bugs.csv with the injected bugs.
+func TestVerification(t *testing.T) { simtest.Table(t, injectedBugs()) }

@@ -1,0 +1,217 @@
+package health
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+const (
+	step   = 50 * time.Millisecond
+	second = time.Second
+)
+
+// world runs the monitors of a cluster in virtual time, as package members does in real time.
+type world struct {
+	rand  *rand.Rand
+	bugs  bugs
+	now   time.Duration
+	nodes []*node
+	cores []string
+
+	director *node
+	term     uint64
+	ledAt    time.Duration // when the director last had a majority
+
+	verdicts int
+	trace    []string
+}
+
+// condition is what a fault changes about a node.
+type condition struct {
+	off, paused, isolated bool
+	blocked               [Paths]bool
+	cutFrom               *node
+	lag, sync             time.Duration // the mean delay of an answer, and of a commit
+	diskStalled           bool
+}
+
+type node struct {
+	Peer
+	condition
+	status  Status
+	monitor *Monitor
+	started time.Duration
+	probes  []*probe
+	tickAt  time.Duration
+}
+
+type probe struct {
+	to      *node
+	path    Path
+	pending bool
+	due     time.Duration
+}
+
+func newWorld(seed uint64, b bugs) *world {
+	w := &world{rand: rand.New(rand.NewPCG(seed, 0)), bugs: b}
+	layouts := []struct{ cores, edges int }{{3, 0}, {3, 0}, {3, 2}, {5, 0}}
+	layout := layouts[w.rand.IntN(len(layouts))]
+	for i := range layout.cores + layout.edges {
+		n := &node{Peer: Peer{Name: fmt.Sprint("n", i+1), Core: i < layout.cores}}
+		n.status = Status{Clients: !n.Core || layout.edges == 0, CPU: 0.1}
+		w.nodes = append(w.nodes, n)
+		if n.Core {
+			w.cores = append(w.cores, n.Name)
+		}
+	}
+	for _, n := range w.nodes {
+		w.start(n)
+	}
+	return w
+}
+
+func (w *world) start(n *node) {
+	n.off = false
+	n.status.Incarnation++
+	n.started = w.now
+	n.tickAt = w.now + w.between(0, TickEvery)
+	n.monitor = NewMonitor(n.Peer)
+	n.monitor.bugs = w.bugs
+	n.probes = nil
+	if w.director == n {
+		w.director = nil
+	}
+	var peers []Peer
+	for _, to := range w.nodes {
+		peers = append(peers, to.Peer)
+		for path := range Paths {
+			exists := to.Core || (path != Raft && path != Commit)
+			if n.Core && to != n && exists {
+				n.probes = append(n.probes, &probe{to: to, path: path})
+			}
+		}
+	}
+	if n.Core {
+		n.monitor.SetPeers(0, w.cores, peers)
+	}
+}
+
+func (w *world) between(least, most time.Duration) time.Duration {
+	return least + time.Duration(w.rand.Int64N(int64(most-least)+1))
+}
+
+func (w *world) pick(suits func(*node) bool) *node {
+	list := slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return !suits(n) })
+	if len(list) == 0 {
+		return nil
+	}
+	return list[w.rand.IntN(len(list))]
+}
+
+func (n *node) runs() bool { return !n.off && !n.paused }
+
+func connected(from, to *node, path Path) bool {
+	if path == Commit {
+		path = Actor
+	}
+	relayed := path == Actor || path == Gossip
+	cut := !relayed && (from.cutFrom == to || to.cutFrom == from)
+	if cut || from.isolated || to.isolated || to.off || to.blocked[path] {
+		return false
+	}
+	if path.Public() {
+		return path == API || to.status.Clients
+	}
+	return !from.blocked[path]
+}
+
+// run advances the time. It calls each before every step, with the time since the call.
+func (w *world) run(length time.Duration, each func(since time.Duration)) {
+	for since := time.Duration(0); since < length; since += step {
+		each(since)
+		w.now += step
+		w.elect()
+		for _, n := range w.nodes {
+			if n.runs() {
+				w.tick(n)
+				for _, p := range n.probes {
+					w.advanceProbe(n, p)
+				}
+			}
+		}
+	}
+}
+
+func (w *world) canLead(n *node) bool {
+	votes := 0
+	for _, voter := range w.nodes {
+		if voter.Core && voter.runs() && connected(n, voter, Raft) {
+			votes++
+		}
+	}
+	return n.Core && n.runs() && !n.diskStalled && votes > len(w.cores)/2
+}
+
+// elect replaces a director that has lost its majority or is quarantined.
+func (w *world) elect() {
+	if w.director != nil && w.canLead(w.director) && !w.director.monitor.Standing().Quarantined {
+		w.ledAt = w.now
+	}
+	if w.now-w.ledAt < second {
+		return
+	}
+	w.director = w.pick(w.canLead)
+	w.ledAt = w.now
+	w.term++
+}
+
+func (w *world) tick(n *node) {
+	if w.now < n.tickAt {
+		return
+	}
+	n.tickAt = w.now + TickEvery
+	var term uint64
+	if n == w.director {
+		term = w.term
+	}
+	for _, name := range n.monitor.Tick(w.now-n.started, n.status, term) {
+		w.verdicts++
+		r := n.monitor.board.Records[name]
+		w.trace = append(w.trace, fmt.Sprintf("%v: %s finds %s %+v", w.now, n.Name, name, r))
+	}
+}
+
+func (w *world) advanceProbe(from *node, p *probe) {
+	now, to := w.now-from.started, p.to
+	if !p.pending && w.now >= p.due {
+		from.monitor.Begin(now, to.Name, p.path)
+		delay := from.lag + to.lag
+		if p.path == Commit {
+			delay += to.sync
+		}
+		p.pending = true
+		p.due = w.now + w.between(delay/2, delay*3/2)
+	}
+	held := to.paused || (p.path == Commit && to.diskStalled)
+	if w.now < p.due || held {
+		return
+	}
+	p.pending = false
+	p.due = w.now + w.between(MinPause, MaxPause)
+	if !connected(from, to, p.path) {
+		return
+	}
+	if p.path == Actor || p.path == Raft {
+		answer := to.monitor.Answer(w.now-to.started, from.Name, from.monitor.Probe(now, to.Peer), to.status)
+		from.monitor.Receive(now, to.Name, answer)
+	}
+	from.monitor.End(now, to.Name, p.path)
+}
+
+// shown returns the record of a node that an operator gets from another core node.
+func (w *world) shown(n *node) Record {
+	at := slices.IndexFunc(w.nodes, func(other *node) bool { return other != n && other.runs() })
+	return w.nodes[at].monitor.Board(w.now - w.nodes[at].started).Records[n.Name]
+}

@@ -1,0 +1,227 @@
+package members
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"math/rand/v2"
+	"net"
+	"time"
+
+	"muster/cluster/gossip"
+	"muster/cluster/health"
+	"muster/cluster/stream"
+)
+
+const (
+	probeMethod     = "probe"      // a health.Probe and its health.Answer, on both ports
+	diskProbeMethod = "probe-disk" // no request and no response
+
+	pathTimeout        = 10 * time.Second
+	publicProbeTimeout = 2 * time.Second
+	publicProbePause   = time.Second // in addition to the usual pause, because each probe is a new connection
+)
+
+// target is a node that this core node probes.
+type target struct {
+	gossip.Member // as first seen; a new ID makes a new target
+	stop          context.CancelFunc
+}
+
+func peerOf(m gossip.Member) health.Peer {
+	return health.Peer{Name: m.Name, Core: m.Role&gossip.Core != 0}
+}
+
+// SetPublicAddrs lets peers probe the addresses on which this node now serves clients and the HTTP API.
+func (n *Node) SetPublicAddrs(clients, api net.Addr) {
+	n.checker.mu.Lock()
+	defer n.checker.mu.Unlock()
+	n.checker.own.APIAddr = n.advertised(api)
+	if n.cfg.Edge {
+		n.checker.own.ClientAddr = n.advertised(clients)
+	}
+}
+
+// advertised returns a listener's address on the advertised IP address, or "" if it does not listen there. On a peer's
+// machine, any other address could belong to something else.
+func (n *Node) advertised(listener net.Addr) string {
+	addr, ok := listener.(*net.TCPAddr)
+	if !ok || (!addr.IP.IsUnspecified() && addr.IP.String() != n.cfg.Advertise) {
+		return ""
+	}
+	return address(n.cfg.Advertise, addr.Port)
+}
+
+// SickEdges returns the edge nodes that have a verdict, even if gossip has dropped them.
+func (n *Node) SickEdges() (edges []gossip.Member) {
+	n.withMonitor(func(m *health.Monitor, now time.Duration) {
+		for name, t := range n.checker.targets {
+			if t.Role == gossip.Edge && m.Board(now).Records[name].Cause != "" {
+				edges = append(edges, t.Member)
+			}
+		}
+	})
+	return edges
+}
+
+// handleProbes registers the methods that answer probes.
+func (n *Node) handleProbes() {
+	n.actor.Handle(probeMethod, false, n.answerProbe)
+	engine := n.engine.Load()
+	if engine == nil {
+		return
+	}
+	n.actor.Handle(diskProbeMethod, false, func(ctx context.Context, _ stream.Peer, _ []byte) ([]byte, error) {
+		return nil, engine.ProbeDisk(ctx)
+	})
+	n.raft.Handle(probeMethod, false, func(ctx context.Context, from stream.Peer, req []byte) ([]byte, error) {
+		if err := engine.ProbeLoop(ctx); err != nil {
+			return nil, err
+		}
+		return n.answerProbe(ctx, from, req)
+	})
+}
+
+func (n *Node) answerProbe(_ context.Context, from stream.Peer, req []byte) ([]byte, error) {
+	var probe health.Probe
+	if err := json.Unmarshal(req, &probe); err != nil {
+		return nil, err
+	}
+	var answer health.Answer
+	n.withMonitor(func(m *health.Monitor, now time.Duration) {
+		answer = m.Answer(now, from.Name, probe, n.checker.own)
+	})
+	return json.Marshal(answer)
+}
+
+// listNodes returns the names of the core nodes, and the newest process of each name in the node table or in gossip.
+func (n *Node) listNodes() (cores []string, listed map[string]gossip.Member) {
+	listed = map[string]gossip.Member{}
+	for _, m := range n.Members() {
+		if n.inCluster(m) && m.Incarnation > listed[m.Name].Incarnation {
+			listed[m.Name] = m
+		}
+	}
+	for _, c := range n.Cores() {
+		cores = append(cores, c.Name)
+		if listed[c.Name].Node != c.ID {
+			listed[c.Name] = gossip.Member{Node: c.ID, Name: c.Name, Role: gossip.Core}
+		}
+	}
+	delete(listed, n.self.Name)
+	return cores, listed
+}
+
+// updateTargets passes the membership to the monitor, and starts and stops probes to match.
+func (n *Node) updateTargets() {
+	cores, listed := n.listNodes()
+	n.withMonitor(func(m *health.Monitor, now time.Duration) {
+		var peers []health.Peer
+		for _, member := range listed {
+			peers = append(peers, peerOf(member))
+			if member.Draining {
+				m.Leaving(member.Name, member.Incarnation)
+			}
+		}
+		m.SetPeers(now, cores, peers)
+		for name, t := range n.checker.targets {
+			member, isListed := listed[name]
+			replaced := isListed && member.Node != t.Node
+			if _, watched := m.Status(name); replaced || !watched {
+				t.stop()
+				delete(n.checker.targets, name)
+			}
+		}
+		for name, member := range listed {
+			if n.checker.targets[name] == nil {
+				n.checker.targets[name] = n.startProbes(member)
+			}
+		}
+	})
+}
+
+func (n *Node) startProbes(to gossip.Member) *target {
+	ctx, stop := context.WithCancel(n.ctx)
+	paths := []health.Path{health.Actor, health.Gossip, health.Client, health.API}
+	if peerOf(to).Core {
+		paths = append(paths, health.Raft, health.Commit)
+	}
+	for _, path := range paths {
+		n.running.Go(func() { n.keepProbing(ctx, to, path) })
+	}
+	return &target{to, stop}
+}
+
+func (n *Node) keepProbing(ctx context.Context, to gossip.Member, path health.Path) {
+	for ctx.Err() == nil {
+		var status health.Status
+		n.withMonitor(func(m *health.Monitor, now time.Duration) {
+			m.Begin(now, to.Name, path)
+			status, _ = m.Status(to.Name)
+		})
+		if n.probePath(ctx, to, status, path) {
+			n.withMonitor(func(m *health.Monitor, now time.Duration) { m.End(now, to.Name, path) })
+		}
+		pause := health.MinPause + rand.N(health.MaxPause-health.MinPause)
+		if path.Public() {
+			pause += publicProbePause
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// probePath sends one probe, and reports whether it was answered.
+func (n *Node) probePath(ctx context.Context, to gossip.Member, status health.Status, path health.Path) bool {
+	ctx, cancel := context.WithTimeout(ctx, pathTimeout)
+	defer cancel()
+	switch path {
+	case health.Actor:
+		return n.exchangeProbe(ctx, n.actor, to)
+	case health.Raft:
+		return n.exchangeProbe(ctx, n.raft, to)
+	case health.Commit:
+		_, err := n.actor.Call(ctx, to.Node, diskProbeMethod, nil)
+		return err == nil || errors.Is(err, stream.ErrNoMethod)
+	case health.Gossip:
+		return n.gossip.Any(func(m gossip.Member) bool { return m.Node == to.Node })
+	case health.Client:
+		return acceptsConnections(ctx, status.ClientAddr)
+	default:
+		return acceptsConnections(ctx, status.APIAddr)
+	}
+}
+
+func (n *Node) exchangeProbe(ctx context.Context, port *stream.Net, to gossip.Member) bool {
+	var probe health.Probe
+	n.withMonitor(func(m *health.Monitor, now time.Duration) { probe = m.Probe(now, peerOf(to)) })
+	req, err := json.Marshal(probe)
+	if err != nil {
+		panic(err) // the type always marshals
+	}
+	var answer health.Answer
+	response, err := port.Call(ctx, to.Node, probeMethod, req)
+	if err == nil {
+		err = json.Unmarshal(response, &answer)
+	}
+	if err != nil && !errors.Is(err, stream.ErrNoMethod) {
+		return false
+	}
+	n.withMonitor(func(m *health.Monitor, now time.Duration) { m.Receive(now, to.Name, answer) })
+	return true
+}
+
+func acceptsConnections(ctx context.Context, addr string) bool {
+	if addr == "" {
+		return false
+	}
+	dialer := net.Dialer{Timeout: publicProbeTimeout}
+	conn, err := dialer.DialContext(ctx, "tcp", addr)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close()
+	return true
+}

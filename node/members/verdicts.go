@@ -1,0 +1,148 @@
+package members
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"muster/cluster"
+	"muster/cluster/health"
+	"muster/cluster/meta"
+	"muster/cluster/stream"
+	"muster/internal/platform"
+)
+
+// checker holds this node's health monitor.
+type checker struct {
+	verdicts atomic.Uint64 // made by this node
+
+	mu      sync.Mutex
+	monitor *health.Monitor
+	own     health.Status
+	targets map[string]*target // by name
+}
+
+// withMonitor runs f with the checker locked.
+func (n *Node) withMonitor(f func(m *health.Monitor, now time.Duration)) {
+	n.checker.mu.Lock()
+	defer n.checker.mu.Unlock()
+	f(n.checker.monitor, time.Since(n.startedAt))
+}
+
+// Health returns the verdicts by node name. The caller must not modify them. An edge node knows only its own.
+func (n *Node) Health() (records map[string]health.Record) {
+	n.withMonitor(func(m *health.Monitor, now time.Duration) { records = m.Board(now).Records })
+	return records
+}
+
+// Verdicts returns how often this node has found a node sick while it led the meta group.
+func (n *Node) Verdicts() uint64 { return n.checker.verdicts.Load() }
+
+// watchHealth drives the monitor, and makes this node act on its own standing.
+func (n *Node) watchHealth() {
+	ticker := time.NewTicker(health.TickEvery)
+	defer ticker.Stop()
+	cpu := cpuMeter{at: time.Now(), used: platform.CPUTime()}
+	var before health.Standing
+	for {
+		select {
+		case <-ticker.C:
+		case <-n.ctx.Done():
+			return
+		}
+		if n.cfg.Core {
+			n.updateTargets()
+		}
+		standing := n.tickMonitor(cpu.update(time.Now(), platform.CPUTime()))
+		n.applyStanding(before, standing)
+		before = standing
+	}
+}
+
+func (n *Node) tickMonitor(cpu float64) (standing health.Standing) {
+	var directs uint64
+	var convicted []string
+	n.withMonitor(func(m *health.Monitor, now time.Duration) {
+		own := &n.checker.own
+		own.CPU = cpu
+		if engine := n.engine.Load(); engine != nil {
+			own.Behind = engine.StoreBehind()
+			own.Yielding = engine.Impairment() != ""
+			if leader, term := engine.Leader(cluster.MetaShard); leader == n.self.Node {
+				directs = term
+			}
+		}
+		convicted = m.Tick(now, *own, directs)
+		standing = m.Standing()
+	})
+	for _, name := range convicted {
+		n.checker.verdicts.Add(1)
+		n.log.Warn("a node is sick", "node", name, "cause", n.Health()[name].Cause)
+	}
+	return standing
+}
+
+func (n *Node) applyStanding(before, now health.Standing) {
+	if engine := n.engine.Load(); engine != nil && now.Quarantined != before.Quarantined {
+		engine.Quarantine(now.Quarantined)
+	}
+	switch now.Refusal {
+	case before.Refusal:
+	case "":
+		n.log.Info("this node is back in service")
+		n.edge.Refuse("")
+	default:
+		n.log.Warn("this node is out of service", "why", "it "+now.Refusal)
+		n.edge.Refuse("this node " + now.Refusal)
+	}
+	if now.Shed > 0 {
+		n.edge.Shed(now.Shed)
+	}
+}
+
+// cpuMeter is a moving average of the processors that this process uses.
+type cpuMeter struct {
+	at      time.Time
+	used    time.Duration
+	average float64
+}
+
+const cpuMemory = 8 * time.Second
+
+func (c *cpuMeter) update(now time.Time, used time.Duration) float64 {
+	c.average = (c.average*cpuMemory.Seconds() + (used - c.used).Seconds()) / (cpuMemory + now.Sub(c.at)).Seconds()
+	c.at = now
+	c.used = used
+	return c.average
+}
+
+// onProbation implements meta.Config.OnProbation.
+func (n *Node) onProbation(node meta.Node) bool { return !n.Health()[node.Name].Settled() }
+
+// metaNet carries the calls of the meta group's agents. Where one link is cut, it uses the actor port, which relays, so
+// that a serving node is not declared lost. It does not call a node that replicates for nobody: that node must become
+// down and then lost, so that its replicas are replaced.
+type metaNet struct{ *Node }
+
+func (n metaNet) Call(ctx context.Context, node uint64, method string, req []byte) ([]byte, error) {
+	switch symptom := n.Health()[n.coreName(node)].Symptom; {
+	case symptom == health.HungDisk:
+		return nil, stream.ErrDown
+	case symptom == health.RaftPort || n.raft.Connected(node):
+		return n.raft.Call(ctx, node, method, req)
+	}
+	return n.actor.Call(ctx, node, method, req)
+}
+
+// coreName returns the name of a core node, or "" if the node table does not list it.
+func (n *Node) coreName(node uint64) string {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for _, m := range n.nodeTable {
+		if m.ID == node {
+			return m.Name
+		}
+	}
+	return ""
+}
