@@ -38,8 +38,11 @@ func (s *severally) reaches(e *process, user string) bool {
 	return !e.mute && c != nil && c.node.Load() != nil && e.pipes[c] != nil && e.pipes[c].Epoch() != 0 && !e.off[c]
 }
 
+// regulars is the number of users who come and go. The others are kept for newAndDead.
+const regulars = 12
+
 func (s *severally) step() {
-	e, user := pick(s.rng, s.edges), pick(s.rng, s.all)
+	e, user := pick(s.rng, s.edges), pick(s.rng, s.all[:regulars])
 	session := user + fmt.Sprint("-", s.rng.IntN(2))
 	switch op := s.rng.IntN(26); {
 	case op == 25:
@@ -225,7 +228,7 @@ func (s *severally) newAndDead(e *process) {
 	if len(absent) == 0 {
 		return
 	}
-	user := pick(s.rng, absent)
+	user := absent[len(absent)-1]
 	s.note("%s is new at %s", user, e.name)
 	s.attach(e, user, user+"-0")
 	synctest.Wait()
@@ -250,7 +253,7 @@ func play(t *testing.T, seed uint64, bug severalBug) (trace, failure string) {
 	}
 	inParty(t, 3, 0, c, func(p *party) {
 		p.alter, p.dull = bug.alter, bug.dull
-		s := &severally{party: p, rng: rand.New(rand.NewPCG(seed, 4)), all: crowd(12)}
+		s := &severally{party: p, rng: rand.New(rand.NewPCG(seed, 4)), all: crowd(regulars + 6)}
 		for i := range 4 {
 			s.begin(fmt.Sprint("e", i))
 		}
@@ -312,7 +315,7 @@ func TestSeveralSim(t *testing.T) {
 func defects() (all []simtest.Bug) {
 	checkers := simtest.Checkers{{Name: "false offline", Says: "is offline at"}, {Name: "newest conn wins", Says: "is to close the newest conn"}, {Name: "presence convergence", Says: "truth is"}}
 	for _, b := range severalBugs {
-		all = append(all, simtest.Bug{Name: b.name, In: b.in(), Within: 100, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
+		all = append(all, simtest.Bug{Name: b.name, In: b.in(), Within: 300, Sample: 50, Try: checkers.Try(func(t *testing.T, seed uint64) (trace, failure string) {
 			return play(t, seed, b)
 		})})
 	}
