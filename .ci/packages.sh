@@ -10,6 +10,7 @@ need gcc "gcc libc6-dev" # for the race detector alone
 need npm npm             # Debian's Node comes without it
 need git git
 need curl curl
+need ip iproute2
 need openssl openssl
 need chromium chromium
 need chromium-headless-shell chromium-headless-shell

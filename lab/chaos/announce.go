@@ -36,14 +36,14 @@ func (c *campaign) announce(ctx context.Context, i injection) error {
 	ctx, cancel := context.WithTimeout(ctx, announceTime)
 	defer cancel()
 	c.awaitStableLeaders(ctx)
-	before, begin := c.countFailovers(ctx, nil), time.Now()
+	before, begin := c.countFailovers(ctx), time.Now()
 	a := &announcer{id: newID(), body: strings.Repeat("x", announceSize)}
 	c.announced = append(c.announced, a.id)
 	users := int(i.amount)
 	err := c.publishBatches(ctx, users, 1, func(front nodeSpec, to []string) []string {
 		return a.publishBatch(ctx, c.load, front, to, false)
 	})
-	took, failed := time.Since(begin), c.countFailovers(ctx, nil)-before
+	took, failed := time.Since(begin), c.countFailovers(ctx)-before
 	c.log(fmt.Sprintf("sent to %d users in %v; slowest reply %v; %d BUSY replies; %.0f failovers",
 		users, took.Round(time.Millisecond), a.slowest.Round(time.Millisecond), a.busy, failed))
 	if failed > 0 {

@@ -44,7 +44,6 @@ type campaign struct {
 	people        []*person
 	games         *lobbyWorkload                  // nil if the scenario has no lobbies
 	flood         *flood                          // nil if the scenario has no overload
-	offline       offlineWindow                   // when users of a killed edge node must appear offline
 	log           func(string)                    // prints a line about the campaign's progress
 	showProgress  func(part float64, what string) // updates the progress bar
 
@@ -165,7 +164,6 @@ func (c *campaign) runWorkload(ctx context.Context) error {
 	work, stop := context.WithCancel(clientCtx)
 	defer stop()
 	c.people = c.load.newPeople(c.opt)
-	c.offline = c.offlineBounds()
 	if c.scenario.flood {
 		if err := c.startFlood(clientCtx); err != nil {
 			return err
@@ -183,6 +181,11 @@ func (c *campaign) runWorkload(ctx context.Context) error {
 	awaitWorkload()
 	c.verdicts = slices.Concat(c.verdicts, []verdict{c.settle(ctx)}, checkPushes(), checkLobbies(), checkTurns(),
 		checkBots())
+	if slices.Contains(c.enabledFaults, overload) && len(c.joined) > 1 {
+		quarantines := verdict{Checker: "false quarantine", Of: "readings"}
+		c.checkNoQuarantines(ctx, &quarantines)
+		c.verdicts = append(c.verdicts, quarantines.finish())
+	}
 	if n := len(c.joined); n > 1 {
 		c.verdicts = append(c.verdicts, c.awaitBalance(ctx))
 	}
@@ -383,7 +386,7 @@ func (c *campaign) awaitRecovery(ctx context.Context, i injection) {
 func (c *campaign) settle(ctx context.Context) verdict {
 	c.showProgress(1, c.scenario.Name+"  settling")
 	unseen := c.awaitStatuses(ctx)
-	allowed := c.convergenceLimit()
+	allowed := max(c.opt.Settle, departureLimit)
 	limited, cancel := context.WithTimeout(ctx, allowed)
 	defer cancel()
 	begin := time.Now()
@@ -414,18 +417,6 @@ func (c *campaign) awaitStatuses(ctx context.Context) []string {
 	for len(c.load.delays.undelivered()) > 0 && sleep(ctx, pollInterval) {
 	}
 	return c.load.delays.undelivered()
-}
-
-// convergenceLimit returns how long presence may take to converge. It can be longer after a fault on a frontend,
-// because the storm guard may delay showing that frontend's users as offline.
-func (c *campaign) convergenceLimit() time.Duration {
-	frontends := c.top.frontends()
-	for _, f := range c.faults {
-		if slices.ContainsFunc(f.Nodes, func(name string) bool { return slices.Contains(frontends, name) }) {
-			return max(c.opt.Settle, c.offline.latest)
-		}
-	}
-	return c.opt.Settle
 }
 
 // maxExplained limits how many wrong views saveExplanations looks up.

@@ -32,8 +32,8 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 		ids[name] = n.clusterIDs()
 	}
 	isolated := isolationSpans(c.faults)
-	falseOffline := checkFalseOffline("false offline", c.views, c.spans, isolated, c.opt.Settle)
-	falseLeave := checkFalseOffline("false leave", c.roomViews, c.spans, isolated, c.opt.Settle)
+	falseOffline := checkFalseOffline("false offline", c.views, c.spans, isolated)
+	falseLeave := checkFalseOffline("false leave", c.roomViews, c.spans, isolated)
 	if len(falseOffline.Violations)+len(falseLeave.Violations) > 0 {
 		c.saveViews()
 	}
@@ -50,8 +50,11 @@ func (c *campaign) runCheckers(acks []auditEntry) []verdict {
 		checkLinearizable(c.ops, stale, c.diagramSaver("status")),
 		checkOutboxReads(c.sends, c.deliveries, c.outboxReads, stale), checkFencing(acks, c.sends),
 		checkMonotonic(c.views), falseOffline, falseLeave,
-		checkOfflineInTime(c.views, c.absences, c.offline.earliest, killed),
+		checkOfflineInTime(c.views, c.absences, earliestOffline(), killed),
 		checkAvailability(c.probes, link.Shards),
+		checkLiveness(findGaps(c.probes), c.connects, c.ops, livenessLimits{
+			outages: findOutages(c.faults, c.top), ordinary: normalLimit + c.opt.Slack, afterOutage: c.opt.Settle,
+		}),
 		checkOneCluster(ids), checkLeaks(c.samples), c.processVerdict())
 }
 
@@ -61,11 +64,11 @@ func (c *campaign) processVerdict() verdict {
 	return v.finish()
 }
 
-// saveViews writes the users' connection periods and the watchers' views to a file next to the report.
+// saveViews writes the users' stays and the watchers' views to a file next to the report.
 func (c *campaign) saveViews() {
 	var b strings.Builder
 	for _, s := range c.spans {
-		fmt.Fprintf(&b, "%s connected to %s from %v to %v\n", s.user, s.node, s.from, s.to)
+		fmt.Fprintf(&b, "%s arrived on %s and stayed from %v to %v\n", s.user, s.node, s.from, s.to)
 	}
 	for _, v := range slices.Concat(c.views, c.roomViews) {
 		fmt.Fprintf(&b, "%s %s at %v: %s %s (%d, %d) stale %v, over %s, socket %d\n",

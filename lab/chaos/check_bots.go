@@ -99,6 +99,8 @@ func checkTakeovers(rooms []botRoom, faults []faultSpan) (verdict, Measure) {
 				if d := took[len(took)-1]; d > maxTakeover {
 					v.fail("%s: %s took over question %d after %v", r.id, a.Worker, a.Questions[0], inMs(d))
 				}
+			} else if a.Attempt > 1 {
+				v.exempt("takeovers after a fault of a node, not of a worker")
 			}
 			if a.outcome == "done" {
 				free = a.ended

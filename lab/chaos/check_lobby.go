@@ -124,21 +124,17 @@ func (b *lobbyHistory) checkOwner(s *wire.RoomState) {
 	}
 }
 
-// recordEntry records which members a log entry shows as disconnected or reconnected. before is the lobby's state
-// before the entry.
+// recordEntry records which members a log entry shows as disconnected. before is the lobby's previous state.
 func (b *lobbyHistory) recordEntry(at time.Duration, before *wire.RoomState, m *wire.RoomMessage) {
 	e := absenceEntry{at: at}
 	for _, c := range m.GetMembers() {
-		was := func(s *wire.Seat) bool { return s.User == c.User && s.State == "disconnected" }
 		if c.Seat.GetState() == "disconnected" {
 			e.away = append(e.away, c.User)
-		} else if slices.ContainsFunc(before.Lobby.GetSeats(), was) {
-			e.back = append(e.back, c.User)
 		}
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if _, known := b.absenceEntries[lobbyAt{before.Room, m.GetOffset()}]; !known && len(e.away)+len(e.back) > 0 {
+	if _, known := b.absenceEntries[lobbyAt{before.Room, m.GetOffset()}]; !known && len(e.away) > 0 {
 		b.absenceEntries[lobbyAt{before.Room, m.Offset}] = e
 	}
 }
@@ -220,7 +216,11 @@ func (b *lobbyHistory) checkDropouts(faults []faultSpan) {
 	calm := 0
 	for _, k := range b.dropouts {
 		near := func(f faultSpan) bool { return f.From <= k.to && k.from <= f.Whole+aftermath }
-		if k.to-k.from > hiddenDropout || slices.ContainsFunc(faults, near) {
+		if k.to-k.from > hiddenDropout {
+			continue
+		}
+		if slices.ContainsFunc(faults, near) {
+			b.kept.exempt("real disconnects of under 2 s near a fault, which may be shown")
 			continue
 		}
 		calm++
@@ -235,7 +235,7 @@ func (b *lobbyHistory) checkDropouts(faults []faultSpan) {
 }
 
 // verdicts returns the final verdicts of all lobby checkers except checkLinearSeats.
-func (b *lobbyHistory) verdicts(faults []faultSpan, frontends []string) []verdict {
+func (b *lobbyHistory) verdicts(faults []faultSpan) []verdict {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.checkDropouts(faults)
@@ -243,7 +243,7 @@ func (b *lobbyHistory) verdicts(faults []faultSpan, frontends []string) []verdic
 		b.sameState.finish(), b.capacity.finish(), b.owner.finish(), b.kept.finish(), b.oneSeat.finish(),
 		b.list.finish(), b.invariants.finish(),
 		checkTimers(b.timers, faults),
-	}, b.checkQuietLobbies(faults, frontends), ifExamined(b.minority))
+	}, b.checkQuietLobbies(faults), ifExamined(b.minority))
 }
 
 // A test lobby has two teams, and one seat fewer than two full teams would need.

@@ -9,33 +9,14 @@ import (
 
 // This file checks what lobbies guarantee during specific kinds of fault.
 
-// absenceEntry is an entry of a lobby's log that shows members as disconnected (away) or reconnected (back).
+// absenceEntry is an entry of a lobby's log that shows members as disconnected.
 type absenceEntry struct {
-	at         time.Duration // when the first player received it
-	away, back []string
+	at   time.Duration // when the first player received it
+	away []string
 }
 
-const (
-	// faultShownFor is how long after a fault an entry may still show an absence. A new leader waits 10 s first.
-	faultShownFor = aftermath + 5*time.Second
-	// dropoutShownFor is the same limit after a player's deliberate dropout.
-	dropoutShownFor = 3 * time.Second
-)
-
-// allowedAbsenceEntries returns how many absence entries a fault may cause for each member. promised is false if Muster
-// guarantees no limit for this fault.
-func allowedAbsenceEntries(f faultSpan, frontends []string) (most int, promised bool) {
-	others := len(without(frontends, f.Nodes))
-	switch {
-	case f.Fault != killCore && f.Fault != killEdge && f.Fault != rolling && f.Fault != drainCore:
-		return 0, false
-	case len(frontends) == 1 && others == 0: // the only frontend is down, so players cannot reconnect
-		return 0, false
-	case others < len(frontends) && (f.Fault == killCore || f.Fault == killEdge):
-		return 2, true
-	}
-	return 0, true
-}
+// dropoutShownFor is how long after a player's deliberate dropout an entry may still show it.
+const dropoutShownFor = 3 * time.Second
 
 // nextFaultStart returns when the fault after faults[i] starts. Later events are not attributed to faults[i].
 func nextFaultStart(faults []faultSpan, i int) time.Duration {
@@ -45,27 +26,21 @@ func nextFaultStart(faults []faultSpan, i int) time.Duration {
 	return math.MaxInt64
 }
 
-// checkQuietLobbies requires that a restart or a killed core node shows no member as away, and that a killed edge node
-// shows each member at most once as away and once as back. It returns no verdict if there was no such fault.
-func (b *lobbyHistory) checkQuietLobbies(faults []faultSpan, frontends []string) []verdict {
-	v := verdict{Checker: "quiet lobbies", Of: "kills and restarts"}
-	entries, excused := 0, time.Duration(0)
-	for i, f := range faults {
-		most, promised := allowedAbsenceEntries(f, frontends)
-		if promised {
-			v.Examined++
-			for user, n := range b.countAbsenceEntries(max(f.From, excused), nextFaultStart(faults, i)) {
-				entries += n
-				if n > most {
-					v.fail("%v: %s: %d entries show %s away or back, allowed %d", f.From, label(f), n, user, most)
-				}
+// checkQuietLobbies requires that no fault shows a member as away. Only a member's own dropout may do that.
+func (b *lobbyHistory) checkQuietLobbies(faults []faultSpan) []verdict {
+	v := verdict{Checker: "quiet lobbies", Of: "faults", Examined: len(faults)}
+	for where, e := range b.absenceEntries {
+		for _, user := range e.away {
+			own := func(k dropout) bool {
+				inLog := k.lobby == where.lobby && k.after < where.n && where.n <= k.upTo
+				inTime := k.from <= e.at && e.at <= k.to+dropoutShownFor
+				return k.user == user && (inLog || inTime)
+			}
+			if !slices.ContainsFunc(b.dropouts, own) {
+				v.fail("%v: entry %d of %s shows %s as away, who did not leave", e.at, where.n, where.lobby, user)
 			}
 		}
-		if !promised || most > 0 {
-			excused = f.Whole + faultShownFor
-		}
 	}
-	v.Note = fmt.Sprintf("%d entries reported an absence", entries)
 	return ifExamined(v)
 }
 
@@ -75,24 +50,6 @@ func ifExamined(v verdict) []verdict {
 		return nil
 	}
 	return []verdict{v}
-}
-
-// countAbsenceEntries counts, per member, the entries between from and to that show them as away or back. It skips
-// entries that the member's own dropout explains.
-func (b *lobbyHistory) countAbsenceEntries(from, to time.Duration) map[string]int {
-	counts := map[string]int{}
-	for _, e := range b.absenceEntries {
-		if e.at < from || e.at >= to {
-			continue
-		}
-		for _, user := range slices.Concat(e.away, e.back) {
-			own := func(k dropout) bool { return k.user == user && k.from <= e.at && e.at <= k.to+dropoutShownFor }
-			if !slices.ContainsFunc(b.dropouts, own) {
-				counts[user]++
-			}
-		}
-	}
-	return counts
 }
 
 // graceTimer follows the grace period of a lobby member who never connects.

@@ -37,14 +37,12 @@ func TestLobbyQuiet(t *testing.T) {
 		drops  bool     // she has dropped out then
 		red    bool
 	}{
-		"an edge dies":        {[]faultSpan{at(killEdge, 19*s, "e1")}, []string{away, back, back}, false, false},
-		"with three entries":  {[]faultSpan{at(killEdge, 19*s, "e1")}, []string{away, away, back}, false, true},
+		"an edge dies":        {[]faultSpan{at(killEdge, 19*s, "e1")}, []string{away, back, back}, false, true},
 		"a core dies":         {[]faultSpan{at(killCore, 19*s, "c1")}, []string{away}, false, true},
 		"all are deployed":    {[]faultSpan{at(rolling, 19*s, "e1", "e2", "c1")}, []string{away}, false, true},
 		"while ann drops out": {[]faultSpan{at(rolling, 19*s, "e1", "e2", "c1")}, []string{away}, true, false},
-		"after a frozen edge": {[]faultSpan{at(pauseEdge, 9*s), at(killCore, 19*s)}, []string{away}, false, false},
-		"long after one":      {[]faultSpan{at(pauseEdge, s), at(killCore, 19*s)}, []string{away}, false, true},
-		"by the next fault":   {[]faultSpan{at(killCore, s), at(partition, 19*s)}, []string{away}, false, false},
+		"after a frozen edge": {[]faultSpan{at(pauseEdge, 9*s), at(killCore, 19*s)}, []string{away}, false, true},
+		"by the next fault":   {[]faultSpan{at(killCore, s), at(partition, 19*s)}, []string{away}, false, true},
 	} {
 		b, lobby := newLobbyHistory(), lobbyOf(1, 1, "ann")
 		for n, state := range test.states {
@@ -55,7 +53,7 @@ func TestLobbyQuiet(t *testing.T) {
 		if test.drops {
 			b.dropouts = []dropout{{user: "ann", from: 17 * s, to: 21 * s}}
 		}
-		if all := b.checkQuietLobbies(test.faults, []string{"e1", "e2"}); len(all) != 1 ||
+		if all := b.checkQuietLobbies(test.faults); len(all) != 1 ||
 			(redOf(all) != nil) != test.red {
 			t.Errorf("%s: %v", name, all)
 		}

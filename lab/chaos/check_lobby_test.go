@@ -54,10 +54,10 @@ func redOf(all []verdict) (names []string) {
 }
 
 func TestLobbyCheckers(t *testing.T) {
-	if red := redOf(played().verdicts(nil, nil)); red != nil {
+	if red := redOf(played().verdicts(nil)); red != nil {
 		t.Errorf("a good lobby fails %v", red)
 	}
-	if all := newLobbyHistory().verdicts(nil, nil); len(redOf(all)) != len(all) {
+	if all := newLobbyHistory().verdicts(nil); len(redOf(all)) != len(all) {
 		t.Errorf("with nothing to see only %v fail", redOf(all))
 	}
 	shows := func(change func([]*wire.Seat), users ...string) func(*lobbyHistory) {
@@ -101,7 +101,7 @@ func TestLobbyCheckers(t *testing.T) {
 	} {
 		b := played()
 		test.defect(b)
-		if red := redOf(b.verdicts(nil, nil)); !slices.Equal(red, []string{test.checker}) {
+		if red := redOf(b.verdicts(nil)); !slices.Equal(red, []string{test.checker}) {
 			t.Errorf("defect %d: %v fail, want %s", i, red, test.checker)
 		}
 	}

@@ -126,6 +126,7 @@ func checkLeaks(samples []sample) verdict {
 	}
 	for pid, list := range processes {
 		if len(list) < leakSamples {
+			v.exempt("processes with too few samples to show growth")
 			continue
 		}
 		third := len(list) / 3

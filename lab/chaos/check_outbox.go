@@ -39,7 +39,11 @@ func checkAckedSet(sends []send, devices []device, steps []delivery) verdict {
 		}
 	}
 	for _, s := range sends {
-		if !s.acked || !reads[s.user] {
+		if !s.acked {
+			continue
+		}
+		if !reads[s.user] {
+			v.exempt("probes, which no device reads")
 			continue
 		}
 		v.Examined++

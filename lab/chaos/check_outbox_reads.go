@@ -50,6 +50,7 @@ func checkOutboxReads(sends []send, steps []delivery, reads []outboxRead, stale 
 		v.Examined++
 		from := r.call
 		if !r.linearizable {
+			v.exemptLag(stale)
 			from -= stale
 		}
 		if must := highestBefore(confirmed[r.user], from); r.head < must {

@@ -42,6 +42,7 @@ func checkOverloadHarmless(spans []overloadSpan, lost []lostConnection) verdict 
 			v.fail("there was no overload at %v: %d of %d messages were stored", inMs(s.from), s.stored, s.offered)
 		}
 		if s.killed {
+			v.exempt("overloads with a kill, which explains failovers and disconnects")
 			continue
 		}
 		if s.failovers > 0 {

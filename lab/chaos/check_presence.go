@@ -70,38 +70,42 @@ const spanMargin = 2 * time.Second
 // backlogTime is how long a server may still deliver outdated updates after it was frozen or partitioned.
 const backlogTime = 5 * time.Second
 
-// checkFalseOffline requires that no user was shown as offline, or as having left a room, while connected. faults are
-// the periods in which servers were frozen or partitioned. A view is excused if the user's server had a fault within
-// settle, or the watcher's server within backlogTime. A view that is corrected within spanMargin was merely delayed; it
-// is excused if any server had a fault, or if the user had just connected.
-func checkFalseOffline(checker string, views []observedView, spans, faults []nodeSpan, settle time.Duration) verdict {
-	v := verdict{Checker: checker, Of: "views"}
+// checkFalseOffline requires that no user was shown as offline, or as having left a room, during one of their stays,
+// whatever happened to their connection. Only a view of their real absence before that stay may still arrive. faults
+// are the periods in which servers were frozen or partitioned, which can delay such a view.
+func checkFalseOffline(checker string, views []observedView, stays, faults []nodeSpan) verdict {
+	v := verdict{Checker: checker, Of: "views", Examined: len(views)}
 	of := map[string][]nodeSpan{}
-	for _, s := range spans {
+	for _, s := range stays {
 		of[s.user] = append(of[s.user], s)
 	}
+	shownPresent := map[[2]string]bool{}
 	for i, s := range views {
-		v.Examined++
-		broken := func(node string, after time.Duration) bool {
-			return slices.ContainsFunc(faults, func(f nodeSpan) bool {
-				return (node == "" || f.node == node) && f.from <= s.at && s.at <= f.to+after
-			})
-		}
-		if s.state != "offline" || s.stale || s.via != "" && broken(s.via, backlogTime) {
-			continue
-		}
-		late := isCorrected(s, views[i+1:])
-		for _, p := range of[s.user] {
-			if late && (s.at < p.from+backlogTime || broken("", backlogTime)) || broken(p.node, settle) {
-				continue
-			}
-			if p.from+spanMargin <= s.at && s.at <= p.to-spanMargin {
-				v.fail("%s was notified at %v that %s left, but the user was connected to %s from %v to %v",
-					s.watcher, s.at, s.user, p.node, p.from, p.to)
+		pair := [2]string{s.watcher, s.user}
+		wasPresent := shownPresent[pair]
+		shownPresent[pair] = s.state != "offline"
+		for _, stay := range of[s.user] {
+			switch {
+			case s.state != "offline" || s.at < stay.from || s.at > stay.to:
+			case s.stale && !wasPresent:
+				v.exempt("views of an earlier absence that are marked as stale")
+			case s.at < stay.from+spanMargin:
+				v.exempt("views within 2 s of the user's arrival")
+			case canPredate(s, stay.from, faults) && isCorrected(s, views[i+1:]):
+				v.exempt("delayed views of an earlier absence that were corrected within 2 s")
+			default:
+				v.fail("%s was notified at %v that %s left (%s), but the user stayed from %v to %v",
+					s.watcher, s.at, s.user, s.reason, stay.from, stay.to)
 			}
 		}
 	}
 	return v.finish()
+}
+
+// canPredate reports whether a view can have been under way since before a user's arrival.
+func canPredate(s observedView, arrival time.Duration, faults []nodeSpan) bool {
+	heldBack := func(f nodeSpan) bool { return f.from <= arrival && s.at <= f.to+backlogTime }
+	return s.at < arrival+backlogTime || slices.ContainsFunc(faults, heldBack)
 }
 
 // isolationSpans returns the periods in which servers were frozen or had a network fault. Kills are not included,
@@ -137,9 +141,6 @@ type absence struct {
 	user      string
 	from, due time.Duration // time of the kill; deadline for showing the user as offline
 }
-
-// offlineWindow is the period after the kill of an edge node in which its absent users must become offline.
-type offlineWindow struct{ earliest, latest time.Duration }
 
 // checkOfflineInTime requires that each absent user is shown as offline after the grace period and before the deadline.
 // If required is set, there must be at least one absence.

@@ -78,7 +78,13 @@ func (b *pushHistory) checkNeedless(faults []nodeSpan) verdict {
 	for k, all := range b.pushes {
 		for _, s := range b.active[k.user] {
 			for _, p := range all {
-				if s.from+spanMargin <= p.at && p.at <= s.to-spanMargin && !underFault(faults, s.node, p.at) {
+				switch {
+				case p.at < s.from || p.at > s.to:
+				case p.at < s.from+spanMargin || p.at > s.to-spanMargin:
+					v.exempt("pushes within 2 s of the user's arrival or departure")
+				case underFault(faults, s.node, p.at):
+					v.exempt("pushes to users whose frozen or isolated node could not deliver the message")
+				default:
 					v.fail("%s got a push for message %d of %s at %v while active on %s from %v to %v",
 						k.user, p.offset, k.about, p.at, s.node, s.from, s.to)
 				}
@@ -131,7 +137,11 @@ func (b *pushHistory) checkTicks(faults []nodeSpan, stale time.Duration) verdict
 			}
 			if j := slices.IndexFunc(all[:i], func(was ticksReading) bool {
 				excused := underFault(faults, "", t.from) && t.from < was.to+stale
-				return (t.delivered < was.delivered || t.read < was.read) && !excused
+				wentBack := t.delivered < was.delivered || t.read < was.read
+				if wentBack && excused {
+					v.exemptLag(stale)
+				}
+				return wentBack && !excused
 			}); j >= 0 {
 				v.fail("the ticks of %s in %s went back from %+v to %+v", k.user, k.about, all[j], t)
 			}

@@ -86,6 +86,7 @@ func checkLinearSeats(
 		operations := make([]porcupine.Operation, len(ops))
 		for i, op := range ops {
 			if op.kind == opRead || op.kind == opFull {
+				v.exemptLag(stale)
 				op.call = max(0, op.call-stale)
 			}
 			if op.kind == opFull {

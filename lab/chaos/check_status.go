@@ -36,29 +36,10 @@ var register = porcupine.Model{
 	},
 }
 
-// maxSilence is how long before the end of the history each kind of operation must last have succeeded.
-const maxSilence = 5 * time.Second
-
-// checkLiveness requires that writes, reads and linearizable reads still succeeded near the end of the history.
-func (v *verdict) checkLiveness(ops []statusOp) {
-	end, last := time.Duration(0), map[string]time.Duration{"write": 0, "read": 0, "linearizable read": 0}
-	for _, op := range ops {
-		what := "read"
-		switch {
-		case op.write:
-			what = "write"
-		case op.linearizable:
-			what = "linearizable read"
-		}
-		end = max(end, op.call)
-		if !op.unknown {
-			last[what] = max(last[what], op.ret)
-		}
-	}
-	for what, at := range last {
-		if end-at > maxSilence {
-			v.fail("no %s was answered after %v", what, at)
-		}
+// exemptLag counts a read that is allowed to lag by stale.
+func (v *verdict) exemptLag(stale time.Duration) {
+	if stale > 0 {
+		v.exempt(fmt.Sprint("default reads, which may lag by ", stale))
 	}
 }
 
@@ -89,11 +70,11 @@ func checkLinearizable(
 		case op.linearizable:
 			fresh++
 		case !op.write:
+			v.exemptLag(stale)
 			o.Call = max(0, o.Call-int64(stale))
 		}
 		users[op.user] = append(users[op.user], o)
 	}
-	v.checkLiveness(ops)
 	v.Note = fmt.Sprintf("%d of them linearizable reads", fresh)
 	undecided := 0
 	for user, operations := range users {
@@ -107,6 +88,7 @@ func checkLinearizable(
 				user, len(operations), stale)
 		case porcupine.Unknown:
 			undecided++
+			v.exempt("users whose history could not be decided")
 		}
 	}
 	if undecided > 0 {

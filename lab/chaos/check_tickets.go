@@ -47,6 +47,9 @@ func (b *ticketHistory) checkParty(t *wire.Ticket, members []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.party.Examined++
+	if t == nil {
+		b.party.exempt("tickets that had ended before they were read")
+	}
 	if t != nil && !slices.Equal(t.Users, members) {
 		b.party.fail("ticket %d has the users %v, but its party %s has %v", t.Id, t.Users, t.Party, members)
 	}
@@ -58,6 +61,7 @@ func (b *ticketHistory) checkRequest(party, rival *wire.Ticket) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if party == nil || rival == nil {
+		b.request.exempt("tickets that had ended before they were read")
 		return
 	}
 	b.request.Examined++
@@ -89,12 +93,13 @@ func (b *ticketHistory) verdicts(faults []faultSpan) []verdict {
 	playing := verdict{Checker: "no match while playing", Of: "games"}
 	gone := verdict{Checker: "no match while gone", Of: "disconnects and sign-outs"}
 	for _, a := range b.absences {
-		if slices.ContainsFunc(faults, a.excusedBy) {
-			continue
-		}
 		v := &gone
 		if a.cause == causePlaying {
 			v = &playing
+		}
+		if slices.ContainsFunc(faults, a.excusedBy) {
+			v.exempt("absences that a fault can have kept from the queue")
+			continue
 		}
 		v.Examined++
 		if a.room != "" {

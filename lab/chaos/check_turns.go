@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"sync"
@@ -191,9 +192,13 @@ func (g *gameRecord) checkTimeouts(v *verdict, faults []faultSpan, start time.Ti
 			}
 		}
 		if skewed {
+			v.exempt("timeouts that cannot be timed, because a server's clock was wrong")
 			continue
 		}
 		v.Examined++
+		if had < at-from {
+			v.exempt(fmt.Sprintf("turns that may lose %v to a total outage", outageSlack))
+		}
 		if had < turnTime-time.Millisecond {
 			v.fail("%s: seat %d timed out in turn %d at %v, after only %v", g.room, e.Move.Seat, e.Move.Turn, at, had)
 		}

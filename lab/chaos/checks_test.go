@@ -160,9 +160,7 @@ func TestLinearizable(t *testing.T) {
 		"unknown, seen":   {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4), op(false, "a", 30, 40)}, 0, ""},
 		"unknown, unseen": {[]statusOp{op(true, "a", 0, 1, true), op(false, "", 3, 4)}, 0, ""},
 		"unknown, early":  {[]statusOp{op(false, "a", 0, 1), op(true, "a", 3, 4, true)}, 0, "not linearizable"},
-		"no answers later": {[]statusOp{op(true, "a", 0, 1), op(false, "a", 2, 3), op(true, "b", 20000, 20003, true)},
-			0, "was answered after"},
-		"empty": {nil, 0, "nothing was examined"},
+		"empty":           {nil, 0, "nothing was examined"},
 	} {
 		red(t, name, checkLinearizable(c.ops, c.stale, nil), c.want)
 	}
@@ -261,48 +259,44 @@ func TestPresenceChecks(t *testing.T) {
 }
 
 func TestFalseOffline(t *testing.T) {
-	spans := []nodeSpan{{"u", "e1", 10 * time.Second, 60 * time.Second}}
-	offline := func(at time.Duration, stale bool) []observedView {
-		return []observedView{{watcher: "w", user: "u", at: at, state: "offline", stale: stale}}
+	const s = time.Second
+	const wrong = "the user stayed"
+	stays := []nodeSpan{{"u", "e1", 10 * s, 60 * s}}
+	offline := func(at time.Duration) observedView {
+		return observedView{user: "u", via: "e2", at: at, state: "offline"}
 	}
-	paused := []nodeSpan{{node: "e1", from: 20 * time.Second, to: 25 * time.Second}}
-	red(t, "before", checkFalseOffline("", offline(9*time.Second, false), spans, nil, 0), "")
-	red(t, "just connected", checkFalseOffline("", offline(11*time.Second, false), spans, nil, 0), "")
-	red(t, "stale", checkFalseOffline("", offline(30*time.Second, true), spans, nil, 0), "")
-	red(t, "connected", checkFalseOffline("", offline(30*time.Second, false), spans, nil, 0), "the user was connected")
-	red(t, "its edge stood still", checkFalseOffline("", offline(30*time.Second, false), spans, paused, 10*time.Second),
-		"")
-	red(t, "long after", checkFalseOffline("", offline(40*time.Second, false), spans, paused, 10*time.Second),
-		"the user was connected")
-	over := func(node string, at time.Duration) []observedView {
-		return []observedView{{watcher: "w", user: "u", via: node, at: at, state: "offline"}}
+	online := func(at time.Duration) observedView { return observedView{user: "u", at: at, state: "online"} }
+	stale := observedView{user: "u", at: 30 * s, state: "offline", stale: true}
+	frozen := func(node string, from time.Duration) []nodeSpan {
+		return isolationSpans([]faultSpan{{Fault: pauseEdge, Nodes: []string{node}, From: from, To: 30 * s}})
 	}
-	still := []nodeSpan{{node: "e2", from: 20 * time.Second, to: 25 * time.Second}}
-	red(t, "over an edge that stood still", checkFalseOffline("", over("e2", 26*time.Second), spans, still, 0), "")
-	red(t, "long after that", checkFalseOffline("", over("e2", 31*time.Second), spans, still, 0),
-		"the user was connected")
-	red(t, "over an edge that did not", checkFalseOffline("", over("e3", 26*time.Second), spans, still, 0),
-		"the user was connected")
-	red(t, "another edge", checkFalseOffline("", offline(22*time.Second, false), spans,
-		[]nodeSpan{{node: "e2", to: time.Hour}}, 0), "the user was connected")
-	online := func(at time.Duration) observedView {
-		return observedView{watcher: "w", user: "u", at: at, state: "online"}
+	type views = []observedView
+	for name, test := range map[string]struct {
+		views  views
+		faults []nodeSpan
+		want   string
+		exempt int
+	}{
+		"before the stay":          {views{offline(9 * s)}, nil, "", 0},
+		"just arrived":             {views{offline(11 * s)}, nil, "", 1},
+		"during the stay":          {views{offline(30 * s)}, nil, wrong, 0},
+		"just before leaving":      {views{offline(59 * s)}, nil, wrong, 0},
+		"stale since before":       {views{stale}, nil, "", 1},
+		"stale after online":       {views{online(11 * s), stale}, nil, wrong, 0},
+		"the user's node froze":    {views{offline(30 * s)}, frozen("e1", 20*s), wrong, 0},
+		"the watcher's node froze": {views{offline(30 * s)}, frozen("e2", 20*s), wrong, 0},
+		"delayed":                  {views{offline(13 * s), online(14 * s)}, nil, "", 1},
+		"corrected late":           {views{offline(13 * s), online(16 * s)}, nil, wrong, 0},
+		"a blink in a fault":       {views{offline(30 * s), online(31 * s)}, frozen("e2", 20*s), wrong, 0},
+		"delayed by a fault":       {views{offline(30 * s), online(31 * s)}, frozen("e2", 5*s), "", 1},
+		"empty":                    {nil, nil, "nothing was examined", 0},
+	} {
+		v := checkFalseOffline("", test.views, stays, test.faults)
+		red(t, name, v, test.want)
+		if len(v.Exempt) != test.exempt {
+			t.Errorf("%s: exempt: %v", name, v.Exempt)
+		}
 	}
-	red(t, "held up", checkFalseOffline("", append(offline(13*time.Second, false), online(14*time.Second)), spans, nil,
-		0), "")
-	red(t, "for long", checkFalseOffline("", append(offline(13*time.Second, false), online(16*time.Second)), spans, nil,
-		0), "the user was connected")
-	red(t, "a blink", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)), spans, nil,
-		0), "the user was connected")
-	red(t, "a blink in a fault", checkFalseOffline("", append(offline(30*time.Second, false), online(31*time.Second)),
-		spans, []nodeSpan{{"", "c1", 20 * time.Second, 30 * time.Second}}, 0), "")
-	for f, want := range map[fault]string{rolling: "the user was connected", killEdge: "the user was connected",
-		pauseEdge: ""} {
-		still := isolationSpans([]faultSpan{{Fault: f, Nodes: []string{"e1"}, From: 20 * time.Second,
-			To: 25 * time.Second}})
-		red(t, string(f), checkFalseOffline("", offline(30*time.Second, false), spans, still, 10*time.Second), want)
-	}
-	red(t, "empty", checkFalseOffline("", nil, spans, nil, 0), "nothing was examined")
 }
 
 func TestAvailable(t *testing.T) {

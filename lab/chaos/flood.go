@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
@@ -100,11 +101,14 @@ type flooder struct {
 }
 
 func (c *flooder) stayConnected(ctx context.Context) {
+	var lost time.Duration // each span continues the previous one, because a lost connection does not end the stay
 	for attempt := 1; ctx.Err() == nil; attempt++ {
 		span := nodeSpan{user: c.user}
 		err := c.runSocket(ctx, attempt, &span)
 		if span.from > 0 {
+			span.from = cmp.Or(lost, span.from)
 			span.to = c.l.now()
+			lost = span.to
 			c.l.withLock(func() { c.l.spans = append(c.l.spans, span) })
 			if ctx.Err() == nil {
 				c.l.recordLostConnection(c.user, err)

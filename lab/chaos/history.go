@@ -69,8 +69,8 @@ type observedView struct {
 	stale         bool
 }
 
-// nodeSpan is a period during which a user's only client was connected to a node. Without a user, it is a period during
-// which the node had a fault.
+// nodeSpan is a period of a user, such as a stay, and the node that they were first connected to. Without a user, it is
+// a period during which the node had a fault.
 type nodeSpan struct {
 	user, node string
 	from, to   time.Duration

@@ -4,33 +4,23 @@ package chaos
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"muster/actors/presence"
 )
 
 const (
-	maxAbsentees   = 10              // users who do not reconnect after their edge node is killed
-	edgeDetection  = 5 * time.Second // time for the cluster to detect a dead edge node
-	metricsRetries = 10              // retries of a failed metrics request, one second apart
+	maxAbsentees   = 10 // users who do not reconnect after their edge node is killed
+	metricsRetries = 10 // retries of a failed metrics request, one second apart
 )
 
-// offlineBounds returns when a user who does not reconnect must appear offline after their edge node is killed.
-func (c *campaign) offlineBounds() offlineWindow {
-	cfg := presence.DefaultConfig()
-	// After a freeze, a server catches up by running its clock 1 % faster.
-	earliest := cfg.GraceNodeLost - cfg.GraceNodeLost/100
-	guard := !slices.Contains(c.opt.Serve, "--storm-guard=false")
-	clients := len(c.people) + c.persistentRooms()*chatRoomSize + c.venueCount()*venuePlayers
-	if guard && uint64(clients/len(c.top.frontends())) >= cfg.StormFloor {
-		return offlineWindow{earliest: earliest, latest: edgeDetection + cfg.StormGrace + cfg.StormRelease}
-	}
-	return offlineWindow{earliest: earliest, latest: edgeDetection + cfg.GraceNodeLost}
+// earliestOffline returns how long the users of a killed edge node must stay online.
+func earliestOffline() time.Duration {
+	grace := presence.DefaultConfig().GraceNodeLost
+	return grace - grace/100 // after a freeze, a server catches up by running its clock 1 % faster
 }
 
-// killEdge kills an edge node and keeps some of its users from reconnecting until they must have appeared offline. A
-// failover in the meantime, which can happen on an overloaded machine, restarts their grace period.
+// killEdge kills an edge node and keeps some of its users from reconnecting until they must have appeared offline.
 func (c *campaign) killEdge(ctx context.Context, n *node, hold time.Duration) error {
 	var away []*person
 	for _, p := range c.people {
@@ -40,16 +30,13 @@ func (c *campaign) killEdge(ctx context.Context, n *node, hold time.Duration) er
 	}
 	from := c.now()
 	n.kill()
-	sleep(ctx, min(hold, edgeDetection))
-	failed := c.countFailovers(ctx, n) // includes those that the kill caused, if the node was also a core node
-	sleep(ctx, from+hold-c.now())
+	sleep(ctx, hold)
 	err := c.restart([]*node{n})
-	due := from + c.offline.latest
-	for c.now() < due+spanMargin && sleep(ctx, time.Second) {
-		if now := c.countFailovers(ctx, n); now > failed {
-			failed, due = now, c.now()+c.offline.latest
-		}
+	due := from + departureLimit
+	if len(c.top.frontends()) == 1 { // the service returns only now
+		due = c.now() + departureLimit
 	}
+	sleep(ctx, due-c.now())
 	for _, p := range away {
 		c.withLock(func() { c.absences = append(c.absences, absence{user: p.name, from: from, due: due}) })
 		p.keptOffline.Store(false)
@@ -57,11 +44,11 @@ func (c *campaign) killEdge(ctx context.Context, n *node, hold time.Duration) er
 	return err
 }
 
-// countFailovers sums the failover counters of all core nodes except the given one, which may be nil. A failover is a
-// leader change because the previous leader died or was unreachable.
-func (c *campaign) countFailovers(ctx context.Context, except *node) (sum float64) {
+// countFailovers sums the failover counters of all core nodes. A failover is a leader change because the previous
+// leader died or was unreachable.
+func (c *campaign) countFailovers(ctx context.Context) (sum float64) {
 	for name := range c.joined {
-		if n := c.nodes[name]; n != except && n.isCore() {
+		if n := c.nodes[name]; n.isCore() {
 			m, err := c.fetchMetrics(ctx, n.nodeSpec)
 			for tries := 0; err != nil && tries < metricsRetries && sleep(ctx, time.Second); tries++ {
 				m, err = c.fetchMetrics(ctx, n.nodeSpec)

@@ -80,7 +80,7 @@ func (c *campaign) startLobbies(work, ctx context.Context) (check func() []verdi
 		cancel()
 		polling.Wait()
 		linear := checkLinearSeats(g.b.ops, lobbySeats, staleReads, c.diagramSaver("lobby"))
-		return slices.Concat(g.b.verdicts(c.faults, c.top.frontends()), []verdict{linear}, g.tickets.verdicts(c.faults))
+		return slices.Concat(g.b.verdicts(c.faults), []verdict{linear}, g.tickets.verdicts(c.faults))
 	}
 }
 

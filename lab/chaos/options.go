@@ -34,7 +34,7 @@ type Options struct {
 	Proxy     string        // path of the nginx.conf, haproxy.cfg or Caddyfile that clients connect through
 	Clients   string        // in a drill, the command that runs the users' clients; "" means the Go SDK
 	Victim    string        // in a drill, the node that fails; "" lets the seed choose
-	Slack     time.Duration // in a drill, added to the time limits for service and for the operator
+	Slack     time.Duration // added to the time limits for service and for the operator
 	Out       io.Writer     // results
 	Progress  io.Writer     // progress and notes
 	Terminal  bool          // Progress is a terminal

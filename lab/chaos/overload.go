@@ -24,7 +24,7 @@ func (c *campaign) overload(ctx context.Context, victims []*node, hold time.Dura
 	if c.top.specs[0].role != single {
 		c.awaitStableLeaders(ctx)
 	}
-	before := c.countFailovers(ctx, nil)
+	before := c.countFailovers(ctx)
 	s := overloadSpan{from: c.now(), killed: len(victims) > 0}
 	c.flood.begin()
 	sleep(ctx, hold/3)
@@ -40,7 +40,7 @@ func (c *campaign) overload(ctx context.Context, victims []*node, hold time.Dura
 	}
 	s.calm = c.now() + overloadRecover
 	sleep(ctx, overloadRecover+overloadObserve)
-	s.failovers = int(c.countFailovers(ctx, nil) - before)
+	s.failovers = int(c.countFailovers(ctx) - before)
 	c.withLock(func() { c.overloads = append(c.overloads, s) })
 	return err
 }

@@ -3,6 +3,7 @@
 package chaos
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,8 +36,10 @@ type person struct {
 	acting      sync.Mutex
 	keptOffline atomic.Bool // makes every dial fail
 
-	mu   sync.Mutex
-	span *nodeSpan // the current connection; nil while disconnected
+	mu           sync.Mutex
+	node         string        // of the current connection; "" while disconnected
+	span         *nodeSpan     // the current stay, which outlasts lost connections; nil if there is none
+	waitingSince time.Duration // when the client began to connect; 0 if it does not
 }
 
 // newPeople creates o.Sessions users, each of whom watches o.Watches random others.
@@ -108,12 +111,14 @@ func (p *person) keepOffline(server string) bool {
 		return false
 	}
 	p.keptOffline.Store(true)
+	p.endSpan()
 	return true
 }
 
 // connect connects a new client, retrying until ctx ends.
 func (p *person) connect(ctx context.Context) {
 	visit := p.nextVisit()
+	p.beginWait()
 	onConnection := func(c sdk.Connection) {
 		p.visitMu.Lock()
 		defer p.visitMu.Unlock()
@@ -150,13 +155,37 @@ func (p *person) recordConnection(c sdk.Connection) {
 		p.l.delays.forgetUser(p.name) // their status cannot reach watchers until they reconnect
 	}
 	if c.Up {
-		p.endSpan()
-		p.mu.Lock()
-		p.span = &nodeSpan{user: p.name, node: c.Session.Node, from: p.l.now()}
-		p.mu.Unlock()
+		p.recordConnect(c.Session.Node)
 	} else if p.server() != "none" {
 		p.l.recordLostConnection(p.name, c.Err)
-		p.endSpan()
+		p.beginWait()
+	}
+}
+
+// beginWait records that the person has no connection and wants one.
+func (p *person) beginWait() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.node = ""
+	p.waitingSince = p.l.now()
+}
+
+func (p *person) recordConnect(node string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.endWait()
+	p.node = node
+	if p.span == nil {
+		p.span = &nodeSpan{user: p.name, node: node, from: p.l.now()}
+	}
+}
+
+// endWait records the current wait for a connection, if any. The caller must hold p.mu.
+func (p *person) endWait() {
+	if p.waitingSince > 0 {
+		wait := nodeSpan{user: p.name, from: p.waitingSince, to: p.l.now()}
+		p.l.withLock(func() { p.l.connects = append(p.l.connects, wait) })
+		p.waitingSince = 0
 	}
 }
 
@@ -164,15 +193,15 @@ func (p *person) recordConnection(c sdk.Connection) {
 func (p *person) server() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.span == nil {
-		return "none"
-	}
-	return p.span.node
+	return cmp.Or(p.node, "none")
 }
 
+// endSpan records that the person really leaves.
 func (p *person) endSpan() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.endWait()
+	p.node = ""
 	if p.span != nil {
 		p.span.to = p.l.now()
 		p.l.withLock(func() { p.l.spans = append(p.l.spans, *p.span) })

@@ -19,7 +19,7 @@ func (c *campaign) syncFile(name string) string { return filepath.Join(c.dir, na
 // result, and a single slow node must hand over all of its leaderships.
 func (c *campaign) slowDownDisks(ctx context.Context, i injection) error {
 	c.awaitStableLeaders(ctx)
-	before := c.countFailovers(ctx, nil)
+	before := c.countFailovers(ctx)
 	for _, name := range i.nodes {
 		if err := os.WriteFile(c.syncFile(name), []byte(slowSync), 0o600); err != nil {
 			return err
@@ -27,7 +27,7 @@ func (c *campaign) slowDownDisks(ctx context.Context, i injection) error {
 		defer os.Remove(c.syncFile(name))
 	}
 	sleep(ctx, i.hold)
-	if n := c.countFailovers(ctx, nil) - before; n > 0 {
+	if n := c.countFailovers(ctx) - before; n > 0 {
 		c.failf("%.0f shards lost their leader because of slow disks", n)
 	}
 	if i.fault != slowDisk {

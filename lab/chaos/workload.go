@@ -42,7 +42,8 @@ type history struct {
 	outboxReads []outboxRead
 	views       []observedView
 	roomViews   []observedView // occupants entering and leaving rooms
-	spans       []nodeSpan
+	spans       []nodeSpan     // stays: from a client's first connect until its user really leaves
+	connects    []nodeSpan     // how long users waited to connect or reconnect
 	probes      []probe
 	samples     []sample
 	faults      []faultSpan
