@@ -42,14 +42,17 @@ type Outcome struct {
 	Operator time.Duration `json:"operator"`        // until all healthy core nodes had shown the node
 	Cause    string        `json:"cause,omitempty"` // that they showed
 	Gone     time.Duration `json:"gone"`            // from the service's return until the last departure was shown
+
+	Stall time.Duration `json:"stall"` // the longest time that this process waited for a processor
 }
 
 func (o *Outcome) String() string {
 	return fmt.Sprintf("%s users=%d | offline=%d leave=%d seat=%d owner=%d ticket=%d game=%d quarantine=%d | "+
-		"sender=%s newcomer=%s normal=%s moved=%s operator=%s gone=%s | reconnects=%d",
+		"sender=%s newcomer=%s normal=%s moved=%s operator=%s gone=%s | reconnects=%d stall=%s",
 		strings.Join(o.Nodes, ","), o.Users, o.FalseOffline, o.FalseLeaves, o.LostSeats, o.ChangedOwners,
 		o.LostTickets, o.LostGames, o.Quarantines, seconds(o.Sender), seconds(o.Newcomer), seconds(o.Normal),
-		seconds(o.Moved), strings.TrimSuffix(seconds(o.Operator)+"/"+o.Cause, "/"), seconds(o.Gone), o.Reconnects)
+		seconds(o.Moved), strings.TrimSuffix(seconds(o.Operator)+"/"+o.Cause, "/"), seconds(o.Gone), o.Reconnects,
+		seconds(o.Stall))
 }
 
 func seconds(d time.Duration) string {
@@ -188,7 +191,7 @@ func (h *drillHistory) awaitsDepartures(f faultSpan) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	shown := slices.ContainsFunc(h.departures(), func(s sighting) bool { return s.present })
-	return shown && h.now() < h.serviceReturn(f)+2*departureLimit
+	return shown && h.now() < h.serviceReturn(f)+departureLimit+normalLimit
 }
 
 // checkDepartures requires that users who have left are offline and out of their rooms in time, and stay so.

@@ -4,6 +4,7 @@ package chaos
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -26,6 +27,7 @@ type drill struct {
 	connect   func(ctx context.Context, user string) (app, error)
 	roomsOnly bool // the apps have no messages, lobbies or tickets
 	groups    []*group
+	stall     time.Duration
 }
 
 // runDrill starts the backend, the cluster, the proxy and the clients' process, and runs the drill on them.
@@ -100,6 +102,8 @@ func (d *drill) execute(ctx context.Context) error {
 	quarantines := verdict{Checker: "false quarantine", Of: "readings"}
 	d.checkNoQuarantines(ctx, &quarantines)
 	span, err := d.observeFault(ctx)
+	d.faults = []faultSpan{span}
+	err = errors.Join(err, ctx.Err(), os.WriteFile(filepath.Join(d.dir, "timeline.txt"), d.seen.timeline(span), 0o644))
 	if err != nil {
 		return err
 	}
@@ -112,12 +116,20 @@ func (d *drill) execute(ctx context.Context) error {
 		return err
 	}
 	d.sampleProcesses(ctx)
-	d.faults = []faultSpan{span}
 	d.outcome, d.verdicts = d.seen.judge(drillFacts{
 		fault: span, before: before, after: after, quarantines: quarantines, slack: d.opt.Slack,
 	})
 	d.verdicts = append(d.verdicts, served)
-	return os.WriteFile(filepath.Join(d.dir, "timeline.txt"), d.seen.timeline(span), 0o644)
+	d.outcome.Stall = d.stall
+	return nil
+}
+
+// measureStall measures how late this process's timers fire, until ctx ends. It excuses nothing, but shows when the
+// machine was too busy for the other times to mean much.
+func (d *drill) measureStall(ctx context.Context) {
+	for began := time.Now(); sleep(ctx, pollInterval); began = time.Now() {
+		d.stall = max(d.stall, time.Since(began)-pollInterval)
+	}
 }
 
 // observeFault keeps the users and the operator active from before the fault until its consequences are over.
@@ -127,6 +139,7 @@ func (d *drill) observeFault(ctx context.Context) (faultSpan, error) {
 	work, stop := context.WithCancel(ctx)
 	defer stop()
 	var active sync.WaitGroup
+	active.Go(func() { d.measureStall(work) })
 	active.Go(func() { d.runVisitors(work, requests) })
 	for _, name := range d.top.cores() {
 		active.Go(func() { d.pollCluster(work, name) })
