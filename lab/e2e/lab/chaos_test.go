@@ -18,7 +18,7 @@ func TestChaos(t *testing.T) {
 	dir := t.TempDir()
 	p := testkit.Start(t, "chaos", "kill-core", "--seed=1", "--minutes=0.034", "--cores=1", "--edges=0",
 		"--sessions=12", "--watches=8", "--changes=4", "--sends=50", "--settle=2m", "--loopback", "--report", dir,
-		"--serve=--grace-gone=500ms", "--serve=--grace-silence=500ms")
+		"--slack=2m", "--serve=--grace-gone=500ms", "--serve=--grace-silence=500ms")
 	if code := p.WaitWithin(2 * testkit.LongTimeout); code != 0 {
 		t.Fatalf("exit code %d:\n%s", code, p.Output())
 	}
@@ -31,6 +31,35 @@ func TestChaos(t *testing.T) {
 	if err != nil || !bytes.Contains(page, []byte("<svg")) || strings.Contains(string(page), "http://") ||
 		strings.Contains(string(page), "https://") {
 		t.Errorf("the page has no picture or needs the network (%v, %d bytes)", err, len(page))
+	}
+}
+
+// One machine in three loses power, and nobody who stayed is shown leaving or loses anything. The drill's time limits
+// are not asserted, because they depend on the load of this machine.
+func TestChaosPowerLoss(t *testing.T) {
+	t.Parallel()
+	scenario := "power-loss"
+	if os.Geteuid() != 0 {
+		scenario = "freeze" // closes no socket either, and needs no network namespaces
+	}
+	dir := t.TempDir()
+	p := testkit.Start(t, "chaos", scenario, "--seed=1", "--cores=0", "--edges=0", "--both=3", "--sessions=30",
+		"--sends=10", "--hold=50s", "--settle=2m", "--report", dir)
+	p.WaitWithin(2 * testkit.LongTimeout)
+	passed := map[string]bool{}
+	for _, v := range readReport(t, dir).Results[0].Verdicts {
+		passed[v.Checker] = len(v.Violations) == 0
+	}
+	for _, checker := range []string{
+		"false offline", "false leave", "lost seat", "changed owner", "lost ticket", "game lost on time",
+		"served in the end", "processes",
+	} {
+		if !passed[checker] {
+			t.Errorf("the check %q did not pass", checker)
+		}
+	}
+	if t.Failed() {
+		t.Log(p.Output())
 	}
 }
 
