@@ -14,8 +14,8 @@ import (
 
 const (
 	warmUp = 2 * time.Second
-	// lastLook is how long a drill continues after the last departure. Grace periods that wrongly still run end at about
-	// the same time as those of the users who left.
+	// lastLook is how long a drill continues after the last departure. Grace periods that wrongly still run end at
+	// about the same time as those of the users who left.
 	lastLook = 3 * time.Second
 )
 
@@ -70,7 +70,8 @@ func (c *campaign) runDrill(ctx context.Context) error {
 // serverFlags enables the features that the drill uses. It changes no timeout or limit.
 func (d *drill) serverFlags(name, backend string) []string {
 	flags := []string{
-		"--webhook", backend, "--webhook-secret", webhookSecret, "--webhook-allow-http", "--room-events", drillLobbyKind,
+		"--webhook", backend, "--webhook-secret", webhookSecret, "--webhook-allow-http",
+		"--room-events", drillLobbyKind,
 		"--pools", fmt.Sprintf("%[1]s:equal=key,%[1]s:client=key", drillPool), "--sync-file", d.syncFile(name),
 		"--room-defaults", drillPool + ":lobby.capacity=2",
 	}

@@ -34,8 +34,8 @@ const (
 	recipients     = 1024 // enough to reach every shard
 	visitEvery     = 500 * time.Millisecond
 	leaveAfter     = 12 * time.Second
-	// spareTurnTime is what a turn allows beyond the player's thinking. It is less than an idle client needs to notice a
-	// dead node, so a game survives only if its clock stops.
+	// spareTurnTime is what a turn allows beyond the player's thinking. It is less than an idle client needs to notice
+	// a dead node, so a game survives only if its clock stops.
 	spareTurnTime = 14 * time.Second
 )
 

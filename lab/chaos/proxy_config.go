@@ -34,8 +34,9 @@ http {
 	},
 	"Caddyfile": {
 		command: []string{"caddy", "run", "--adapter", "caddyfile", "--config", "$DIR/main"},
-		shipped: "chat.example {", local: "https://$ADDR {\nbind 127.0.0.1\ntls $DIR/chat.example.pem $DIR/chat.example.key",
-		main: "{\nadmin off\nauto_https off\n}\nimport $DIR/Caddyfile\n",
+		shipped: "chat.example {",
+		local:   "https://$ADDR {\nbind 127.0.0.1\ntls $DIR/chat.example.pem $DIR/chat.example.key",
+		main:    "{\nadmin off\nauto_https off\n}\nimport $DIR/Caddyfile\n",
 	},
 }
 

@@ -105,7 +105,7 @@ function musterApp({ user, target: url, token }) {
  * @param {string} user
  */
 function pusherAuthorization(user) {
-  /** @typedef {(to: {socketId: string, channelName: string}, done: (error: null, data: object) => void) => void} Auth */
+  /** @typedef {(to: {socketId: string, channelName: string}, done: (e: null, data: object) => void) => void} Auth */
   /** @param {string} text */
   const sign = (text) => `${pusherSecret}:${createHmac("sha256", pusherSecret).update(text).digest("hex")}`;
   const user_data = JSON.stringify({ id: user });
@@ -139,7 +139,9 @@ function pusherApp({ user, target }) {
         for (const other of users) report(user, "room", other, Boolean(channel.members.get(other)));
         entered(Object.keys(channel.members.members));
       };
-      for (const type of ["subscription_succeeded", "member_added", "member_removed"]) channel.bind(`pusher:${type}`, show);
+      for (const type of ["subscription_succeeded", "member_added", "member_removed"]) {
+        channel.bind(`pusher:${type}`, show);
+      }
       channel.bind("pusher:subscription_error", failed);
     }),
     close: () => pusher.disconnect(),
