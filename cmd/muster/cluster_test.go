@@ -128,3 +128,15 @@ func TestRates(t *testing.T) {
 		t.Error("longer than all bounds:", *p)
 	}
 }
+
+func TestClusterNamesSickNode(t *testing.T) {
+	var out strings.Builder
+	sick := &node.SickDoc{Cause: "flapping", Quarantined: true, RemainingMs: 19_800}
+	doc := node.ClusterDoc{Nodes: []node.NodeDoc{{Name: "n3", State: "active", Problem: "has failed", Sick: sick}}}
+	printCluster(&out, doc, false, time.Now())
+	for _, want := range []string{"active, sick", "n3 has failed (flapping); it is quarantined", "another 20s"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+}
