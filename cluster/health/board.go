@@ -13,6 +13,9 @@ const (
 	forgiveAfter = time.Minute // each such time without a verdict removes a strike
 )
 
+// MaxHold is the longest time by which a verdict outlasts its symptom.
+const MaxHold = firstHold << (maxStrikes - 2)
+
 // Board holds the verdicts, by node name. It has durations instead of times, so that it needs no common clock.
 type Board struct {
 	Term    uint64            `json:"term"` // of the meta group
@@ -38,7 +41,7 @@ type Record struct {
 
 	Sluggish bool `json:"sluggish,omitempty"` // its commits are slow, even if those of all nodes are
 
-	Warning Cause  `json:"warning,omitempty"` // APIPort or CutLink, on a node without a verdict
+	Warning Cause  `json:"warning,omitempty"` // a fault despite which the node serves
 	CutFrom string `json:"cut,omitempty"`     // the other end of the cut link
 }
 
@@ -147,11 +150,14 @@ func (b Board) warn(e *evidence) {
 	serving := slices.DeleteFunc(slices.Clone(e.nodes), func(s *subject) bool {
 		return b.Records[s.name].Cause != "" || b.Records[s.name].Leaving
 	})
+	serving = slices.DeleteFunc(serving, func(s *subject) bool {
+		r := b.Records[s.name]
+		r.Warning = e.closedPort(s)
+		b.Records[s.name] = r
+		return r.Warning != ""
+	})
 	for _, s := range serving {
 		r := b.Records[s.name]
-		if len(s.seen[API]) >= e.majority() && e.isSilent(s, API) {
-			r.Warning = APIPort
-		}
 		for _, other := range serving {
 			cut := slices.Contains(s.unreachedBy, other.name) && slices.Contains(other.unreachedBy, s.name)
 			if cut && other.name < s.name {

@@ -52,18 +52,23 @@ func (c Cause) disabling() bool {
 
 // silenceLimits is how much longer than usual a path may stay silent.
 var silenceLimits = [Paths]time.Duration{
-	Actor:  1800 * time.Millisecond,
-	Raft:   1800 * time.Millisecond,
-	Commit: 3 * time.Second,
-	Gossip: 3 * time.Second,
-	Client: 4 * time.Second, // TCP repeats a lost SYN after 1 s and 3 s
-	API:    4 * time.Second,
+	Actor:     1800 * time.Millisecond,
+	Raft:      1800 * time.Millisecond,
+	Commit:    3 * time.Second,
+	Gossip:    3 * time.Second,
+	Client:    4 * time.Second, // TCP repeats a lost SYN after 1 s and 3 s
+	API:       4 * time.Second,
+	ActorDial: 4 * time.Second,
+	RaftDial:  4 * time.Second,
 }
 
 const (
 	slowLimit     = 2500 * time.Millisecond // of waiting per window; reached if every answer takes about 100 ms
 	slowDiskLimit = 2 * time.Second         // reached if every commit takes about 80 ms
 	slowFactor    = 3                       // times the waiting that the other nodes cause
+
+	gossipLimit  = 1500 * time.Millisecond // of repeated absence: a node that can only send keeps rejoining
+	cutLinkAfter = 7 * time.Second         // by then, a blocked port has shown which end is at fault
 
 	busyCPU   = 0.2 // a busy node uses at least this many processors,
 	busyShare = 0.8 // and at least this share of what the others use
@@ -96,7 +101,7 @@ type subject struct {
 
 // add adds a witness's observation, unless it is about an earlier process.
 func (s *subject) add(witness string, o Observation) {
-	if max(o.Delays[Actor].Silent, o.Delays[Raft].Silent) > reconnectTime {
+	if max(o.Delays[Actor].Silent, o.Delays[Raft].Silent) > cutLinkAfter {
 		s.unreachedBy = append(s.unreachedBy, witness)
 	}
 	switch incarnation := o.Status.Incarnation; {
@@ -184,10 +189,24 @@ func (e *evidence) diagnose(s *subject) Cause {
 		return SlowDisk
 	case (e.isSlow(s, Actor, slowLimit) || e.isSlow(s, Raft, slowLimit)) && !e.isBusy(s):
 		return Slow
-	case e.isSilent(s, Gossip):
+	case e.isSilent(s, Gossip) || e.isSlow(s, Gossip, gossipLimit+actor.Total):
 		return GossipPort
 	case e.isSilent(s, Client):
 		return ClientPort
+	}
+	return ""
+}
+
+// closedPort returns the port on which a serving node has stopped accepting connections, or "".
+func (e *evidence) closedPort(s *subject) Cause {
+	closed := func(path Path) bool { return len(s.seen[path]) >= e.majority() && e.isSilent(s, path) }
+	switch {
+	case closed(RaftDial):
+		return RaftPort
+	case closed(ActorDial):
+		return ActorPort
+	case closed(API):
+		return APIPort
 	}
 	return ""
 }
@@ -197,7 +216,7 @@ func (e *evidence) isSilent(s *subject, path Path) bool {
 	if len(s.seen[path]) < min(len(s.seen[Actor]), e.majority()) {
 		return false // too few witnesses have ever reached the port
 	}
-	others := e.others(s, path, s.Core || !path.Public()) // edge nodes may fail together, but most core nodes run
+	others := e.others(s, path, s.Core || !path.Dials()) // edge nodes may fail together, but most core nodes run
 	others = slices.DeleteFunc(others, (*subject).wasSick)
 	usual := median(others, func(other *subject) time.Duration { return other.longest[path] })
 	if !s.wasSick() || path == Commit { // a slow disk is not hung

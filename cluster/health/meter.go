@@ -10,17 +10,19 @@ type Path int
 
 // The paths.
 const (
-	Actor  Path = iota // it answers on the actor port
-	Raft               // its Raft loop answers on the Raft port
-	Commit             // it syncs its log; requested on the actor port, because a hung disk silences the Raft port
-	Gossip             // gossip lists it as alive
-	Client             // it accepts a connection on the client port
-	API                // it accepts a connection on the port of the HTTP API
-	Paths              // the number of paths
+	Actor     Path = iota // it answers on the actor port
+	Raft                  // its Raft loop answers on the Raft port
+	Commit                // it syncs its log; requested on the actor port, because a hung disk silences the Raft port
+	Gossip                // gossip lists it as alive
+	Client                // it accepts a connection on the client port
+	API                   // it accepts a connection on the port of the HTTP API
+	ActorDial             // likewise on the actor port, which Actor does not show if the node dialed or is relayed
+	RaftDial              // likewise on the Raft port
+	Paths                 // the number of paths
 )
 
-// Public reports whether the path is a port for others than peers, which a firewall may always keep peers from.
-func (p Path) Public() bool { return p == Client || p == API }
+// Dials reports whether each probe is a new connection. A firewall may always have refused those.
+func (p Path) Dials() bool { return p >= Client }
 
 const (
 	// The pause between the end of a probe and the next one is random, because a fixed one could stay in step with a

@@ -19,13 +19,12 @@ const (
 
 // Status is what a process reports about itself. It never makes a node sick.
 type Status struct {
-	Incarnation uint64  `json:"incarnation,omitempty"` // 0 if unknown
-	Clients     bool    `json:"clients,omitempty"`     // its role is to take clients
-	ClientAddr  string  `json:"client,omitempty"`      // "" if peers must not probe it
-	APIAddr     string  `json:"api,omitempty"`         // likewise
-	CPU         float64 `json:"cpu,omitempty"`         // the processors that it has used recently
-	Behind      bool    `json:"behind,omitempty"`      // writes arrive faster than its store can compact them
-	Yielding    bool    `json:"yielding,omitempty"`    // it cannot take over work, for a reason other than its verdict
+	Incarnation uint64        `json:"incarnation,omitempty"` // 0 if unknown
+	Clients     bool          `json:"clients,omitempty"`     // its role is to take clients
+	Addrs       [Paths]string `json:"addrs"`                 // where to dial it; "" if peers must not
+	CPU         float64       `json:"cpu,omitempty"`         // the processors that it has used recently
+	Behind      bool          `json:"behind,omitempty"`      // writes arrive faster than its store can compact them
+	Yielding    bool          `json:"yielding,omitempty"`    // it cannot take over work, whatever its verdict
 }
 
 // Peer identifies another node. Nodes are known by name, because an edge node gets a new ID with each start.
@@ -235,7 +234,7 @@ func (m *Monitor) observations(now time.Duration) map[string]Observation {
 		o.Delays = map[Path]Delay{}
 		for path := range Paths {
 			meter := &p.meters[path]
-			if meter.reached || (meter.waiting && !path.Public()) {
+			if meter.reached || (meter.waiting && !path.Dials()) {
 				o.Delays[path] = meter.delay(now)
 			}
 		}

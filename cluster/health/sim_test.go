@@ -28,6 +28,8 @@ func stutter(n *node, since time.Duration)  { n.diskStalled = since%(31*step) < 
 func throttle(n *node, since time.Duration) { n.paused = since%(12*step) < 11*step }
 func block(path Path) fault                 { return func(n *node, _ time.Duration) { n.blocked[path] = true } }
 
+func keepRejoining(n *node, since time.Duration) { n.blocked[Gossip] = since%(4*second) < 50*step }
+
 // starve is throttle with a gap that is long enough to count as an outage.
 func starve(n *node, since time.Duration) {
 	throttle(n, since)
@@ -58,6 +60,8 @@ var scenarios = []struct {
 	{"hot room", (*world).hotRoom},
 	{"one link cut", (*world).cutLink},
 	{"API port", (*world).blockAPI},
+	{"Raft port, inbound only", (*world).blockInbound},
+	{"gossip port, inbound only", sickens(anyNode, keepRejoining, GossipPort)},
 	{"all split", (*world).splitAll},
 	{"graceful restarts", (*world).restartGracefully},
 	{"one crash", (*world).crashOnce},
@@ -162,11 +166,19 @@ func (w *world) blockAPI() {
 	w.checkWarning(APIPort, n)
 }
 
+// blockInbound cuts only the link that a peer had dialed.
+func (w *world) blockInbound() {
+	n := w.pick(isCore)
+	n.blocked[RaftDial] = true
+	n.cutFrom = w.pick(func(other *node) bool { return other != n && other.Core })
+	w.checkWarning(RaftPort, n)
+}
+
 // checkWarning requires that all nodes keep serving, and that exactly one of the suspects is shown with the cause.
 func (w *world) checkWarning(cause Cause, suspects ...*node) {
 	w.runInnocent(9 * second)
-	shown := slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return w.shown(n).Shown() != cause })
-	if len(shown) != 1 || !slices.Contains(suspects, shown[0]) {
+	shown := slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return w.shown(n).Shown() == "" })
+	if len(shown) != 1 || !slices.Contains(suspects, shown[0]) || w.shown(shown[0]).Shown() != cause {
 		simtest.Fail("%d nodes are shown with %s, or an innocent one is", len(shown), cause)
 	}
 	w.runInnocent(15 * second)

@@ -121,8 +121,8 @@ func connected(from, to *node, path Path) bool {
 	if cut || from.isolated || to.isolated || to.off || to.blocked[path] {
 		return false
 	}
-	if path.Public() {
-		return path == API || to.status.Clients
+	if path.Dials() {
+		return path != Client || to.status.Clients
 	}
 	return !from.blocked[path]
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"muster/actors/link"
+	"muster/cluster/health"
 )
 
 // inject injects one fault, heals it, waits for the cluster to recover, and records the fault in the history.
@@ -282,12 +283,18 @@ func (c *campaign) fetchClusterState(ctx context.Context) (s clusterState, err e
 
 // awaitHealthy waits until every started server is ready and, in a cluster, every shard has a leader and its voters.
 func (c *campaign) awaitHealthy(ctx context.Context, limit time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for {
+	deadline := time.AfterFunc(limit, cancel)
+	defer deadline.Stop()
+	for extended := false; ; {
 		why := c.unhealthyReason(ctx)
 		if why == "" {
 			return nil
+		}
+		if !extended && strings.Contains(why, "quarantined") { // repeated faults keep a node out by design
+			deadline.Reset(limit + health.MaxHold)
+			extended = true
 		}
 		if !sleep(ctx, pollInterval) {
 			c.recordStuckStarts(ctx)

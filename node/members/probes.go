@@ -17,9 +17,9 @@ const (
 	probeMethod     = "probe"      // a health.Probe and its health.Answer, on both ports
 	diskProbeMethod = "probe-disk" // no request and no response
 
-	pathTimeout        = 10 * time.Second
-	publicProbeTimeout = 2 * time.Second
-	publicProbePause   = time.Second // in addition to the usual pause, because each probe is a new connection
+	pathTimeout = 10 * time.Second
+	dialTimeout = 2 * time.Second
+	dialPause   = time.Second // in addition to the usual pause, because each probe is a new connection
 )
 
 // target is a node that this core node probes.
@@ -32,13 +32,15 @@ func peerOf(m gossip.Member) health.Peer {
 	return health.Peer{Name: m.Name, Core: m.Role&gossip.Core != 0}
 }
 
-// SetPublicAddrs lets peers probe the addresses on which this node now serves clients and the HTTP API.
+// SetPublicAddrs lets peers probe this node's ports, now that it also serves clients and the HTTP API.
 func (n *Node) SetPublicAddrs(clients, api net.Addr) {
 	n.checker.mu.Lock()
 	defer n.checker.mu.Unlock()
-	n.checker.own.APIAddr = n.advertised(api)
+	n.checker.own.Addrs[health.API] = n.advertised(api)
+	n.checker.own.Addrs[health.ActorDial] = n.self.Actor
+	n.checker.own.Addrs[health.RaftDial] = n.self.Raft
 	if n.cfg.Edge {
-		n.checker.own.ClientAddr = n.advertised(clients)
+		n.checker.own.Addrs[health.Client] = n.advertised(clients)
 	}
 }
 
@@ -144,7 +146,7 @@ func (n *Node) startProbes(to gossip.Member) *target {
 	ctx, stop := context.WithCancel(n.ctx)
 	paths := []health.Path{health.Actor, health.Gossip, health.Client, health.API}
 	if peerOf(to).Core {
-		paths = append(paths, health.Raft, health.Commit)
+		paths = append(paths, health.Raft, health.Commit, health.ActorDial, health.RaftDial)
 	}
 	for _, path := range paths {
 		n.running.Go(func() { n.keepProbing(ctx, to, path) })
@@ -163,8 +165,8 @@ func (n *Node) keepProbing(ctx context.Context, to gossip.Member, path health.Pa
 			n.withMonitor(func(m *health.Monitor, now time.Duration) { m.End(now, to.Name, path) })
 		}
 		pause := health.MinPause + rand.N(health.MaxPause-health.MinPause)
-		if path.Public() {
-			pause += publicProbePause
+		if path.Dials() {
+			pause += dialPause
 		}
 		select {
 		case <-time.After(pause):
@@ -187,10 +189,8 @@ func (n *Node) probePath(ctx context.Context, to gossip.Member, status health.St
 		return err == nil || errors.Is(err, stream.ErrNoMethod)
 	case health.Gossip:
 		return n.gossip.Any(func(m gossip.Member) bool { return m.Node == to.Node })
-	case health.Client:
-		return acceptsConnections(ctx, status.ClientAddr)
 	default:
-		return acceptsConnections(ctx, status.APIAddr)
+		return acceptsConnections(ctx, status.Addrs[path])
 	}
 }
 
@@ -217,7 +217,7 @@ func acceptsConnections(ctx context.Context, addr string) bool {
 	if addr == "" {
 		return false
 	}
-	dialer := net.Dialer{Timeout: publicProbeTimeout}
+	dialer := net.Dialer{Timeout: dialTimeout}
 	conn, err := dialer.DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return false
