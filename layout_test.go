@@ -341,8 +341,9 @@ var rules = map[string]rule{
 	"lab/clusterdemo": {
 		module: []string{
 			"actors/link", "clients/go/backend", "clients/wire", "edge/auth", "edge/console", "edge/ui", "lab/loopback",
-			"node",
+			"node", "node/config",
 		},
+		thirdParty: []string{"golang.org/x/text"},
 	},
 	"lab/testkit": {
 		module: []string{

@@ -33,28 +33,42 @@ type sources map[string]string
 // loadConfig reads defaults, the YAML file, environ and the flags that were set; the later one that names a setting wins.
 // Every error is the user's.
 func loadConfig(flags *pflag.FlagSet, environ []string) (Config, sources, error) {
-	cfg, from, latest := Config{}, sources{}, map[string]typed{}
-	config.Fill(&cfg)
-	cfg.Exact = true
-	for _, s := range settings() {
-		from[s.Name] = "default"
-	}
-	inFile, err := fromFile(configPath(flags, environ))
+	given, err := readSources(flags, environ)
 	if err != nil {
 		return Config{}, nil, err
+	}
+	return parseSettings(given)
+}
+
+// readSources returns the text of each setting that is given, by name.
+func readSources(flags *pflag.FlagSet, environ []string) (map[string]typed, error) {
+	inFile, err := fromFile(configPath(flags, environ))
+	if err != nil {
+		return nil, err
 	}
 	inEnvironment, _, err := fromEnvironment(environ)
 	if err != nil {
-		return Config{}, nil, err
+		return nil, err
 	}
+	given := map[string]typed{}
 	for _, v := range slices.Concat(inFile, inEnvironment, fromFlags(flags)) {
-		latest[v.name], from[v.name] = v, v.source
+		given[v.name] = v
 	}
+	return given, nil
+}
+
+// parseSettings applies the given settings to the defaults.
+func parseSettings(given map[string]typed) (Config, sources, error) {
+	cfg, from := Config{}, sources{}
+	config.Fill(&cfg)
+	cfg.Exact = true
 	for _, s := range settings() {
-		v, set := latest[s.Name]
+		v, set := given[s.Name]
 		if !set {
+			from[s.Name] = "default"
 			continue
 		}
+		from[s.Name] = v.source
 		if err := s.read(v, s.In(&cfg)); err != nil {
 			text := strings.Join(v.texts, ", ")
 			if s.Secret {

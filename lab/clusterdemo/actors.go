@@ -13,7 +13,6 @@ import (
 	"muster/actors/link"
 	"muster/clients/go/backend"
 	"muster/edge/auth"
-	"muster/node"
 )
 
 // The first user is the visitor. The page runs a client for each of the others.
@@ -73,7 +72,8 @@ func createActors(ctx context.Context, nodes []*process, leaders []string) ([]ac
 
 func apiClient(p *process, timeout time.Duration) (*backend.Client, error) {
 	return backend.New(backend.Options{
-		URLs: []string{p.api}, Key: node.DevSecret, Timeout: timeout, HTTP: &http.Client{Transport: direct},
+		URLs: []string{"http://" + p.addresses[apiPort]}, Key: p.apiKey, Timeout: timeout,
+		HTTP: &http.Client{Transport: direct},
 	})
 }
 

@@ -1,22 +1,20 @@
 package clusterdemo
 
 import (
+	"cmp"
 	"context"
-	"io"
-	"log"
+	"fmt"
+	"math/rand/v2"
+	"net"
 	"net/http"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"sync"
 	"time"
-
-	"muster/clients/wire"
 )
 
 const (
 	checkInterval = 200 * time.Millisecond
-	checkTimeout  = time.Second // the page states it
+	checkTimeout  = time.Second
 )
 
 // health is the result of a node's latest health check.
@@ -29,17 +27,17 @@ const (
 )
 
 // direct never uses a proxy from the environment, and keeps no idle connection that a kill could break.
-var direct = &http.Transport{DisableKeepAlives: true}
+var direct = &http.Transport{DisableKeepAlives: true, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext}
 
 // upstream is a node as the balancer sees it. Its fields after process are guarded by balancer.mu.
 type upstream struct {
 	*process
-	health   health
-	requests map[*http.Request]context.CancelFunc // in flight, including sockets
+	health      health
+	connections [ports]int // requests in flight, including sockets
 }
 
-// balancer is a load balancer. It passes each request to the healthiest node with the fewest connections, and closes
-// the connections to a node that fails a health check by not responding.
+// balancer is a load balancer. It assigns each request to the healthiest node with the fewest connections. As in nginx,
+// HAProxy and Caddy, a node's health has no effect on its established connections: clients must notice a dead one.
 type balancer struct {
 	mu        sync.Mutex
 	upstreams []*upstream
@@ -48,8 +46,7 @@ type balancer struct {
 func newBalancer(nodes []*process) *balancer {
 	b := &balancer{}
 	for _, p := range nodes {
-		b.upstreams = append(b.upstreams,
-			&upstream{process: p, health: silent, requests: map[*http.Request]context.CancelFunc{}})
+		b.upstreams = append(b.upstreams, &upstream{process: p, health: silent})
 	}
 	return b
 }
@@ -60,7 +57,9 @@ func (b *balancer) checkHealth(ctx context.Context) {
 	for _, u := range b.upstreams {
 		checks.Go(func() {
 			for pause(ctx, checkInterval) {
-				b.setHealth(u, probe(ctx, u.clients))
+				if h := probe(ctx, u.addresses[clientPort]); ctx.Err() == nil {
+					b.setHealth(u, h)
+				}
 			}
 		})
 	}
@@ -84,12 +83,12 @@ func probe(ctx context.Context, address string) health {
 
 func (b *balancer) setHealth(u *upstream, h health) {
 	b.mu.Lock()
-	defer b.mu.Unlock()
+	changed := u.health != h
 	u.health = h
-	if h == silent {
-		for _, cancel := range u.requests {
-			cancel()
-		}
+	clients := u.connections[clientPort]
+	b.mu.Unlock()
+	if changed {
+		u.events.print(fmt.Sprintf("health check: %s is %s (client connections: %d)", u.name, h, clients))
 	}
 }
 
@@ -110,65 +109,46 @@ func (b *balancer) withHealth(results ...health) (nodes []*process) {
 	return nodes
 }
 
-// ServeHTTP tries one node after another until one responds. Only a GET is safe to repeat.
-func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	var tried []*upstream
-	for len(tried) == 0 || r.Method == http.MethodGet {
-		u, responded := b.forward(w, r, tried)
-		if responded {
-			return
-		}
-		if u == nil {
-			break
-		}
-		tried = append(tried, u)
-	}
-	writeError(w, http.StatusServiceUnavailable, wire.CodeNotReady, "no node has responded; try again")
-}
-
-// forward passes a request to the best node that has not been tried. It returns nil if there is none.
-func (b *balancer) forward(w http.ResponseWriter, r *http.Request, tried []*upstream) (u *upstream, responded bool) {
-	ctx, cancel := context.WithCancel(r.Context())
-	defer cancel()
-	if u = b.assign(r, cancel, tried); u == nil {
-		return nil, false
-	}
-	defer func() {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		delete(u.requests, r)
-	}()
-	proxy := httputil.ReverseProxy{
-		Transport: direct,
-		Rewrite: func(p *httputil.ProxyRequest) {
-			p.SetURL(&url.URL{Scheme: "http", Host: u.clients})
-			p.Out.Host = r.Host // nodes compare it with the page's origin
-		},
-		ModifyResponse: func(*http.Response) error {
-			responded = true
-			return nil
-		},
-		ErrorHandler: func(http.ResponseWriter, *http.Request, error) {},
-		ErrorLog:     log.New(io.Discard, "", 0), // broken connections are the point of the demo
-	}
-	proxy.ServeHTTP(w, r.WithContext(ctx))
-	return u, responded
-}
-
-func (b *balancer) assign(r *http.Request, cancel context.CancelFunc, tried []*upstream) (best *upstream) {
+// assign counts a connection to the best node that has not been tried. It returns nil if there is none.
+func (b *balancer) assign(to port, tried []*upstream) *upstream {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, wanted := range []health{ready, notReady} {
-		for _, u := range b.upstreams {
-			eligible := u.health == wanted && !slices.Contains(tried, u)
-			if eligible && (best == nil || len(u.requests) < len(best.requests)) {
-				best = u
+		for _, u := range b.byConnections(to) {
+			if u.health == wanted && !slices.Contains(tried, u) {
+				u.connections[to]++
+				return u
 			}
 		}
-		if best != nil {
-			best.requests[r] = cancel
-			break
+	}
+	return nil
+}
+
+// release undoes assign.
+func (b *balancer) release(u *upstream, to port) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	u.connections[to]--
+}
+
+// busiest returns the one among some nodes that has the most client connections.
+func (b *balancer) busiest(nodes []*process) *process {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, u := range slices.Backward(b.byConnections(clientPort)) {
+		if slices.Contains(nodes, u.process) {
+			return u.process
 		}
 	}
-	return best
+	return nil
+}
+
+// byConnections returns the nodes in ascending order of their connections, with ties in random order. b.mu is held.
+func (b *balancer) byConnections(to port) []*upstream {
+	var nodes []*upstream
+	for _, i := range rand.Perm(len(b.upstreams)) {
+		nodes = append(nodes, b.upstreams[i])
+	}
+	slices.SortStableFunc(nodes, func(u, v *upstream) int { return cmp.Compare(u.connections[to], v.connections[to]) })
+	return nodes
 }

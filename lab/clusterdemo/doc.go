@@ -1,13 +1,17 @@
 // Package clusterdemo is `muster demo-cluster`: three nodes in child processes, and a page that lets a visitor break
-// them while sample users chat.
+// them while sample users chat. With an [App] and a [Script], people test their own app in the same way.
 //
 // The parent process is not a node. It serves the page and its buttons, so they work whichever nodes are down, and
 // passes all other requests to the nodes as a load balancer would.
 //
+//	options.go              what the command passes in
 //	run.go                  starting and stopping everything
-//	process.go              one node's process, and what the buttons do to it
+//	process.go              one node's process, and the actions that break it
+//	script.go, play.go      parsing scripts and schedules, and running them
+//	events.go               the log of what has happened
 //	janitor.go              a process that cleans up, even after the parent was killed
-//	balancer.go             health checks, and the proxy to the nodes
+//	balancer.go             health checks, and choosing a node
+//	proxy.go                passing a request on, and retrying it
 //	actors.go               the sample users and rooms, and which node hosts them
 //	routes.go               the page and its routes
 //	signals_*.go            what depends on the operating system

@@ -18,11 +18,12 @@ type state string
 const (
 	running  state = "running"
 	frozen   state = "frozen"
+	silenced state = "silenced" // it has lost power: its process is stopped to keep the sockets open, and never resumes
 	stopping state = "stopping" // it starts again when it has exited
 	down     state = "down"
 )
 
-// An action is a button. It applies only in some states.
+// An action is a button, and a command of a script. It applies only in some states.
 type action struct {
 	name string
 	from []state
@@ -30,23 +31,50 @@ type action struct {
 }
 
 var actions = []action{
-	{"kill", []state{running, frozen, stopping}, (*process).kill},
+	{"kill", []state{running, frozen, silenced, stopping}, (*process).kill},
+	{"silence", []state{running}, func(p *process) error { return p.signal(freezeSignal, silenced) }},
 	{"freeze", []state{running}, func(p *process) error { return p.signal(freezeSignal, frozen) }},
 	{"thaw", []state{frozen}, func(p *process) error { return p.signal(thawSignal, running) }},
-	{"restart", []state{running, frozen, down}, (*process).restart},
+	{"restart", []state{running, frozen, silenced, down}, (*process).restart},
 }
 
 var errWrongState = errors.New("the action does not apply")
 
+func findAction(name string) (action, bool) {
+	for _, a := range actions {
+		if a.name == name {
+			return a, true
+		}
+	}
+	return action{}, false
+}
+
+// checkSupported returns an error if the action needs a signal that the operating system lacks.
+func (a action) checkSupported() error {
+	if platform.Windows && a.name != "kill" && a.name != "restart" {
+		return fmt.Errorf("%w on Windows; use kill or restart", errWrongState)
+	}
+	return nil
+}
+
+// port identifies one of a node's ports behind the balancer.
+type port int
+
+const (
+	clientPort port = iota
+	apiPort
+	ports // their number
+)
+
 // process is one node, across restarts.
 type process struct {
-	name    string
-	clients string // the address of the client port
-	api     string // the URL of the HTTP API
-	args    []string
-	logFile string
-	janitor *janitor
-	events  *eventLog
+	name      string
+	addresses [ports]string
+	apiKey    string
+	args      []string
+	logFile   string
+	janitor   *janitor
+	events    *eventLog
 
 	mu     sync.Mutex
 	state  state
@@ -76,6 +104,9 @@ func (p *process) start() error {
 
 // apply performs an action and logs it as an event.
 func (p *process) apply(a action) error {
+	if err := a.checkSupported(); err != nil {
+		return err
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed || !slices.Contains(a.from, p.state) {
@@ -114,7 +145,7 @@ func (p *process) spawn() error {
 	return nil
 }
 
-// handleExit completes a restart, or logs an exit that no button has caused.
+// handleExit completes a restart, or logs an exit that no action has caused.
 func (p *process) handleExit(cmd *exec.Cmd) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -136,9 +167,6 @@ func (p *process) handleExit(cmd *exec.Cmd) {
 }
 
 func (p *process) signal(sig os.Signal, next state) error {
-	if platform.Windows {
-		return fmt.Errorf("%w on this operating system", errWrongState)
-	}
 	if err := p.child.Signal(sig); err != nil {
 		return err
 	}
@@ -155,7 +183,7 @@ func (p *process) kill() error {
 	return nil
 }
 
-// restart lets a running node hand over its shards and clients first. A frozen node cannot, so it is killed.
+// restart lets a running node hand over its shards and clients first. Any other node cannot, so it is killed.
 func (p *process) restart() error {
 	if p.state == running && !platform.Windows {
 		return p.signal(stopSignal, stopping)
@@ -186,35 +214,4 @@ func (p *process) lastLogLine() string {
 	log, _ := os.ReadFile(p.logFile) // without a log there is nothing to add to the error
 	text := strings.TrimSpace(string(log))
 	return strings.TrimPrefix(text[strings.LastIndexByte(text, '\n')+1:], "muster: ")
-}
-
-// event is something that happened to a node's process.
-type event struct {
-	Seq    int    `json:"seq"`
-	Node   string `json:"node"`
-	What   string `json:"what"` // the name of an action, or "exit"
-	Detail string `json:"detail,omitempty"`
-}
-
-const keptEvents = 20
-
-// eventLog holds the latest events, so that every open page learns of them.
-type eventLog struct {
-	mu     sync.Mutex
-	seq    int
-	latest []event
-}
-
-func (l *eventLog) add(e event) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.seq++
-	e.Seq = l.seq
-	l.latest = append(l.latest[max(0, len(l.latest)+1-keptEvents):], e)
-}
-
-func (l *eventLog) list() []event {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return append([]event{}, l.latest...)
 }

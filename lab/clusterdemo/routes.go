@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"muster/actors/link"
@@ -42,10 +43,12 @@ func (d *demo) routes() http.Handler {
 	mux.Handle(pagePath, protect(own))
 	mux.Handle(pagePath+"/", protect(own))
 	mux.Handle("GET "+ui.Path, ui.Handler())
-	mux.Handle("/", d.balancer)
+	mux.Handle("/", d.balancer.proxy(clientPort))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// Nodes that require the user's keys may be reached under any name, as from an Android emulator.
+		authenticated := d.app != nil && !d.app.Dev && !strings.HasPrefix(r.URL.Path, pagePath)
 		switch host := (&url.URL{Host: r.Host}).Hostname(); {
-		case !isLoopback(host): // another site can point its own name at 127.0.0.1
+		case !authenticated && !isLoopback(host): // another site can point its own name at 127.0.0.1
 			writeError(w, http.StatusForbidden, wire.CodePermissionDenied, "open the demo at 127.0.0.1 or localhost")
 		case r.URL.RequestURI() == "/":
 			http.Redirect(w, r, pagePath, http.StatusFound)
@@ -110,13 +113,13 @@ func (d *demo) snapshot() snapshot {
 
 func (d *demo) serveAction(w http.ResponseWriter, r *http.Request) {
 	p := slices.IndexFunc(d.nodes, func(p *process) bool { return p.name == r.PathValue("node") })
-	a := slices.IndexFunc(actions, func(a action) bool { return a.name == r.PathValue("action") })
-	if p < 0 || a < 0 {
+	a, known := findAction(r.PathValue("action"))
+	if p < 0 || !known {
 		writeError(w, http.StatusNotFound, wire.CodeUnknownTarget,
-			"the nodes are n1, n2 and n3, and the actions are kill, freeze, thaw and restart")
+			"the nodes are n1, n2 and n3, and the actions are kill, silence, freeze, thaw and restart")
 		return
 	}
-	switch err := d.nodes[p].apply(actions[a]); {
+	switch err := d.nodes[p].apply(a); {
 	case errors.Is(err, errWrongState):
 		writeError(w, http.StatusConflict, wire.CodeConflict, err.Error())
 	case err != nil:

@@ -4,10 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
-	"net/netip"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -20,37 +19,19 @@ import (
 	"muster/node"
 )
 
+var nodeNames = [...]string{"n1", "n2", "n3"}
+
 const (
-	size         = 3
+	size         = len(nodeNames)
 	startTimeout = 3 * time.Minute
 )
 
-// Options configures Run.
-type Options struct {
-	Listen string    // the page's address, on loopback
-	Out    io.Writer // progress, and the addresses
-}
-
-// Check validates o. Its errors are usage errors.
-func (o Options) Check() error {
-	host, port, err := net.SplitHostPort(o.Listen)
-	if err == nil {
-		_, err = strconv.ParseUint(port, 10, 16)
-	}
-	if err != nil || !isLoopback(host) {
-		return fmt.Errorf("listen: %q is not a loopback address with a port; the demo has no authentication, so "+
-			"use 127.0.0.1:PORT", o.Listen)
-	}
-	return nil
-}
-
-func isLoopback(host string) bool {
-	ip, err := netip.ParseAddr(host)
-	return host == "localhost" || err == nil && ip.IsLoopback()
-}
+// DevDrainWindow replaces the drain-window of --dev, which also limits the handover of shards and can be too short.
+const DevDrainWindow = "4s"
 
 // demo is a running cluster.
 type demo struct {
+	app       *App // nil without the user's configuration
 	nodes     []*process
 	events    eventLog
 	balancer  *balancer
@@ -58,22 +39,25 @@ type demo struct {
 	actors    []actor // set before the page is served
 }
 
-// Run runs the demo until ctx ends. When it returns, its processes have exited and their data is deleted.
+// Run runs the demo until ctx or its script ends it. When it returns, its processes have exited and their data is
+// deleted.
 func Run(ctx context.Context, o Options) (err error) {
-	listener, err := net.Listen("tcp", o.Listen)
-	if errors.Is(err, platform.ErrAddressInUse) {
-		return fmt.Errorf("listen: %s is in use by another program; stop it or choose another port with --listen",
-			o.Listen)
-	} else if err != nil {
-		return fmt.Errorf("listen: cannot listen on %s: %w", o.Listen, node.RootCause(err))
+	clients, err := listen("listen", o.Listen)
+	if err != nil {
+		return err
 	}
-	defer listener.Close()
+	defer clients.Close()
+	api, err := listen("api-listen", o.APIListen)
+	if err != nil {
+		return err
+	}
+	defer api.Close()
 	janitor, err := startJanitor()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, janitor.close()) }()
-	d, err := newDemo(janitor)
+	d, err := newDemo(janitor, o.App)
 	if err != nil {
 		return err
 	}
@@ -93,23 +77,64 @@ func Run(ctx context.Context, o Options) (err error) {
 	} else if err != nil {
 		return err
 	}
-	server := &http.Server{
-		Handler: d.routes(), ReadHeaderTimeout: 10 * time.Second,
-		BaseContext: func(net.Listener) context.Context { return running }, // ends the proxied sockets
+	fmt.Fprint(o.Out, d.notice(clients.Addr(), api.Addr()))
+	d.events.printTo(o.Log)
+	return d.serve(running, clients, api, o.Script)
+}
+
+func listen(flag, address string) (net.Listener, error) {
+	listener, err := net.Listen("tcp", address)
+	if errors.Is(err, platform.ErrAddressInUse) {
+		return nil, fmt.Errorf("%s: %s is in use by another program; stop it or choose another port with --%[1]s",
+			flag, address)
+	} else if err != nil {
+		return nil, fmt.Errorf("%s: cannot listen on %s: %w", flag, address, node.RootCause(err))
 	}
-	context.AfterFunc(running, func() { _ = server.Close() })
-	fmt.Fprint(o.Out, d.notice(listener.Addr()))
-	if err := server.Serve(listener); ctx.Err() == nil {
+	return listener, nil
+}
+
+// serve serves both addresses and plays the script, if there is one.
+func (d *demo) serve(ctx context.Context, clients, api net.Listener, script *Script) error {
+	serving, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	for listener, handler := range map[net.Listener]http.Handler{clients: d.routes(), api: d.balancer.proxy(apiPort)} {
+		server := &http.Server{
+			Handler: handler, ReadHeaderTimeout: 10 * time.Second,
+			BaseContext: func(net.Listener) context.Context { return serving }, // ends the proxied sockets
+		}
+		defer server.Close()
+		go func() { stop(server.Serve(listener)) }()
+	}
+	if script != nil {
+		// Nothing waits for this goroutine, because a read from standard input cannot be interrupted.
+		go func() {
+			if err := d.play(serving, script); err != nil {
+				stop(err)
+			}
+		}()
+	}
+	<-serving.Done()
+	if err := context.Cause(serving); ctx.Err() == nil && !errors.Is(err, errExit) {
 		return err
 	}
 	return nil
 }
 
-// newDemo chooses the nodes' ports and arguments. Failure detection and grace periods keep their defaults.
-func newDemo(janitor *janitor) (*demo, error) {
-	d := &demo{}
+// newDemo chooses the nodes' ports and arguments. It does not tune failure detection or grace periods.
+func newDemo(janitor *janitor, app *App) (*demo, error) {
+	d := &demo{app: app, actors: []actor{}}
+	apiKey := node.DevSecret
+	settings := []string{"--dev", "--log-level", "warn", "--drain-window", DevDrainWindow}
+	if app != nil {
+		file := filepath.Join(janitor.dir, "muster.yaml") // arguments would show the secrets to other users
+		if err := os.WriteFile(file, app.Settings, 0o600); err != nil {
+			return nil, err
+		}
+		apiKey = app.APIKey
+		settings = []string{"--config", file}
+	}
 	var seeds []string
-	for i := range size {
+	for _, name := range nodeNames {
 		var ports [5]string
 		for j := range ports {
 			port, err := loopback.ReservePortWithoutFile()
@@ -119,18 +144,18 @@ func newDemo(janitor *janitor) (*demo, error) {
 			ports[j] = strconv.Itoa(port)
 		}
 		const host = "127.0.0.1:"
-		name := fmt.Sprint("n", i+1)
 		p := &process{
-			name: name, clients: host + ports[0], api: "http://" + host + ports[1],
+			name: name, addresses: [...]string{clientPort: host + ports[0], apiPort: host + ports[1]}, apiKey: apiKey,
 			logFile: filepath.Join(janitor.dir, name+".log"), janitor: janitor, events: &d.events, state: down,
 		}
 		p.args = []string{
-			"serve", "--dev", "--node-name", name, "--data", filepath.Join(janitor.dir, name), "--log-level", "warn",
-			"--listen", p.clients, "--api-listen", host + ports[1],
+			"serve", "--node-name", name, "--data", filepath.Join(janitor.dir, name),
+			"--listen", p.addresses[clientPort], "--api-listen", p.addresses[apiPort],
 			"--gossip-port", ports[2], "--actor-port", ports[3], "--raft-port", ports[4],
-			"--drain-window", "4s", // with --dev it also limits the handover of shards, for which 1 s can be too short
 		}
-		d.nodes, seeds = append(d.nodes, p), append(seeds, host+ports[2])
+		p.args = append(p.args, settings...)
+		d.nodes = append(d.nodes, p)
+		seeds = append(seeds, host+ports[2])
 	}
 	for _, p := range d.nodes {
 		p.args = append(p.args, "--join", strings.Join(seeds, ","), "--expect", strconv.Itoa(size))
@@ -139,7 +164,7 @@ func newDemo(janitor *janitor) (*demo, error) {
 	return d, nil
 }
 
-// startCluster starts the nodes, waits until the cluster can lose any of them, and creates the users and rooms.
+// startCluster starts the nodes, waits until the cluster can lose any of them, and creates the samples.
 func (d *demo) startCluster(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -158,7 +183,9 @@ func (d *demo) startCluster(ctx context.Context) (err error) {
 			return fmt.Errorf("the nodes did not form a cluster within %v: %s", startTimeout, d.nodes[0].lastLogLine())
 		}
 	}
-	d.actors, err = createActors(ctx, d.nodes, d.placement.leaders())
+	if d.app == nil {
+		d.actors, err = createActors(ctx, d.nodes, d.placement.leaders())
+	}
 	return err
 }
 
@@ -168,17 +195,25 @@ func (d *demo) stopNodes() {
 	}
 }
 
-func (d *demo) notice(address net.Addr) string {
+func (d *demo) notice(address, api net.Addr) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "muster demo-cluster: three nodes, reachable from this machine only\n")
-	fmt.Fprintf(&b, "  demo       http://%s%s   (kill, freeze and restart nodes while users chat)\n", address, pagePath)
-	fmt.Fprintf(&b, "  more       http://%s/?as=alice and /game   (other demos on the same cluster)\n", address)
-	fmt.Fprintf(&b, "  clients    ws://%s/v1/ws   token: muster token alice\n", address)
-	for _, p := range d.nodes {
-		fmt.Fprintf(&b, "  %-9s  console %s%s   key: %s\n", p.name, p.api, console.Path, node.DevSecret)
+	if d.app == nil {
+		fmt.Fprintf(&b, "  demo       http://%s%s   (break nodes while users chat)\n", address, pagePath)
+		fmt.Fprintf(&b, "  more       http://%s/?as=alice and /game   (other demos on the same cluster)\n", address)
+		fmt.Fprintf(&b, "  clients    ws://%s/v1/ws   token: muster token alice\n", address)
+		fmt.Fprintf(&b, "  HTTP API   http://%s   key: %s\n", api, node.DevSecret)
+	} else {
+		fmt.Fprintf(&b, "  buttons    http://%s%s   (kill, silence, freeze and restart nodes)\n", address, pagePath)
+		fmt.Fprintf(&b, "  clients    ws://%s/v1/ws   with your app's tokens\n", address)
+		fmt.Fprintf(&b, "  HTTP API   http://%s   with your backend's key\n", api)
 	}
+	for _, p := range d.nodes {
+		fmt.Fprintf(&b, "  %-9s  console http://%s%s   key: %s\n", p.name, p.addresses[apiPort], console.Path, p.apiKey)
+	}
+	fmt.Fprintf(&b, "  logs       %s, n2.log and n3.log\n", d.nodes[0].logFile)
 	fmt.Fprintf(&b, "  stop       Ctrl-C, which also deletes the data\n")
-	fmt.Fprintf(&b, "ready listen=%s api=%s\n", address, strings.TrimPrefix(d.nodes[0].api, "http://"))
+	fmt.Fprintf(&b, "ready listen=%s api=%s\n", address, api)
 	return b.String()
 }
 

@@ -1,7 +1,7 @@
 // Polls the demo's state, passes its events to the tally, and sends the buttons' requests.
 import { createElement as h, createRoot, styles } from "/v1/ui/chat.js";
 import { Users } from "./users.js";
-import { Page, animateMoves } from "./view.js";
+import { Controls, Page, animateMoves } from "./view.js";
 
 /** @import { Action, State } from "./types.js" */
 
@@ -15,7 +15,7 @@ const root = createRoot(/** @type {HTMLElement} */ (document.getElementById("roo
 let state = await request("GET", "state");
 let stopped = false;
 let error = "";
-const users = new Users(state.actors);
+const users = state.actors.length ? new Users(state.actors) : undefined;
 
 /** @param {string} method @param {string} path @returns {Promise<State>} */
 async function request(method, path) {
@@ -31,8 +31,8 @@ function update(next) {
   const [known, latest] = [state, next].map(({ events }) => events.at(-1)?.seq ?? 0);
   if (latest < known) return; // an action's response has overtaken this one
   state = next;
-  for (const event of next.events) if (event.seq > known) users.tally.begin(event, performance.now());
-  if (latest > known) users.probe();
+  for (const event of next.events) if (event.seq > known) users?.tally.begin(event, performance.now());
+  if (latest > known) users?.probe();
 }
 
 /** @param {string} node @param {Action} action */
@@ -47,7 +47,8 @@ async function act(node, action) {
 }
 
 function draw() {
-  animateMoves(() => root.render(h(Page, { state, users, stopped, error, act })));
+  const props = { state, stopped, error, act };
+  animateMoves(() => root.render(users ? h(Page, { ...props, users }) : h(Controls, props)));
 }
 
 for (;;) {

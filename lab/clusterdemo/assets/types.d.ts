@@ -4,17 +4,17 @@ export interface State {
   nodes: Node[];
   /** The name of each shard's leader, or "". Without a majority, this is the last known placement. */
   leaders: string[];
-  /** The first user is the visitor. */
+  /** The first user is the visitor. A cluster with the user's own settings has none. */
   actors: Actor[];
   events: NodeEvent[];
   can_freeze: boolean;
 }
 
-export type Action = "kill" | "freeze" | "thaw" | "restart";
+export type Action = "kill" | "silence" | "freeze" | "thaw" | "restart";
 
 export interface Node {
   name: string;
-  state: "running" | "frozen" | "stopping" | "down";
+  state: "running" | "frozen" | "silenced" | "stopping" | "down";
   health: "ready" | "not ready" | "silent";
   pid?: number;
   actions: Action[];

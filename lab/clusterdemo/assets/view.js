@@ -7,7 +7,7 @@ import { Avatar, Button, ChatProvider, Conversation, createElement as h, useMemo
  *
  * @typedef {object} Props
  * @property {State} state
- * @property {Users} users
+ * @property {Users} [users] Absent in a cluster with the user's own settings.
  * @property {boolean} stopped Whether the demo's process has stopped responding.
  * @property {string} error Why the last action failed.
  * @property {(node: string, action: Action) => void} act
@@ -16,9 +16,17 @@ import { Avatar, Button, ChatProvider, Conversation, createElement as h, useMemo
 /** A message that is pending for less than this is merely on its way. */
 const LATE_MS = 500;
 const LONG_OUTAGE_MS = 5_000;
-const BUTTONS = { kill: "Kill", freeze: "Freeze", thaw: "Thaw", restart: "Restart" };
+const BUTTONS = { kill: "Kill", silence: "Silence", freeze: "Freeze", thaw: "Thaw", restart: "Restart" };
+const HINTS = {
+  kill: "End the process, which closes its sockets",
+  silence: "Cut the power: nothing responds, and no socket is closed",
+  freeze: "Pause the process",
+  thaw: "Let the process continue",
+  restart: "Restart gracefully, or start a node that is out",
+};
 const EVENTS = {
-  kill: "was killed", freeze: "was frozen", thaw: "was thawed", restart: "was restarted", exit: "exited",
+  kill: "was killed", silence: "lost power", freeze: "was frozen", thaw: "was thawed", restart: "was restarted",
+  exit: "exited",
 };
 const listFormat = new Intl.ListFormat("en");
 
@@ -54,7 +62,7 @@ function explain({ state, users, stopped }) {
   if (stopped) return ["bad", "The demo has stopped. To continue, run muster demo-cluster again."];
   const named = (/** @type {Node[]} */ nodes) =>
     `${listFormat.format(nodes.map(({ name }) => name))} ${nodes.length > 1 ? "are" : "is"}`;
-  const out = state.nodes.filter((node) => node.state === "down" || node.state === "frozen");
+  const out = state.nodes.filter((node) => node.state !== "running" && node.state !== "stopping");
   const returning = state.nodes.filter((node) => !out.includes(node) && statusOf(node, state) !== "up");
   if (out.length > 1) {
     return ["bad", `Waiting for a majority: ${named(out)} out, and a write needs two of the three nodes. `
@@ -62,9 +70,14 @@ function explain({ state, users, stopped }) {
   }
   if (!hasMajority(state)) return ["busy", "Waiting for a majority: a write needs two nodes that respond."];
   if (state.leaders.some((_, shard) => !hostOf(state, shard))) return ["busy", "The nodes are electing new leaders."];
-  if (!users.started || [...users.clients.values()].some(({ connectedTo }) => !connectedTo)) {
-    const why = " After a long outage they wait up to 20 seconds between attempts, and one that needs more than 15 "
-      + "appears offline.";
+  const sockets = [...(users?.clients.values() ?? [])].map(({ connectedTo }) => connectedTo);
+  const stranded = sockets.filter((name) => name === out[0]?.name).length;
+  if (stranded) {
+    return ["busy", `${named(out)} out, but still has ${count(stranded, "socket")}. A client moves when it misses a `
+      + "reply or, if it only listens, a ping. That can take 23 seconds."];
+  }
+  if (users && (!users.started || sockets.includes(""))) {
+    const why = " After a long outage they wait up to 20 seconds between attempts.";
     return ["busy", `Clients are connecting.${countPending(users.tally, LONG_OUTAGE_MS) ? why : ""}`];
   }
   if (returning.length) return ["busy", `${named(returning)} not ready yet.`];
@@ -113,24 +126,24 @@ function Chips({ label, actors, sockets }) {
 function contentsOf({ state, users }, name) {
   return {
     actors: state.actors.filter(({ shard }) => hostOf(state, shard) === name),
-    sockets: state.actors.filter(({ id }) => users.clients.get(id)?.connectedTo === name),
+    sockets: state.actors.filter(({ id }) => users?.clients.get(id)?.connectedTo === name),
   };
 }
 
 /** @param {Props & { node: Node }} props */
 function NodeCard(props) {
-  const { node, state, stopped, act } = props;
+  const { node, state, users, stopped, act } = props;
   const { name, pid } = node;
   const status = stopped ? "down" : statusOf(node, state);
   const { actors, sockets } = contentsOf(props, name);
   const led = state.leaders.map((_, shard) => hostOf(state, shard) === name);
   /** An unavailable button keeps the focus, which a disabled one would lose. @param {Action} action */
   const button = (action) => {
-    const unsupported = action === "freeze" && !state.can_freeze;
+    const unsupported = (action === "freeze" || action === "silence") && !state.can_freeze;
     const available = !stopped && !unsupported && node.actions.includes(action);
     const attributes = {
       "data-action": action, "aria-label": `${BUTTONS[action]} ${name}`, "aria-disabled": !available,
-      title: unsupported ? "Windows cannot freeze a process" : undefined,
+      title: unsupported ? "Windows cannot pause a process" : HINTS[action],
       onClick: () => available && act(name, action),
     };
     return h(Button, attributes, BUTTONS[action]);
@@ -143,10 +156,10 @@ function NodeCard(props) {
     h("div", null,
       h("h3", null, `Leads ${count(led.filter(Boolean).length, "shard")}`),
       h("div", { className: "shards" }, led.map((leads, key) => h("i", { key, className: leads ? "led" : "" })))),
-    h(Chips, { label: "Hosts rooms and users", actors }),
-    h(Chips, { label: "Has the sockets of", actors: sockets, sockets: true }),
+    users && h(Chips, { label: "Hosts rooms and users", actors }),
+    users && h(Chips, { label: "Has the sockets of", actors: sockets, sockets: true }),
     h("div", { className: "buttons" },
-      button("kill"), button(node.state === "frozen" ? "thaw" : "freeze"), button("restart")));
+      button("kill"), button("silence"), button(node.state === "frozen" ? "thaw" : "freeze"), button("restart")));
 }
 
 /** The actors and sockets that are between two nodes. @param {Props} props */
@@ -170,7 +183,7 @@ function History({ tally }) {
       h("p", null, "Six real clients run in this tab. A pause is the time from "
         + "sending a message until all six have it. Each event counts only the part before the next one."),
       h("p", null, "Each user and room is an actor on the node that leads its shard. Sockets go through a load "
-        + "balancer, which drops a node that is silent for a second.")));
+        + "balancer, which leaves them open when a node falls silent, as real proxies do.")));
 }
 
 /** @param {{ rooms: Actor[] }} props */
@@ -182,17 +195,30 @@ function Chat({ rooms }) {
     h("div", null, h(Conversation, { room })));
 }
 
-/** @param {Props} props */
-export function Page(props) {
-  const { state, users, error } = props;
+/** Returns the cluster's condition and the nodes' cards. @param {Props} props */
+function overview(props) {
+  const { state, error } = props;
   const [tone, text] = explain(props);
+  return [
+    h("p", { id: "condition", role: "status", "data-tone": tone }, text, error && ` ${error}`),
+    h("div", { className: "nodes" }, state.nodes.map((node) => h(NodeCard, { key: node.name, node, ...props }))),
+  ];
+}
+
+/** The page without sample users. @param {Props} props */
+export function Controls(props) {
+  return h("div", { className: "cluster" }, ...overview(props));
+}
+
+/** @param {Props & { users: Users }} props */
+export function Page(props) {
+  const { state, users } = props;
   // The same element each time, so that polling does not render the chat again.
   const chat = useMemo(() => h(Chat, { rooms: state.actors.filter(({ kind }) => kind === "room") }), []);
   return h(ChatProvider, { client: users.visitor },
     h("div", { className: "cluster" },
       h(Figures, { tally: users.tally }),
-      h("p", { id: "condition", role: "status", "data-tone": tone }, text, error && ` ${error}`),
-      h("div", { className: "nodes" }, state.nodes.map((node) => h(NodeCard, { key: node.name, node, ...props }))),
+      ...overview(props),
       h(Between, props),
       h(History, { tally: users.tally })),
     chat);

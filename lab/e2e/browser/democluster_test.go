@@ -14,7 +14,7 @@ import (
 	"muster/node"
 )
 
-// TestDemoCluster presses each button of `muster demo-cluster`, and ends it with kill -9 while a node is frozen.
+// TestDemoCluster presses each button of `muster demo-cluster`, and ends it with kill -9 while a node is silenced.
 // It is not parallel, because three nodes that share the processors with several browsers keep losing their leaders.
 func TestDemoCluster(t *testing.T) {
 	demo := testkit.Start(t, "demo-cluster", "--listen", "127.0.0.1:0")
@@ -29,7 +29,8 @@ func TestDemoCluster(t *testing.T) {
 	tb.Eventually("the sample users chat", testkit.Visible(".mu-message"))
 
 	pressNodeButton(tb, "n3", "freeze", "n3 was frozen")
-	awaitCluster(tb, "up", "up", "frozen")
+	tb.Eventually("the shards move", `document.querySelectorAll('[data-status="up"] .led').length === 64`)
+	saveScreenshot(tb, "cluster-frozen")
 	pressNodeButton(tb, "n3", "thaw", "n3 was thawed")
 	awaitCluster(tb, "up", "up", "up")
 	pressNodeButton(tb, "n1", "kill", "n1 was killed")
@@ -53,6 +54,10 @@ func TestDemoCluster(t *testing.T) {
 	tb.Eventually("a new process", saying("#n3 small", "pid")+" && "+testkit.Not(testkit.HasText("#n3 small", pid)))
 	awaitCluster(tb, "up", "up", "up")
 
+	pressNodeButton(tb, "n2", "silence", "n2 lost power")
+	submit(tb, ".mu-main textarea", "anyone there?") // a client that only listens takes longer to move
+	awaitCluster(tb, "up", "silenced", "up")
+
 	absences := tb.Eval(`document.querySelector("#offline .value").textContent`) // possible without a majority
 	ann := tb.Eval(`document.querySelector('[data-chip^="user ann"]').dataset.chip.split(" ")[1]`)
 	wait.Until(t, "a real absence is counted", func() bool {
@@ -60,7 +65,6 @@ func TestDemoCluster(t *testing.T) {
 		return tb.Eval(`document.querySelector("#offline .value").textContent`) != absences
 	})
 
-	pressNodeButton(tb, "n2", "freeze", "n2 was frozen")
 	endDemoCluster(t, demo, syscall.SIGKILL)
 	tb.Eventually("the page notices", saying("#condition", "The demo has stopped"))
 }
