@@ -61,7 +61,7 @@ func New(cfg Config) (*Edge, error) {
 	e.hubs = hub.NewGroup(hub.Config{
 		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
 		Sessions: func() int64 { return e.sessions.Count.Sessions.Load() }, ObserveCall: e.answers.add,
-		Refusing: func() bool { return cfg.APIOnly },
+		Refusing: func() bool { return cfg.APIOnly || conns.Refusal() != "" },
 		Log:      cfg.Log, Tracer: cfg.Tracer,
 	}, conns)
 

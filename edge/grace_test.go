@@ -2,6 +2,7 @@ package edge_test
 
 import (
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,9 +25,21 @@ func (c *cluster) occupant(name, room string) *client {
 	return u
 }
 
+// lateLeaves lets announcements overtake leaves, as they can between two processes.
+type lateLeaves struct{ link.Core }
+
+func (k lateLeaves) Up(m *link.Up) {
+	if m.GetRoom().GetLeave() == link.Cause_CAUSE_UNSPECIFIED {
+		k.Core.Up(m)
+		return
+	}
+	time.AfterFunc(time.Millisecond, func() { k.Core.Up(m) })
+}
+
 // Three occupants go while their room has no leader. Each gets the grace period that fits the cause.
 func TestNewLeaderLearnsWhyOccupantsAreMissing(t *testing.T) {
-	inCluster(t, 2, faults{}, func(t *testing.T, c *cluster) {
+	late := faults{core: func(k link.Core) link.Core { return lateLeaves{k} }}
+	inCluster(t, 2, late, func(t *testing.T, c *cluster) {
 		shard := link.ShardOf(app, link.KindRoom, "desk")
 		next := c.other(shard)
 		names := append(c.usersLedBy(next, 3), c.usersLedBy(c.home[shard], 1)...)
@@ -46,5 +59,31 @@ func TestNewLeaderLearnsWhyOccupantsAreMissing(t *testing.T) {
 		observer.heard(5*time.Second, `"leave":[{`+named(2))
 		observer.heard(53*time.Second, `!"leave"`)
 		observer.heard(2*time.Second, `"leave":[{`+named(3)+`,"reason":"node_lost"`)
+	})
+}
+
+// noAttachReplies keeps connects waiting, although their sessions are attached.
+type noAttachReplies struct {
+	link.Edge
+	on *atomic.Bool
+}
+
+func (e noAttachReplies) Down(m *link.Down) {
+	if !e.on.Load() || m.GetAttached() == nil {
+		e.Edge.Down(m)
+	}
+}
+
+func TestConnectThatTimesOutGetsTheFailureGrace(t *testing.T) {
+	var slow atomic.Bool
+	f := faults{edge: func(e link.Edge) link.Edge { return noAttachReplies{e, &slow} }}
+	inClusterOnce(t, f, func(t *testing.T, c *cluster) {
+		observer := user(&c.world, "bob", "ann")
+		slow.Store(true)
+		ann := c.dial()
+		ann.raw(`{"id":1,"connect":{"token":"ann","device_id":"phone"}}`)
+		observer.heard(2*time.Second, `"online"`)
+		observer.heard(59*time.Second, `!"offline"`)
+		observer.heard(2*time.Second, `"offline"`)
 	})
 }

@@ -6412,18 +6412,21 @@ func (x *CloseConn) GetReason() string {
 // Announce lists all of an edge node's state for one shard, sessions first. The chunks of an announcement share an id.
 // When the last one arrives, the announcement replaces the shard's previous state for that node.
 type Announce struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"` // the term of the shard that this announcement is for
-	Sessions      []*Attach              `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
-	SessionsDone  bool                   `protobuf:"varint,4,opt,name=sessions_done,json=sessionsDone,proto3" json:"sessions_done,omitempty"`
-	Watched       []*Watched             `protobuf:"bytes,5,rep,name=watched,proto3" json:"watched,omitempty"`
-	Seen          []*Seen                `protobuf:"bytes,6,rep,name=seen,proto3" json:"seen,omitempty"`
-	Rooms         []*RoomCommand         `protobuf:"bytes,7,rep,name=rooms,proto3" json:"rooms,omitempty"`
-	Follows       []*Follow              `protobuf:"bytes,11,rep,name=follows,proto3" json:"follows,omitempty"`
-	Done          bool                   `protobuf:"varint,8,opt,name=done,proto3" json:"done,omitempty"`
-	User          string                 `protobuf:"bytes,9,opt,name=user,proto3" json:"user,omitempty"` // if set, only this user is announced
-	App           string                 `protobuf:"bytes,10,opt,name=app,proto3" json:"app,omitempty"`
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Id           uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Term         uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"` // the term of the shard that this announcement is for
+	Sessions     []*Attach              `protobuf:"bytes,3,rep,name=sessions,proto3" json:"sessions,omitempty"`
+	SessionsDone bool                   `protobuf:"varint,4,opt,name=sessions_done,json=sessionsDone,proto3" json:"sessions_done,omitempty"`
+	Watched      []*Watched             `protobuf:"bytes,5,rep,name=watched,proto3" json:"watched,omitempty"`
+	Seen         []*Seen                `protobuf:"bytes,6,rep,name=seen,proto3" json:"seen,omitempty"`
+	Rooms        []*RoomCommand         `protobuf:"bytes,7,rep,name=rooms,proto3" json:"rooms,omitempty"`
+	Follows      []*Follow              `protobuf:"bytes,11,rep,name=follows,proto3" json:"follows,omitempty"`
+	// Recent detaches and leaves, which the shard may have missed. They are here because an announcement can overtake
+	// earlier messages.
+	Departures    []*Up  `protobuf:"bytes,12,rep,name=departures,proto3" json:"departures,omitempty"`
+	Done          bool   `protobuf:"varint,8,opt,name=done,proto3" json:"done,omitempty"`
+	User          string `protobuf:"bytes,9,opt,name=user,proto3" json:"user,omitempty"` // if set, only this user is announced
+	App           string `protobuf:"bytes,10,opt,name=app,proto3" json:"app,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6510,6 +6513,13 @@ func (x *Announce) GetRooms() []*RoomCommand {
 func (x *Announce) GetFollows() []*Follow {
 	if x != nil {
 		return x.Follows
+	}
+	return nil
+}
+
+func (x *Announce) GetDepartures() []*Up {
+	if x != nil {
+		return x.Departures
 	}
 	return nil
 }
@@ -12226,7 +12236,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x12\n" +
 	"\x04conn\x18\x03 \x01(\x04R\x04conn\x12\x12\n" +
 	"\x04code\x18\x04 \x01(\rR\x04code\x12\x16\n" +
-	"\x06reason\x18\x05 \x01(\tR\x06reason\"\xf4\x02\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"\xa5\x03\n" +
 	"\bAnnounce\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12/\n" +
@@ -12235,7 +12245,10 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\awatched\x18\x05 \x03(\v2\x14.muster.link.WatchedR\awatched\x12%\n" +
 	"\x04seen\x18\x06 \x03(\v2\x11.muster.link.SeenR\x04seen\x12.\n" +
 	"\x05rooms\x18\a \x03(\v2\x18.muster.link.RoomCommandR\x05rooms\x12-\n" +
-	"\afollows\x18\v \x03(\v2\x13.muster.link.FollowR\afollows\x12\x12\n" +
+	"\afollows\x18\v \x03(\v2\x13.muster.link.FollowR\afollows\x12/\n" +
+	"\n" +
+	"departures\x18\f \x03(\v2\x0f.muster.link.UpR\n" +
+	"departures\x12\x12\n" +
 	"\x04done\x18\b \x01(\bR\x04done\x12\x12\n" +
 	"\x04user\x18\t \x01(\tR\x04user\x12\x10\n" +
 	"\x03app\x18\n" +
@@ -12954,90 +12967,91 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	63,  // 106: muster.link.Announce.seen:type_name -> muster.link.Seen
 	65,  // 107: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
 	72,  // 108: muster.link.Announce.follows:type_name -> muster.link.Follow
-	67,  // 109: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 110: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	68,  // 111: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	66,  // 112: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	68,  // 113: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 114: muster.link.RoomReply.code:type_name -> muster.link.Code
-	68,  // 115: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	87,  // 116: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	68,  // 117: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	68,  // 118: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	68,  // 119: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	125, // 120: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	125, // 121: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	125, // 122: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 123: muster.link.Following.code:type_name -> muster.link.Code
-	126, // 124: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	126, // 125: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	126, // 126: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	127, // 127: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	83,  // 128: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	128, // 129: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	129, // 130: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	85,  // 131: muster.link.Find.quick:type_name -> muster.link.Quick
-	130, // 132: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	131, // 133: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	117, // 134: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	118, // 135: muster.link.Ask.explain:type_name -> muster.link.Explain
-	113, // 136: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	114, // 137: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	115, // 138: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	112, // 139: muster.link.Ask.sights:type_name -> muster.link.Sights
-	111, // 140: muster.link.Ask.naming:type_name -> muster.link.Naming
-	108, // 141: muster.link.Ask.consent:type_name -> muster.link.Consent
-	105, // 142: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	75,  // 143: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	77,  // 144: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	79,  // 145: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	127, // 146: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	88,  // 147: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	87,  // 148: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	101, // 149: muster.link.Ask.erased:type_name -> muster.link.Erased
-	103, // 150: muster.link.Ask.settle:type_name -> muster.link.Settle
-	102, // 151: muster.link.Ask.removal:type_name -> muster.link.Removal
-	93,  // 152: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	91,  // 153: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	84,  // 154: muster.link.Ask.find:type_name -> muster.link.Find
-	109, // 155: muster.link.Ask.party:type_name -> muster.link.Party
-	94,  // 156: muster.link.Ask.relay:type_name -> muster.link.Relay
-	98,  // 157: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	96,  // 158: muster.link.Ask.census:type_name -> muster.link.Census
-	92,  // 159: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	99,  // 160: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	120, // 161: muster.link.Ask.export:type_name -> muster.link.Export
-	104, // 162: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	14,  // 163: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	132, // 164: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	119, // 165: muster.link.Relay.answer:type_name -> muster.link.Answer
-	95,  // 166: muster.link.Relay.post:type_name -> muster.link.Post
-	96,  // 167: muster.link.Relay.census:type_name -> muster.link.Census
-	133, // 168: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	134, // 169: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	135, // 170: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 171: muster.link.Answer.code:type_name -> muster.link.Code
-	52,  // 172: muster.link.Answer.rows:type_name -> muster.link.Row
-	121, // 173: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	21,  // 174: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	116, // 175: muster.link.Answer.events:type_name -> muster.link.Event
-	107, // 176: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	106, // 177: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	136, // 178: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	126, // 179: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	137, // 180: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	86,  // 181: muster.link.Answer.found:type_name -> muster.link.Found
-	138, // 182: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	100, // 183: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	110, // 184: muster.link.Answer.party:type_name -> muster.link.Companion
-	89,  // 185: muster.link.Answer.channels:type_name -> muster.link.Channel
-	56,  // 186: muster.link.Answer.self:type_name -> muster.link.SelfView
-	97,  // 187: muster.link.Answer.counted:type_name -> muster.link.Counted
-	188, // [188:188] is the sub-list for method output_type
-	188, // [188:188] is the sub-list for method input_type
-	188, // [188:188] is the sub-list for extension type_name
-	188, // [188:188] is the sub-list for extension extendee
-	0,   // [0:188] is the sub-list for field type_name
+	2,   // 109: muster.link.Announce.departures:type_name -> muster.link.Up
+	67,  // 110: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 111: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	68,  // 112: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	66,  // 113: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	68,  // 114: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 115: muster.link.RoomReply.code:type_name -> muster.link.Code
+	68,  // 116: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	87,  // 117: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	68,  // 118: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	68,  // 119: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	68,  // 120: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	125, // 121: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	125, // 122: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	125, // 123: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 124: muster.link.Following.code:type_name -> muster.link.Code
+	126, // 125: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	126, // 126: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	126, // 127: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	127, // 128: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	83,  // 129: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	128, // 130: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	129, // 131: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	85,  // 132: muster.link.Find.quick:type_name -> muster.link.Quick
+	130, // 133: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	131, // 134: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	117, // 135: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	118, // 136: muster.link.Ask.explain:type_name -> muster.link.Explain
+	113, // 137: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	114, // 138: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	115, // 139: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	112, // 140: muster.link.Ask.sights:type_name -> muster.link.Sights
+	111, // 141: muster.link.Ask.naming:type_name -> muster.link.Naming
+	108, // 142: muster.link.Ask.consent:type_name -> muster.link.Consent
+	105, // 143: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	75,  // 144: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	77,  // 145: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	79,  // 146: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	127, // 147: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	88,  // 148: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	87,  // 149: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	101, // 150: muster.link.Ask.erased:type_name -> muster.link.Erased
+	103, // 151: muster.link.Ask.settle:type_name -> muster.link.Settle
+	102, // 152: muster.link.Ask.removal:type_name -> muster.link.Removal
+	93,  // 153: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	91,  // 154: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	84,  // 155: muster.link.Ask.find:type_name -> muster.link.Find
+	109, // 156: muster.link.Ask.party:type_name -> muster.link.Party
+	94,  // 157: muster.link.Ask.relay:type_name -> muster.link.Relay
+	98,  // 158: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	96,  // 159: muster.link.Ask.census:type_name -> muster.link.Census
+	92,  // 160: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	99,  // 161: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	120, // 162: muster.link.Ask.export:type_name -> muster.link.Export
+	104, // 163: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	14,  // 164: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	132, // 165: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	119, // 166: muster.link.Relay.answer:type_name -> muster.link.Answer
+	95,  // 167: muster.link.Relay.post:type_name -> muster.link.Post
+	96,  // 168: muster.link.Relay.census:type_name -> muster.link.Census
+	133, // 169: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	134, // 170: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	135, // 171: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 172: muster.link.Answer.code:type_name -> muster.link.Code
+	52,  // 173: muster.link.Answer.rows:type_name -> muster.link.Row
+	121, // 174: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	21,  // 175: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	116, // 176: muster.link.Answer.events:type_name -> muster.link.Event
+	107, // 177: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	106, // 178: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	136, // 179: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	126, // 180: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	137, // 181: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	86,  // 182: muster.link.Answer.found:type_name -> muster.link.Found
+	138, // 183: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	100, // 184: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	110, // 185: muster.link.Answer.party:type_name -> muster.link.Companion
+	89,  // 186: muster.link.Answer.channels:type_name -> muster.link.Channel
+	56,  // 187: muster.link.Answer.self:type_name -> muster.link.SelfView
+	97,  // 188: muster.link.Answer.counted:type_name -> muster.link.Counted
+	189, // [189:189] is the sub-list for method output_type
+	189, // [189:189] is the sub-list for method input_type
+	189, // [189:189] is the sub-list for extension type_name
+	189, // [189:189] is the sub-list for extension extendee
+	0,   // [0:189] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }

@@ -88,6 +88,11 @@ func (t *edgeTable) announce(e core.Edge, part *link.Announce, now time.Time) {
 	if part.GetTerm() != s.term {
 		return
 	}
+	for _, m := range part.GetDepartures() {
+		if m.GetDetach() != nil || m.GetRoom() != nil {
+			s.dispatch(&link.Up{Shard: s.ID, Edge: e.Name, Incarnation: e.Incarnation, Body: m.Body}, now)
+		}
+	}
 	for _, f := range s.On.Announce {
 		f(e, part, now)
 	}

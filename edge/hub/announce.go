@@ -115,7 +115,7 @@ func (a *Announcement) send() {
 func (h *Hub) announce(shard uint32, user conn.UserKey) *Announcement {
 	a := &Announcement{Shard: shard, hub: h, id: h.Group.NextID(), user: user, next: &link.Announce{}}
 	if a.Whole() {
-		h.repeatDepartures(shard)
+		h.shards[shard].departures.announce(a)
 	}
 	for _, f := range h.features {
 		if f.AnnounceSessions != nil {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
 )
 
@@ -19,24 +21,24 @@ type departures struct {
 	repeated          bool       // during the current generation
 }
 
-// NotifyDeparture is Notify for a message that reports the end of a socket. It may be sent again before an
-// announcement, so it must be idempotent.
+// NotifyDeparture is Notify for a message that reports the end of a socket. An announcement may repeat
+// it, so it must be idempotent.
 func (h *Hub) NotifyDeparture(shard uint32, m *link.Up) {
 	d := &h.shards[shard].departures
 	if d.isEmpty() {
 		h.ageDepartures(shard)
 	}
 	if len(d.current) < maxDepartures {
-		d.current = append(d.current, m)
+		d.current = append(d.current, &link.Up{Body: m.Body})
 	}
 	h.Notify(shard, m)
 }
 
-func (h *Hub) repeatDepartures(shard uint32) {
-	d := &h.shards[shard].departures
-	for _, m := range slices.Concat(d.previous, d.current) {
+func (d *departures) announce(a *Announcement) {
+	for _, departure := range slices.Concat(d.previous, d.current) {
 		d.repeated = true
-		h.Notify(shard, &link.Up{Body: m.Body})
+		m := a.Reserve(proto.Size(departure))
+		m.Departures = append(m.Departures, departure)
 	}
 }
 
