@@ -130,6 +130,10 @@ func (p *appProcess) call(ctx context.Context, r appRequest) (appMessage, error)
 	}
 }
 
+func (p *appProcess) hello(ctx context.Context) (appMessage, error) {
+	return p.call(ctx, appRequest{Op: "hello", Token: pusherSecret})
+}
+
 func (p *appProcess) connect(ctx context.Context, user string) (app, error) {
 	a := remoteApp{p, user}
 	return a, a.call(ctx, appRequest{Op: "connect", Target: p.url, Token: token(user)})

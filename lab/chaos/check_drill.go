@@ -43,7 +43,7 @@ type Outcome struct {
 	Cause    string        `json:"cause,omitempty"` // that they showed
 	Gone     time.Duration `json:"gone"`            // from the service's return until the last departure was shown
 
-	Stall time.Duration `json:"stall"` // the longest time that this process waited for a processor
+	Stall time.Duration `json:"stall"` // the longest time that the clients waited for a processor
 }
 
 func (o *Outcome) String() string {

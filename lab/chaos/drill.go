@@ -24,8 +24,8 @@ type drill struct {
 	*campaign
 	plan      injection
 	seen      *drillHistory
-	connect   func(ctx context.Context, user string) (app, error)
-	roomsOnly bool // the apps have no messages, lobbies or tickets
+	process   *appProcess // nil if the apps use the Go SDK
+	roomsOnly bool        // the apps have no messages, lobbies or tickets
 	groups    []*group
 	stall     time.Duration
 }
@@ -33,7 +33,6 @@ type drill struct {
 // runDrill starts the backend, the cluster, the proxy and the clients' process, and runs the drill on them.
 func (c *campaign) runDrill(ctx context.Context) error {
 	d := &drill{campaign: c, plan: planDrill(c.enabledFaults[0], c.opt), seen: newDrillHistory(c.now)}
-	d.connect = d.connectGoApp
 	backend, err := d.startBackend()
 	if err != nil {
 		return err
@@ -57,14 +56,21 @@ func (c *campaign) runDrill(ctx context.Context) error {
 			return err
 		}
 		defer process.stop()
-		hello, err := process.call(ctx, appRequest{Op: "hello", Token: pusherSecret})
+		hello, err := process.hello(ctx)
 		if err != nil {
 			return err
 		}
-		d.connect = process.connect
+		d.process = process
 		d.roomsOnly = hello.RoomsOnly
 	}
 	return d.execute(ctx)
+}
+
+func (d *drill) connect(ctx context.Context, user string) (app, error) {
+	if d.process != nil {
+		return d.process.connect(ctx, user)
+	}
+	return d.connectGoApp(ctx, user)
 }
 
 // serverFlags enables the features that the drill uses. It changes no timeout or limit.
@@ -125,10 +131,13 @@ func (d *drill) execute(ctx context.Context) error {
 	return nil
 }
 
-// measureStall measures how late this process's timers fire, until ctx ends. It excuses nothing, but shows when the
-// machine was too busy for the other times to mean much.
+// measureStall measures how late the clients' processes respond, until ctx ends. It excuses nothing, but shows when
+// the machine was too busy for the other times to mean much.
 func (d *drill) measureStall(ctx context.Context) {
 	for began := time.Now(); sleep(ctx, pollInterval); began = time.Now() {
+		if d.process != nil {
+			_, _ = d.process.hello(ctx) // the users' own calls report a failure
+		}
 		d.stall = max(d.stall, time.Since(began)-pollInterval)
 	}
 }
