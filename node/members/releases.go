@@ -93,13 +93,17 @@ func (n *Node) identify(m gossip.Member) (release.Level, error) {
 
 // checkRelease returns meta.ErrVersion if a node of a release cannot be in this node's cluster.
 func (n *Node) checkRelease(name string, r release.Level) error {
+	runs := r.String()
+	if r == release.V03 { // an edge node of 0.2 has the same handshake
+		runs += " or older"
+	}
 	switch level, previous := n.Level(), n.cfg.Release-1; {
 	case r < level && level == n.cfg.Release:
 		return fmt.Errorf("%w: node %s runs release %v, but the cluster has been upgraded to %v; install %v on it",
-			meta.ErrVersion, name, r, level, level)
+			meta.ErrVersion, name, runs, level, level)
 	case r < previous:
 		return fmt.Errorf("%w: node %s runs release %v, but %v shares a cluster only with %v; install %v on every "+
-			"node first, or stop all nodes and start them on %v", meta.ErrVersion, name, r, n.cfg.Release, previous,
+			"node first, or stop all nodes and start them on %v", meta.ErrVersion, name, runs, n.cfg.Release, previous,
 			previous, n.cfg.Release)
 	}
 	return nil

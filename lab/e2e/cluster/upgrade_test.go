@@ -113,7 +113,12 @@ func TestRollingUpgrade(t *testing.T) {
 // nodes are stopped, the cluster starts on this build.
 func TestUpgradeFromOlderReleases(t *testing.T) {
 	t.Parallel()
-	for _, from := range []string{"0.1", "0.2", "0.3"} {
+	// How the refusals name the release. Only a core node can be asked whether it runs 0.2.
+	for from, named := range map[string]struct{ core, edge string }{
+		"0.1": {"0.1", "0.1"},
+		"0.2": {"0.2", "0.3 or older"},
+		"0.3": {"0.3 or older", "0.3 or older"},
+	} {
 		t.Run(from, func(t *testing.T) {
 			old := testkit.ReleaseBinary(t, from)
 			f := newFleet(t, "n1", "n2", "n3")
@@ -122,7 +127,7 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
 			f.publish(n1, "before the upgrade")
 
-			refusal := "runs release " + from + ", but 0.5 shares a cluster only with 0.4; install 0.4 on every node"
+			refusal := "runs release " + named.core + ", but 0.5 shares a cluster only with 0.4; install 0.4"
 			f.expectExit(f.Add("n4", "--data", t.TempDir()), "", refusal)
 			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
 			f.Stop(n3)
@@ -137,8 +142,8 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.startOn("", n1, n2) // n3 holds the level back meanwhile
 			f.publish(n2, "after the upgrade")
 			f.Start(forgotten)
-			forgotten.WaitLine("node e2 runs release " + from)
-			f.awaitReport(n1, "e2 is refused: node e2 runs release "+from)
+			forgotten.WaitLine("node e2 runs release " + named.edge)
+			f.awaitReport(n1, "e2 is refused: node e2 runs release "+named.edge)
 			forgotten.Signal(syscall.SIGTERM)
 			forgotten.Wait() // with an error if it never became ready
 			f.awaitGone(forgotten, n1, n2)
