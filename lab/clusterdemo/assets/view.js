@@ -205,9 +205,9 @@ function overview(props) {
   ];
 }
 
-/** The page without sample users. @param {Props} props */
+/** The page without sample users. The class mu provides the kit's theme. @param {Props} props */
 export function Controls(props) {
-  return h("div", { className: "cluster" }, ...overview(props));
+  return h("div", { className: "mu" }, h("div", { className: "cluster" }, ...overview(props)));
 }
 
 /** @param {Props & { users: Users }} props */
