@@ -241,7 +241,7 @@ var rules = map[string]rule{
 	"edge/tlsconn": {module: []string{"internal/nonblock"}},
 	"edge/conn": {
 		module: []string{
-			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "internal/nonblock",
+			"actors/core", "actors/link", "clients/wire", "edge/netpoll", "edge/workers", "internal/nonblock",
 		},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},

@@ -13,9 +13,14 @@ const (
 // DefaultFailureGrace is the FailureGrace with default settings.
 const DefaultFailureGrace = defaultPing + clientPatience + clientAttempt + clientBackoff
 
+// ClientDetection returns how long the slowest client keeps a silent connection. ping is the longest interval between
+// pings. One below the default does not shorten the result, because Pusher clients keep their own interval.
+func ClientDetection(ping time.Duration) time.Duration {
+	return max(ping, defaultPing) + clientPatience
+}
+
 // FailureGrace returns how long a user keeps everything after Muster has lost their connection through a failure of its
-// own. ping is the longest interval between pings. One below the default does not shorten the result, because Pusher
-// clients keep their own interval.
+// own.
 func FailureGrace(ping time.Duration) time.Duration {
-	return DefaultFailureGrace + max(ping-defaultPing, 0)
+	return ClientDetection(ping) + clientAttempt + clientBackoff
 }

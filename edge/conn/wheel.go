@@ -65,7 +65,7 @@ func (srv *Server) runWheel() {
 		case <-ticker.C:
 		}
 		now := srv.Now()
-		srv.pauses.recordTurn(now)
+		srv.checkPause(now)
 		for more := true; more; {
 			due, more = srv.wheel.advance(now, &srv.Sockets, due)
 			for _, s := range due {

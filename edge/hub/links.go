@@ -139,6 +139,7 @@ func (c *coreLink) Beat(b *link.Beat) {
 		case term < r.term, term == r.term && r.leader != nil && r.leader != c:
 		case term == r.term && r.leader == c:
 			r.lastBeat = now
+		case c.group.Conns.Thawing(): // a later beat opens the shard
 		default:
 			*r = route{term: term, leader: c, lastBeat: now}
 			h, up := c.group.Hubs.Of(n), c.up

@@ -95,6 +95,7 @@ func (d *drill) serverFlags(name, backend string) []string {
 func (d *drill) execute(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx) // ends the apps
 	defer cancel()
+	d.awaitStableLeaders(ctx) // the setup does not retry when a shard moves
 	setupTimeout := time.AfterFunc(startTimeout+d.opt.Settle, cancel)
 	defer setupTimeout.Stop()
 	if err := d.setUpResidents(ctx); err != nil {
@@ -105,7 +106,6 @@ func (d *drill) execute(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.awaitStableLeaders(ctx)
 	quarantines := verdict{Checker: "false quarantine", Of: "readings"}
 	d.checkNoQuarantines(ctx, &quarantines)
 	span, err := d.observeFault(ctx)
