@@ -115,3 +115,89 @@ func TestReservationOutlastsTheLossOfAnEdgeNode(t *testing.T) {
 		}
 	})
 }
+
+// inFailureGrace runs a story in which Ann, who is in a room, loses her edge node. Wendy watches her from another one.
+func inFailureGrace(t *testing.T, story func(t *testing.T, p *party, e *process)) {
+	for name, fail := range map[string]func(*party){
+		"not noticed yet": func(p *party) { p.unplug(p.edges[0]) },
+		"noticed":         func(p *party) { p.kill(p.edges[0]) },
+		"with her shard":  func(p *party) { p.losePower(p.edges[0], shardOf("ann")) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inParty(t, 2, 2, Config{}, func(p *party) {
+				e := p.edges[1]
+				e.watch("wendy", "ann")
+				p.attach(p.edges[0], "ann", "s-ann")
+				p.edges[0].enter("ann", "desk", 1)
+				pass(3 * time.Second)
+				p.clearLogs()
+				fail(p)
+				story(t, p, e)
+			})
+		})
+	}
+}
+
+func TestHidingAndKicksApplyInTheFailureGrace(t *testing.T) {
+	for name, act := range map[string]func() *link.Act{
+		"invisible": func() *link.Act { return &link.Act{What: &link.Act_Invisible{Invisible: true}} },
+		"kicked":    func() *link.Act { return &link.Act{What: &link.Act_Kick{Kick: &link.Kick{}}} },
+		"revoked": func() *link.Act {
+			return &link.Act{What: &link.Act_Revoke{Revoke: &link.Revoke{Before: time.Now().Unix() + 1}}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inFailureGrace(t, func(t *testing.T, _ *party, e *process) {
+				e.act("ann", act())
+				pass(7 * time.Second)
+				e.saw("wendy>ann: offline")
+				if len(e.occupants("desk")) != 0 {
+					t.Error("the room still shows Ann")
+				}
+			})
+		})
+	}
+}
+
+func TestBlockAppliesInTheFailureGrace(t *testing.T) {
+	inFailureGrace(t, func(t *testing.T, _ *party, e *process) {
+		e.act("ann", &link.Act{What: &link.Act_Relations{Relations: &link.Relations{Block: []string{"wendy"}}}})
+		pass(7 * time.Second)
+		e.saw("wendy>ann: offline")
+		list := e.room("", "", "desk", 0, &link.RoomCommand{What: &link.RoomCommand_List{List: true}})
+		viewers := &link.Sights{Users: []string{"ann"}, Watchers: []string{"wendy", "bob"}, Hidden: []uint32{0, 0}}
+		ask := e.ask(shardOf("ann"), &link.Ask{What: &link.Ask_Sights{Sights: viewers}})
+		pass(time.Millisecond)
+		if all := e.answer(list).GetRoom().GetOccupants(); len(all) != 1 || all[0].Sight == 0 {
+			t.Errorf("the room shows %v to everyone", all)
+		}
+		if sights := e.answer(ask).GetAnswer().GetSights(); len(sights) != 2 || sights[0] != 0 || sights[1] == 0 {
+			t.Errorf("the sights of Wendy and Bob are %v", sights)
+		}
+	})
+}
+
+func TestAbandonedReconnectResumesTheFailureGrace(t *testing.T) {
+	inFailureGrace(t, func(t *testing.T, p *party, e *process) {
+		connectFor := func(d time.Duration, conn uint64) {
+			p.attach(e, "ann", "s-ann")
+			e.enter("ann", "desk", conn)
+			pass(d)
+			p.leave(e, "ann", "s-ann", link.Cause_GONE)
+			e.leaveRoom("ann", "desk", conn, link.Cause_GONE)
+		}
+		pass(10 * time.Second)
+		connectFor(time.Second, 2)
+		pass(20 * time.Second)
+		e.saw()
+		if len(e.occupants("desk")) != 1 {
+			t.Error("Ann has left the room")
+		}
+		connectFor(6*time.Second, 3)
+		pass(6 * time.Second)
+		e.saw("wendy>ann: offline")
+		if len(e.occupants("desk")) != 0 {
+			t.Error("an ordinary departure takes longer")
+		}
+	})
+}

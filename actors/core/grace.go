@@ -10,6 +10,10 @@ const (
 	clientBackoff  = 20 * time.Second // the longest pause between two attempts
 )
 
+// ReturnTrial is how long a client's return is provisional. In a crowd of reconnects, a client may give up its attempt
+// just as the server completes it. A connection that is gone so soon resumes the failure grace instead of ending it.
+const ReturnTrial = 5 * time.Second
+
 // DefaultFailureGrace is the FailureGrace with default settings.
 const DefaultFailureGrace = defaultPing + clientPatience + clientAttempt + clientBackoff
 

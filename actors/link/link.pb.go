@@ -247,6 +247,7 @@ type Up struct {
 	//	*Up_ProfileLookup
 	//	*Up_Listed
 	//	*Up_ListWanted
+	//	*Up_OccupantChange
 	Body          isUp_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -507,6 +508,15 @@ func (x *Up) GetListWanted() *ListWanted {
 	return nil
 }
 
+func (x *Up) GetOccupantChange() *OccupantChange {
+	if x != nil {
+		if x, ok := x.Body.(*Up_OccupantChange); ok {
+			return x.OccupantChange
+		}
+	}
+	return nil
+}
+
 type isUp_Body interface {
 	isUp_Body()
 }
@@ -583,6 +593,10 @@ type Up_ListWanted struct {
 	ListWanted *ListWanted `protobuf:"bytes,41,opt,name=list_wanted,json=listWanted,proto3,oneof"`
 }
 
+type Up_OccupantChange struct {
+	OccupantChange *OccupantChange `protobuf:"bytes,42,opt,name=occupant_change,json=occupantChange,proto3,oneof"` // from another shard
+}
+
 func (*Up_Attach) isUp_Body() {}
 
 func (*Up_Detach) isUp_Body() {}
@@ -618,6 +632,8 @@ func (*Up_ProfileLookup) isUp_Body() {}
 func (*Up_Listed) isUp_Body() {}
 
 func (*Up_ListWanted) isUp_Body() {}
+
+func (*Up_OccupantChange) isUp_Body() {}
 
 // Down is a message from a shard to an edge node.
 type Down struct {
@@ -6923,6 +6939,76 @@ func (*RoomCommand_List) isRoomCommand_What() {}
 
 func (*RoomCommand_Update) isRoomCommand_What() {}
 
+// OccupantChange tells the rooms of a shard what a user's failed edge node would have told them. It may be repeated.
+type OccupantChange struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	App      string                 `protobuf:"bytes,1,opt,name=app,proto3" json:"app,omitempty"`
+	User     string                 `protobuf:"bytes,2,opt,name=user,proto3" json:"user,omitempty"`
+	Occupant *Occupant              `protobuf:"bytes,3,opt,name=occupant,proto3" json:"occupant,omitempty"` // if the user's visibility has changed
+	// The last attempt of each session that was kicked. The empty ID stands for all that have lost their connection.
+	Kicked        map[string]uint64 `protobuf:"bytes,4,rep,name=kicked,proto3" json:"kicked,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OccupantChange) Reset() {
+	*x = OccupantChange{}
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OccupantChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OccupantChange) ProtoMessage() {}
+
+func (x *OccupantChange) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_link_link_proto_msgTypes[64]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OccupantChange.ProtoReflect.Descriptor instead.
+func (*OccupantChange) Descriptor() ([]byte, []int) {
+	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+}
+
+func (x *OccupantChange) GetApp() string {
+	if x != nil {
+		return x.App
+	}
+	return ""
+}
+
+func (x *OccupantChange) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *OccupantChange) GetOccupant() *Occupant {
+	if x != nil {
+		return x.Occupant
+	}
+	return nil
+}
+
+func (x *OccupantChange) GetKicked() map[string]uint64 {
+	if x != nil {
+		return x.Kicked
+	}
+	return nil
+}
+
 type SessionGrace struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Class         uint32                 `protobuf:"varint,1,opt,name=class,proto3" json:"class,omitempty"` // as in Attach
@@ -6934,7 +7020,7 @@ type SessionGrace struct {
 
 func (x *SessionGrace) Reset() {
 	*x = SessionGrace{}
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6946,7 +7032,7 @@ func (x *SessionGrace) String() string {
 func (*SessionGrace) ProtoMessage() {}
 
 func (x *SessionGrace) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[64]
+	mi := &file_actors_link_link_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6959,7 +7045,7 @@ func (x *SessionGrace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionGrace.ProtoReflect.Descriptor instead.
 func (*SessionGrace) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{64}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *SessionGrace) GetClass() uint32 {
@@ -6997,7 +7083,7 @@ type RoomEnter struct {
 
 func (x *RoomEnter) Reset() {
 	*x = RoomEnter{}
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7009,7 +7095,7 @@ func (x *RoomEnter) String() string {
 func (*RoomEnter) ProtoMessage() {}
 
 func (x *RoomEnter) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[65]
+	mi := &file_actors_link_link_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7022,7 +7108,7 @@ func (x *RoomEnter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEnter.ProtoReflect.Descriptor instead.
 func (*RoomEnter) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{65}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RoomEnter) GetOccupy() bool {
@@ -7087,7 +7173,7 @@ type Occupant struct {
 
 func (x *Occupant) Reset() {
 	*x = Occupant{}
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7099,7 +7185,7 @@ func (x *Occupant) String() string {
 func (*Occupant) ProtoMessage() {}
 
 func (x *Occupant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[66]
+	mi := &file_actors_link_link_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7112,7 +7198,7 @@ func (x *Occupant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Occupant.ProtoReflect.Descriptor instead.
 func (*Occupant) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{66}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Occupant) GetUser() string {
@@ -7208,7 +7294,7 @@ type RoomReply struct {
 
 func (x *RoomReply) Reset() {
 	*x = RoomReply{}
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7220,7 +7306,7 @@ func (x *RoomReply) String() string {
 func (*RoomReply) ProtoMessage() {}
 
 func (x *RoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[67]
+	mi := &file_actors_link_link_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7233,7 +7319,7 @@ func (x *RoomReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomReply.ProtoReflect.Descriptor instead.
 func (*RoomReply) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{67}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RoomReply) GetCall() uint64 {
@@ -7360,7 +7446,7 @@ type RoomChange struct {
 
 func (x *RoomChange) Reset() {
 	*x = RoomChange{}
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7372,7 +7458,7 @@ func (x *RoomChange) String() string {
 func (*RoomChange) ProtoMessage() {}
 
 func (x *RoomChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[68]
+	mi := &file_actors_link_link_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7385,7 +7471,7 @@ func (x *RoomChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomChange.ProtoReflect.Descriptor instead.
 func (*RoomChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{68}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RoomChange) GetApp() string {
@@ -7470,7 +7556,7 @@ type RoomEntries struct {
 
 func (x *RoomEntries) Reset() {
 	*x = RoomEntries{}
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7482,7 +7568,7 @@ func (x *RoomEntries) String() string {
 func (*RoomEntries) ProtoMessage() {}
 
 func (x *RoomEntries) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[69]
+	mi := &file_actors_link_link_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7495,7 +7581,7 @@ func (x *RoomEntries) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomEntries.ProtoReflect.Descriptor instead.
 func (*RoomEntries) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{69}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *RoomEntries) GetApp() string {
@@ -7582,7 +7668,7 @@ type Follow struct {
 
 func (x *Follow) Reset() {
 	*x = Follow{}
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7594,7 +7680,7 @@ func (x *Follow) String() string {
 func (*Follow) ProtoMessage() {}
 
 func (x *Follow) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[70]
+	mi := &file_actors_link_link_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7607,7 +7693,7 @@ func (x *Follow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Follow.ProtoReflect.Descriptor instead.
 func (*Follow) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{70}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Follow) GetCall() uint64 {
@@ -7660,7 +7746,7 @@ type Following struct {
 
 func (x *Following) Reset() {
 	*x = Following{}
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7672,7 +7758,7 @@ func (x *Following) String() string {
 func (*Following) ProtoMessage() {}
 
 func (x *Following) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[71]
+	mi := &file_actors_link_link_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7685,7 +7771,7 @@ func (x *Following) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Following.ProtoReflect.Descriptor instead.
 func (*Following) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{71}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Following) GetCall() uint64 {
@@ -7744,7 +7830,7 @@ type Admission struct {
 
 func (x *Admission) Reset() {
 	*x = Admission{}
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7756,7 +7842,7 @@ func (x *Admission) String() string {
 func (*Admission) ProtoMessage() {}
 
 func (x *Admission) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[72]
+	mi := &file_actors_link_link_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7769,7 +7855,7 @@ func (x *Admission) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Admission.ProtoReflect.Descriptor instead.
 func (*Admission) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{72}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Admission) GetApp() string {
@@ -7810,7 +7896,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7822,7 +7908,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[73]
+	mi := &file_actors_link_link_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7835,7 +7921,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{73}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -7856,7 +7942,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7868,7 +7954,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[74]
+	mi := &file_actors_link_link_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7881,7 +7967,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{74}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ProfileChange) GetApp() string {
@@ -7909,7 +7995,7 @@ type TokenProfile struct {
 
 func (x *TokenProfile) Reset() {
 	*x = TokenProfile{}
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7921,7 +8007,7 @@ func (x *TokenProfile) String() string {
 func (*TokenProfile) ProtoMessage() {}
 
 func (x *TokenProfile) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[75]
+	mi := &file_actors_link_link_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7934,7 +8020,7 @@ func (x *TokenProfile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TokenProfile.ProtoReflect.Descriptor instead.
 func (*TokenProfile) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{75}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *TokenProfile) GetProfile() *wire.Profile {
@@ -7964,7 +8050,7 @@ type ProfileLookup struct {
 
 func (x *ProfileLookup) Reset() {
 	*x = ProfileLookup{}
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7976,7 +8062,7 @@ func (x *ProfileLookup) String() string {
 func (*ProfileLookup) ProtoMessage() {}
 
 func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[76]
+	mi := &file_actors_link_link_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7989,7 +8075,7 @@ func (x *ProfileLookup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileLookup.ProtoReflect.Descriptor instead.
 func (*ProfileLookup) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{76}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ProfileLookup) GetSource() uint32 {
@@ -8032,7 +8118,7 @@ type ShownUsers struct {
 
 func (x *ShownUsers) Reset() {
 	*x = ShownUsers{}
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8044,7 +8130,7 @@ func (x *ShownUsers) String() string {
 func (*ShownUsers) ProtoMessage() {}
 
 func (x *ShownUsers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[77]
+	mi := &file_actors_link_link_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8057,7 +8143,7 @@ func (x *ShownUsers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShownUsers.ProtoReflect.Descriptor instead.
 func (*ShownUsers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{77}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ShownUsers) GetViewer() string {
@@ -8093,7 +8179,7 @@ type EphemeralCast struct {
 
 func (x *EphemeralCast) Reset() {
 	*x = EphemeralCast{}
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8105,7 +8191,7 @@ func (x *EphemeralCast) String() string {
 func (*EphemeralCast) ProtoMessage() {}
 
 func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[78]
+	mi := &file_actors_link_link_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8118,7 +8204,7 @@ func (x *EphemeralCast) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EphemeralCast.ProtoReflect.Descriptor instead.
 func (*EphemeralCast) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{78}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *EphemeralCast) GetApp() string {
@@ -8154,7 +8240,7 @@ type ListWanted struct {
 
 func (x *ListWanted) Reset() {
 	*x = ListWanted{}
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8166,7 +8252,7 @@ func (x *ListWanted) String() string {
 func (*ListWanted) ProtoMessage() {}
 
 func (x *ListWanted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[79]
+	mi := &file_actors_link_link_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8179,7 +8265,7 @@ func (x *ListWanted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListWanted.ProtoReflect.Descriptor instead.
 func (*ListWanted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{79}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ListWanted) GetBy() uint32 {
@@ -8211,7 +8297,7 @@ type Listed struct {
 
 func (x *Listed) Reset() {
 	*x = Listed{}
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8223,7 +8309,7 @@ func (x *Listed) String() string {
 func (*Listed) ProtoMessage() {}
 
 func (x *Listed) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[80]
+	mi := &file_actors_link_link_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8236,7 +8322,7 @@ func (x *Listed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listed.ProtoReflect.Descriptor instead.
 func (*Listed) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{80}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Listed) GetSource() uint32 {
@@ -8293,7 +8379,7 @@ type Listing struct {
 
 func (x *Listing) Reset() {
 	*x = Listing{}
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8305,7 +8391,7 @@ func (x *Listing) String() string {
 func (*Listing) ProtoMessage() {}
 
 func (x *Listing) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[81]
+	mi := &file_actors_link_link_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8318,7 +8404,7 @@ func (x *Listing) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Listing.ProtoReflect.Descriptor instead.
 func (*Listing) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{81}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Listing) GetApp() string {
@@ -8368,7 +8454,7 @@ type Find struct {
 
 func (x *Find) Reset() {
 	*x = Find{}
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8380,7 +8466,7 @@ func (x *Find) String() string {
 func (*Find) ProtoMessage() {}
 
 func (x *Find) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[82]
+	mi := &file_actors_link_link_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8393,7 +8479,7 @@ func (x *Find) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Find.ProtoReflect.Descriptor instead.
 func (*Find) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{82}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Find) GetUser() string {
@@ -8508,7 +8594,7 @@ type Quick struct {
 
 func (x *Quick) Reset() {
 	*x = Quick{}
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8520,7 +8606,7 @@ func (x *Quick) String() string {
 func (*Quick) ProtoMessage() {}
 
 func (x *Quick) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[83]
+	mi := &file_actors_link_link_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8533,7 +8619,7 @@ func (x *Quick) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Quick.ProtoReflect.Descriptor instead.
 func (*Quick) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{83}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *Quick) GetJoin() *wire.RoomJoin {
@@ -8575,7 +8661,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8587,7 +8673,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[84]
+	mi := &file_actors_link_link_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8600,7 +8686,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{84}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Found) GetRoom() string {
@@ -8640,7 +8726,7 @@ type ChannelEvent struct {
 
 func (x *ChannelEvent) Reset() {
 	*x = ChannelEvent{}
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8652,7 +8738,7 @@ func (x *ChannelEvent) String() string {
 func (*ChannelEvent) ProtoMessage() {}
 
 func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[85]
+	mi := &file_actors_link_link_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8665,7 +8751,7 @@ func (x *ChannelEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelEvent.ProtoReflect.Descriptor instead.
 func (*ChannelEvent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{85}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ChannelEvent) GetRoom() string {
@@ -8729,7 +8815,7 @@ type ChannelQuery struct {
 
 func (x *ChannelQuery) Reset() {
 	*x = ChannelQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8741,7 +8827,7 @@ func (x *ChannelQuery) String() string {
 func (*ChannelQuery) ProtoMessage() {}
 
 func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[86]
+	mi := &file_actors_link_link_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8754,7 +8840,7 @@ func (x *ChannelQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChannelQuery.ProtoReflect.Descriptor instead.
 func (*ChannelQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{86}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ChannelQuery) GetRoom() string {
@@ -8790,7 +8876,7 @@ type Channel struct {
 
 func (x *Channel) Reset() {
 	*x = Channel{}
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8802,7 +8888,7 @@ func (x *Channel) String() string {
 func (*Channel) ProtoMessage() {}
 
 func (x *Channel) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[87]
+	mi := &file_actors_link_link_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8815,7 +8901,7 @@ func (x *Channel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Channel.ProtoReflect.Descriptor instead.
 func (*Channel) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{87}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *Channel) GetRoom() string {
@@ -8898,7 +8984,7 @@ type Ask struct {
 
 func (x *Ask) Reset() {
 	*x = Ask{}
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8910,7 +8996,7 @@ func (x *Ask) String() string {
 func (*Ask) ProtoMessage() {}
 
 func (x *Ask) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[88]
+	mi := &file_actors_link_link_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8923,7 +9009,7 @@ func (x *Ask) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ask.ProtoReflect.Descriptor instead.
 func (*Ask) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{88}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *Ask) GetCall() uint64 {
@@ -9524,7 +9610,7 @@ type GamesQuery struct {
 
 func (x *GamesQuery) Reset() {
 	*x = GamesQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9536,7 +9622,7 @@ func (x *GamesQuery) String() string {
 func (*GamesQuery) ProtoMessage() {}
 
 func (x *GamesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[89]
+	mi := &file_actors_link_link_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9549,7 +9635,7 @@ func (x *GamesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GamesQuery.ProtoReflect.Descriptor instead.
 func (*GamesQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{89}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *GamesQuery) GetUser() string {
@@ -9580,7 +9666,7 @@ type RoomQuery struct {
 
 func (x *RoomQuery) Reset() {
 	*x = RoomQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9592,7 +9678,7 @@ func (x *RoomQuery) String() string {
 func (*RoomQuery) ProtoMessage() {}
 
 func (x *RoomQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[90]
+	mi := &file_actors_link_link_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9605,7 +9691,7 @@ func (x *RoomQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomQuery.ProtoReflect.Descriptor instead.
 func (*RoomQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{90}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RoomQuery) GetFilter() *wire.RoomList {
@@ -9642,7 +9728,7 @@ type Uploads struct {
 
 func (x *Uploads) Reset() {
 	*x = Uploads{}
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9654,7 +9740,7 @@ func (x *Uploads) String() string {
 func (*Uploads) ProtoMessage() {}
 
 func (x *Uploads) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[91]
+	mi := &file_actors_link_link_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9667,7 +9753,7 @@ func (x *Uploads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Uploads.ProtoReflect.Descriptor instead.
 func (*Uploads) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{91}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *Uploads) GetRoom() string {
@@ -9716,7 +9802,7 @@ type Relay struct {
 
 func (x *Relay) Reset() {
 	*x = Relay{}
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9728,7 +9814,7 @@ func (x *Relay) String() string {
 func (*Relay) ProtoMessage() {}
 
 func (x *Relay) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[92]
+	mi := &file_actors_link_link_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9741,7 +9827,7 @@ func (x *Relay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Relay.ProtoReflect.Descriptor instead.
 func (*Relay) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{92}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *Relay) GetEdge() string {
@@ -9829,7 +9915,7 @@ type Post struct {
 
 func (x *Post) Reset() {
 	*x = Post{}
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9841,7 +9927,7 @@ func (x *Post) String() string {
 func (*Post) ProtoMessage() {}
 
 func (x *Post) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[93]
+	mi := &file_actors_link_link_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9854,7 +9940,7 @@ func (x *Post) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Post.ProtoReflect.Descriptor instead.
 func (*Post) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{93}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *Post) GetApp() string {
@@ -9910,7 +9996,7 @@ type Census struct {
 
 func (x *Census) Reset() {
 	*x = Census{}
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9922,7 +10008,7 @@ func (x *Census) String() string {
 func (*Census) ProtoMessage() {}
 
 func (x *Census) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[94]
+	mi := &file_actors_link_link_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9935,7 +10021,7 @@ func (x *Census) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Census.ProtoReflect.Descriptor instead.
 func (*Census) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{94}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *Census) GetPart() uint32 {
@@ -9967,7 +10053,7 @@ type Counted struct {
 
 func (x *Counted) Reset() {
 	*x = Counted{}
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9979,7 +10065,7 @@ func (x *Counted) String() string {
 func (*Counted) ProtoMessage() {}
 
 func (x *Counted) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[95]
+	mi := &file_actors_link_link_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9992,7 +10078,7 @@ func (x *Counted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Counted.ProtoReflect.Descriptor instead.
 func (*Counted) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{95}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *Counted) GetApp() string {
@@ -10057,7 +10143,7 @@ type Bearer struct {
 
 func (x *Bearer) Reset() {
 	*x = Bearer{}
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10069,7 +10155,7 @@ func (x *Bearer) String() string {
 func (*Bearer) ProtoMessage() {}
 
 func (x *Bearer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[96]
+	mi := &file_actors_link_link_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10082,7 +10168,7 @@ func (x *Bearer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bearer.ProtoReflect.Descriptor instead.
 func (*Bearer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{96}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Bearer) GetUser() string {
@@ -10126,7 +10212,7 @@ type EvidenceQuery struct {
 
 func (x *EvidenceQuery) Reset() {
 	*x = EvidenceQuery{}
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10138,7 +10224,7 @@ func (x *EvidenceQuery) String() string {
 func (*EvidenceQuery) ProtoMessage() {}
 
 func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[97]
+	mi := &file_actors_link_link_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10151,7 +10237,7 @@ func (x *EvidenceQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvidenceQuery.ProtoReflect.Descriptor instead.
 func (*EvidenceQuery) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{97}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *EvidenceQuery) GetRoom() string {
@@ -10187,7 +10273,7 @@ type Evidence struct {
 
 func (x *Evidence) Reset() {
 	*x = Evidence{}
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10199,7 +10285,7 @@ func (x *Evidence) String() string {
 func (*Evidence) ProtoMessage() {}
 
 func (x *Evidence) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[98]
+	mi := &file_actors_link_link_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10212,7 +10298,7 @@ func (x *Evidence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Evidence.ProtoReflect.Descriptor instead.
 func (*Evidence) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{98}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *Evidence) GetContent() *wire.ReportedContent {
@@ -10247,7 +10333,7 @@ type Erased struct {
 
 func (x *Erased) Reset() {
 	*x = Erased{}
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10259,7 +10345,7 @@ func (x *Erased) String() string {
 func (*Erased) ProtoMessage() {}
 
 func (x *Erased) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[99]
+	mi := &file_actors_link_link_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10272,7 +10358,7 @@ func (x *Erased) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Erased.ProtoReflect.Descriptor instead.
 func (*Erased) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{99}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Erased) GetUser() string {
@@ -10302,7 +10388,7 @@ type Removal struct {
 
 func (x *Removal) Reset() {
 	*x = Removal{}
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10314,7 +10400,7 @@ func (x *Removal) String() string {
 func (*Removal) ProtoMessage() {}
 
 func (x *Removal) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[100]
+	mi := &file_actors_link_link_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10327,7 +10413,7 @@ func (x *Removal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Removal.ProtoReflect.Descriptor instead.
 func (*Removal) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{100}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Removal) GetUser() string {
@@ -10362,7 +10448,7 @@ type Settle struct {
 
 func (x *Settle) Reset() {
 	*x = Settle{}
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10374,7 +10460,7 @@ func (x *Settle) String() string {
 func (*Settle) ProtoMessage() {}
 
 func (x *Settle) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[101]
+	mi := &file_actors_link_link_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10387,7 +10473,7 @@ func (x *Settle) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Settle.ProtoReflect.Descriptor instead.
 func (*Settle) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{101}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *Settle) GetId() uint64 {
@@ -10416,7 +10502,7 @@ type PushTest struct {
 
 func (x *PushTest) Reset() {
 	*x = PushTest{}
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10428,7 +10514,7 @@ func (x *PushTest) String() string {
 func (*PushTest) ProtoMessage() {}
 
 func (x *PushTest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[102]
+	mi := &file_actors_link_link_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10441,7 +10527,7 @@ func (x *PushTest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushTest.ProtoReflect.Descriptor instead.
 func (*PushTest) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{102}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *PushTest) GetUser() string {
@@ -10468,7 +10554,7 @@ type Vapid struct {
 
 func (x *Vapid) Reset() {
 	*x = Vapid{}
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10480,7 +10566,7 @@ func (x *Vapid) String() string {
 func (*Vapid) ProtoMessage() {}
 
 func (x *Vapid) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[103]
+	mi := &file_actors_link_link_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10493,7 +10579,7 @@ func (x *Vapid) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Vapid.ProtoReflect.Descriptor instead.
 func (*Vapid) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{103}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *Vapid) GetPrivate() bool {
@@ -10513,7 +10599,7 @@ type VapidKey struct {
 
 func (x *VapidKey) Reset() {
 	*x = VapidKey{}
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10525,7 +10611,7 @@ func (x *VapidKey) String() string {
 func (*VapidKey) ProtoMessage() {}
 
 func (x *VapidKey) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[104]
+	mi := &file_actors_link_link_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10538,7 +10624,7 @@ func (x *VapidKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VapidKey.ProtoReflect.Descriptor instead.
 func (*VapidKey) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{104}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *VapidKey) GetPublic() string {
@@ -10567,7 +10653,7 @@ type Viewers struct {
 
 func (x *Viewers) Reset() {
 	*x = Viewers{}
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10579,7 +10665,7 @@ func (x *Viewers) String() string {
 func (*Viewers) ProtoMessage() {}
 
 func (x *Viewers) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[105]
+	mi := &file_actors_link_link_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10592,7 +10678,7 @@ func (x *Viewers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Viewers.ProtoReflect.Descriptor instead.
 func (*Viewers) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{105}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *Viewers) GetEveryone() bool {
@@ -10629,7 +10715,7 @@ type Consent struct {
 
 func (x *Consent) Reset() {
 	*x = Consent{}
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10641,7 +10727,7 @@ func (x *Consent) String() string {
 func (*Consent) ProtoMessage() {}
 
 func (x *Consent) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[106]
+	mi := &file_actors_link_link_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10654,7 +10740,7 @@ func (x *Consent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Consent.ProtoReflect.Descriptor instead.
 func (*Consent) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{106}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *Consent) GetBy() string {
@@ -10690,7 +10776,7 @@ type Party struct {
 
 func (x *Party) Reset() {
 	*x = Party{}
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10702,7 +10788,7 @@ func (x *Party) String() string {
 func (*Party) ProtoMessage() {}
 
 func (x *Party) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[107]
+	mi := &file_actors_link_link_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10715,7 +10801,7 @@ func (x *Party) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Party.ProtoReflect.Descriptor instead.
 func (*Party) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{107}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Party) GetRoom() string {
@@ -10750,7 +10836,7 @@ type Companion struct {
 
 func (x *Companion) Reset() {
 	*x = Companion{}
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10762,7 +10848,7 @@ func (x *Companion) String() string {
 func (*Companion) ProtoMessage() {}
 
 func (x *Companion) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[108]
+	mi := &file_actors_link_link_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10775,7 +10861,7 @@ func (x *Companion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Companion.ProtoReflect.Descriptor instead.
 func (*Companion) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{108}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Companion) GetUser() string {
@@ -10811,7 +10897,7 @@ type Naming struct {
 
 func (x *Naming) Reset() {
 	*x = Naming{}
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10823,7 +10909,7 @@ func (x *Naming) String() string {
 func (*Naming) ProtoMessage() {}
 
 func (x *Naming) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[109]
+	mi := &file_actors_link_link_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10836,7 +10922,7 @@ func (x *Naming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Naming.ProtoReflect.Descriptor instead.
 func (*Naming) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{109}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *Naming) GetUser() string {
@@ -10865,7 +10951,7 @@ type Sights struct {
 
 func (x *Sights) Reset() {
 	*x = Sights{}
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10877,7 +10963,7 @@ func (x *Sights) String() string {
 func (*Sights) ProtoMessage() {}
 
 func (x *Sights) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[110]
+	mi := &file_actors_link_link_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10890,7 +10976,7 @@ func (x *Sights) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sights.ProtoReflect.Descriptor instead.
 func (*Sights) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{110}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Sights) GetUsers() []string {
@@ -10925,7 +11011,7 @@ type ContactsPage struct {
 
 func (x *ContactsPage) Reset() {
 	*x = ContactsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10937,7 +11023,7 @@ func (x *ContactsPage) String() string {
 func (*ContactsPage) ProtoMessage() {}
 
 func (x *ContactsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[111]
+	mi := &file_actors_link_link_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10950,7 +11036,7 @@ func (x *ContactsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsPage.ProtoReflect.Descriptor instead.
 func (*ContactsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{111}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *ContactsPage) GetUser() string {
@@ -10985,7 +11071,7 @@ type EventsPage struct {
 
 func (x *EventsPage) Reset() {
 	*x = EventsPage{}
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10997,7 +11083,7 @@ func (x *EventsPage) String() string {
 func (*EventsPage) ProtoMessage() {}
 
 func (x *EventsPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[112]
+	mi := &file_actors_link_link_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11010,7 +11096,7 @@ func (x *EventsPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventsPage.ProtoReflect.Descriptor instead.
 func (*EventsPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{112}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *EventsPage) GetAfter() uint64 {
@@ -11045,7 +11131,7 @@ type DeadLettersPage struct {
 
 func (x *DeadLettersPage) Reset() {
 	*x = DeadLettersPage{}
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11057,7 +11143,7 @@ func (x *DeadLettersPage) String() string {
 func (*DeadLettersPage) ProtoMessage() {}
 
 func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[113]
+	mi := &file_actors_link_link_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11070,7 +11156,7 @@ func (x *DeadLettersPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeadLettersPage.ProtoReflect.Descriptor instead.
 func (*DeadLettersPage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{113}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *DeadLettersPage) GetAfter() uint64 {
@@ -11105,7 +11191,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11117,7 +11203,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[114]
+	mi := &file_actors_link_link_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11130,7 +11216,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{114}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Event) GetSeq() uint64 {
@@ -11207,7 +11293,7 @@ type OnlinePage struct {
 
 func (x *OnlinePage) Reset() {
 	*x = OnlinePage{}
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11219,7 +11305,7 @@ func (x *OnlinePage) String() string {
 func (*OnlinePage) ProtoMessage() {}
 
 func (x *OnlinePage) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[115]
+	mi := &file_actors_link_link_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11232,7 +11318,7 @@ func (x *OnlinePage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OnlinePage.ProtoReflect.Descriptor instead.
 func (*OnlinePage) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{115}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *OnlinePage) GetPrefix() string {
@@ -11266,7 +11352,7 @@ type Explain struct {
 
 func (x *Explain) Reset() {
 	*x = Explain{}
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11278,7 +11364,7 @@ func (x *Explain) String() string {
 func (*Explain) ProtoMessage() {}
 
 func (x *Explain) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[116]
+	mi := &file_actors_link_link_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11291,7 +11377,7 @@ func (x *Explain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Explain.ProtoReflect.Descriptor instead.
 func (*Explain) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{116}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Explain) GetUser() string {
@@ -11351,7 +11437,7 @@ type Answer struct {
 
 func (x *Answer) Reset() {
 	*x = Answer{}
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11363,7 +11449,7 @@ func (x *Answer) String() string {
 func (*Answer) ProtoMessage() {}
 
 func (x *Answer) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[117]
+	mi := &file_actors_link_link_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11376,7 +11462,7 @@ func (x *Answer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Answer.ProtoReflect.Descriptor instead.
 func (*Answer) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{117}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Answer) GetCall() uint64 {
@@ -11638,7 +11724,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11650,7 +11736,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_link_link_proto_msgTypes[118]
+	mi := &file_actors_link_link_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11663,7 +11749,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_actors_link_link_proto_rawDescGZIP(), []int{118}
+	return file_actors_link_link_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *Export) GetRoom() string {
@@ -11698,7 +11784,7 @@ var File_actors_link_link_proto protoreflect.FileDescriptor
 
 const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
-	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xe5\b\n" +
+	"\x16actors/link/link.proto\x12\vmuster.link\x1a\x19clients/wire/muster.proto\"\xad\t\n" +
 	"\x02Up\x12\x12\n" +
 	"\x04edge\x18\x01 \x01(\tR\x04edge\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x14\n" +
@@ -11728,7 +11814,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x0eprofile_lookup\x18\x9b\x01 \x01(\v2\x1a.muster.link.ProfileLookupH\x00R\rprofileLookup\x12-\n" +
 	"\x06listed\x18( \x01(\v2\x13.muster.link.ListedH\x00R\x06listed\x12:\n" +
 	"\vlist_wanted\x18) \x01(\v2\x17.muster.link.ListWantedH\x00R\n" +
-	"listWantedB\x06\n" +
+	"listWanted\x12F\n" +
+	"\x0foccupant_change\x18* \x01(\v2\x1b.muster.link.OccupantChangeH\x00R\x0eoccupantChangeB\x06\n" +
 	"\x04body\"\xbe\n" +
 	"\n" +
 	"\x04Down\x12\x12\n" +
@@ -12281,7 +12368,15 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x05grace\x18\x0e \x01(\v2\x19.muster.link.SessionGraceR\x05grace\x12\x14\n" +
 	"\x05after\x18\x0f \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x10 \x01(\rR\x05limitB\x06\n" +
-	"\x04what\"[\n" +
+	"\x04what\"\xe5\x01\n" +
+	"\x0eOccupantChange\x12\x10\n" +
+	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
+	"\x04user\x18\x02 \x01(\tR\x04user\x121\n" +
+	"\boccupant\x18\x03 \x01(\v2\x15.muster.link.OccupantR\boccupant\x12?\n" +
+	"\x06kicked\x18\x04 \x03(\v2'.muster.link.OccupantChange.KickedEntryR\x06kicked\x1a9\n" +
+	"\vKickedEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x04R\x05value:\x028\x01\"[\n" +
 	"\fSessionGrace\x12\x14\n" +
 	"\x05class\x18\x01 \x01(\rR\x05class\x12\x1a\n" +
 	"\binactive\x18\x02 \x01(\bR\binactive\x12\x19\n" +
@@ -12715,7 +12810,7 @@ func file_actors_link_link_proto_rawDescGZIP() []byte {
 }
 
 var file_actors_link_link_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
+var file_actors_link_link_proto_msgTypes = make([]protoimpl.MessageInfo, 122)
 var file_actors_link_link_proto_goTypes = []any{
 	(Code)(0),                     // 0: muster.link.Code
 	(Cause)(0),                    // 1: muster.link.Cause
@@ -12783,79 +12878,81 @@ var file_actors_link_link_proto_goTypes = []any{
 	(*Seen)(nil),                  // 63: muster.link.Seen
 	(*AnnounceAgain)(nil),         // 64: muster.link.AnnounceAgain
 	(*RoomCommand)(nil),           // 65: muster.link.RoomCommand
-	(*SessionGrace)(nil),          // 66: muster.link.SessionGrace
-	(*RoomEnter)(nil),             // 67: muster.link.RoomEnter
-	(*Occupant)(nil),              // 68: muster.link.Occupant
-	(*RoomReply)(nil),             // 69: muster.link.RoomReply
-	(*RoomChange)(nil),            // 70: muster.link.RoomChange
-	(*RoomEntries)(nil),           // 71: muster.link.RoomEntries
-	(*Follow)(nil),                // 72: muster.link.Follow
-	(*Following)(nil),             // 73: muster.link.Following
-	(*Admission)(nil),             // 74: muster.link.Admission
-	(*ProfilesQuery)(nil),         // 75: muster.link.ProfilesQuery
-	(*ProfileChange)(nil),         // 76: muster.link.ProfileChange
-	(*TokenProfile)(nil),          // 77: muster.link.TokenProfile
-	(*ProfileLookup)(nil),         // 78: muster.link.ProfileLookup
-	(*ShownUsers)(nil),            // 79: muster.link.ShownUsers
-	(*EphemeralCast)(nil),         // 80: muster.link.EphemeralCast
-	(*ListWanted)(nil),            // 81: muster.link.ListWanted
-	(*Listed)(nil),                // 82: muster.link.Listed
-	(*Listing)(nil),               // 83: muster.link.Listing
-	(*Find)(nil),                  // 84: muster.link.Find
-	(*Quick)(nil),                 // 85: muster.link.Quick
-	(*Found)(nil),                 // 86: muster.link.Found
-	(*ChannelEvent)(nil),          // 87: muster.link.ChannelEvent
-	(*ChannelQuery)(nil),          // 88: muster.link.ChannelQuery
-	(*Channel)(nil),               // 89: muster.link.Channel
-	(*Ask)(nil),                   // 90: muster.link.Ask
-	(*GamesQuery)(nil),            // 91: muster.link.GamesQuery
-	(*RoomQuery)(nil),             // 92: muster.link.RoomQuery
-	(*Uploads)(nil),               // 93: muster.link.Uploads
-	(*Relay)(nil),                 // 94: muster.link.Relay
-	(*Post)(nil),                  // 95: muster.link.Post
-	(*Census)(nil),                // 96: muster.link.Census
-	(*Counted)(nil),               // 97: muster.link.Counted
-	(*Bearer)(nil),                // 98: muster.link.Bearer
-	(*EvidenceQuery)(nil),         // 99: muster.link.EvidenceQuery
-	(*Evidence)(nil),              // 100: muster.link.Evidence
-	(*Erased)(nil),                // 101: muster.link.Erased
-	(*Removal)(nil),               // 102: muster.link.Removal
-	(*Settle)(nil),                // 103: muster.link.Settle
-	(*PushTest)(nil),              // 104: muster.link.PushTest
-	(*Vapid)(nil),                 // 105: muster.link.Vapid
-	(*VapidKey)(nil),              // 106: muster.link.VapidKey
-	(*Viewers)(nil),               // 107: muster.link.Viewers
-	(*Consent)(nil),               // 108: muster.link.Consent
-	(*Party)(nil),                 // 109: muster.link.Party
-	(*Companion)(nil),             // 110: muster.link.Companion
-	(*Naming)(nil),                // 111: muster.link.Naming
-	(*Sights)(nil),                // 112: muster.link.Sights
-	(*ContactsPage)(nil),          // 113: muster.link.ContactsPage
-	(*EventsPage)(nil),            // 114: muster.link.EventsPage
-	(*DeadLettersPage)(nil),       // 115: muster.link.DeadLettersPage
-	(*Event)(nil),                 // 116: muster.link.Event
-	(*OnlinePage)(nil),            // 117: muster.link.OnlinePage
-	(*Explain)(nil),               // 118: muster.link.Explain
-	(*Answer)(nil),                // 119: muster.link.Answer
-	(*Export)(nil),                // 120: muster.link.Export
-	nil,                           // 121: muster.link.Answer.CountsEntry
-	(*wire.Command)(nil),          // 122: muster.v1.Command
-	(*wire.RoomMessage)(nil),      // 123: muster.v1.RoomMessage
-	(*wire.Reply)(nil),            // 124: muster.v1.Reply
-	(*wire.Push)(nil),             // 125: muster.v1.Push
-	(*wire.Profile)(nil),          // 126: muster.v1.Profile
-	(*wire.CastPush)(nil),         // 127: muster.v1.CastPush
-	(*wire.ListedLobby)(nil),      // 128: muster.v1.ListedLobby
-	(*wire.LobbyList)(nil),        // 129: muster.v1.LobbyList
-	(*wire.RoomJoin)(nil),         // 130: muster.v1.RoomJoin
-	(*wire.LobbyPage)(nil),        // 131: muster.v1.LobbyPage
-	(*wire.RoomList)(nil),         // 132: muster.v1.RoomList
-	(*wire.Report)(nil),           // 133: muster.v1.Report
-	(*wire.ReportedContent)(nil),  // 134: muster.v1.ReportedContent
-	(*wire.MatchPreferences)(nil), // 135: muster.v1.MatchPreferences
-	(*wire.Attachment)(nil),       // 136: muster.v1.Attachment
-	(*wire.OwnGame)(nil),          // 137: muster.v1.OwnGame
-	(*wire.RoomSummary)(nil),      // 138: muster.v1.RoomSummary
+	(*OccupantChange)(nil),        // 66: muster.link.OccupantChange
+	(*SessionGrace)(nil),          // 67: muster.link.SessionGrace
+	(*RoomEnter)(nil),             // 68: muster.link.RoomEnter
+	(*Occupant)(nil),              // 69: muster.link.Occupant
+	(*RoomReply)(nil),             // 70: muster.link.RoomReply
+	(*RoomChange)(nil),            // 71: muster.link.RoomChange
+	(*RoomEntries)(nil),           // 72: muster.link.RoomEntries
+	(*Follow)(nil),                // 73: muster.link.Follow
+	(*Following)(nil),             // 74: muster.link.Following
+	(*Admission)(nil),             // 75: muster.link.Admission
+	(*ProfilesQuery)(nil),         // 76: muster.link.ProfilesQuery
+	(*ProfileChange)(nil),         // 77: muster.link.ProfileChange
+	(*TokenProfile)(nil),          // 78: muster.link.TokenProfile
+	(*ProfileLookup)(nil),         // 79: muster.link.ProfileLookup
+	(*ShownUsers)(nil),            // 80: muster.link.ShownUsers
+	(*EphemeralCast)(nil),         // 81: muster.link.EphemeralCast
+	(*ListWanted)(nil),            // 82: muster.link.ListWanted
+	(*Listed)(nil),                // 83: muster.link.Listed
+	(*Listing)(nil),               // 84: muster.link.Listing
+	(*Find)(nil),                  // 85: muster.link.Find
+	(*Quick)(nil),                 // 86: muster.link.Quick
+	(*Found)(nil),                 // 87: muster.link.Found
+	(*ChannelEvent)(nil),          // 88: muster.link.ChannelEvent
+	(*ChannelQuery)(nil),          // 89: muster.link.ChannelQuery
+	(*Channel)(nil),               // 90: muster.link.Channel
+	(*Ask)(nil),                   // 91: muster.link.Ask
+	(*GamesQuery)(nil),            // 92: muster.link.GamesQuery
+	(*RoomQuery)(nil),             // 93: muster.link.RoomQuery
+	(*Uploads)(nil),               // 94: muster.link.Uploads
+	(*Relay)(nil),                 // 95: muster.link.Relay
+	(*Post)(nil),                  // 96: muster.link.Post
+	(*Census)(nil),                // 97: muster.link.Census
+	(*Counted)(nil),               // 98: muster.link.Counted
+	(*Bearer)(nil),                // 99: muster.link.Bearer
+	(*EvidenceQuery)(nil),         // 100: muster.link.EvidenceQuery
+	(*Evidence)(nil),              // 101: muster.link.Evidence
+	(*Erased)(nil),                // 102: muster.link.Erased
+	(*Removal)(nil),               // 103: muster.link.Removal
+	(*Settle)(nil),                // 104: muster.link.Settle
+	(*PushTest)(nil),              // 105: muster.link.PushTest
+	(*Vapid)(nil),                 // 106: muster.link.Vapid
+	(*VapidKey)(nil),              // 107: muster.link.VapidKey
+	(*Viewers)(nil),               // 108: muster.link.Viewers
+	(*Consent)(nil),               // 109: muster.link.Consent
+	(*Party)(nil),                 // 110: muster.link.Party
+	(*Companion)(nil),             // 111: muster.link.Companion
+	(*Naming)(nil),                // 112: muster.link.Naming
+	(*Sights)(nil),                // 113: muster.link.Sights
+	(*ContactsPage)(nil),          // 114: muster.link.ContactsPage
+	(*EventsPage)(nil),            // 115: muster.link.EventsPage
+	(*DeadLettersPage)(nil),       // 116: muster.link.DeadLettersPage
+	(*Event)(nil),                 // 117: muster.link.Event
+	(*OnlinePage)(nil),            // 118: muster.link.OnlinePage
+	(*Explain)(nil),               // 119: muster.link.Explain
+	(*Answer)(nil),                // 120: muster.link.Answer
+	(*Export)(nil),                // 121: muster.link.Export
+	nil,                           // 122: muster.link.OccupantChange.KickedEntry
+	nil,                           // 123: muster.link.Answer.CountsEntry
+	(*wire.Command)(nil),          // 124: muster.v1.Command
+	(*wire.RoomMessage)(nil),      // 125: muster.v1.RoomMessage
+	(*wire.Reply)(nil),            // 126: muster.v1.Reply
+	(*wire.Push)(nil),             // 127: muster.v1.Push
+	(*wire.Profile)(nil),          // 128: muster.v1.Profile
+	(*wire.CastPush)(nil),         // 129: muster.v1.CastPush
+	(*wire.ListedLobby)(nil),      // 130: muster.v1.ListedLobby
+	(*wire.LobbyList)(nil),        // 131: muster.v1.LobbyList
+	(*wire.RoomJoin)(nil),         // 132: muster.v1.RoomJoin
+	(*wire.LobbyPage)(nil),        // 133: muster.v1.LobbyPage
+	(*wire.RoomList)(nil),         // 134: muster.v1.RoomList
+	(*wire.Report)(nil),           // 135: muster.v1.Report
+	(*wire.ReportedContent)(nil),  // 136: muster.v1.ReportedContent
+	(*wire.MatchPreferences)(nil), // 137: muster.v1.MatchPreferences
+	(*wire.Attachment)(nil),       // 138: muster.v1.Attachment
+	(*wire.OwnGame)(nil),          // 139: muster.v1.OwnGame
+	(*wire.RoomSummary)(nil),      // 140: muster.v1.RoomSummary
 }
 var file_actors_link_link_proto_depIdxs = []int32{
 	4,   // 0: muster.link.Up.trace:type_name -> muster.link.Trace
@@ -12868,190 +12965,193 @@ var file_actors_link_link_proto_depIdxs = []int32{
 	49,  // 7: muster.link.Up.query:type_name -> muster.link.Query
 	61,  // 8: muster.link.Up.announce:type_name -> muster.link.Announce
 	65,  // 9: muster.link.Up.room:type_name -> muster.link.RoomCommand
-	90,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
+	91,  // 10: muster.link.Up.ask:type_name -> muster.link.Ask
 	27,  // 11: muster.link.Up.ack:type_name -> muster.link.OutboxAck
 	32,  // 12: muster.link.Up.transfer:type_name -> muster.link.Transfer
 	33,  // 13: muster.link.Up.transfer_done:type_name -> muster.link.TransferDone
 	34,  // 14: muster.link.Up.handover:type_name -> muster.link.Handover
-	72,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
-	78,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
-	82,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
-	81,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
-	4,   // 19: muster.link.Down.trace:type_name -> muster.link.Trace
-	8,   // 20: muster.link.Down.attached:type_name -> muster.link.Attached
-	18,  // 21: muster.link.Down.result:type_name -> muster.link.Result
-	53,  // 22: muster.link.Down.views:type_name -> muster.link.Views
-	54,  // 23: muster.link.Down.change:type_name -> muster.link.Change
-	55,  // 24: muster.link.Down.remask:type_name -> muster.link.Remask
-	56,  // 25: muster.link.Down.self:type_name -> muster.link.SelfView
-	59,  // 26: muster.link.Down.typing:type_name -> muster.link.TypingOut
-	60,  // 27: muster.link.Down.close:type_name -> muster.link.CloseConn
-	64,  // 28: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
-	69,  // 29: muster.link.Down.room:type_name -> muster.link.RoomReply
-	70,  // 30: muster.link.Down.room_change:type_name -> muster.link.RoomChange
-	119, // 31: muster.link.Down.answer:type_name -> muster.link.Answer
-	29,  // 32: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
-	22,  // 33: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
-	57,  // 34: muster.link.Down.resight:type_name -> muster.link.Resight
-	71,  // 35: muster.link.Down.entries:type_name -> muster.link.RoomEntries
-	73,  // 36: muster.link.Down.following:type_name -> muster.link.Following
-	74,  // 37: muster.link.Down.admission:type_name -> muster.link.Admission
-	76,  // 38: muster.link.Down.profile:type_name -> muster.link.ProfileChange
-	80,  // 39: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
-	15,  // 40: muster.link.Down.bot_news:type_name -> muster.link.BotNews
-	87,  // 41: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
-	94,  // 42: muster.link.Down.relay:type_name -> muster.link.Relay
-	39,  // 43: muster.link.Attach.claims:type_name -> muster.link.Claim
-	7,   // 44: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
-	0,   // 45: muster.link.Attached.code:type_name -> muster.link.Code
-	56,  // 46: muster.link.Attached.self:type_name -> muster.link.SelfView
-	29,  // 47: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
-	1,   // 48: muster.link.Detach.cause:type_name -> muster.link.Cause
-	11,  // 49: muster.link.Report.rows:type_name -> muster.link.Active
-	39,  // 50: muster.link.Act.claim:type_name -> muster.link.Claim
-	42,  // 51: muster.link.Act.audience:type_name -> muster.link.Audience
-	43,  // 52: muster.link.Act.relations:type_name -> muster.link.Relations
-	44,  // 53: muster.link.Act.kick:type_name -> muster.link.Kick
-	45,  // 54: muster.link.Act.revoke:type_name -> muster.link.Revoke
-	19,  // 55: muster.link.Act.contact:type_name -> muster.link.ContactAct
-	23,  // 56: muster.link.Act.publish:type_name -> muster.link.Publish
-	25,  // 57: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
-	26,  // 58: muster.link.Act.device:type_name -> muster.link.DeviceSet
-	20,  // 59: muster.link.Act.import:type_name -> muster.link.Import
-	122, // 60: muster.link.Act.command:type_name -> muster.v1.Command
-	28,  // 61: muster.link.Act.ack:type_name -> muster.link.DeviceAck
-	46,  // 62: muster.link.Act.restrict:type_name -> muster.link.Restrict
-	13,  // 63: muster.link.Act.veto:type_name -> muster.link.Veto
-	107, // 64: muster.link.Act.viewers:type_name -> muster.link.Viewers
-	16,  // 65: muster.link.Act.text_check:type_name -> muster.link.TextCheck
-	123, // 66: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
-	100, // 67: muster.link.Act.evidence:type_name -> muster.link.Evidence
-	110, // 68: muster.link.Act.party:type_name -> muster.link.Companion
-	17,  // 69: muster.link.Act.resender:type_name -> muster.link.Resender
-	65,  // 70: muster.link.Act.enter:type_name -> muster.link.RoomCommand
-	122, // 71: muster.link.Veto.command:type_name -> muster.v1.Command
-	0,   // 72: muster.link.Veto.code:type_name -> muster.link.Code
-	0,   // 73: muster.link.Result.code:type_name -> muster.link.Code
-	24,  // 74: muster.link.Result.published:type_name -> muster.link.Published
-	21,  // 75: muster.link.Result.contact:type_name -> muster.link.ContactRow
-	124, // 76: muster.link.Result.reply:type_name -> muster.v1.Reply
-	69,  // 77: muster.link.Result.entered:type_name -> muster.link.RoomReply
-	21,  // 78: muster.link.Import.rows:type_name -> muster.link.ContactRow
-	21,  // 79: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
-	31,  // 80: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
-	30,  // 81: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
-	25,  // 82: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
-	23,  // 83: muster.link.Transfer.publish:type_name -> muster.link.Publish
-	0,   // 84: muster.link.TransferDone.code:type_name -> muster.link.Code
-	35,  // 85: muster.link.Handover.users:type_name -> muster.link.HandedUser
-	37,  // 86: muster.link.Handover.places:type_name -> muster.link.HandedPlace
-	36,  // 87: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
-	6,   // 88: muster.link.HandedSession.attach:type_name -> muster.link.Attach
-	1,   // 89: muster.link.HandedSession.cause:type_name -> muster.link.Cause
-	65,  // 90: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
-	37,  // 91: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
-	40,  // 92: muster.link.Audience.rules:type_name -> muster.link.Rule
-	41,  // 93: muster.link.Audience.grants:type_name -> muster.link.Grant
-	50,  // 94: muster.link.View.devices:type_name -> muster.link.Device
-	51,  // 95: muster.link.Row.view:type_name -> muster.link.View
-	52,  // 96: muster.link.Views.rows:type_name -> muster.link.Row
-	51,  // 97: muster.link.Change.views:type_name -> muster.link.View
-	51,  // 98: muster.link.Remask.views:type_name -> muster.link.View
-	51,  // 99: muster.link.SelfView.view:type_name -> muster.link.View
-	39,  // 100: muster.link.SelfView.claims:type_name -> muster.link.Claim
-	42,  // 101: muster.link.SelfView.audience:type_name -> muster.link.Audience
-	47,  // 102: muster.link.SelfView.standing:type_name -> muster.link.Standing
-	47,  // 103: muster.link.Resight.standing:type_name -> muster.link.Standing
-	6,   // 104: muster.link.Announce.sessions:type_name -> muster.link.Attach
-	62,  // 105: muster.link.Announce.watched:type_name -> muster.link.Watched
-	63,  // 106: muster.link.Announce.seen:type_name -> muster.link.Seen
-	65,  // 107: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
-	72,  // 108: muster.link.Announce.follows:type_name -> muster.link.Follow
-	2,   // 109: muster.link.Announce.departures:type_name -> muster.link.Up
-	67,  // 110: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
-	1,   // 111: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
-	68,  // 112: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
-	66,  // 113: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
-	68,  // 114: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
-	0,   // 115: muster.link.RoomReply.code:type_name -> muster.link.Code
-	68,  // 116: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
-	87,  // 117: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
-	68,  // 118: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
-	68,  // 119: muster.link.RoomChange.update:type_name -> muster.link.Occupant
-	68,  // 120: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
-	125, // 121: muster.link.RoomEntries.push:type_name -> muster.v1.Push
-	125, // 122: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
-	125, // 123: muster.link.Following.push:type_name -> muster.v1.Push
-	0,   // 124: muster.link.Following.code:type_name -> muster.link.Code
-	126, // 125: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
-	126, // 126: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
-	126, // 127: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
-	127, // 128: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
-	83,  // 129: muster.link.Listed.lobbies:type_name -> muster.link.Listing
-	128, // 130: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
-	129, // 131: muster.link.Find.list:type_name -> muster.v1.LobbyList
-	85,  // 132: muster.link.Find.quick:type_name -> muster.link.Quick
-	130, // 133: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
-	131, // 134: muster.link.Found.page:type_name -> muster.v1.LobbyPage
-	117, // 135: muster.link.Ask.online:type_name -> muster.link.OnlinePage
-	118, // 136: muster.link.Ask.explain:type_name -> muster.link.Explain
-	113, // 137: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
-	114, // 138: muster.link.Ask.events:type_name -> muster.link.EventsPage
-	115, // 139: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
-	112, // 140: muster.link.Ask.sights:type_name -> muster.link.Sights
-	111, // 141: muster.link.Ask.naming:type_name -> muster.link.Naming
-	108, // 142: muster.link.Ask.consent:type_name -> muster.link.Consent
-	105, // 143: muster.link.Ask.vapid:type_name -> muster.link.Vapid
-	75,  // 144: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
-	77,  // 145: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
-	79,  // 146: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
-	127, // 147: muster.link.Ask.cast:type_name -> muster.v1.CastPush
-	88,  // 148: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
-	87,  // 149: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
-	101, // 150: muster.link.Ask.erased:type_name -> muster.link.Erased
-	103, // 151: muster.link.Ask.settle:type_name -> muster.link.Settle
-	102, // 152: muster.link.Ask.removal:type_name -> muster.link.Removal
-	93,  // 153: muster.link.Ask.uploads:type_name -> muster.link.Uploads
-	91,  // 154: muster.link.Ask.games:type_name -> muster.link.GamesQuery
-	84,  // 155: muster.link.Ask.find:type_name -> muster.link.Find
-	109, // 156: muster.link.Ask.party:type_name -> muster.link.Party
-	94,  // 157: muster.link.Ask.relay:type_name -> muster.link.Relay
-	98,  // 158: muster.link.Ask.bearer:type_name -> muster.link.Bearer
-	96,  // 159: muster.link.Ask.census:type_name -> muster.link.Census
-	92,  // 160: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
-	99,  // 161: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
-	120, // 162: muster.link.Ask.export:type_name -> muster.link.Export
-	104, // 163: muster.link.Ask.push_test:type_name -> muster.link.PushTest
-	14,  // 164: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
-	132, // 165: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
-	119, // 166: muster.link.Relay.answer:type_name -> muster.link.Answer
-	95,  // 167: muster.link.Relay.post:type_name -> muster.link.Post
-	96,  // 168: muster.link.Relay.census:type_name -> muster.link.Census
-	133, // 169: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
-	134, // 170: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
-	135, // 171: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
-	0,   // 172: muster.link.Answer.code:type_name -> muster.link.Code
-	52,  // 173: muster.link.Answer.rows:type_name -> muster.link.Row
-	121, // 174: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
-	21,  // 175: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
-	116, // 176: muster.link.Answer.events:type_name -> muster.link.Event
-	107, // 177: muster.link.Answer.viewers:type_name -> muster.link.Viewers
-	106, // 178: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
-	136, // 179: muster.link.Answer.files:type_name -> muster.v1.Attachment
-	126, // 180: muster.link.Answer.profiles:type_name -> muster.v1.Profile
-	137, // 181: muster.link.Answer.games:type_name -> muster.v1.OwnGame
-	86,  // 182: muster.link.Answer.found:type_name -> muster.link.Found
-	138, // 183: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
-	100, // 184: muster.link.Answer.evidence:type_name -> muster.link.Evidence
-	110, // 185: muster.link.Answer.party:type_name -> muster.link.Companion
-	89,  // 186: muster.link.Answer.channels:type_name -> muster.link.Channel
-	56,  // 187: muster.link.Answer.self:type_name -> muster.link.SelfView
-	97,  // 188: muster.link.Answer.counted:type_name -> muster.link.Counted
-	189, // [189:189] is the sub-list for method output_type
-	189, // [189:189] is the sub-list for method input_type
-	189, // [189:189] is the sub-list for extension type_name
-	189, // [189:189] is the sub-list for extension extendee
-	0,   // [0:189] is the sub-list for field type_name
+	73,  // 15: muster.link.Up.follow:type_name -> muster.link.Follow
+	79,  // 16: muster.link.Up.profile_lookup:type_name -> muster.link.ProfileLookup
+	83,  // 17: muster.link.Up.listed:type_name -> muster.link.Listed
+	82,  // 18: muster.link.Up.list_wanted:type_name -> muster.link.ListWanted
+	66,  // 19: muster.link.Up.occupant_change:type_name -> muster.link.OccupantChange
+	4,   // 20: muster.link.Down.trace:type_name -> muster.link.Trace
+	8,   // 21: muster.link.Down.attached:type_name -> muster.link.Attached
+	18,  // 22: muster.link.Down.result:type_name -> muster.link.Result
+	53,  // 23: muster.link.Down.views:type_name -> muster.link.Views
+	54,  // 24: muster.link.Down.change:type_name -> muster.link.Change
+	55,  // 25: muster.link.Down.remask:type_name -> muster.link.Remask
+	56,  // 26: muster.link.Down.self:type_name -> muster.link.SelfView
+	59,  // 27: muster.link.Down.typing:type_name -> muster.link.TypingOut
+	60,  // 28: muster.link.Down.close:type_name -> muster.link.CloseConn
+	64,  // 29: muster.link.Down.again:type_name -> muster.link.AnnounceAgain
+	70,  // 30: muster.link.Down.room:type_name -> muster.link.RoomReply
+	71,  // 31: muster.link.Down.room_change:type_name -> muster.link.RoomChange
+	120, // 32: muster.link.Down.answer:type_name -> muster.link.Answer
+	29,  // 33: muster.link.Down.outbox:type_name -> muster.link.OutboxBatch
+	22,  // 34: muster.link.Down.contacts:type_name -> muster.link.ContactsChanged
+	57,  // 35: muster.link.Down.resight:type_name -> muster.link.Resight
+	72,  // 36: muster.link.Down.entries:type_name -> muster.link.RoomEntries
+	74,  // 37: muster.link.Down.following:type_name -> muster.link.Following
+	75,  // 38: muster.link.Down.admission:type_name -> muster.link.Admission
+	77,  // 39: muster.link.Down.profile:type_name -> muster.link.ProfileChange
+	81,  // 40: muster.link.Down.cast:type_name -> muster.link.EphemeralCast
+	15,  // 41: muster.link.Down.bot_news:type_name -> muster.link.BotNews
+	88,  // 42: muster.link.Down.channel_event:type_name -> muster.link.ChannelEvent
+	95,  // 43: muster.link.Down.relay:type_name -> muster.link.Relay
+	39,  // 44: muster.link.Attach.claims:type_name -> muster.link.Claim
+	7,   // 45: muster.link.Attach.outbox:type_name -> muster.link.OutboxPosition
+	0,   // 46: muster.link.Attached.code:type_name -> muster.link.Code
+	56,  // 47: muster.link.Attached.self:type_name -> muster.link.SelfView
+	29,  // 48: muster.link.Attached.outbox:type_name -> muster.link.OutboxBatch
+	1,   // 49: muster.link.Detach.cause:type_name -> muster.link.Cause
+	11,  // 50: muster.link.Report.rows:type_name -> muster.link.Active
+	39,  // 51: muster.link.Act.claim:type_name -> muster.link.Claim
+	42,  // 52: muster.link.Act.audience:type_name -> muster.link.Audience
+	43,  // 53: muster.link.Act.relations:type_name -> muster.link.Relations
+	44,  // 54: muster.link.Act.kick:type_name -> muster.link.Kick
+	45,  // 55: muster.link.Act.revoke:type_name -> muster.link.Revoke
+	19,  // 56: muster.link.Act.contact:type_name -> muster.link.ContactAct
+	23,  // 57: muster.link.Act.publish:type_name -> muster.link.Publish
+	25,  // 58: muster.link.Act.notify_when:type_name -> muster.link.NotifyWhen
+	26,  // 59: muster.link.Act.device:type_name -> muster.link.DeviceSet
+	20,  // 60: muster.link.Act.import:type_name -> muster.link.Import
+	124, // 61: muster.link.Act.command:type_name -> muster.v1.Command
+	28,  // 62: muster.link.Act.ack:type_name -> muster.link.DeviceAck
+	46,  // 63: muster.link.Act.restrict:type_name -> muster.link.Restrict
+	13,  // 64: muster.link.Act.veto:type_name -> muster.link.Veto
+	108, // 65: muster.link.Act.viewers:type_name -> muster.link.Viewers
+	16,  // 66: muster.link.Act.text_check:type_name -> muster.link.TextCheck
+	125, // 67: muster.link.Act.reported:type_name -> muster.v1.RoomMessage
+	101, // 68: muster.link.Act.evidence:type_name -> muster.link.Evidence
+	111, // 69: muster.link.Act.party:type_name -> muster.link.Companion
+	17,  // 70: muster.link.Act.resender:type_name -> muster.link.Resender
+	65,  // 71: muster.link.Act.enter:type_name -> muster.link.RoomCommand
+	124, // 72: muster.link.Veto.command:type_name -> muster.v1.Command
+	0,   // 73: muster.link.Veto.code:type_name -> muster.link.Code
+	0,   // 74: muster.link.Result.code:type_name -> muster.link.Code
+	24,  // 75: muster.link.Result.published:type_name -> muster.link.Published
+	21,  // 76: muster.link.Result.contact:type_name -> muster.link.ContactRow
+	126, // 77: muster.link.Result.reply:type_name -> muster.v1.Reply
+	70,  // 78: muster.link.Result.entered:type_name -> muster.link.RoomReply
+	21,  // 79: muster.link.Import.rows:type_name -> muster.link.ContactRow
+	21,  // 80: muster.link.ContactsChanged.rows:type_name -> muster.link.ContactRow
+	31,  // 81: muster.link.OutboxBatch.entries:type_name -> muster.link.OutboxEntry
+	30,  // 82: muster.link.OutboxBatch.gap:type_name -> muster.link.OutboxGap
+	25,  // 83: muster.link.Transfer.notify_when:type_name -> muster.link.NotifyWhen
+	23,  // 84: muster.link.Transfer.publish:type_name -> muster.link.Publish
+	0,   // 85: muster.link.TransferDone.code:type_name -> muster.link.Code
+	35,  // 86: muster.link.Handover.users:type_name -> muster.link.HandedUser
+	37,  // 87: muster.link.Handover.places:type_name -> muster.link.HandedPlace
+	36,  // 88: muster.link.HandedUser.sessions:type_name -> muster.link.HandedSession
+	6,   // 89: muster.link.HandedSession.attach:type_name -> muster.link.Attach
+	1,   // 90: muster.link.HandedSession.cause:type_name -> muster.link.Cause
+	65,  // 91: muster.link.HandedPlace.enter:type_name -> muster.link.RoomCommand
+	37,  // 92: muster.link.StoredPlace.place:type_name -> muster.link.HandedPlace
+	40,  // 93: muster.link.Audience.rules:type_name -> muster.link.Rule
+	41,  // 94: muster.link.Audience.grants:type_name -> muster.link.Grant
+	50,  // 95: muster.link.View.devices:type_name -> muster.link.Device
+	51,  // 96: muster.link.Row.view:type_name -> muster.link.View
+	52,  // 97: muster.link.Views.rows:type_name -> muster.link.Row
+	51,  // 98: muster.link.Change.views:type_name -> muster.link.View
+	51,  // 99: muster.link.Remask.views:type_name -> muster.link.View
+	51,  // 100: muster.link.SelfView.view:type_name -> muster.link.View
+	39,  // 101: muster.link.SelfView.claims:type_name -> muster.link.Claim
+	42,  // 102: muster.link.SelfView.audience:type_name -> muster.link.Audience
+	47,  // 103: muster.link.SelfView.standing:type_name -> muster.link.Standing
+	47,  // 104: muster.link.Resight.standing:type_name -> muster.link.Standing
+	6,   // 105: muster.link.Announce.sessions:type_name -> muster.link.Attach
+	62,  // 106: muster.link.Announce.watched:type_name -> muster.link.Watched
+	63,  // 107: muster.link.Announce.seen:type_name -> muster.link.Seen
+	65,  // 108: muster.link.Announce.rooms:type_name -> muster.link.RoomCommand
+	73,  // 109: muster.link.Announce.follows:type_name -> muster.link.Follow
+	2,   // 110: muster.link.Announce.departures:type_name -> muster.link.Up
+	68,  // 111: muster.link.RoomCommand.enter:type_name -> muster.link.RoomEnter
+	1,   // 112: muster.link.RoomCommand.leave:type_name -> muster.link.Cause
+	69,  // 113: muster.link.RoomCommand.update:type_name -> muster.link.Occupant
+	67,  // 114: muster.link.RoomCommand.grace:type_name -> muster.link.SessionGrace
+	69,  // 115: muster.link.OccupantChange.occupant:type_name -> muster.link.Occupant
+	122, // 116: muster.link.OccupantChange.kicked:type_name -> muster.link.OccupantChange.KickedEntry
+	69,  // 117: muster.link.RoomEnter.occupant:type_name -> muster.link.Occupant
+	0,   // 118: muster.link.RoomReply.code:type_name -> muster.link.Code
+	69,  // 119: muster.link.RoomReply.occupants:type_name -> muster.link.Occupant
+	88,  // 120: muster.link.RoomReply.last:type_name -> muster.link.ChannelEvent
+	69,  // 121: muster.link.RoomChange.enter:type_name -> muster.link.Occupant
+	69,  // 122: muster.link.RoomChange.update:type_name -> muster.link.Occupant
+	69,  // 123: muster.link.RoomChange.leave:type_name -> muster.link.Occupant
+	127, // 124: muster.link.RoomEntries.push:type_name -> muster.v1.Push
+	127, // 125: muster.link.RoomEntries.redacted:type_name -> muster.v1.Push
+	127, // 126: muster.link.Following.push:type_name -> muster.v1.Push
+	0,   // 127: muster.link.Following.code:type_name -> muster.link.Code
+	128, // 128: muster.link.ProfileChange.profile:type_name -> muster.v1.Profile
+	128, // 129: muster.link.TokenProfile.profile:type_name -> muster.v1.Profile
+	128, // 130: muster.link.ProfileLookup.profile:type_name -> muster.v1.Profile
+	129, // 131: muster.link.EphemeralCast.cast:type_name -> muster.v1.CastPush
+	84,  // 132: muster.link.Listed.lobbies:type_name -> muster.link.Listing
+	130, // 133: muster.link.Listing.row:type_name -> muster.v1.ListedLobby
+	131, // 134: muster.link.Find.list:type_name -> muster.v1.LobbyList
+	86,  // 135: muster.link.Find.quick:type_name -> muster.link.Quick
+	132, // 136: muster.link.Quick.join:type_name -> muster.v1.RoomJoin
+	133, // 137: muster.link.Found.page:type_name -> muster.v1.LobbyPage
+	118, // 138: muster.link.Ask.online:type_name -> muster.link.OnlinePage
+	119, // 139: muster.link.Ask.explain:type_name -> muster.link.Explain
+	114, // 140: muster.link.Ask.contacts:type_name -> muster.link.ContactsPage
+	115, // 141: muster.link.Ask.events:type_name -> muster.link.EventsPage
+	116, // 142: muster.link.Ask.dead_letters:type_name -> muster.link.DeadLettersPage
+	113, // 143: muster.link.Ask.sights:type_name -> muster.link.Sights
+	112, // 144: muster.link.Ask.naming:type_name -> muster.link.Naming
+	109, // 145: muster.link.Ask.consent:type_name -> muster.link.Consent
+	106, // 146: muster.link.Ask.vapid:type_name -> muster.link.Vapid
+	76,  // 147: muster.link.Ask.profiles:type_name -> muster.link.ProfilesQuery
+	78,  // 148: muster.link.Ask.token_profile:type_name -> muster.link.TokenProfile
+	80,  // 149: muster.link.Ask.shown:type_name -> muster.link.ShownUsers
+	129, // 150: muster.link.Ask.cast:type_name -> muster.v1.CastPush
+	89,  // 151: muster.link.Ask.channels:type_name -> muster.link.ChannelQuery
+	88,  // 152: muster.link.Ask.trigger:type_name -> muster.link.ChannelEvent
+	102, // 153: muster.link.Ask.erased:type_name -> muster.link.Erased
+	104, // 154: muster.link.Ask.settle:type_name -> muster.link.Settle
+	103, // 155: muster.link.Ask.removal:type_name -> muster.link.Removal
+	94,  // 156: muster.link.Ask.uploads:type_name -> muster.link.Uploads
+	92,  // 157: muster.link.Ask.games:type_name -> muster.link.GamesQuery
+	85,  // 158: muster.link.Ask.find:type_name -> muster.link.Find
+	110, // 159: muster.link.Ask.party:type_name -> muster.link.Party
+	95,  // 160: muster.link.Ask.relay:type_name -> muster.link.Relay
+	99,  // 161: muster.link.Ask.bearer:type_name -> muster.link.Bearer
+	97,  // 162: muster.link.Ask.census:type_name -> muster.link.Census
+	93,  // 163: muster.link.Ask.rooms:type_name -> muster.link.RoomQuery
+	100, // 164: muster.link.Ask.evidence:type_name -> muster.link.EvidenceQuery
+	121, // 165: muster.link.Ask.export:type_name -> muster.link.Export
+	105, // 166: muster.link.Ask.push_test:type_name -> muster.link.PushTest
+	14,  // 167: muster.link.Ask.bot_rooms:type_name -> muster.link.BotRooms
+	134, // 168: muster.link.RoomQuery.filter:type_name -> muster.v1.RoomList
+	120, // 169: muster.link.Relay.answer:type_name -> muster.link.Answer
+	96,  // 170: muster.link.Relay.post:type_name -> muster.link.Post
+	97,  // 171: muster.link.Relay.census:type_name -> muster.link.Census
+	135, // 172: muster.link.EvidenceQuery.report:type_name -> muster.v1.Report
+	136, // 173: muster.link.Evidence.content:type_name -> muster.v1.ReportedContent
+	137, // 174: muster.link.Companion.preferences:type_name -> muster.v1.MatchPreferences
+	0,   // 175: muster.link.Answer.code:type_name -> muster.link.Code
+	52,  // 176: muster.link.Answer.rows:type_name -> muster.link.Row
+	123, // 177: muster.link.Answer.counts:type_name -> muster.link.Answer.CountsEntry
+	21,  // 178: muster.link.Answer.contacts:type_name -> muster.link.ContactRow
+	117, // 179: muster.link.Answer.events:type_name -> muster.link.Event
+	108, // 180: muster.link.Answer.viewers:type_name -> muster.link.Viewers
+	107, // 181: muster.link.Answer.vapid:type_name -> muster.link.VapidKey
+	138, // 182: muster.link.Answer.files:type_name -> muster.v1.Attachment
+	128, // 183: muster.link.Answer.profiles:type_name -> muster.v1.Profile
+	139, // 184: muster.link.Answer.games:type_name -> muster.v1.OwnGame
+	87,  // 185: muster.link.Answer.found:type_name -> muster.link.Found
+	140, // 186: muster.link.Answer.rooms:type_name -> muster.v1.RoomSummary
+	101, // 187: muster.link.Answer.evidence:type_name -> muster.link.Evidence
+	111, // 188: muster.link.Answer.party:type_name -> muster.link.Companion
+	90,  // 189: muster.link.Answer.channels:type_name -> muster.link.Channel
+	56,  // 190: muster.link.Answer.self:type_name -> muster.link.SelfView
+	98,  // 191: muster.link.Answer.counted:type_name -> muster.link.Counted
+	192, // [192:192] is the sub-list for method output_type
+	192, // [192:192] is the sub-list for method input_type
+	192, // [192:192] is the sub-list for extension type_name
+	192, // [192:192] is the sub-list for extension extendee
+	0,   // [0:192] is the sub-list for field type_name
 }
 
 func init() { file_actors_link_link_proto_init() }
@@ -13078,6 +13178,7 @@ func file_actors_link_link_proto_init() {
 		(*Up_ProfileLookup)(nil),
 		(*Up_Listed)(nil),
 		(*Up_ListWanted)(nil),
+		(*Up_OccupantChange)(nil),
 	}
 	file_actors_link_link_proto_msgTypes[1].OneofWrappers = []any{
 		(*Down_Attached)(nil),
@@ -13144,14 +13245,14 @@ func file_actors_link_link_proto_init() {
 		(*RoomCommand_List)(nil),
 		(*RoomCommand_Update)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[82].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[83].OneofWrappers = []any{
 		(*Find_List)(nil),
 		(*Find_Quick)(nil),
 		(*Find_Code)(nil),
 		(*Find_Friend)(nil),
 		(*Find_Try)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[88].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[89].OneofWrappers = []any{
 		(*Ask_Online)(nil),
 		(*Ask_Counts)(nil),
 		(*Ask_Explain)(nil),
@@ -13190,7 +13291,7 @@ func file_actors_link_link_proto_init() {
 		(*Ask_PushTest)(nil),
 		(*Ask_BotRooms)(nil),
 	}
-	file_actors_link_link_proto_msgTypes[92].OneofWrappers = []any{
+	file_actors_link_link_proto_msgTypes[93].OneofWrappers = []any{
 		(*Relay_Answer)(nil),
 		(*Relay_Post)(nil),
 		(*Relay_Census)(nil),
@@ -13201,7 +13302,7 @@ func file_actors_link_link_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_link_link_proto_rawDesc), len(file_actors_link_link_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   120,
+			NumMessages:   122,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

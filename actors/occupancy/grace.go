@@ -40,6 +40,11 @@ func (r *Room) applyLeave(p *place, in Leave) {
 	if p.presumed && in.Cause == core.NodeLost {
 		grace -= r.cfg.GraceNodeLost - p.until.Sub(r.now)
 	}
+	onTrial := !p.lost && r.now.UnixMilli() < p.trialEnd
+	if rest := p.until.Sub(r.now); in.Cause == core.Gone && onTrial && rest > grace {
+		r.loseConn(p, core.NodeLost, rest)
+		return
+	}
 	r.loseConn(p, in.Cause, grace)
 }
 
@@ -59,6 +64,19 @@ func (r *Room) loseConn(p *place, c core.Cause, grace time.Duration) {
 	}
 	r.beginGrace(p, r.now.Add(grace))
 	r.markUnsaved(p, true)
+}
+
+func (r *Room) kick(in Kick) {
+	if !r.Occupies(in.User) {
+		return
+	}
+	_, allLost := in.Sessions[""]
+	for _, p := range slices.Clone(r.members[in.User].places) {
+		attempt, named := in.Sessions[p.session]
+		if p.lost && (allLost || (named && p.attempt <= attempt)) {
+			r.loseConn(p, core.Kicked, 0)
+		}
+	}
 }
 
 func (r *Room) beginGrace(p *place, until time.Time) {

@@ -57,7 +57,8 @@ type place struct {
 	restored      bool      // with lost: it is only known from its row
 	presumed      bool      // with lost: its edge node has not reported the loss, and may yet announce the place
 	interruptedAt int64     // since when Muster has failed the connection, in Unix ms, or 0
-	until         time.Time // with lost
+	trialEnd      int64     // after a return within the failure grace, in Unix ms; see core.ReturnTrial
+	until         time.Time // with lost or trialEnd
 	heapIndex     int32     // with lost
 	reason        core.Reason
 }
@@ -144,6 +145,8 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		r.restore(in.Places)
 	case Handover:
 		r.takeHandover(in)
+	case Kick:
+		r.kick(in)
 	case Evict:
 		r.evict(in)
 	case ClearInfo:
@@ -235,6 +238,12 @@ func (r *Room) admitSession(in Enter) {
 		return
 	}
 	r.noteEnter(p, in)
+	if p.lost {
+		p.trialEnd = 0
+		if p.reason == core.ReasonNodeLost && p.conn != in.Conn {
+			p.trialEnd = r.now.Add(core.ReturnTrial).UnixMilli()
+		}
+	}
 	if p.restored { // the row may lack a change that has no version of its own
 		r.update(Update{User: in.User, State: in.State, Version: in.Version, Hidden: in.Hidden, Sight: in.Sight})
 	}

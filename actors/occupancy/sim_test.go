@@ -26,6 +26,9 @@ type seat struct {
 	said  int       // when it said its info
 
 	unreported bool // its edge node has not said why it lost its conn
+	failed     bool // it is in the failure grace
+
+	trialEnd, failureEnd time.Time // after a return within the failure grace
 }
 
 // occupants is who is visible at time now.
@@ -71,7 +74,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	switch in := in.(type) {
 	case Enter:
 		if !refused {
-			m.enter(in)
+			m.enter(now, in)
 			m.recheck(in.Sight)
 		}
 	case Leave:
@@ -88,7 +91,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	case Announce:
 		m.loseAll(now, in.Edge, in.Places, core.NodeLost)
 		for _, e := range in.Places {
-			m.enter(e)
+			m.enter(now, e)
 		}
 	case ExtendGrace:
 		for s, p := range m.seats {
@@ -101,7 +104,7 @@ func (m *model) apply(now time.Time, in Input, refused bool) {
 	m.occupants(now)
 }
 
-func (m *model) enter(in Enter) {
+func (m *model) enter(now time.Time, in Enter) {
 	old, ok := m.seats[in.Session]
 	if ok && (old.User != in.User || old.until.IsZero() && in.Attempt < old.Attempt) {
 		return
@@ -109,7 +112,14 @@ func (m *model) enter(in Enter) {
 	if m.said++; !ok || !old.Occupy || old.Info != in.Info {
 		old.said = m.said
 	}
-	m.seats[in.Session] = seat{Enter: in, said: old.said}
+	if !old.until.IsZero() {
+		old.trialEnd = time.Time{}
+		if old.failed && old.Conn != in.Conn {
+			old.trialEnd = now.Add(5 * time.Second)
+			old.failureEnd = old.until
+		}
+	}
+	m.seats[in.Session] = seat{Enter: in, said: old.said, trialEnd: old.trialEnd, failureEnd: old.failureEnd}
 	if !in.Occupy {
 		return
 	}
@@ -138,7 +148,13 @@ func (m *model) lose(now time.Time, session string, c core.Cause) {
 		delete(m.seats, session)
 		return
 	}
+	onTrial := p.until.IsZero() && now.Before(p.trialEnd)
 	p.until = now.Add(grace)
+	p.failed = c == core.NodeLost
+	if c == core.Gone && onTrial && p.failureEnd.After(p.until) {
+		p.until = p.failureEnd
+		p.failed = true
+	}
 	p.unreported = c == core.NodeLost
 	m.seats[session] = p
 }
@@ -285,6 +301,7 @@ func (s *sim) move() {
 	s.room = New(s.bug.config(), 0, true)
 	for session, p := range s.model.seats {
 		p.unreported = false
+		p.trialEnd = time.Time{}
 		s.model.seats[session] = p
 	}
 	clear(s.versions)

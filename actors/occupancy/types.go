@@ -136,6 +136,12 @@ type Evict struct {
 	OnlyLost bool // leave those that have a connection to their edge nodes
 }
 
+// Kick ends the places of sessions that the user's shard has ended; see link.OccupantChange.
+type Kick struct {
+	User     string
+	Sessions map[string]uint64
+}
+
 // ClearInfo removes a user's info until one of their sessions enters again.
 type ClearInfo struct{ User string }
 
@@ -157,6 +163,7 @@ func (Handover) input()     {}
 func (EdgeLate) input()     {}
 func (AwaitClients) input() {}
 func (Restore) input()      {}
+func (Kick) input()         {}
 func (Evict) input()        {}
 func (ClearInfo) input()    {}
 func (Settled) input()      {}

@@ -59,8 +59,10 @@ func (s *session) isNewerThan(a *Attach) bool {
 func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	resumed, what := false, didAttach
 	at, away := u.lastInput(now, i, a)
+	var failureEnd int64 // of the failure grace that this connection ends
 	if i < 0 {
 		if p := slices.IndexFunc(u.sessions, func(s session) bool { return s.id == "" }); a.Resume && p >= 0 {
+			failureEnd = u.sessions[p].graceEnd
 			u.sessions = slices.Delete(u.sessions, p, p+1)
 			what = didAdopt // not a resume: the session's claims are unknown, so the client must set them again
 		}
@@ -87,6 +89,9 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	if s.phase() == inGrace && !s.cause.Interrupts() {
 		u.lost--
 	}
+	if s.phase() == inGrace && s.cause == NodeLost {
+		failureEnd = s.graceEnd
+	}
 	minute := uint32(at / 60000)
 	if s.id == a.Session {
 		minute = max(minute, s.inputMinute)
@@ -94,6 +99,10 @@ func (u *User) bindConn(now int64, i int, a *Attach, out *Output) Reply {
 	*s = session{
 		id: a.Session, device: s.device, conn: a.Conn, attempt: a.Attempt, class: a.Class,
 		jti: a.JTI, iat: a.IssuedAt, client: a.Client, grace: u.cfg.requestedGrace(a.Grace), inputMinute: minute,
+	}
+	if failureEnd != 0 {
+		s.graceEnd = failureEnd
+		s.returnedAt = uint32(now / 1000)
 	}
 	s.setFlag(flagAway, away)
 	s.setFlag(flagInactive, a.Inactive)

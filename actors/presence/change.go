@@ -72,7 +72,6 @@ func (s *Shard) applyPresumedView(now int64, u *watchedUser, p *Shown, out *Effe
 	if u.guessed || u.state() == Offline {
 		s.setView(u, p.View)
 		u.guessed, u.owesAnswer = true, true
-		return
 	}
 	s.updateMasks(now, u, out)
 }
@@ -189,8 +188,8 @@ func (u *watchedUser) viewsForEdge(slot uint16, masked func(Mask) *View) (viewsF
 	return viewsForEdge
 }
 
-// updateMasks re-evaluates the audience for all watches of the user, and sends the changed masks with their views. The
-// watchers of a pending user keep their masks until the user is resolved.
+// updateMasks re-evaluates the audience for all watches of the user, and sends the changed masks with their views. While
+// the view is only a guess, it does so only for the watchers who may no longer see what they have.
 func (s *Shard) updateMasks(now int64, u *watchedUser, out *Effects) {
 	type changed struct {
 		name string
@@ -203,7 +202,8 @@ func (s *Shard) updateMasks(now int64, u *watchedUser, out *Effects) {
 		watcher := Watcher{name, w.hidden()}
 		m := s.maskOf(u, watcher, w.mask)
 		u.awaitsContacts = u.awaitsContacts || s.mayBeContact(u, watcher, m)
-		if m == w.mask {
+		losesFields := w.mask != noMask && w.mask&^m != 0
+		if m == w.mask || (u.guessed && !losesFields) {
 			return
 		}
 		u.addMaskCount(w.edge, w.mask, -1)

@@ -55,7 +55,7 @@
 //	input.go, durable_input.go, output.go              the inputs and outputs of a User
 //	user.go, deadline.go                               a User's step and timers
 //	attach.go, session.go, grace.go, handover.go       sessions and grace periods
-//	missing.go                                         devices that have not returned after a failover
+//	missing.go, occupant.go                            devices that a failure has cut off, and their rooms
 //	guest.go, sessionless.go                           guests; requests without a session
 //	claim.go, view.go, joinable.go                     computing a user's presence
 //	standing.go                                        bans and mutes; who has blocked the user

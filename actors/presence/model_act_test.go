@@ -49,7 +49,8 @@ func (m *model) act(now time.Time, in Input) (r result) {
 			m.tokens[in.JTI] = in.Until
 		}
 		for _, s := range m.ordered() {
-			if s.a.Device != "" && m.revoked(s.a) {
+			presumed := s.a.Device == ""
+			if (presumed && time.Unix(in.Before, 0).After(s.off)) || (!presumed && m.revoked(s.a)) {
 				if s.phase == "live" {
 					r.closes = append(r.closes, CloseConn{s.a.Conn, CloseRevoked, "revoked"})
 				}

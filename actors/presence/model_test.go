@@ -50,6 +50,8 @@ type modelSession struct {
 	cause    Cause
 	minute   time.Time
 	anew     bool // said to be not resumed
+
+	trialEnd, failureEnd time.Time // after a return within the failure grace
 }
 
 type modelClaim struct {
@@ -225,10 +227,13 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 	if announced && old != nil && old.phase == "live" && old.a.Conn != a.Conn && a.Attempt <= old.a.Attempt {
 		return result{code: StaleAttempt}
 	}
-	s := &modelSession{a: a, phase: "live"}
+	s := &modelSession{a: a, phase: "live", trialEnd: now.Truncate(time.Second).Add(5 * time.Second)}
 	switch {
 	case old != nil:
 		s.born = old.born
+		if old.phase == "grace" && old.cause == NodeLost {
+			s.failureEnd = old.end
+		}
 		if old.phase == "live" && old.a.Conn != a.Conn {
 			r.closes = append(r.closes, CloseConn{old.a.Conn, CloseReplaced, "replaced"})
 		}
@@ -246,6 +251,7 @@ func (m *model) attach(now time.Time, a Attach, announced bool) (r result) {
 		s.born = m.born
 		m.missing = max(m.missing-1, 0)
 		if m.sessions[""] != nil && a.Resume {
+			s.failureEnd = m.sessions[""].end
 			delete(m.sessions, "") // it goes on for others, but its claims are not known
 		}
 	}
@@ -321,6 +327,10 @@ func (m *model) endClaims(session string) {
 func (m *model) detach(now time.Time, s *modelSession, c Cause) {
 	if c == Bye || c == Kicked || c == Revoked {
 		m.end(s, c)
+		return
+	}
+	if c == Gone && now.Before(s.trialEnd) && s.failureEnd.After(now.Add(m.grace(s, c))) {
+		s.phase, s.off, s.end, s.cause = "grace", now, s.failureEnd, NodeLost
 		return
 	}
 	s.phase, s.off, s.cause = "grace", now, c

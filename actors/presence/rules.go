@@ -167,7 +167,10 @@ func (u *User) revoke(now int64, in *Revoke, out *Output) Reply {
 		u.endTokens(out, (*device).hasActiveToken)
 	}
 	u.endSessions(now, Revoked, CloseConn{Code: CloseRevoked, Reason: "revoked"}, out, func(s *session) bool {
-		return s.id != "" && u.isRevoked(s.iat, s.jti)
+		if s.id == "" { // all that is known of its token is that it predates the failover
+			return in.Before*1000 > s.detachedAt
+		}
+		return u.isRevoked(s.iat, s.jti)
 	})
 	u.dirty = max(u.dirty, dirtyCounts)
 	return Reply{}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"muster/actors/core"
 	"muster/clients/wire"
 )
 
@@ -15,10 +16,11 @@ type session struct {
 	conn        Conn // the current connection, or the last one
 	attempt     uint64
 	detachedAt  int64 // Unix ms; 0 while the session is live
-	graceEnd    int64 // Unix ms; set while the session is detached
+	graceEnd    int64 // Unix ms; set while the session is detached, and with returnedAt
 	iat         int64
 	grace       int32  // the grace period that the client requested, in ms; negative for the default
 	inputMinute uint32 // the last user input, in Unix minutes
+	returnedAt  uint32 // when its connection ended a failure grace, in Unix seconds, or 0; see core.ReturnTrial
 	class       Class
 	cause       Cause
 	flags       sessionFlags
@@ -176,11 +178,17 @@ func (u *User) detach(now int64, i int, c Cause) {
 		u.endSession(now, i, c, CloseConn{}, nil)
 		return
 	}
+	end := now + s.graceOf(u.cfg, c)
+	onTrial := now < int64(s.returnedAt)*1000+core.ReturnTrial.Milliseconds()
+	if c == Gone && onTrial && s.graceEnd > end {
+		c = NodeLost
+		end = s.graceEnd
+	}
 	if !c.Interrupts() {
 		u.lost++
 	}
 	s.detachedAt, s.cause = now, c
-	s.graceEnd = now + s.graceOf(u.cfg, c)
+	s.graceEnd = end
 	u.logTransition(now, didDetach, c)
 	if s.graceEnd <= now {
 		u.endGrace(now, s)

@@ -21,13 +21,14 @@ func (s Sight) State() State { return State(s&7) - 1 }
 // Typing reports whether the viewer may see the occupant typing.
 func (s Sight) Typing() bool { return s&sightTyping != 0 }
 
-// Sight returns what a watcher sees of a user in a room. ok is false while the user is pending.
+// Sight returns what a watcher sees of a user in a room. ok is false while the user is pending, unless they are
+// presumed: their audience is known then, and their rooms still list them.
 func (s *Shard) Sight(k Key, w Watcher) (sight Sight, ok bool) {
 	u := s.users[k]
 	if u == nil {
 		u = &watchedUser{key: k}
 	}
-	if s.pending(u) {
+	if s.pending(u) && !u.guessed {
 		return SightNone, false
 	}
 	if s.audienceOf(u).blocks(w.User) {

@@ -69,7 +69,7 @@ func (n *Node) Up(m *link.Up) {
 	n.stats.Up.Add(1)
 	switch m.GetBody().(type) {
 	case nil, *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, // these come from shards
-		*link.Up_Listed, *link.Up_ListWanted, *link.Up_ProfileLookup:
+		*link.Up_Listed, *link.Up_ListWanted, *link.Up_ProfileLookup, *link.Up_OccupantChange:
 		n.stats.Malformed.Add(1)
 	default:
 		n.postUp(m)
@@ -81,7 +81,7 @@ func (n *Node) Up(m *link.Up) {
 func (n *Node) Routed(m *link.Up) {
 	switch m.GetBody().(type) {
 	case *link.Up_Transfer, *link.Up_TransferDone, *link.Up_Handover, *link.Up_Listed, *link.Up_ListWanted,
-		*link.Up_ProfileLookup:
+		*link.Up_ProfileLookup, *link.Up_OccupantChange:
 		n.postUp(m)
 	default:
 		n.stats.Malformed.Add(1)

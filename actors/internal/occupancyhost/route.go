@@ -23,6 +23,8 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		if code, why := h.routeCommand(m, b.Room, now); code != link.Code_OK {
 			h.shard.Reject(m, code, why)
 		}
+	case *link.Up_OccupantChange:
+		h.applyOccupantChange(b.OccupantChange)
 	case *link.Up_Typing:
 		t := b.Typing
 		k := core.Key{App: t.GetApp(), ID: t.GetRoom()}
@@ -33,6 +35,21 @@ func (h *Host) handleMessage(m *link.Up, now time.Time) bool {
 		return false
 	}
 	return true
+}
+
+// applyOccupantChange searches all rooms, which is affordable because the message follows only a failure.
+func (h *Host) applyOccupantChange(m *link.OccupantChange) {
+	for k, r := range h.rooms.All() {
+		if k.App != m.GetApp() || r.channel != nil || !r.state.Occupies(m.GetUser()) {
+			continue
+		}
+		if m.Occupant != nil {
+			r.send(decodeUpdate(m.User, m.Occupant), nil)
+		}
+		if len(m.Kicked) > 0 {
+			r.send(occupancy.Kick{User: m.User, Sessions: m.Kicked}, nil)
+		}
+	}
 }
 
 // routeCommand gives a command to its room, or returns why it is rejected.
@@ -113,12 +130,14 @@ func (h *Host) decodeCommand(e core.Edge, c *link.RoomCommand) occupancy.Input {
 	case *link.RoomCommand_List:
 		return occupancy.List{After: c.After, Limit: int(min(c.Limit, math.MaxInt32))}
 	case *link.RoomCommand_Update:
-		o := w.Update
-		return occupancy.Update{
-			User: c.User, State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(),
-			Sight: o.GetSight()}
+		return decodeUpdate(c.User, w.Update)
 	}
 	return nil
+}
+
+func decodeUpdate(user string, o *link.Occupant) occupancy.Update {
+	return occupancy.Update{
+		User: user, State: core.State(o.GetState()), Version: versionOf(o), Hidden: o.GetHidden(), Sight: o.GetSight()}
 }
 
 func decodeEnter(e core.Edge, c *link.RoomCommand) occupancy.Enter {

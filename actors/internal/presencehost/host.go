@@ -83,6 +83,8 @@ type Host struct {
 	graph      graph
 	mustSearch bool // the row at row.ReferencesKnownKey is deleted, or is about to be
 
+	roomChanges map[core.Key]*roomChange
+
 	erasures *erasurehost.Host
 	swept    sweptOutbox
 }
@@ -108,6 +110,7 @@ func New(s *shard.Shard, cfg *Config, erasures *erasurehost.Host) *Host {
 	s.On.HandOver.Add(h.handOver)
 	s.On.TakeOver.Add(h.takeOver)
 	s.On.Second.Add(h.exchangeLoad)
+	s.On.Second.Add(h.tickRoomChanges)
 	s.On.Timers.Add(h)
 	s.On.Lazy.Add(&h.records)
 	if cfg.Graph != nil {
@@ -142,6 +145,7 @@ func (h *Host) start(start shard.Start, _ time.Time) {
 	if start.NewTerm || start.ClockWentBack {
 		h.graph = graph{host: h}
 	}
+	h.roomChanges = map[core.Key]*roomChange{}
 	online := h.storage.ScanIndex(row.AllOnline(), row.ParseOnline)
 	now := h.shard.Now() // after the scan, which may take a while
 	h.state = presence.NewShard(h.cfg.Presence, h.cfg.Names, presence.Open{At: now, Term: h.shard.Term(),
@@ -214,6 +218,8 @@ func (h *Host) applyEdgeChange(e core.Edge, change shard.EdgeChange, now time.Ti
 		h.step(presence.EdgeUp{Edge: e}, nil, now)
 	case shard.EdgeUnreachable:
 		h.step(presence.EdgeDown{Edge: e}, nil, now)
+	case shard.EdgeLost:
+		h.resendRoomChanges()
 	case shard.EdgeDead:
 		h.step(presence.EdgeDead{Edge: e}, nil, now)
 	}

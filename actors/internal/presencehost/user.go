@@ -39,11 +39,12 @@ type result struct {
 	shard.Result
 	user    *user
 	publish *presence.Shown
-	effects *effects // nil for most steps
-	seen    uint32   // inputs handled
-	silent  bool     // the step handled no input and published nothing, so presence.Shard needs no report
-	idle    bool     // the user can be passivated
-	drained bool     // not a step: the user's last record was committed
+	effects *effects    // nil for most steps
+	seen    uint32      // inputs handled
+	rooms   *roomChange // usually nil
+	silent  bool        // the step handled no input and published nothing, so presence.Shard needs no report
+	idle    bool        // the user can be passivated
+	drained bool        // not a step: the user's last record was committed
 }
 
 // effects is the less common output of a step.
@@ -103,6 +104,7 @@ func (u *user) Drained() {
 // step applies an input and proposes its records. The rest of its output waits until they are committed.
 func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt, now time.Time) {
 	h, activeUntil := u.host, u.state.ActiveUntil()
+	facts := u.roomFacts(in)
 	out, rejection := u.execute(in, cause.GetAct(), attempt, now)
 	out.Records = presence.Vacate(u.state, out.Records)
 	p, err := h.records.store(u, out.Records, rejection, now)
@@ -113,7 +115,7 @@ func (u *user) step(in presence.Input, cause *link.Up, attempt *presence.Attempt
 	}
 	_, ticked := in.(presence.Tick)
 	r := &result{user: u, publish: out.Publish, effects: effectsOf(&out, cause), seen: u.state.Seen(),
-		silent: ticked && out.Publish == nil, idle: u.state.Idle()}
+		silent: ticked && out.Publish == nil, idle: u.state.Idle(), rooms: u.roomChangeSince(facts)}
 	r.To, r.Reply = shard.Sender(cause), encodeReply(u.Key, cause, &out.Reply)
 	if p != nil {
 		r.Seq = h.storage.Status().Seq
@@ -205,6 +207,9 @@ func (r *result) Publish(now time.Time) {
 	u, h := r.user, r.user.host
 	if u.Active() && !r.silent {
 		h.step(presence.StepReport{Key: u.Key, Seen: r.seen, Publish: r.publish}, nil, now)
+	}
+	if r.rooms != nil {
+		h.publishRoomChange(u.Key, r.rooms, now)
 	}
 	if r.idle && u.Active() && u.Committed() && (r.silent && !r.drained || !u.linger(now)) {
 		h.step(presence.Passivate{Key: u.Key, Seen: r.seen}, nil, now)

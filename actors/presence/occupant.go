@@ -1,0 +1,50 @@
+package presence
+
+// Appearance is what decides how rooms show a user, apart from their state.
+type Appearance struct {
+	Hidden   bool
+	audience uint64
+}
+
+// Appearance returns the user's current appearance.
+func (u *User) Appearance() Appearance {
+	return Appearance{Hidden: u.hiddenView() != nil, audience: u.audience().visibility}
+}
+
+// InRooms returns the state that everyone sees of the user in a room, and the hash of who sees more; see Sight.
+func (u *User) InRooms() (state State, sight uint64) {
+	if sight = u.visibility(); sight != 0 {
+		return Offline, sight
+	}
+	return u.view.State, 0
+}
+
+// PresentSessions returns the last attempt of each session that can be in rooms, by ID. The empty ID stands for
+// sessions that a failover has left unknown.
+func (u *User) PresentSessions() map[string]uint64 {
+	attempts := map[string]uint64{}
+	for i := range u.sessions {
+		if s := &u.sessions[i]; s.phase() != resumable {
+			attempts[s.id] = s.attempt
+		}
+	}
+	if u.hasMissingSessions() {
+		attempts[""] = 0
+	}
+	return attempts
+}
+
+// Interrupted reports whether the user may be in rooms with a session whose edge node is gone.
+func (u *User) Interrupted() bool {
+	for i := range u.sessions {
+		if s := &u.sessions[i]; s.phase() == inGrace && s.cause.Interrupts() {
+			return true
+		}
+	}
+	return u.hasMissingSessions()
+}
+
+func (u *User) hasMissingSessions() bool {
+	unannounced := len(u.sessions) == 0 && u.onlineSince != 0
+	return unannounced || (u.optional != nil && u.optional.missing.sessions > 0)
+}
