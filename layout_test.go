@@ -241,7 +241,7 @@ var rules = map[string]rule{
 	"edge/tlsconn": {module: []string{"internal/nonblock"}},
 	"edge/conn": {
 		module: []string{
-			"actors/core", "actors/link", "clients/wire", "edge/netpoll", "edge/workers", "internal/nonblock",
+			"actors/link", "clients/wire", "edge/netpoll", "edge/workers", "internal/nonblock",
 		},
 		thirdParty: []string{"github.com/coder/websocket", "google.golang.org/protobuf"},
 	},
@@ -268,7 +268,7 @@ var rules = map[string]rule{
 	"edge": {
 		module: []string{
 			"node/config", "internal/nonblock", "edge", "actors/link", "actors/presence", "actors/tracing", "clients/wire",
-			"clients/js", "internal/repeats", "internal/apidocs",
+			"clients/js", "internal/repeats", "internal/apidocs", "actors/core",
 		},
 		thirdParty: []string{
 			"github.com/coder/websocket", "github.com/golang-jwt/jwt", "github.com/MicahParks/",

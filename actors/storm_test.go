@@ -101,6 +101,7 @@ func TestLateTickAtTheEndOfATerm(t *testing.T) {
 		d.open(shard)
 		pass(10 * time.Second)
 		e.attach("ann", "a2", 2)
+		pass(5 * time.Second) // her return is no longer provisional
 		e.detach("ann", "a2", 2, link.Cause_GONE)
 		pass(time.Second)
 		e.saw("wendy>ann: online")

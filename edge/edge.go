@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"muster/actors/core"
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
@@ -48,7 +49,8 @@ func New(cfg Config) (*Edge, error) {
 	conns, err := conn.NewServer(conn.Config{
 		Node: cfg.Node, SendBuffer: cfg.SendBuffer, NoPoller: cfg.NoPoller, Clock: cfg.Clock,
 		PingInterval: cfg.PingInterval, PongTimeout: cfg.PongTimeout, ConnectTimeout: cfg.ConnectTimeout,
-		DrainWindow: cfg.DrainWindow, MaxConns: cfg.MaxConns, ConnRate: cfg.ConnRate, ConnBurst: float64(cfg.ConnBurst),
+		ClientDetection: core.ClientDetection(cfg.PingInterval),
+		DrainWindow:     cfg.DrainWindow, MaxConns: cfg.MaxConns, ConnRate: cfg.ConnRate, ConnBurst: float64(cfg.ConnBurst),
 		UserRate: cfg.UserRate, AdmitNew: cfg.AdmitNew, AdmitResume: cfg.AdmitResume, Burst: cfg.Burst,
 		NewSocket: session.NewSocket, NewUser: session.NewUser,
 	})

@@ -3,7 +3,6 @@ package conn
 import (
 	"sync/atomic"
 
-	"muster/actors/core"
 	"muster/actors/link"
 	"muster/clients/wire"
 )
@@ -45,7 +44,8 @@ func (srv *Server) Thawing() bool { return srv.pauses.recent(srv.Now()) >= longP
 
 // checkPause closes the sockets after a pause that no client can have sat out.
 func (srv *Server) checkPause(now int64) {
-	if srv.pauses.recordTurn(now) > core.ClientDetection(srv.cfg.PingInterval).Milliseconds() {
+	gap := srv.pauses.recordTurn(now)
+	if limit := srv.cfg.ClientDetection.Milliseconds(); limit > 0 && gap > limit {
 		srv.Shed(1)
 	}
 }

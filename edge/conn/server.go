@@ -20,6 +20,8 @@ type Config struct {
 
 	PingInterval, PongTimeout, ConnectTimeout, DrainWindow time.Duration
 
+	ClientDetection time.Duration // how long the slowest client keeps a silent connection; 0 if unknown
+
 	MaxConns                                                    int
 	ConnRate, ConnBurst, UserRate, AdmitNew, AdmitResume, Burst float64
 
