@@ -26,7 +26,7 @@ func TestLargeRoomsOutliveNodes(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	cfg := node.Config{
-		GraceSilence: time.Second, APIKey: []string{backendKey}, ClusterSecret: []string{strings.Repeat("s", 32)},
+		GraceFailure: time.Second, APIKey: []string{backendKey}, ClusterSecret: []string{strings.Repeat("s", 32)},
 	}
 	nodes := must(node.StartCluster(ctx, 3, cfg))
 	t.Cleanup(nodes.Stop)
