@@ -11,7 +11,7 @@ import (
 )
 
 // 600 users fall silent at once: the guard, fed by counts that the node gathers from its
-// shard actors, keeps them for a minute and lets them go over the next 20 s. Who comes back
+// shard actors, keeps them for a minute and lets them go over the next 10 s. Who comes back
 // was never gone.
 func TestStorm(t *testing.T) {
 	const n = 600
@@ -38,7 +38,7 @@ func TestStorm(t *testing.T) {
 		w.attach("u000", "s-u000", 9999)
 		pass(55 * time.Second)
 		w.saw()
-		pass(25 * time.Second)
+		pass(15 * time.Second)
 		w.mu.Lock()
 		gone := len(w.log)
 		w.log = nil

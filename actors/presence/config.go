@@ -89,7 +89,7 @@ func DefaultConfig() Config {
 		StormFloor:       500,
 		StormPercent:     2,
 		StormGrace:       60 * time.Second,
-		StormRelease:     20 * time.Second,
+		StormRelease:     10 * time.Second,
 	}
 	config.Fill(&c.Limits)
 	return c

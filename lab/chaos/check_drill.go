@@ -202,8 +202,8 @@ func (h *drillHistory) checkDepartures(f faultSpan, o *Outcome) verdict {
 	for _, s := range h.departures() {
 		v.Examined++
 		since := returned
-		if r := h.residents[s.user]; !r.connected && !drillRules[f.Fault].dead { // the sick node served them until then
-			since = max(returned, r.left)
+		if !drillRules[f.Fault].dead { // their node served them until they left
+			since = max(returned, h.residents[s.user].left)
 		}
 		o.Gone = max(o.Gone, s.at-since)
 		if s.present {
