@@ -354,7 +354,7 @@ func TestHandOverAfterGoodbye(t *testing.T) {
 	})
 }
 
-// Who is held by an edge that cannot be heard is there for the leader after next, too, for the failure grace.
+// A user of an unreachable edge node stays online for the failure grace, even across two handovers.
 func TestHandOverUnheard(t *testing.T) {
 	for name, there := range map[string]func(p *party, e *process){
 		"alone": func(p *party, e *process) { p.attach(e, "ann", "s-ann") },
