@@ -32,7 +32,7 @@ MODULES := clients/js/node_modules/.package-lock.json
 # What the console is made of.
 CONSOLE := edge/console/node_modules/.package-lock.json
 # What the manual's site is built with.
-SITE := lab/site/node_modules/.package-lock.json
+SITE := tools/site/node_modules/.package-lock.json
 # Pusher's own packages, eventsource and openapi-typescript, which tests run against Muster.
 PUSHER := node/testdata/pusher/node_modules/.package-lock.json
 
@@ -57,7 +57,7 @@ build:
 ## install: muster with its completions, systemd unit and example settings below PREFIX (/usr/local)
 install:
 	@if command -v $(GO) >/dev/null; then $(MAKE) --no-print-directory build; fi # sudo may hide Go: run make build before
-	sh lab/release/tree.sh $(BIN) $(BIN) $(PREFIX) $(DESTDIR)
+	sh tools/release/tree.sh $(BIN) $(BIN) $(PREFIX) $(DESTDIR)
 
 ## cross: compiles the release's binary for each of PLATFORMS into bin/cross
 # The variables keep a developer's settings out of the binaries.
@@ -71,22 +71,22 @@ cross:
 ## dist: every file of a release, with checksums, in bin/dist; needs git and Node, but no Docker
 dist: build cross site $(MODULES) $(CONSOLE)
 	@rm -rf bin/dist
-	@cd lab/release && $(GO) run ./dist ../..
+	@cd tools/release && $(GO) run ./dist ../..
 
 ## dist-csharp: only the C# client's packages for Unity and NuGet
 dist-csharp:
-	@cd lab/release && $(GO) run ./dist ../.. csharp
+	@cd tools/release && $(GO) run ./dist ../.. csharp
 
 ## dist-check: make dist, then compares the result with that of a fresh clone, and runs the registries' dry runs
 dist-check: dist packages
 	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git clone --quiet . "$$dir" && $(MAKE) -C "$$dir" dist && \
 	  diff bin/dist/SHA256SUMS "$$dir/bin/dist/SHA256SUMS"
-	cd lab/release && $(GO) test -count=1 -tags registries ./dist -run DryRuns
+	cd tools/release && $(GO) test -count=1 -tags registries ./dist -run DryRuns
 
 ## site: the manual as a static site with search, in bin/site; needs Node
 .PHONY: site
 site: $(MODULES) $(SITE)
-	node lab/site/build.js
+	node tools/site/build.js
 	@echo "Open bin/site/index.html in a browser, or copy bin/site to any web server."
 
 # The tiers of tests. docs/internals/testing.md says what belongs where.
@@ -103,12 +103,12 @@ parallel = printf '%s\n' $(1) | xargs -n 1 -P 0 $(MAKE) --no-print-directory
 .NOTPARALLEL:
 
 # Packages whose tests need no server and finish quickly.
-FAST := . ./internal/... ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
+FAST := ./test/repo ./internal/... ./actors/... ./edge/... ./clients/go/... ./clients/wire/... ./cmd/...
 # State machines and codecs. They start no goroutines, so the race detector has nothing to find in them, and their tests
 # never wait in real time, so they can run in the background.
 PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match/... notify occupancy presence)
-PURE += ./cluster/health ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./lab/limitsgen
-E2E  := ./lab/e2e/... ./lab/model
+PURE += ./cluster/health ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./tools/limitsgen
+E2E  := ./test/e2e/... ./test/model
 # The race detector slows tests down tenfold, so it skips these, and they run without it.
 # Simulators that run in a single goroutine:
 SIMULATORS := ^Test(Sim|Sim(Failover|Deposed|TurnsRed)|(Injected)?Bugs|(Table)?Histories|OutboxModel)$$
@@ -168,7 +168,7 @@ prepare:
 
 # Go's modules are downloaded here, because a download at the background's priority can time out.
 programs: packages $(MODULES) $(CONSOLE) $(SITE) $(PUSHER)
-	@cd lab/release && $(GO) list -deps -test ./... >/dev/null
+	@cd tools/release && $(GO) list -deps -test ./... >/dev/null
 	@for os in darwin windows; do GOOS=$$os $(GO) list -deps ./cmd/muster >/dev/null || exit 1; done
 
 binaries:
@@ -176,7 +176,7 @@ binaries:
 
 # Fills Go's build cache for later steps, without linking anything.
 compile-ahead: $(addprefix bin/releases/,0.4 0.3 0.2 0.1)
-	cd lab/release && $(LESS_GC) $(GO) list -export -deps -test ./... >/dev/null
+	cd tools/release && $(LESS_GC) $(GO) list -export -deps -test ./... >/dev/null
 	$(RACE) $(GO) list -export -deps -test $(RACE_FLAGS) ./actors ./edge ./node ./cluster/... ./persistence >/dev/null
 
 # -timeout: in the background, a test may get no processor for many minutes.
@@ -194,7 +194,7 @@ test-node:
 # -p 3: several of these packages mostly wait.
 test-services:
 	$(call gotest,raft) -parallel 6 -skip '^TestSim' ./cluster
-	$(call gotest,services) -p 3 -parallel 6 $(call except,./...,$(FAST) $(PURE) $(E2E) ./cluster ./node ./lab/conformance)
+	$(call gotest,services) -p 3 -parallel 6 $(call except,./...,$(FAST) $(PURE) $(E2E) ./cluster ./node ./test/conformance)
 
 test-js:
 	cd clients/js && npm test
@@ -213,17 +213,17 @@ test-e2e:
 	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,e2e) -count=1 -p 2 -parallel 3 $(E2E)
 
 test-conformance:
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,conformance) -count=1 ./lab/conformance
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,conformance) -count=1 ./test/conformance
 
 test-site:
-	cd lab/site && npm test
+	cd tools/site && npm test
 
 test-rollout:
-	cd lab/release && $(call gotest,rollout) -count=1 .
-	cd lab/release && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,archive) -count=1 -run ServesTheDemo ./dist
+	cd tools/release && $(call gotest,rollout) -count=1 .
+	cd tools/release && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,archive) -count=1 -run ServesTheDemo ./dist
 
 test-packages:
-	cd lab/release && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,packages) -count=1 -timeout=2h \
+	cd tools/release && TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(call gotest,packages) -count=1 -timeout=2h \
 	  -skip ServesTheDemo ./dist
 
 ## slowest: lists the tests that took longer than SLOW in the last run of each tier
@@ -233,7 +233,7 @@ slowest: $(RUNNER)
 
 ## record-release: saves this commit's data and public names for the compatibility tests of later releases
 record-release:
-	$(GO) test -count=1 ./lab/e2e/compat ./cmd/muster -run 'Released|Recorded' -record-release $$(git rev-parse --short HEAD)
+	$(GO) test -count=1 ./test/e2e/compat ./cmd/muster -run 'Released|Recorded' -record-release $$(git rev-parse --short HEAD)
 
 race:
 	CGO_ENABLED=1 $(GO) test -race -timeout 30m ./...
@@ -248,8 +248,8 @@ $(MODULES): clients/js/package-lock.json
 $(CONSOLE): edge/console/package-lock.json
 	cd edge/console && npm ci
 
-$(SITE): lab/site/package-lock.json
-	cd lab/site && npm ci
+$(SITE): tools/site/package-lock.json
+	cd tools/site && npm ci
 
 $(PUSHER): node/testdata/pusher/package-lock.json
 	cd node/testdata/pusher && npm ci
@@ -265,11 +265,11 @@ sim:
 
 ## model: random steps through all features, checked against the rules that hold across them, for MODEL
 model: build
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./lab/model -run TestCampaign -duration $(MODEL)
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./test/model -run TestCampaign -duration $(MODEL)
 
 ## conformance: random faults between every SDK and the servers, with new seeds, for CONFORMANCE
 conformance: build $(MODULES)
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./lab/conformance -run TestCampaign -duration $(CONFORMANCE)
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags campaign -timeout 0 -count=1 -v ./test/conformance -run TestCampaign -duration $(CONFORMANCE)
 
 ## dotnet: the C# client's tests and the conformance suite on .NET instead of Mono; installs .NET in bin/dotnet
 dotnet: build
@@ -277,7 +277,7 @@ dotnet: build
 
 ## kill: kill -9 under durable load, KILLS times; then torn writes
 kill:
-	$(GO) test ./lab/e2e/storage -timeout 2h -count=1 -v -run 'TestKill|TestTorn' -kills $(KILLS)
+	$(GO) test ./test/e2e/storage -timeout 2h -count=1 -v -run 'TestKill|TestTorn' -kills $(KILLS)
 
 ## chaos: break a cluster of processes, every scenario; as root also its network and disks
 chaos: build
@@ -286,7 +286,7 @@ chaos: build
 
 ## history: replace a node, back up, restore and reclaim space with HISTORY_MB megabytes of chat history on three nodes
 history: build
-	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags history -timeout 4h -count=1 -v ./lab/history -megabytes $(HISTORY_MB)
+	TEST_MUSTER_BINARY=$(CURDIR)/$(BIN) $(GO) test -tags history -timeout 4h -count=1 -v ./test/history -megabytes $(HISTORY_MB)
 
 ## fuzz: every fuzz target for FUZZ each
 fuzz:
@@ -326,7 +326,7 @@ colyseus:
 
 ## realtime: a client that falls silent, with the default ping and grace (46 s)
 realtime:
-	$(GO) test ./lab/e2e/server -run TestSilentClient -count=1 -real-time
+	$(GO) test ./test/e2e/server -run TestSilentClient -count=1 -real-time
 
 ## soak: ten minutes of churn at half load
 soak: build
@@ -350,11 +350,11 @@ docs:
 	$(GO) test ./clients/wire -run Docs -update
 	$(GO) test ./cmd/muster -run 'ConfigurationDocs|OpenAPIGolden' -update
 	$(GO) run ./clients/wire/internal/apigen
-	$(GO) run ./lab/limitsgen
+	$(GO) run ./tools/limitsgen
 
-## manifest: renders docs/deploy/kubernetes.yaml from the Helm chart
+## manifest: renders deploy/kubernetes.yaml from the Helm chart
 manifest: packages
-	cd lab/release && $(GO) test -count=1 . -run ManifestIsRendered -update
+	cd tools/release && $(GO) test -count=1 . -run ManifestIsRendered -update
 
 ## defects: measures how soon each injected bug is found, and writes testdata/bugs.csv in its package; some ten minutes
 defects:

@@ -12,7 +12,7 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/internal/release"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // severally plays users on three nodes that are edge and core, and one edge more, while processes die, machines are

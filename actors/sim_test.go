@@ -14,7 +14,7 @@ import (
 	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/actors/shard"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // sim plays users on edges whose links are cut and lose messages, and whose activations

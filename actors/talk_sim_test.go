@@ -14,7 +14,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // talkSim plays rooms that last on a core whose store holds commits back, refuses them and loses terms, and whose

@@ -9,8 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"muster/lab/testkit/wait"
 	"muster/persistence/memdisk"
+	"muster/test/testkit/wait"
 )
 
 // onDisk gives the nodes directories of the real disk.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // clockWorld is a node's clock among those of its peers, in virtual time.

@@ -17,9 +17,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/goleak"
 
-	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

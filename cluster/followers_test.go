@@ -8,7 +8,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // writer has node 1 of three lead, and returns what has it commit n entries, 10 ms apart.

@@ -10,7 +10,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // leaver is a shell that has something to send before a leadership goes.

@@ -9,7 +9,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func TestQuarantinedLeaderYieldsOnlyToHealthyVoter(t *testing.T) {

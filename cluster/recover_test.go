@@ -11,9 +11,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
+	"muster/test/testkit/wait"
 )
 
 // generations notes with which generation each shard opened last.

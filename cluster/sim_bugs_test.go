@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // defect is the injected bug that set switches on. It must be found within so many seeds: by any checker, and by those

@@ -6,7 +6,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // TestSim runs the seeds. Each 20th runs twice and must leave the same trace.

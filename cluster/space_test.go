@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 const (

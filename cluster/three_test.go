@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
 	"muster/persistence"
+	"muster/test/testkit/wait"
 )
 
 func TestThreeNodesReplicate(t *testing.T) {

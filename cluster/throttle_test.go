@@ -12,7 +12,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // refusals counts what a log says of snapshots that were refused.

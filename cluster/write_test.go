@@ -7,8 +7,8 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"muster/lab/testkit/wait"
 	"muster/persistence"
+	"muster/test/testkit/wait"
 )
 
 // TestSlowDisks has all disks take 0.4 s for a write. Nobody loses a leadership over it, and what is proposed is

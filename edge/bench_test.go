@@ -17,8 +17,8 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 func heap() uint64 {

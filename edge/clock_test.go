@@ -12,7 +12,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/auth"
-	"muster/lab/testkit/rawsocket"
+	"muster/test/testkit/rawsocket"
 )
 
 // inBubble runs a story in virtual time.

@@ -10,7 +10,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // history plays users of one edge while their shards go from core to core, leaders go on that do not know that they

@@ -74,7 +74,7 @@ func TestRejectedQuickJoinLeavesNoLobby(t *testing.T) {
 	})
 }
 
-// lab/e2e/compat has the requests whose fields are ignored.
+// test/e2e/compat has the requests whose fields are ignored.
 func TestInputIsNotIgnored(t *testing.T) {
 	talking(t, func(t *testing.T, w *world) {
 		w.backend(`"room.create":{"room":"team:1","members":["ann"]}`)

@@ -15,8 +15,8 @@ import (
 	"muster/actors/presence"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/edge/conn"
-	"muster/lab/testkit/rawsocket"
+	"muster/edge/transport/conn"
+	"muster/test/testkit/rawsocket"
 )
 
 type anyToken struct{}

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"muster/actors/link"
-	"muster/edge/conn"
 	"muster/edge/session"
+	"muster/edge/transport/conn"
 )
 
 // The ghost audit compares the presence that a shard reports with the sockets on all edge nodes. It changes nothing.

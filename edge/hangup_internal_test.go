@@ -10,8 +10,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 // A client hangs up while its connect or refresh waits for a core. When the link is back, nobody is attached for it: that would replace

@@ -10,8 +10,8 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // Handler accepts WebSockets at wire.Path. It answers 503 with Retry-After if the node is full, draining or accepting

@@ -14,7 +14,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge"
-	"muster/lab/testkit/rawsocket"
+	"muster/test/testkit/rawsocket"
 )
 
 const hello = `{"id":1,"connect":{"token":"u","device_id":"d","attempt":1}}`

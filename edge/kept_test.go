@@ -18,7 +18,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/lab/testkit/rawsocket"
+	"muster/test/testkit/rawsocket"
 )
 
 // capToken takes "user|cap,cap" as a token.

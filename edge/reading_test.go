@@ -15,8 +15,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 const (

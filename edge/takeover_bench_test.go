@@ -16,8 +16,8 @@ import (
 	"muster/actors/link"
 	"muster/actors/shard"
 	"muster/edge"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 // BenchmarkTakeover is what it costs edge and core together that all shards get a new leader: the edge announces its sessions and watches

@@ -17,7 +17,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/row"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // talk plays people in rooms that last, on real cores, while commits wait, shards move and links are lost. Nobody is

@@ -14,7 +14,7 @@ import (
 	"muster/actors/shard"
 	"muster/actors/tracing"
 	"muster/edge"
-	"muster/lab/testkit/rawsocket"
+	"muster/test/testkit/rawsocket"
 )
 
 // The span of a write lasts until the reader takes the frame, or says why it never will. Of many watchers the first

@@ -8,7 +8,7 @@ import (
 
 	"muster/actors/link"
 	"muster/actors/presence"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // After an announcement the core tells each watcher in a message of its own. What changed while nothing was heard

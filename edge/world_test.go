@@ -21,8 +21,8 @@ import (
 	"muster/clients/wire"
 	"muster/edge"
 	"muster/edge/auth"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) {

@@ -20,8 +20,8 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	muster "muster/clients/go"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/wait"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"muster/clients/wire"
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 func claimWork(t *testing.T, api, format string, args ...any) []*wire.BotLease {

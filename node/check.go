@@ -15,10 +15,10 @@ import (
 	"muster/actors/match"
 	"muster/clients/wire"
 	"muster/edge"
-	"muster/edge/listen"
 	"muster/edge/pass"
 	"muster/edge/request"
 	"muster/edge/secret"
+	"muster/edge/transport/listen"
 	"muster/node/config"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"muster/edge/auth"
 	"muster/edge/request"
-	"muster/lab/testkit"
-	"muster/lab/testkit/rawsocket"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/rawsocket"
 )
 
 // startCheckedNode starts a node whose hook rejects the word darn, fails on boom, and tries to rewrite heck. It also

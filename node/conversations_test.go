@@ -10,8 +10,8 @@ import (
 	"github.com/google/uuid"
 
 	muster "muster/clients/go"
-	"muster/lab/testkit/rawsocket"
 	"muster/node"
+	"muster/test/testkit/rawsocket"
 )
 
 // raw is a session that speaks the protocol itself.

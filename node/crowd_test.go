@@ -15,8 +15,8 @@ import (
 
 	"muster/actors/link"
 	muster "muster/clients/go"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/wait"
 )
 
 // Large rooms come to the truth by themselves, at clients and by HTTP, when an edge dies, and then the node that leads

@@ -21,9 +21,9 @@ import (
 
 	muster "muster/clients/go"
 	"muster/edge"
-	"muster/lab/testkit/rawsocket"
 	"muster/node"
 	"muster/node/push/native/providertest"
+	"muster/test/testkit/rawsocket"
 )
 
 // unlimited lets a client ask as fast as it likes.

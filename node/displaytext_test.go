@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // Names and pushes lose what could disguise them, while the room's document stays as it was written.

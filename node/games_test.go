@@ -21,8 +21,8 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/pass"
-	"muster/lab/testkit/rawsocket"
 	"muster/node"
+	"muster/test/testkit/rawsocket"
 )
 
 // launch is what launch-hook is asked.

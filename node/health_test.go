@@ -14,9 +14,9 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 func getText(t *testing.T, url string) (status int, body string) {

@@ -10,7 +10,7 @@ import (
 	"muster/edge/api"
 	"muster/edge/console"
 	"muster/edge/demo"
-	"muster/edge/listen"
+	"muster/edge/transport/listen"
 	"muster/edge/ui"
 	"muster/internal/nonblock"
 	"net"

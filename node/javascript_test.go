@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"muster/lab/testkit"
 	"muster/node"
+	"muster/test/testkit"
 )
 
 // The programs of clients/js/live, which need a server: the hooks with React, the client with React Native's globals.

@@ -16,8 +16,8 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/wait"
 )
 
 // What was said in a room is there in order and once, for whoever was away, when the node that took it has died.

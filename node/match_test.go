@@ -17,8 +17,8 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/lab/testkit/rawsocket"
 	"muster/node"
+	"muster/test/testkit/rawsocket"
 )
 
 const gamersKey = "a-secret-of-32-bytes-for-the-gamers"

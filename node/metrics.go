@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"muster/actors"
-	"muster/edge/listen"
+	"muster/edge/transport/listen"
 	"muster/internal/release"
 	"muster/node/durable"
 	"muster/node/members"

@@ -20,10 +20,10 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
 	"muster/node/push/native/providertest"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // phones is a backend whose users have phones, and the providers that reach those.

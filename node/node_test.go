@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	muster "muster/clients/go"
-	"muster/lab/leaks"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/leaks"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // TestProfilesAndConversationsOverHTTP uses several nodes, so that a sender's name has to come from another one.

@@ -20,7 +20,7 @@ import (
 
 const (
 	debian = "../bin/prometheus/usr/bin/" // where .ci/packages.sh unpacks Prometheus
-	deploy = "../docs/deploy/"
+	deploy = "../deploy/"
 )
 
 func textOf(file string) string { return string(must(os.ReadFile(file))) }
@@ -35,7 +35,7 @@ func promtool(t *testing.T, args ...string) {
 // prometheus is the address of one that runs.
 type prometheus string
 
-// startPrometheus scrapes nodes with the files of docs/deploy, but more often.
+// startPrometheus scrapes nodes with the files of deploy/, but more often.
 func startPrometheus(ctx context.Context, t *testing.T, nodes node.Cluster) prometheus {
 	dir := t.TempDir()
 	here := []string{"5s", "500ms", "alerts.yml", must(filepath.Abs(deploy + "alerts.yml"))}

@@ -18,9 +18,9 @@ import (
 
 	"github.com/coder/websocket"
 
-	"muster/lab/testkit/rawsocket"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/rawsocket"
+	"muster/test/testkit/wait"
 )
 
 func pusherConfig() node.Config {

@@ -14,9 +14,9 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/clients/wire"
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // signedParts matches what differs between two replies with the same download links.

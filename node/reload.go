@@ -7,8 +7,8 @@ import (
 	"muster/actors"
 	"muster/actors/match"
 	"muster/edge/auth"
-	"muster/edge/listen"
 	"muster/edge/request"
+	"muster/edge/transport/listen"
 	"muster/node/config"
 )
 

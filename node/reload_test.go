@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 func TestReloadAppliesRulesAndHooks(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 func TestRemovalReachesLobbiesAndInvites(t *testing.T) {

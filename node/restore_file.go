@@ -13,7 +13,7 @@ import (
 	"muster/clients/wire"
 	"muster/edge/access"
 	"muster/edge/api"
-	"muster/edge/archive"
+	"muster/edge/feature/archive"
 	"muster/edge/filestore"
 	"muster/internal/release"
 )

@@ -9,8 +9,8 @@ import (
 
 	muster "muster/clients/go"
 	"muster/clients/wire"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/wait"
 )
 
 // A room from before its kind became searchable is indexed without being used, and a purge waits for its index.

@@ -11,7 +11,7 @@ import (
 	"muster/actors/inventory"
 	"muster/actors/link"
 	"muster/edge/auth"
-	"muster/edge/listen"
+	"muster/edge/transport/listen"
 	"muster/node/durable"
 	"muster/node/members"
 	"muster/persistence"

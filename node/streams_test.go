@@ -5,8 +5,8 @@ package node_test
 import (
 	"testing"
 
-	"muster/lab/testkit"
 	"muster/node"
+	"muster/test/testkit"
 )
 
 func TestHookAndMuteEndStreams(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/lab/testkit/rawsocket"
+	"muster/test/testkit/rawsocket"
 )
 
 // With a certificate, the port for clients serves requests and both kinds of WebSockets over TLS.

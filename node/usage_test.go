@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"muster/lab/testkit"
 	"muster/node"
 	"muster/node/usage"
+	"muster/test/testkit"
 )
 
 func TestUsageCoversTheCluster(t *testing.T) {

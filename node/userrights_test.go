@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"muster/clients/go/backend"
-	"muster/lab/testkit"
 	"muster/node"
+	"muster/test/testkit"
 )
 
 func TestBackendActsWithUserRights(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
 	"muster/node"
 	"muster/node/push/web/pushtest"
+	"muster/test/testkit/wait"
 )
 
 // awaitAPI puts a question to the HTTP API until it is answered with 200 and a text.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // gated is a file system on which no table can be written while the gate is shut.

@@ -12,7 +12,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // The simulator has one room, users who ask and stop, and workers that die, freeze and never look at a clock. Their

@@ -12,7 +12,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // blockSim runs the same commands in two direct rooms. In one, bob blocks ann from time to time. In the other, nobody

@@ -12,7 +12,7 @@ import (
 	"muster/actors/files"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // smallKeep is below the minimum that edge nodes accept, so that a few messages fill a room.

@@ -13,7 +13,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // mixed gives one room every sort of command, from people who come, go and are erased. It knows no rule of who may do

@@ -10,7 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // checkers name the failures. "density" means that a member misses an entry, "pages" that history is wrong, and

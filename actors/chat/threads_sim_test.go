@@ -15,7 +15,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/notify"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // threadSim drives a room through replies, follows, blocks, departures, erasures, expiry and switches of the setting

@@ -14,7 +14,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // leader is that of a shard under one term. When it is deposed it goes on with the rows that it had.

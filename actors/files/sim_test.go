@@ -14,7 +14,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/files"
 	"muster/actors/kernel"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 const day = 24 * time.Hour

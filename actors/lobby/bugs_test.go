@@ -10,7 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // lobbyCheckers name the failures. "no seat idle" means that a free seat is withheld, "on time" that one is held too

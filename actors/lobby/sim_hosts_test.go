@@ -14,7 +14,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // This file has the simulator's moves, checks and bugs for hosts, private messages and ringing invites.

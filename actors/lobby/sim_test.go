@@ -19,7 +19,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // lobbySim compares a lobby that stays in memory, one that is restored before each step, and a client that knows only

@@ -11,7 +11,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // backfillSim has users queue, join and leave 2 v 2 matches, while messages are delayed and actors are killed. The

@@ -12,7 +12,7 @@ import (
 	"muster/actors/lobby"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // roleSim has users and a party queue for 2 v 2 matches with roles, backfill and a cooldown, while messages are delayed

@@ -13,7 +13,7 @@ import (
 	"muster/actors/lobby"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // Users join, switch, travel in parties and queue, while what is told is late and overtakes what others tell, and

@@ -7,7 +7,7 @@ import (
 	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // ticketModel is what the simulator expects of tickets. It is built from replies, entries and the simulator's own

@@ -15,7 +15,7 @@ import (
 	"muster/actors/lobby"
 	. "muster/actors/notify"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // Users send, read, join and leave while shards fail over. The checkers know what happened, but nothing about rounds.

@@ -10,7 +10,7 @@ import (
 	"muster/actors/kernel"
 	. "muster/actors/notify"
 	"muster/actors/presence"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // Users register and release one push token, while the messages between them and its actor are delayed.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"muster/actors/core"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // growing has borders that the simulator's six users cross all the time.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"muster/actors/core"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // model is the rules once more, without indexes, counts or versions.

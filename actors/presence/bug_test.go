@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // bugs break one rule each, at the border of the core; the checkers must notice.

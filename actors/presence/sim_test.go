@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 var (

@@ -10,7 +10,7 @@ import (
 	"muster/actors/lobby"
 	"muster/actors/turns"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // checkers name the failures. "fair clocks" means that an outage cost clock time, "no interference" that a player

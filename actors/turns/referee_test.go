@@ -15,7 +15,7 @@ import (
 	"muster/actors/turns"
 	"muster/clients/wire"
 	"muster/clients/wire/rawjson"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // referee follows a game through its entries, as a client does, and checks the guarantees. It keeps its own clocks, in

@@ -10,7 +10,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/kernel"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // sim plays one game with random settings, in which players also retry, cheat, disconnect and quit, and the leader

@@ -1,5 +1,5 @@
 // Package csharp has no Go code but the tests of the C# client, which compile and run it with Mono.
-// docs/reference/unity-godot.md is its manual; lab/release/dist packs it.
+// docs/reference/unity-godot.md is its manual; tools/release/dist packs it.
 //
 // Runtime has what a game sees, beginning with MusterClient.cs; Wire.g.cs is generated from the schema. In
 // Runtime/Internal, read Loop.cs first: all that waits is polled there, which keeps it on the thread of Update.

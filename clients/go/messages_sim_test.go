@@ -13,7 +13,7 @@ import (
 	"github.com/coder/websocket"
 
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // logWorld is a server with one room, where others write, too. It loses sockets, pushes and answers, doubles

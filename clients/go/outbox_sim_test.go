@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // outboxWorld is a server's outbox with one reader, and an application that writes its position with what it made of

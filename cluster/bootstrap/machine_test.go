@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // simulate runs a world to its end. The trace of a successful run includes the final random state and time.

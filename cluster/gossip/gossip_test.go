@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"muster/lab/leaks"
+	"muster/test/testkit/leaks"
 )
 
 func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // TestSockets is the real thing: UDP and TCP on loopback, encrypted.

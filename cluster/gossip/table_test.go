@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // naive says by the words of the documentation whether p is to be shown.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 func anyNode(*node) bool        { return true }

@@ -17,9 +17,9 @@ import (
 	"go.uber.org/goleak"
 
 	"muster/cluster"
-	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

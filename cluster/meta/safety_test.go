@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"muster/cluster"
-	"muster/lab/testkit/simtest"
 	"muster/persistence"
+	"muster/test/testkit/simtest"
 )
 
 var testTime = time.Unix(1_700_000_000, 0)

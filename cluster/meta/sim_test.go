@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // step is a second: faults, Raft, reports, a plan, agents.

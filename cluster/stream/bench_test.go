@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func processor() time.Duration {

@@ -19,7 +19,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // through makes a and b peers, where a, who dials, reaches b through a proxy.

@@ -10,7 +10,7 @@ import (
 
 	"google.golang.org/grpc/metadata"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 const was, is = "the secret of long ago", "the secret of tomorrow"

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"muster/cluster"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // TestPace sends two bodies of 32 MB in two virtual seconds, since they share one limit.

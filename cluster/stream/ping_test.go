@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func TestSilence(t *testing.T) {

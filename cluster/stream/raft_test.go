@@ -14,9 +14,9 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"muster/cluster"
-	"muster/lab/testkit/wait"
 	"muster/persistence"
 	"muster/persistence/memdisk"
+	"muster/test/testkit/wait"
 )
 
 // core is an engine over a Net.

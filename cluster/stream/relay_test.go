@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // three are connected; between 1 and 2 there is a proxy, and 3 can relay. more is for 2.

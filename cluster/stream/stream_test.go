@@ -16,7 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

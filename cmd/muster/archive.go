@@ -14,7 +14,7 @@ import (
 	"muster/clients/go/backend"
 	"muster/clients/wire"
 	"muster/cmd/muster/archiver"
-	"muster/lab/progress"
+	"muster/internal/progress"
 )
 
 func exportCommand() *cobra.Command {

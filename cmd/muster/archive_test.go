@@ -7,8 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"muster/lab/testkit"
 	"muster/node"
+	"muster/test/testkit"
 )
 
 func TestConvertImportAndExport(t *testing.T) {

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"muster/actors/link"
-	"muster/lab/progress"
+	"muster/internal/progress"
 	"muster/node"
 	"muster/persistence"
 )

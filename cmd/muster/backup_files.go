@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/lab/progress"
+	"muster/internal/progress"
 	"muster/node/backups"
 	"muster/persistence"
 )

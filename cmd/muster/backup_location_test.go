@@ -9,9 +9,9 @@ import (
 
 	"filippo.io/age"
 
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 func TestBackupTime(t *testing.T) {

@@ -67,7 +67,7 @@ The exit code is 1 if a check fails. See docs/internals/chaos.md for the report.
 	f.StringVar(&opt.From, "from", "", "older muster binary that the servers start with, until the scenario rolling upgrades them")
 	f.StringVar(&opt.Server, "server", "", "muster binary that the servers run, such as another release (default: this one)")
 	f.StringArrayVar(&opt.Serve, "serve", nil, "extra flag for every server, for example --serve=--gogc=50 (repeatable)")
-	f.StringVar(&opt.Proxy, "proxy", "", "connect clients through a real proxy with this nginx.conf, haproxy.cfg or Caddyfile from docs/deploy")
+	f.StringVar(&opt.Proxy, "proxy", "", "connect clients through a real proxy with this nginx.conf, haproxy.cfg or Caddyfile from deploy/")
 	f.StringVar(&opt.Clients, "clients", "", "in a drill, the command that runs the users' clients (default: the Go SDK)")
 	f.StringVar(&opt.Victim, "victim", "", "in a drill, the node that fails, such as b1, c1 or e1 (default: chosen by the seed)")
 	f.DurationVar(&opt.Slack, "slack", 0, "extra time allowed until users are served and the operator is shown the node")

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit"
 	"muster/node"
 	"muster/node/durable"
+	"muster/test/testkit"
 )
 
 func TestClusterSettings(t *testing.T) {

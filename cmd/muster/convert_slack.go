@@ -11,7 +11,7 @@ import (
 	"muster/clients/wire"
 	"muster/cmd/muster/slack"
 	"muster/internal/displaytext"
-	"muster/lab/progress"
+	"muster/internal/progress"
 )
 
 func convertSlackCommand() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 
 	"muster/edge/filestore"
 	"muster/internal/bucket"
-	"muster/lab/progress"
+	"muster/internal/progress"
 	"muster/node"
 	"muster/node/attachments"
 	"muster/persistence"

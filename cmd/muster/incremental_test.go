@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"muster/lab/testkit"
 	"muster/node"
 	"muster/persistence"
+	"muster/test/testkit"
 )
 
 func mustRun(t *testing.T, line string) {
@@ -113,7 +113,7 @@ func TestIncrementalBackupRestoresChanges(t *testing.T) {
 
 // Earlier releases serve only GET /v1/backup.
 func TestBackupFromOlderServer(t *testing.T) {
-	plain, base := testkit.ReadFile(t, "lab/e2e/compat/testdata/adc6776/backup"), smallBackup(t)
+	plain, base := testkit.ReadFile(t, "test/e2e/compat/testdata/adc6776/backup"), smallBackup(t)
 	t.Chdir(t.TempDir())
 	mux := http.NewServeMux()
 	for prefix, response := range map[string]string{"": plain, "/cut": plain[:len(plain)-3], "/html": "<html>"} {

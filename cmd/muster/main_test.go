@@ -11,7 +11,7 @@ import (
 
 	"muster/edge/auth"
 	"muster/internal/release"
-	"muster/lab/leaks"
+	"muster/test/testkit/leaks"
 )
 
 func TestMain(m *testing.M) {

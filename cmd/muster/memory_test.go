@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit"
+	"muster/test/testkit"
 )
 
 // What nobody has set follows Go's own variables, then the container.

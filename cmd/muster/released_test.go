@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"muster/lab/testkit"
+	"muster/test/testkit"
 )
 
 // Every command and flag of an earlier release still exists, with the same type and default. Each flag of serve is also
-// a YAML key and an environment variable. All other public names are checked in lab/e2e/compat.
+// a YAML key and an environment variable. All other public names are checked in test/e2e/compat.
 func TestReleasedCommandsStay(t *testing.T) {
 	current := map[string]bool{}
 	addCommandNames(current, newRoot())

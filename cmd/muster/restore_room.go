@@ -12,7 +12,7 @@ import (
 	"muster/clients/wire"
 	"muster/cmd/muster/archiver"
 	"muster/edge/auth"
-	"muster/lab/progress"
+	"muster/internal/progress"
 	"muster/persistence"
 )
 

@@ -14,9 +14,9 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // roomServer is a node with helpers for its rooms.
@@ -117,7 +117,7 @@ func countIn(pattern, text string) (n int) {
 }
 
 func TestRestoreRoom(t *testing.T) {
-	old := testkit.Path("lab/e2e/compat/testdata/066f4549/backup")
+	old := testkit.Path("test/e2e/compat/testdata/066f4549/backup")
 	t.Chdir(t.TempDir())
 	temporary := t.TempDir()
 	t.Setenv("TMPDIR", temporary)

@@ -12,9 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"muster/lab/testkit"
 	"muster/node/durable"
 	"muster/persistence"
+	"muster/test/testkit"
 )
 
 // The root of a volume cannot be replaced, and some file systems put a directory of their own in it.

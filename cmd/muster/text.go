@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"muster/lab/progress"
+	"muster/internal/progress"
 )
 
 // textOutput is where commands print. What could steer a terminal is shown there instead: a user has written it, or a

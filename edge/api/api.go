@@ -29,7 +29,7 @@ import (
 	"muster/actors/tracing"
 	"muster/edge/access"
 	"muster/edge/actions"
-	"muster/edge/bots"
+	"muster/edge/feature/bots"
 	"muster/edge/pass"
 	"muster/edge/request"
 	"muster/internal/apidocs"

@@ -13,7 +13,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/access"
-	"muster/edge/archive"
+	"muster/edge/feature/archive"
 	"muster/edge/request"
 	"muster/internal/release"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"muster/clients/wire"
-	"muster/edge/bots"
+	"muster/edge/feature/bots"
 	"muster/edge/request"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/catalog"
-	"muster/edge/lobby"
+	"muster/edge/feature/catalog"
+	"muster/edge/feature/lobby"
 	"muster/edge/request"
 	"muster/edge/request/runner"
 )

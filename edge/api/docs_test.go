@@ -18,7 +18,7 @@ var (
 )
 
 // Every curl of the overview is a request that works, and the answer printed below it, if there is one, is what it
-// gets. TestAPIExamples in lab/e2e/server runs the example of each operation.
+// gets. TestAPIExamples in test/e2e/server runs the example of each operation.
 func TestGuide(t *testing.T) {
 	text, err := os.ReadFile("../../docs/reference/http-api.md")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/access"
-	"muster/edge/lobby"
+	"muster/edge/feature/lobby"
 	"muster/edge/request"
 )
 

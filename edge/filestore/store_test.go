@@ -16,7 +16,7 @@ import (
 	"muster/internal/bucket"
 )
 
-// The tests in lab/e2e/files run both backends behind a node, the bucket against a real S3 server.
+// The tests in test/e2e/files run both backends behind a node, the bucket against a real S3 server.
 
 var (
 	testFile = &wire.Attachment{Id: link.NewFileID("1"), Name: "a.txt", Type: "text/plain", Size: 5}

@@ -19,7 +19,7 @@ import (
 	"go.uber.org/goleak"
 
 	"muster/actors/link"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -2,7 +2,7 @@ package hub
 
 import (
 	"muster/actors/link"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 const announceBytes = 64 << 10 // the approximate size limit of one message of an announcement

@@ -1,6 +1,6 @@
 package hub
 
-import "muster/edge/conn"
+import "muster/edge/transport/conn"
 
 // Broadcasts are the most expensive output, and they get cheaper by waiting. Their frames are corked, and each flush
 // writes to a slice of the sockets. With spare CPU, the next flush follows at once. Without it, other work runs in

@@ -2,7 +2,7 @@ package hub
 
 import (
 	"muster/actors/link"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // Feature is the set of hooks through which a feature attaches to one hub. Every hook is optional and runs in a turn

@@ -3,7 +3,7 @@ package hub
 import (
 	"sync/atomic"
 
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // Gather waits for the parts of a request that several hubs work on, like a sync.WaitGroup that never blocks. Whoever

@@ -11,7 +11,7 @@ import (
 
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // MaxHubs is the largest number of hubs in a group.

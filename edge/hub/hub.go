@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/link"
 	"muster/edge/admission"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // Hub is an actor that owns a share of the shards.

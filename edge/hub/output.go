@@ -6,7 +6,7 @@ import (
 
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // FrameTarget is the size in bytes at which a batch is closed. A stalled socket may hold twice this in its queue.

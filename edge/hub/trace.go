@@ -6,7 +6,7 @@ import (
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // Limits on the spans of writes.

@@ -6,7 +6,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // The bytes of clients' commands that may wait for one shard to open. Further commands fail as if they had timed out.

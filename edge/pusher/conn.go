@@ -15,8 +15,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // activityTimeout is the silence after which a client pings, in seconds. Pusher's clients then wait 30 s for the answer

@@ -5,7 +5,7 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/transport/conn"
 )
 
 // object is a JSON object that is built only to be encoded.

@@ -5,8 +5,8 @@ import (
 
 	"muster/clients/wire"
 	"muster/edge/admission"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // shedCommand rejects a command, and returns true, if the hub's gate does not admit it.

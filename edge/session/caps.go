@@ -6,13 +6,13 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/edge/chat"
-	"muster/edge/conn"
+	"muster/edge/feature/chat"
+	"muster/edge/feature/lobby"
+	"muster/edge/feature/profiles"
+	"muster/edge/feature/watch"
 	"muster/edge/hub"
-	"muster/edge/lobby"
-	"muster/edge/profiles"
 	"muster/edge/request"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 // setCaps stores what a token allows, in the reading goroutine. It also turns off the pushes that a session receives

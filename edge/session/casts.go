@@ -2,8 +2,8 @@ package session
 
 import (
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // Casts never delay or displace a command. They wait behind earlier commands, but have a share of the queue to

@@ -4,10 +4,10 @@ import (
 	"cmp"
 
 	"muster/clients/wire"
-	"muster/edge/catalog"
-	"muster/edge/chat"
-	"muster/edge/conn"
+	"muster/edge/feature/catalog"
+	"muster/edge/feature/chat"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 const maxHeld = 64 // commands that may wait for connect, or for an earlier command

@@ -13,12 +13,12 @@ import (
 	"muster/clients/wire"
 	"muster/edge/admission"
 	"muster/edge/auth"
-	"muster/edge/chat"
-	"muster/edge/conn"
+	"muster/edge/feature/chat"
+	"muster/edge/feature/watch"
 	"muster/edge/hub"
 	"muster/edge/publish"
 	"muster/edge/request"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 const maxGrace = 600_000 // ms

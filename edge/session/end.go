@@ -3,8 +3,8 @@ package session
 import (
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/hub"
+	"muster/edge/transport/conn"
 )
 
 // Ended implements [conn.Handler].

@@ -6,8 +6,8 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 const (

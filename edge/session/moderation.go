@@ -4,8 +4,8 @@ import (
 	"sync"
 
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // startIfApproved starts a command, after the moderation hook has approved its content if that is necessary.

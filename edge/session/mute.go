@@ -2,8 +2,8 @@ package session
 
 import (
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 func (sv *Service) isMuted(s *conn.Socket) bool {

@@ -3,10 +3,10 @@ package session
 import (
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/feature/watch"
 	"muster/edge/publish"
 	"muster/edge/request"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 // Sizes in bytes.

@@ -4,11 +4,11 @@ import (
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/feature/watch"
 	"muster/edge/hub"
 	"muster/edge/publish"
 	"muster/edge/request"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 // publishTimeout is for how many ms a publish is retried, with the same client ID, before the client has to do that.

@@ -3,8 +3,8 @@ package session
 import (
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // maxSearches is the number of a user's searches that can run at once. Their cost is known only afterwards.

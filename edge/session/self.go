@@ -6,9 +6,9 @@ import (
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/feature/watch"
 	"muster/edge/request"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 // applySelf takes a user's view of themselves from their shard, and passes it on to their watches and rooms. It reports

@@ -7,8 +7,8 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/edge/conn"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // A game server's credential is valid only during its launch, which only its lobby knows about. The lobby checks the

@@ -7,11 +7,11 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/admission"
-	"muster/edge/chat"
-	"muster/edge/conn"
+	"muster/edge/feature/chat"
+	"muster/edge/feature/rooms"
+	"muster/edge/feature/watch"
 	"muster/edge/request"
-	"muster/edge/rooms"
-	"muster/edge/watch"
+	"muster/edge/transport/conn"
 )
 
 // state is a socket together with the state of every feature for it, in one allocation of at most 512 bytes.

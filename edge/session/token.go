@@ -10,11 +10,11 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/auth"
-	"muster/edge/conn"
+	"muster/edge/feature/profiles"
 	"muster/edge/pass"
-	"muster/edge/profiles"
 	"muster/edge/publish"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // verifyToken verifies a client's token or a game server's credential. No client may act as a game server's user.

@@ -8,12 +8,12 @@ import (
 	"muster/actors/link"
 	"muster/actors/tracing"
 	"muster/clients/wire"
-	"muster/edge/conn"
+	"muster/edge/feature/lobby"
+	"muster/edge/feature/rooms"
 	"muster/edge/hub"
-	"muster/edge/lobby"
 	"muster/edge/request"
 	"muster/edge/request/runner"
-	"muster/edge/rooms"
+	"muster/edge/transport/conn"
 )
 
 // socketCommand is one command of a socket while it runs. It implements runner.Transport and lobby.Session.

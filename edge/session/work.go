@@ -5,9 +5,9 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/edge/conn"
-	"muster/edge/lobby"
+	"muster/edge/feature/lobby"
 	"muster/edge/request"
+	"muster/edge/transport/conn"
 )
 
 // maxLargeReplies is the number of a user's commands with a large reply that can run at once.

@@ -2,7 +2,7 @@
 // (docs/reference/api), and one HTML page that the server serves at /v1/openapi.html. Both have the same content.
 //
 // The document says what each operation takes and returns. areas.txt adds what it lacks: the area that each operation
-// belongs to, their order, and an example. A test in lab/e2e/server runs the examples.
+// belongs to, their order, and an example. A test in test/e2e/server runs the examples.
 //
 //	openapi.go             the parts of the document that the reference shows
 //	areas.go, areas.txt    the areas and examples

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The tests in lab/e2e/files use a real store, whose bucket is in the path.
+// The tests in test/e2e/files use a real store, whose bucket is in the path.
 func TestListPagesWithTheBucketInTheHost(t *testing.T) {
 	store := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		const page = "<ListBucketResult><Contents><Key>%s%s</Key></Contents>%s</ListBucketResult>"

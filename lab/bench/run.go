@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/lab/progress"
+	"muster/internal/progress"
 )
 
 // errFailed says that what arrived was not what had to arrive.

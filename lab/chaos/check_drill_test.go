@@ -124,7 +124,7 @@ func TestReportPrintsMeasuresAndExemptions(t *testing.T) {
 func TestShippedProxyFilesCanBeLocalized(t *testing.T) {
 	two := []nodeSpec{{ip: "127.0.0.1", ports: fixedPorts}, {ip: "127.0.0.2", ports: fixedPorts}}
 	for name, program := range proxyPrograms {
-		shipped, err := os.ReadFile("../../docs/deploy/" + name)
+		shipped, err := os.ReadFile("../../deploy/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"testing"
 
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 func TestStutterDelaysEveryThirdSync(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// proxyProgram describes how to run one of the files in docs/deploy. Its strings can contain $ADDR, the address to
+// proxyProgram describes how to run one of the files in deploy/. Its strings can contain $ADDR, the address to
 // listen on, $DIR, the directory of its files, and $CONNS, the number of clients that it must accept.
 type proxyProgram struct {
 	command        []string
@@ -48,7 +48,7 @@ var shippedUpstreams = []string{"10.0.0.1:8000", "10.0.0.2:8000", "10.0.0.3:8000
 func (p proxyProgram) localize(text string, frontends []nodeSpec) (string, error) {
 	for _, address := range append([]string{p.shipped}, shippedUpstreams...) {
 		if !strings.Contains(text, address) {
-			return "", fmt.Errorf("the file must contain %q, as the one in docs/deploy does", address)
+			return "", fmt.Errorf("the file must contain %q, as the one in deploy/ does", address)
 		}
 	}
 	for i, address := range shippedUpstreams {

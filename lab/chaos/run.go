@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/lab/progress"
+	"muster/internal/progress"
 )
 
 const generatorGC = 400

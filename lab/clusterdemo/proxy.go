@@ -15,7 +15,7 @@ import (
 	"muster/clients/wire"
 )
 
-// connectTimeout is that of the proxy files in docs/deploy.
+// connectTimeout is that of the proxy files in deploy/.
 const connectTimeout = time.Second
 
 var errNoNode = errors.New("no node responds to health checks")

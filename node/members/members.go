@@ -21,7 +21,7 @@ import (
 	"muster/cluster/health"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
-	"muster/edge/listen"
+	"muster/edge/transport/listen"
 	"muster/internal/release"
 	"muster/persistence"
 )

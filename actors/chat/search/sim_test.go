@@ -16,7 +16,7 @@ import (
 	"muster/actors/chat/search/query"
 	"muster/actors/core"
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
+	"muster/test/testkit/simtest"
 )
 
 // naiveMatch is the definition of a match for the simulator's vocabulary, without package query.

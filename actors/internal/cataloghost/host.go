@@ -1,4 +1,4 @@
-// Package cataloghost answers a shard's part of a list of rooms. Package edge/catalog merges the parts.
+// Package cataloghost answers a shard's part of a list of rooms. Package edge/feature/catalog merges the parts.
 //
 // It stores no index, and reads only committed rows. Candidates come from one of three sources, in the order of their
 // IDs:

@@ -27,7 +27,7 @@ build() { # NAME SOURCES
     --artifacts-path "$out/$1-objects" --output "$out/$1" --property:Sources="$PWD/$2"
 }
 build tests clients/csharp/testdata
-build adapter lab/conformance/adapters/csharp
+build adapter test/conformance/adapters/csharp
 
 "${GO:-go}" test -count=1 ./clients/csharp -run TestClient -runner "$DOTNET $out/tests/Program.dll"
-"${GO:-go}" test -count=1 -timeout 30m ./lab/conformance -adapter "$DOTNET $out/adapter/Program.dll" "$@"
+"${GO:-go}" test -count=1 -timeout 30m ./test/conformance -adapter "$DOTNET $out/adapter/Program.dll" "$@"

@@ -1,4 +1,4 @@
-// The adapter through which the conformance suite drives the Dart client. See lab/conformance/adapters/README.md.
+// The adapter through which the conformance suite drives the Dart client. See test/conformance/adapters/README.md.
 import 'dart:convert';
 import 'dart:io';
 

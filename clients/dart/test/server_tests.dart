@@ -1,4 +1,4 @@
-// Real sockets and files, against the development server in -DMUSTER_URL. lab/e2e/dart starts it.
+// Real sockets and files, against the development server in -DMUSTER_URL. test/e2e/dart starts it.
 import 'dart:async';
 import 'dart:convert';
 import 'dart:io';

@@ -1,5 +1,5 @@
 // Runs the chat kit as its users do: a Vite project outside the checkout installs the packed tarball, and Chromium
-// shows it against the server in TEST_MUSTER_BINARY. Run it with: go test ./lab/e2e/kit
+// shows it against the server in TEST_MUSTER_BINARY. Run it with: go test ./test/e2e/kit
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

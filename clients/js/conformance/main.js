@@ -1,4 +1,4 @@
-// The adapter through which the conformance suite drives this SDK. See lab/conformance/adapters/README.md.
+// The adapter through which the conformance suite drives this SDK. See test/conformance/adapters/README.md.
 //
 //     node main.js [--react] [DIRECTORY]
 //

@@ -15,9 +15,9 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
-	"muster/lab/testkit"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // server is a node with an empty data directory.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"muster/lab/testkit"
+	"muster/test/testkit"
 )
 
 // BenchmarkImport imports b.N messages into one searchable room, with the command and the server as processes of their

@@ -31,7 +31,7 @@ import (
 	"time"
 
 	"muster/clients/go/backend"
-	"muster/edge/archive"
+	"muster/edge/feature/archive"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/go/backend"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 // Export writes an archive. With neither Room nor User, it covers the whole app.

@@ -16,7 +16,7 @@ import (
 	"muster/actors/chat/archive"
 	"muster/clients/go/backend"
 	"muster/clients/wire"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 // scratch is a temporary directory that exists from its first use. It is safe for concurrent use.

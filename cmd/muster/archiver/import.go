@@ -9,7 +9,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 // maxBatchBytes is the size of a batch's lines, unless it has only one.

@@ -20,7 +20,7 @@ import (
 	"muster/actors/chat/archive"
 	"muster/actors/link"
 	"muster/clients/wire"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 const (

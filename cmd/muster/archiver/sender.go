@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 
 	"muster/actors/chat/archive"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 // lanes is the number of requests in flight. Each waits for a disk, so small rooms need many.

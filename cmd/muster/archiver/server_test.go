@@ -15,8 +15,8 @@ import (
 	"muster/actors/chat/archive"
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/lab/testkit/wait"
 	"muster/node"
+	"muster/test/testkit/wait"
 )
 
 func TestImportedRoomBehavesLikeAnyOther(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 )
 
 // completeRange is a Complete record.

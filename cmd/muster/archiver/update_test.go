@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"muster/actors/chat/archive"
-	"muster/lab/testkit/wait"
+	"muster/test/testkit/wait"
 )
 
 // roomText returns the archive of a room from short records: "room FIELDS", "member USER FIELDS", "message ID FIELDS"

@@ -15,7 +15,7 @@ import (
 
 	"muster/actors/chat/archive"
 	"muster/clients/wire"
-	edgearchive "muster/edge/archive"
+	edgearchive "muster/edge/feature/archive"
 	"muster/internal/displaytext"
 )
 

@@ -4,8 +4,8 @@ package hubtest
 import (
 	"time"
 
-	"muster/edge/conn"
 	"muster/edge/hub"
+	"muster/edge/transport/conn"
 )
 
 // NewGroup returns a group with one hub that runs no turns, so that the test can act as that hub. newSocket is as in

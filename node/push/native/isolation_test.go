@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"muster/clients/wire"
-	"muster/lab/testkit/simtest"
 	"muster/node/push/native/providertest"
 	"muster/node/push/queue"
+	"muster/test/testkit/simtest"
 )
 
 // overreach is a provider with a bug: it takes one answer for more than it is.

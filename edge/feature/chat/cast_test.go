@@ -1,0 +1,40 @@
+package chat
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"muster/clients/wire"
+	"muster/edge/feature/rooms"
+	"muster/edge/feature/watch"
+	"muster/edge/hub/hubtest"
+)
+
+// A congested socket keeps the latest cast of each sender and key, and never more than maxWaitingCasts.
+func TestLateCasts(t *testing.T) {
+	g := hubtest.NewGroup(nil)
+	sv, s := New(Config{}, g, rooms.New(g), watch.New(g, 1))[0], hubtest.NewSocket(g)
+	s.Pause()
+	for i, m := range []*wire.CastPush{
+		{From: "ann", Key: "cursor"}, {From: "bob", Key: "cursor"}, {From: "ann", Key: "pen"},
+		{From: "ann", Key: "cursor"},
+		{From: "ann"}, {From: "ann"}, {From: "ann", Key: "cursor", To: "eve"}, {From: "ann", Key: "cursor", To: "eve"},
+	} {
+		m.Body = fmt.Sprint(i)
+		sv.deferCasts(s, m)
+	}
+	var left strings.Builder
+	for _, m := range sv.lateCasts[s] {
+		left.WriteString(m.Body)
+	}
+	if left.String() != "1234567" {
+		t.Errorf("%s are left", &left)
+	}
+	for range 2 * maxWaitingCasts {
+		sv.deferCasts(s, &wire.CastPush{From: "bob"})
+	}
+	if n := len(sv.lateCasts[s]); n != maxWaitingCasts {
+		t.Errorf("%d wait", n)
+	}
+}

@@ -1,0 +1,192 @@
+package chat
+
+import (
+	"slices"
+	"sync"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/feature/rooms"
+	"muster/edge/hub"
+	"muster/edge/request"
+	"muster/edge/transport/conn"
+)
+
+// followsConversations marks a socket that follows all conversations of its user.
+var followsConversations = conn.NewFlag()
+
+// NoTickets marks a socket whose token does not allow it to see its user's matchmaking tickets.
+var NoTickets = conn.NewFlag()
+
+// Conversations collects the state of a user's conversations for a reply. The user's list supplies the rooms and their
+// settings, and each room's shard adds the rest.
+type Conversations struct {
+	gather *hub.Gather
+	mu     sync.Mutex
+	byRoom map[string]*wire.Conversation // an entry has an epoch once its room has answered
+	err    *wire.Error
+}
+
+// merge adds one shard's answer, which is nil if there was none.
+func (c *Conversations) merge(states []*wire.Conversation) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	request.Stand(c.byRoom, states)
+	if states == nil {
+		c.err = wire.CodeMoving.Error("", request.RetryDelay)
+	}
+}
+
+// Page returns one page of the conversations once they are gathered. It returns nil if c is nil or incomplete.
+func (c *Conversations) Page(m *wire.Conversations) *wire.ConversationsReply {
+	if c == nil || c.err != nil {
+		return nil
+	}
+	return request.Page(m, c.byRoom)
+}
+
+// ConversationsCommand runs the command conversations.
+func (sv *Service) ConversationsCommand(s *conn.Socket, c *wire.Command) *request.Fault {
+	g := &hub.Gather{Socket: s}
+	g.Add()
+	list := sv.FollowConversations(g)
+	g.Then = func() {
+		if list.err != nil {
+			s.Reject(c.Id, list.err)
+			return
+		}
+		page := list.Page(c.GetConversations())
+		s.Reply(&wire.Reply{Id: c.Id, Body: &wire.Reply_Conversations{Conversations: page}})
+	}
+	g.Done(sv.hub)
+	return nil
+}
+
+// FollowConversations makes g's socket follow its user's conversations from now on. g waits for their state.
+func (sv *Service) FollowConversations(g *hub.Gather) *Conversations {
+	list := &Conversations{gather: g}
+	g.Socket.Set(followsConversations, true)
+	g.Add()
+	sv.fetchList(g.Socket, func(all []*wire.Conversation, err *wire.Error) {
+		g.Socket.ChargeWork(min(link.WorkPerRoom*len(all), request.MaxListWork))
+		list.byRoom, list.err = make(map[string]*wire.Conversation, len(all)), err
+		for _, c := range all {
+			list.byRoom[c.Room] = c
+		}
+		sv.followEverywhere(g.Socket, all, list)
+		g.Done(sv.hub)
+	})
+	return list
+}
+
+// UnfollowConversations makes g's socket stop following its user's conversations. g waits until that has taken effect.
+func (sv *Service) UnfollowConversations(g *hub.Gather) {
+	s := g.Socket
+	if !s.Is(followsConversations) {
+		return
+	}
+	s.Set(followsConversations, false)
+	for i, peer := range sv.peers {
+		g.Add()
+		sv.hub.Pass(uint32(i), func() {
+			peer.unfollowRooms(s)
+			g.Done(peer.hub)
+		})
+	}
+}
+
+// reloadConversations makes up for changes of a user's list that were lost with a link.
+func (sv *Service) reloadConversations(s *conn.Socket) {
+	if !s.Is(followsConversations) || s.Closing() {
+		return
+	}
+	sv.fetchList(s, func(all []*wire.Conversation, err *wire.Error) {
+		if err != nil {
+			sv.hub.After(request.RetryDelay, func() { sv.reloadConversations(s) })
+		}
+		if len(all) > 0 && s.Is(followsConversations) {
+			s.Push(&wire.Push{Conversations: all})
+		}
+		sv.followEverywhere(s, all, nil)
+	})
+}
+
+// fetchList reads the user's conversations and their settings, without those that the socket's token excludes.
+func (sv *Service) fetchList(s *conn.Socket, then func([]*wire.Conversation, *wire.Error)) {
+	sv.hub.Call(s.User.Shard, request.ListOf(s.User.Key.App, s.User.Key.ID), nil, func(d *link.Down) {
+		allowed := sv.cfg.AllowedRooms(s)
+		excluded := func(c *wire.Conversation) bool { return !allowed.Has(c.Room) }
+		then(slices.DeleteFunc(request.Listed(d), excluded), request.SocketRefusal(d))
+	})
+}
+
+// followEverywhere has each hub follow its share of the conversations. Their state goes into list. If that is nil, the
+// state of newly followed rooms is pushed.
+func (sv *Service) followEverywhere(s *conn.Socket, all []*wire.Conversation, list *Conversations) {
+	parts := make([][]string, len(sv.peers))
+	for _, c := range all {
+		i := sv.peers.Of(rooms.KeyFor(s, c.Room).Shard()).hub.Index
+		if parts[i] == nil {
+			parts[i] = make([]string, 0, len(all)/len(parts))
+		}
+		parts[i] = append(parts[i], c.Room)
+	}
+	for i, ids := range parts {
+		peer := sv.peers[i]
+		if ids == nil {
+			continue
+		}
+		if list != nil {
+			list.gather.Add()
+		}
+		sv.hub.Pass(uint32(peer.hub.Index), func() {
+			peer.follow(s, ids, list, list == nil)
+			if list != nil {
+				list.gather.Done(peer.hub)
+			}
+		})
+	}
+}
+
+// deliverListChange passes on a push that is addressed to a user and not to a room: a new conversation, changed
+// settings or scheduled messages of one, their notification settings, or their seats and tickets.
+func (sv *Service) deliverListChange(m *link.RoomEntries) {
+	room := m.Joined
+	for _, c := range m.Push.GetConversations() {
+		room = c.Room
+	}
+	for _, id := range m.Push.GetScheduled() {
+		room = id
+	}
+	for _, s := range sv.socketsOf(m.App, m.User) {
+		switch allowed := sv.cfg.AllowedRooms(s); {
+		case s.Closing():
+		case m.Push.GetTicket() != nil || len(m.Push.GetStale()) > 0: // from the user's seats
+			if !s.Is(NoTickets) {
+				s.Set(holdsTickets, true)
+				s.Push(m.Push)
+			}
+		case !sv.receivesListChange(s, m.Push) || !allowed.Has(room) && m.Push.GetNotifications() == nil:
+		case m.Joined != "":
+			key := rooms.KeyFor(s, room)
+			sv.hub.Pass(key.Shard(), func() { sv.peers.Of(key.Shard()).followJoined(s, key) })
+		default:
+			s.Push(m.Push)
+		}
+	}
+}
+
+// receivesListChange reports whether a socket follows its user's conversations, or may read what a push is about.
+func (sv *Service) receivesListChange(s *conn.Socket, p *wire.Push) bool {
+	return s.Is(followsConversations) || p.GetNotifications() != nil && sv.cfg.Allows(s, "notifications") ||
+		len(p.GetScheduled()) > 0 && sv.cfg.Allows(s, "scheduled")
+}
+
+// followJoined makes a socket follow a room that has been added to its user's list. A socket that still follows it has
+// missed the end of the earlier membership, and with it that the settings were reset.
+func (sv *Service) followJoined(s *conn.Socket, key rooms.Key) {
+	if sv.followed[key.Shard()][key].follower(s) != nil {
+		s.Push(&wire.Push{Conversations: []*wire.Conversation{{Room: key.ID, Settings: &wire.ConversationSettings{}}}})
+	}
+	sv.follow(s, []string{key.ID}, nil, false)
+}

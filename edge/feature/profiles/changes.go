@@ -1,0 +1,123 @@
+package profiles
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/hub"
+	"muster/edge/request"
+	"muster/edge/transport/conn"
+)
+
+// pushDelay is how long changes are collected for one push. It bounds what a user who keeps changing their profile
+// costs their watchers.
+const pushDelay = 500 * time.Millisecond
+
+// receive passes a change to all hubs, because its watchers can be anywhere.
+func (sv *Service) receive(m *link.Down) bool {
+	change := m.GetProfile()
+	if change.GetProfile() == nil {
+		return false
+	}
+	for i, peer := range sv.peers {
+		sv.hub.Pass(uint32(i), func() { peer.update(change.App, change.Profile) })
+	}
+	return true
+}
+
+// update records the current profile of a user, if they are watched.
+func (sv *Service) update(app string, p *wire.Profile) {
+	target := sv.find(conn.UserKey{App: app, ID: p.User})
+	if target == nil {
+		return
+	}
+	before := target.profile
+	target.profile = p
+	if before == nil || proto.Equal(before, p) { // the first one goes out in replies
+		return
+	}
+	for s := range target.sockets {
+		sv.watchers[s].changed[p.User] = true
+		sv.schedulePush(s)
+	}
+}
+
+// schedulePush makes sure that a socket receives the changes that it is missing, if there are any.
+func (sv *Service) schedulePush(s *conn.Socket) {
+	if w := sv.watchers[s]; w != nil && !w.pushing && len(w.changed) > 0 {
+		w.pushing = true
+		sv.hub.After(pushDelay, func() { sv.push(s, w) })
+	}
+}
+
+// push sends one frame of changes. A socket that does not keep up gets the latest profiles when it wakes the hub.
+func (sv *Service) push(s *conn.Socket, w *watcher) {
+	if sv.watchers[s] != w || !sv.hub.Out.Writable(s) {
+		w.pushing = false
+		return
+	}
+	users := slices.Sorted(maps.Keys(w.changed))
+	users = users[:min(len(users), wire.MaxProfiles)]
+	sv.filter(s, users, func(visible []string, err *wire.Error) {
+		push := &wire.Push{}
+		for _, user := range users {
+			if err != nil || !w.changed[user] {
+				continue
+			}
+			// A removal reaches every watcher, because an erased user is no longer in any room.
+			if p := w.users[user].profile; !request.HasProfile(p) || slices.Contains(visible, user) {
+				push.Profiles = append(push.Profiles, p)
+			}
+			delete(w.changed, user)
+		}
+		if len(push.Profiles) > 0 {
+			sv.hub.Out.Post(s, conn.PushFrame(push)) // behind any posted reply, whose profiles are older
+		}
+		w.pushing = false
+		sv.schedulePush(s)
+	})
+}
+
+// announce makes all hubs fetch a shard's profiles again, because changes may have been lost.
+func (sv *Service) announce(a *hub.Announcement) {
+	if !a.Whole() {
+		return
+	}
+	for _, peer := range sv.peers {
+		peer.hub.Send(func() {
+			peer.reloads[a.Shard]++
+			peer.reload(a.Shard, peer.reloads[a.Shard], slices.SortedFunc(maps.Keys(peer.watched[a.Shard]), byApp))
+		})
+	}
+}
+
+func byApp(a, b conn.UserKey) int { return strings.Compare(a.App, b.App) }
+
+// reload fetches the profiles of some users of a shard, one batch at a time, until a newer reload begins.
+func (sv *Service) reload(shard uint32, number uint64, keys []conn.UserKey) {
+	for len(keys) > 0 && sv.watched[shard][keys[0]] == nil {
+		keys = keys[1:]
+	}
+	if len(keys) == 0 || sv.reloads[shard] != number {
+		return
+	}
+	var users []string
+	for _, key := range keys[:min(len(keys), wire.MaxProfiles)] {
+		if key.App == keys[0].App {
+			users = append(users, key.ID)
+		}
+	}
+	sv.fetch(keys[0].App, users, func(_ []*wire.Profile, err *wire.Error) {
+		if err != nil {
+			sv.hub.After(request.RetryDelay, func() { sv.reload(shard, number, keys) })
+		} else {
+			sv.reload(shard, number, keys[len(users):])
+		}
+	})
+}

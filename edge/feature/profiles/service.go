@@ -1,0 +1,197 @@
+package profiles
+
+import (
+	"slices"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/edge/hub"
+	"muster/edge/request"
+	"muster/edge/transport/conn"
+)
+
+// Denied marks a socket whose token does not allow the command profiles.
+var Denied = conn.NewFlag()
+
+// Service holds the watches of the sockets whose home is one hub. Its methods run in the turns of that hub.
+//
+// watched and watchers always describe the same pairs of user and socket.
+type Service struct {
+	hub          *hub.Hub
+	peers        hub.PerHub[*Service]
+	allowedRooms func(*conn.Socket) request.Only
+
+	watched  [link.Shards]map[conn.UserKey]*watched
+	watchers map[*conn.Socket]*watcher
+	reloads  [link.Shards]uint64 // counts the reloads that have begun, so that a newer one replaces an older one
+}
+
+// watched is a user whose profile sockets of this hub watch.
+type watched struct {
+	profile *wire.Profile // nil until a shard has reported it; shared, so never modified
+	sockets map[*conn.Socket]bool
+}
+
+// watcher is a socket that watches profiles.
+type watcher struct {
+	users   map[string]*watched
+	changed map[string]bool // the users whose profiles it has yet to receive
+	pushing bool            // a push is scheduled or being prepared
+}
+
+// New returns a service for each hub. allowedRooms returns the rooms that a socket's token is restricted to.
+func New(g *hub.Group, allowedRooms func(*conn.Socket) request.Only) hub.PerHub[*Service] {
+	return hub.NewPerHub(g, func(h *hub.Hub, peers hub.PerHub[*Service]) *Service {
+		return &Service{hub: h, peers: peers, allowedRooms: allowedRooms, watchers: map[*conn.Socket]*watcher{}}
+	})
+}
+
+// Feature returns the hooks that attach the service to its hub.
+func (sv *Service) Feature() hub.Feature {
+	return hub.Feature{Receive: sv.receive, Announce: sv.announce, Wake: sv.schedulePush, Release: sv.EndWatches}
+}
+
+// Command runs the command profiles.
+func (sv *Service) Command(s *conn.Socket, c *wire.Command) *request.Fault {
+	m, app := c.GetProfiles(), s.User.Key.App
+	sv.filter(s, m.Users, func(users []string, err *wire.Error) {
+		if err == nil {
+			err = sv.changeWatches(s, m, users)
+		}
+		if err != nil {
+			s.Reject(c.Id, err)
+			return
+		}
+		sv.fetch(app, users, func(found []*wire.Profile, err *wire.Error) {
+			if err != nil {
+				s.Reject(c.Id, err)
+				return
+			}
+			for i, p := range found {
+				if w := sv.find(conn.UserKey{App: app, ID: p.User}); w != nil && w.profile != nil {
+					found[i] = w.profile // it may have changed while other shards answered
+				}
+			}
+			sv.hub.Out.PostReply(s, request.ProfilesReply(c, found))
+		})
+	})
+	return nil
+}
+
+// changeWatches applies a command to a socket's watches, given the users in it whom the socket may see.
+func (sv *Service) changeWatches(s *conn.Socket, m *wire.Profiles, users []string) *wire.Error {
+	switch {
+	case s.Closing() || s.Is(Denied): // it happened while the users were checked
+		return wire.CodePermissionDenied.Error("the token does not allow profiles", 0)
+	case !m.Watch:
+		users = nil
+	}
+	var current map[string]*watched
+	if w := sv.watchers[s]; w != nil {
+		current = w.users
+	}
+	count := len(current)
+	for _, user := range distinct(slices.Concat(m.Unwatch, users)) {
+		if added := slices.Contains(users, user); added && current[user] == nil {
+			count++
+		} else if !added && current[user] != nil {
+			count--
+		}
+	}
+	if count > wire.MaxProfileWatches {
+		return request.Over("profiles: a session can watch at most %d profiles", wire.MaxProfileWatches).Wire()
+	}
+	for _, user := range m.Unwatch {
+		sv.unwatch(s, user)
+	}
+	for _, user := range users {
+		sv.watch(s, user)
+	}
+	return nil
+}
+
+func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
+
+func (sv *Service) find(user conn.UserKey) *watched { return sv.watched[user.Shard()][user] }
+
+func (sv *Service) watch(s *conn.Socket, user string) {
+	key := conn.UserKey{App: s.User.Key.App, ID: user}
+	shard, target := key.Shard(), sv.find(key)
+	if target == nil {
+		if sv.watched[shard] == nil {
+			sv.watched[shard] = map[conn.UserKey]*watched{}
+		}
+		target = &watched{sockets: map[*conn.Socket]bool{}}
+		sv.watched[shard][key] = target
+	}
+	if sv.watchers[s] == nil {
+		sv.watchers[s] = &watcher{users: map[string]*watched{}, changed: map[string]bool{}}
+	}
+	target.sockets[s], sv.watchers[s].users[user] = true, target
+}
+
+func (sv *Service) unwatch(s *conn.Socket, user string) {
+	w := sv.watchers[s]
+	if w == nil || w.users[user] == nil {
+		return
+	}
+	target, key := w.users[user], conn.UserKey{App: s.User.Key.App, ID: user}
+	delete(target.sockets, s)
+	if len(target.sockets) == 0 {
+		delete(sv.watched[key.Shard()], key)
+	}
+	delete(w.users, user)
+	delete(w.changed, user)
+}
+
+// EndWatches ends all watches of a socket.
+func (sv *Service) EndWatches(s *conn.Socket) {
+	if w := sv.watchers[s]; w != nil {
+		for user := range w.users {
+			sv.unwatch(s, user)
+		}
+		delete(sv.watchers, s)
+	}
+}
+
+// fetch reads the profiles of some users, and updates those that are watched.
+func (sv *Service) fetch(app string, users []string, then func([]*wire.Profile, *wire.Error)) {
+	var found []*wire.Profile
+	sv.call(request.ProfileQueries(app, users), func(_ *link.Up, d *link.Down) {
+		for _, p := range d.GetAnswer().GetProfiles() {
+			sv.update(app, p)
+			found = append(found, p)
+		}
+	}, func(err *wire.Error) { then(found, err) })
+}
+
+// call sends requests to their shards. In turns of this hub, it passes each successful response to each, in order with
+// the other messages of its shard. Finally it calls then, with an error if any request has failed.
+func (sv *Service) call(requests []*link.Up, each func(*link.Up, *link.Down), then func(*wire.Error)) {
+	left := len(requests)
+	if left == 0 {
+		then(nil)
+	}
+	var failure *wire.Error
+	sv.hub.Gate.Pace(len(requests), func(i int) int {
+		up := requests[i]
+		owner := sv.hub.Group.Hubs.Of(up.Shard)
+		receive := func(d *link.Down) {
+			if err := request.SocketRefusal(d); err != nil {
+				failure = err
+			} else {
+				each(up, d)
+			}
+			left--
+			if left == 0 {
+				then(failure)
+			}
+		}
+		sv.hub.Pass(up.Shard, func() {
+			owner.Call(up.Shard, up, nil, func(d *link.Down) {
+				owner.Pass(uint32(sv.hub.Index), func() { receive(d) })
+			})
+		})
+		return 0
+	})
+}

@@ -1,0 +1,49 @@
+package profiles
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"muster/actors/link"
+	"muster/clients/wire"
+	"muster/clients/wire/rawjson"
+	"muster/edge/request"
+	"muster/edge/transport/conn"
+)
+
+// ParseInfo returns the profile in a token's info claim, or nil if the claim has none of its fields. All other fields
+// of the claim stay private. A null value counts as absent.
+func ParseInfo(user string, info []byte) (*wire.Profile, error) {
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(info, &fields) != nil {
+		return nil, nil
+	}
+	m := &wire.ProfileSet{}
+	for name, into := range map[string]*string{"name": &m.Name, "picture": &m.Picture} {
+		if value := fields[name]; value != nil && json.Unmarshal(value, into) != nil {
+			return nil, fmt.Errorf("%s: must be a string", name)
+		}
+	}
+	if data := string(fields["data"]); data != "" && data != "null" {
+		m.Data = rawjson.Compact(data)
+	}
+	c := &wire.Command{Method: &wire.Command_ProfileSet{ProfileSet: m}}
+	if bad := request.Of(c).Check(request.Caller{User: user}, c); bad != nil {
+		return nil, errors.New(strings.TrimPrefix(bad.Message, "profile.set."))
+	}
+	if p := (&wire.Profile{User: user, Name: m.Name, Picture: m.Picture, Data: m.Data}); request.HasProfile(p) {
+		return p, nil
+	}
+	return nil, nil
+}
+
+// OfferToken sends the profile in the token of an attached session to its user's shard. issued is in Unix seconds, or
+// 0. Nothing waits for the outcome: watchers receive the change, and the next connect offers the profile again.
+func (sv *Service) OfferToken(s *conn.Socket, p *wire.Profile, issued int64) {
+	ask := &link.Ask{App: s.User.Key.App, What: &link.Ask_TokenProfile{TokenProfile: &link.TokenProfile{
+		Profile: p, Iat: issued,
+	}}}
+	sv.hub.Call(s.User.Shard, &link.Up{Body: &link.Up_Ask{Ask: ask}}, nil, func(*link.Down) {})
+}

@@ -1,0 +1,115 @@
+package browser
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"muster/node"
+	"muster/test/testkit"
+)
+
+func testDesk(t *testing.T, b *testkit.Browser) {
+	site := b.At(testkit.StartNode(t, node.Config{Dev: true}).Addr().String())
+	open := func(query string) *testkit.Tab { return openChat(t, site, "/desk?"+query) }
+	const first, second = "<i>My parcel</i>", "My bill"
+	cleo, carl, ada, abe := open("as=cleo"), open("as=carl"), open("as=ada&role=agent"), open("as=abe&role=agent")
+	ada.Eventually("an empty queue", testkit.HasText(".cases", "No customers are waiting."))
+	checkView(cleo, "desk-form",
+		`[...document.querySelectorAll(".agents li")].map((e) => e.dataset.user).sort() == "abe,ada"`)
+	submit(cleo, `[name="topic"]`, first)
+	cleo.Eventually("first in line", waitsAt(1)+" && "+testkit.Focused("textarea"))
+	cleo.Press("It is late\r")
+	carl.Do(testkit.AsPhone)
+	carl.Eventually("the form fits a phone", testkit.Visible(".ask")+" && "+fits)
+	submit(carl, `[name="topic"]`, second)
+	carl.Eventually("second in line", waitsAt(2)+" && "+fits)
+	checkView(ada, "desk-queue", `document.title === "(2) Ada · Support desk · Muster"`)
+
+	winner, loser := takeTogether(ada, abe, first)
+	checkView(winner, "desk-case", about(first)+" && "+shows(first, "It is late")+" && "+testkit.Focused("textarea"))
+
+	// The customer and the agent see each other's typing and presence.
+	winner.Eventually("the customer is online", saying(".case .mu-header", "^CleoOnline"))
+	expectBriefly(winner, "the customer is typing", saying(".case .mu-header", "Cleo is typing"),
+		func() { cleo.Press("Any news?") })
+	cleo.Press("\r")
+	setStatus(winner, "dnd", "")
+	cleo.Eventually("the agent is busy", saying(".case .mu-header", "^A..Busy"))
+	carl.Eventually("moves up", waitsAt(1))
+
+	use(loser, "Take next case")
+	loser.Eventually("has the other case", saying(".case", "Carl is your customer."))
+	loser.Do(testkit.AsPhone, chromedp.Navigate(site.URL("/desk?as="+loser.Eval(`location.search.slice(4, 7)`))))
+	loser.Eventually("finds it again", saying(".case", "Carl is your customer.")+" && "+fits)
+	room := fetched(loser, `muster.lobbies.mine().then(({ seats }) => seats[0].room)`)
+	use(loser, "Return to queue")
+	carl.Eventually("waits again", waitsAt(1))
+
+	// Nobody gets two, whatever a page asks for.
+	refusal := fetched(winner, `muster.lobbies.join({ room: `+room+`, type: "agent" }).catch((error) => error.name)`)
+	if refusal != `"ELSEWHERE"` {
+		t.Errorf("taking a second case: %s", refusal)
+	}
+	winner.Eventually("owns the case", `window.taken.me.owner === true`)
+	use(winner, "End chat")
+	cleo.Eventually("the form is back", testkit.Focused(".ask h2"))
+	winner.Eventually("sees who waits", testkit.HasText(".cases b", second)+" && "+testkit.Focused(".lists h2"))
+	awaitNoSeat(winner)
+	use(winner, "Take case: "+second)
+	winner.Eventually("has the next case", about(second))
+	awaitNoSeat(cleo)
+	handOver(cleo, open("as=amy&role=agent"))
+}
+
+func waitsAt(place int) string {
+	return testkit.HasText(".case > .bar small", fmt.Sprintf("You are number %d in the queue.", place))
+}
+
+func about(topic string) string { return testkit.HasText(".case h2", topic) }
+
+// awaitNoSeat waits until the user's own shard has heard that their case has ended.
+func awaitNoSeat(tb *testkit.Tab) {
+	tb.T.Helper()
+	fetched(tb, `(async () => { while ((await muster.lobbies.mine()).seats); })()`)
+}
+
+// takeTogether has two agents take the oldest case. Their requests wait until both have pressed the button.
+func takeTogether(a, b *testkit.Tab, topic string) (winner, loser *testkit.Tab) {
+	for _, agent := range []*testkit.Tab{a, b} {
+		agent.Eventually("the oldest comes first",
+			testkit.HasText(".cases b", topic)+` && document.querySelectorAll(".cases li").length === 2`)
+		fetched(agent, `{
+			const [join, { promise, resolve }] = [muster.lobbies.join.bind(muster.lobbies), Promise.withResolvers()];
+			muster.lobbies.join = (to) => promise.then(() => join(to)).then((lobby) => (window.taken = lobby));
+			window.release = resolve;
+			new MutationObserver(() => (window.lost ||= `+toasted("Another agent took this case first.")+`))
+				.observe(document.body, { subtree: true, childList: true });
+		}`)
+		use(agent, "Take case: "+topic)
+	}
+	a.Run(`release()`)
+	b.Run(`release()`)
+	a.Eventually("an answer", `window.lost || `+about(topic))
+	if winner, loser = a, b; a.Eval(`String(window.lost)`) == "true" {
+		winner, loser = b, a
+	}
+	loser.Eventually("has no case", `window.lost && !document.querySelector(".case")`)
+	return winner, loser
+}
+
+// handOver has the assistant answer first, and then hand the customer over to a person.
+func handOver(customer, agent *testkit.Tab) {
+	const topic = "My password"
+	fill(customer, "topic", topic)
+	use(customer, "Ask the scripted assistant first")
+	checkView(customer, "desk-assistant", about("Assistant (scripted)")+" && "+saying(".case", "I am a script"))
+	customer.Do(chromedp.Reload())
+	use(customer, "Talk to a person")
+	customer.Eventually("is handed over", waitsAt(1))
+	use(agent, "Take case: "+topic)
+	agent.Eventually("sees what she has told the assistant",
+		about(topic)+" && "+saying(".case", "The customer wrote: “My password”"))
+	saveScreenshot(agent, "desk-handover")
+}

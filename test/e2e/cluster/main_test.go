@@ -1,0 +1,10 @@
+// Package cluster tests clusters of processes: failover, upgrades, backups and the rotation of secrets.
+package cluster
+
+import (
+	"testing"
+
+	"muster/test/testkit/leaks"
+)
+
+func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -1,0 +1,70 @@
+package compat
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"muster/actors/inventory"
+	"muster/clients/wire"
+	"muster/node"
+	"muster/node/config"
+	"muster/test/testkit"
+)
+
+// lastUndeclared is release 0.3. Whatever is newer declares the level that it needs, even if that is 3 because it works
+// beside nodes of 0.3.
+const lastUndeclared = "066f4549"
+
+func releasedText(t *testing.T, list string) string {
+	return testkit.ReadFile(t, "test/e2e/compat/testdata/"+lastUndeclared+"/"+list)
+}
+
+func TestNewRequestFieldsDeclareTheirLevel(t *testing.T) {
+	t.Parallel()
+	released, visited := releasedText(t, "names.txt"), map[protoreflect.FullName]bool{}
+	var visit func(protoreflect.MessageDescriptor)
+	visit = func(m protoreflect.MessageDescriptor) {
+		if m == nil || visited[m.FullName()] {
+			return
+		}
+		visited[m.FullName()] = true
+		for i := range m.Fields().Len() {
+			switch f := m.Fields().Get(i); {
+			case proto.HasExtension(f.Options(), wire.E_Since): // covers the fields inside it
+			case strings.Contains(released, fmt.Sprintf("\nmessage %s %d ", f.FullName(), f.Number())):
+				visit(f.Message())
+			default:
+				t.Errorf("%s needs the option since in muster.proto", f.FullName())
+			}
+		}
+	}
+	visit((&wire.Command{}).ProtoReflect().Descriptor())
+	if len(visited) < 50 {
+		t.Errorf("only %d messages were checked", len(visited))
+	}
+}
+
+func TestNewSettingsDeclareTheirLevel(t *testing.T) {
+	t.Parallel()
+	released := releasedText(t, "commands.txt")
+	for _, s := range config.Settings(node.Config{}) {
+		if s.Since == 0 && !strings.Contains(released, "command muster serve --"+s.Name+" ") {
+			t.Errorf("the setting %s needs the tag since", s.Name)
+		}
+	}
+}
+
+func TestNewRowsDeclareTheirLevel(t *testing.T) {
+	t.Parallel()
+	released := releasedText(t, "rows.txt")
+	for _, k := range inventory.Kinds {
+		place := fmt.Sprintf("\n%q %q %q ", k.Place.Section, k.Place.Actor, k.Place.Prefix)
+		if k.Since == 0 && !strings.Contains(released, place) {
+			t.Errorf("the kind of row %q needs Since in actors/inventory", k.Name)
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package compat
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"muster/test/testkit"
+)
+
+var (
+	jsExport = regexp.MustCompile(`^export (?:type )?\{ (.*) \};`)
+	jsType   = regexp.MustCompile(
+		`^(?:export )?(?:declare )?(class|function|interface|type) (\w+)(?:.* (?:extends|=) wire\.(\w+))?`)
+	jsMember = regexp.MustCompile(`^    (readonly |get )?(\w+)(\??:|\(|<)`)
+)
+
+// addJS adds the declarations of one entry point of the npm package. It relies on their layout: members are indented
+// by four spaces.
+func (n names) addJS(t *testing.T, entry, file string) {
+	t.Helper()
+	members, kinds, bases, exported := map[string][]string{}, map[string]string{}, map[string]string{}, []string{}
+	name := ""
+	for line := range strings.Lines(testkit.ReadFile(t, file)) {
+		if m := jsExport.FindStringSubmatch(line); m != nil {
+			exported = append(exported, strings.Split(m[1], ", ")...)
+		} else if m := jsType.FindStringSubmatch(line); m != nil {
+			name = m[2]
+			if strings.HasPrefix(line, "export ") {
+				exported = append(exported, name)
+			}
+			kinds[name] = cmp.Or(kinds[name], m[1])
+			bases[name] = cmp.Or(bases[name], m[3])
+		} else if m := jsMember.FindStringSubmatch(line); m != nil {
+			if kinds[name] == "class" && m[1] == "" && !strings.HasSuffix(m[3], ":") {
+				m[2] += "()"
+			}
+			members[name] = append(members[name], m[2])
+		}
+	}
+	for _, name := range exported {
+		name = strings.TrimPrefix(name, "type ")
+		n.add("%s %s %s", entry, kinds[name], name)
+		if kinds[name] == "" { // it comes from the main entry point
+			n.inherit("js interface "+name, entry+" interface "+name)
+			n.inherit("js "+name+".", entry+" "+name+".")
+		}
+	}
+	what := map[string]string{"MusterOptions": "Muster option ", "MusterEvents": "event "}
+	for name, list := range members {
+		for _, member := range slices.Concat(list, members[bases[name]]) {
+			n.add("%s %s%s", entry, cmp.Or(what[name], name+"."), member)
+		}
+	}
+}

@@ -1,0 +1,10 @@
+// Package deploy tests the files in deploy/ and the hosting guide, with real proxies.
+package deploy
+
+import (
+	"testing"
+
+	"muster/test/testkit/leaks"
+)
+
+func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -1,0 +1,10 @@
+// Package docs runs the code blocks of the README and the manual, and opens the pages that they create.
+package docs
+
+import (
+	"testing"
+
+	"muster/test/testkit/leaks"
+)
+
+func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -1,0 +1,42 @@
+package lab
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"muster/test/testkit"
+)
+
+// The benchmark runs against this binary's own server, and its lines can be read.
+func TestBenchRuns(t *testing.T) {
+	t.Parallel()
+	for _, run := range []string{
+		"watch", "churn", "send", "groups", "offline", "across", "cluster --cores 4", "crowd", // one core joins
+		"lobby --part storm --cores 1 --edges 1", "search --conns 2", "size --part messages --cores 1 --duration 6s",
+		"size --part users", "bots --part latency",
+	} {
+		t.Run(strings.Fields(run)[0], func(t *testing.T) {
+			t.Parallel()
+			args := strings.Fields("bench --conns 100 --duration 1s --json " + run)
+			scenario, p := strings.Fields(run)[0], testkit.Start(t, args...)
+			if code := p.WaitWithin(4 * time.Minute); code != 0 {
+				t.Fatalf("%s: exit code %d: %.3000q", scenario, code, p.Lines())
+			}
+			for _, line := range p.Lines() {
+				if strings.Contains(line, "has no effect in this scenario") { // they all get the same flags
+					continue
+				}
+				var r struct {
+					Scenario, Error string
+					Values          map[string]float64
+				}
+				if err := json.Unmarshal([]byte(line), &r); err != nil || r.Scenario != scenario || r.Error != "" ||
+					len(r.Values) == 0 {
+					t.Errorf("line %q: %v", line, err)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,10 @@
+// Package lab tests that the benchmarks and a chaos campaign run and produce readable reports.
+package lab
+
+import (
+	"testing"
+
+	"muster/test/testkit/leaks"
+)
+
+func TestMain(m *testing.M) { leaks.VerifyTestMain(m) }

@@ -1,0 +1,63 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { htmlPath, readManual } from "../manual.js";
+import { keywords, searchData } from "../search/extract.js";
+import { createSearch } from "../search/search.js";
+
+/** The share of questions that must be answered. It leaves room for editing a page without tuning the search. */
+const required = 0.9;
+
+const pages = searchData(readManual());
+
+test("each line of keywords.txt belongs to a section", () => {
+  const sections = new Set(pages.flatMap((page) => page.sections.map((section) => `${page.url}#${section.id}`)));
+  const stale = [...keywords.keys()].filter((key) => !sections.has(key.replace(/[^#]+/, htmlPath)));
+  assert.deepEqual(stale, [], "these headings have changed: update tools/site/search/keywords.txt");
+});
+
+test("one of the first three results answers a question", (t) => {
+  const search = createSearch(pages);
+  const lines = readFileSync(new URL("questions.txt", import.meta.url), "utf8").match(/^[^#\n].*/gm) ?? [];
+  const missed = lines.filter((line) => {
+    const [question, answer] = line.split(" | ");
+    return !search(question, 3).some((result) => new RegExp(answer).test(result.url));
+  });
+  const report = [`${lines.length - missed.length} of ${lines.length} answered`, ...missed].join("\n");
+  t.diagnostic(report);
+  assert.ok(lines.length > 0 && missed.length <= lines.length * (1 - required), report);
+});
+
+/** @param {string} url @param {string} heading @param {string} text @param {number} weight */
+const page = (url, heading, text, weight = 1) => {
+  const sections = [{ id: "", heading, parent: "", keywords: "", links: [], passages: [{ text, lead: "", code: "" }] }];
+  return { url, title: heading, part: "", about: "", weight, sections };
+};
+
+const search = createSearch([
+  page("generated", "Notifications", "Muster sends notifications.", 0.5),
+  page("mention", "Badges", "A badge counts notifications."),
+  page("notifications", "Notifications", "Muster sends notifications."),
+  page("tls", "Certificates", "Set up TLS for the WebSocket listener."),
+  page("csharp", "C#", "Call useTyping."),
+]);
+
+for (const [what, query, url] of [
+  ["a heading, before text and generated pages", "notifications", "notifications"],
+  ["a question with other word forms", "how do I get it to be counting?", "mention"],
+  ["a prefix", "certi", "tls"],
+  ["a missing letter", "certifcates", "tls"],
+  ["swapped letters", "bagde", "mention"],
+  ["a synonym", "ssl", "tls"],
+  ["a word written as two", "web socket", "tls"],
+  ["a name with a symbol", "c#", "csharp"],
+  ["a part of an identifier", "typing", "csharp"],
+]) {
+  test(`finds ${what}`, () => assert.equal(search(query)[0]?.url, url));
+}
+
+test("finds nothing for what is not a word of the manual", () => {
+  for (const query of ["", " ", "?!", "how do I", "zzzzqq", "__proto__ constructor", "([*\\", "x".repeat(10_000)]) {
+    assert.deepEqual(search(query), [], query.slice(0, 20));
+  }
+});
