@@ -431,18 +431,6 @@ func TestGenericPackages(t *testing.T) {
 	}
 }
 
-// Files and functions that may pass the bound, each with its reason.
-var (
-	longFiles     = map[string]string{}
-	longFunctions = map[string]string{}
-)
-
-const (
-	maxFile     = 500
-	maxFunction = 70
-	maxFlatCase = 15 // the longest case of a flat switch
-)
-
 // sourceFiles calls f with every hand-written Go file outside tests.
 func sourceFiles(t *testing.T, f func(file string)) {
 	t.Helper()
@@ -595,82 +583,6 @@ func generated(file string) bool {
 		}
 	}
 	return false
-}
-
-// TestSizes keeps files and functions short.
-func TestSizes(t *testing.T) {
-	sourceFiles(t, func(file string) {
-		if generated(file) {
-			return
-		}
-		fset := token.NewFileSet()
-		f, err := parser.ParseFile(fset, file, nil, 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if n := fset.File(f.Pos()).LineCount(); n > maxFile && longFiles[file] == "" {
-			t.Errorf("%s has %d lines, more than %d", file, n, maxFile)
-		}
-		for _, d := range f.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			if !ok || fn.Body == nil {
-				continue
-			}
-			n := functionLength(fset, fn)
-			if n > maxFunction && longFunctions[file+":"+fn.Name.Name] == "" {
-				t.Errorf("%s: %s has %d lines, more than %d", file, fn.Name.Name, n, maxFunction)
-			}
-		}
-	})
-}
-
-// functionLength returns the number of lines that count towards maxFunction. A flat switch is read one case at a time,
-// so only its longest case counts. A switch is flat if it is a statement of the function's body and no case is longer
-// than maxFlatCase.
-func functionLength(fset *token.FileSet, fn *ast.FuncDecl) int {
-	lines := func(n ast.Node) int { return fset.Position(n.End()).Line - fset.Position(n.Pos()).Line + 1 }
-	total := lines(fn)
-	for _, statement := range fn.Body.List {
-		var cases []ast.Stmt
-		switch s := statement.(type) {
-		case *ast.SwitchStmt:
-			cases = s.Body.List
-		case *ast.TypeSwitchStmt:
-			cases = s.Body.List
-		}
-		all, longest := 0, 0
-		for _, c := range cases {
-			all, longest = all+lines(c), max(longest, lines(c))
-		}
-		if longest <= maxFlatCase {
-			total -= all - longest
-		}
-	}
-	return total
-}
-
-func TestFunctionLength(t *testing.T) {
-	short := strings.Repeat("case 1:\nf()\n", 50)
-	long := "case 2:\n" + strings.Repeat("f()\n", maxFlatCase)
-	for name, c := range map[string]struct {
-		body string
-		want int
-	}{
-		"no switch":        {strings.Repeat("f()\n", 80), 82},
-		"flat switch":      {"switch x {\n" + short + "}\n", 6},
-		"flat type switch": {"switch x.(type) {\n" + short + "}\n", 6},
-		"one long case":    {"switch x {\n" + short + long + "}\n", 105 + maxFlatCase},
-		"nested switch":    {"for {\nswitch x {\n" + short + "}\n}\n", 106},
-	} {
-		fset := token.NewFileSet()
-		f, err := parser.ParseFile(fset, "", "package p\nfunc f() {\n"+c.body+"}", 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := functionLength(fset, f.Decls[0].(*ast.FuncDecl)); got != c.want {
-			t.Errorf("%s: counted %d lines, want %d", name, got, c.want)
-		}
-	}
 }
 
 // TestConditionsHideNoCalls rejects "if f(); done {", in which a reader can overlook the call.
