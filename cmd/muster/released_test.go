@@ -20,7 +20,8 @@ import (
 func TestReleasedCommandsStay(t *testing.T) {
 	current := map[string]bool{}
 	addCommandNames(current, newRoot())
-	for release, released := range testkit.ReleasedNames(t, "commands.txt", current) {
+	testkit.RecordNames(t, "commands.txt", current)
+	for release, released := range testkit.ReleasedNames(t, "commands.txt") {
 		for _, line := range slices.Sorted(maps.Keys(released)) {
 			if !current[line] {
 				t.Errorf("removed or changed since release %s: %s", release, line)

@@ -2,11 +2,11 @@ package testkit
 
 import (
 	"flag"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +17,26 @@ import (
 const releasesDir = "test/e2e/compat/testdata"
 
 var newRelease = flag.String("record-release", "", "record this checkout in "+releasesDir+", under the given `commit`")
+
+// Release is an earlier release of Muster.
+type Release struct {
+	Name   string // such as "0.3"
+	Commit string
+}
+
+// Releases returns the releases that the Makefile lists, oldest first.
+func Releases(t testing.TB) []Release {
+	t.Helper()
+	var releases []Release
+	declaration := regexp.MustCompile(`(?m)^COMMIT_([\d.]+)\s*:?=\s*(\w+)`)
+	for _, match := range declaration.FindAllStringSubmatch(ReadFile(t, "Makefile"), -1) {
+		releases = append(releases, Release{Name: match[1], Commit: match[2]})
+	}
+	if len(releases) == 0 {
+		t.Fatalf("no line of the Makefile matches %s", declaration)
+	}
+	return releases
+}
 
 var releaseBuilds sync.Mutex
 
@@ -39,6 +59,9 @@ func NewReleaseDir(t testing.TB) string {
 	if *newRelease == "" {
 		return ""
 	}
+	if slices.ContainsFunc(Releases(t), func(r Release) bool { return r.Commit == *newRelease }) {
+		t.Fatalf("%s is already a release in the Makefile", *newRelease)
+	}
 	dir := Path(filepath.Join(releasesDir, *newRelease))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		t.Fatal(err)
@@ -46,30 +69,68 @@ func NewReleaseDir(t testing.TB) string {
 	return dir
 }
 
-// ReleasedNames returns, for each release, the set of lines in one of its lists of public names. With -record-release
-// it first writes current as the list of the new release.
-func ReleasedNames(t testing.TB, list string, current map[string]bool) map[string]map[string]bool {
+// ReleasedNames returns the set of lines in one list of public names, by release. A release's file holds only how the
+// list differs from the previous release's.
+func ReleasedNames(t testing.TB, list string) map[string]map[string]bool {
 	t.Helper()
-	if dir := NewReleaseDir(t); dir != "" {
-		text := fmt.Sprintf("# Public names of release %s. Lines are never removed.\n%s\n",
-			*newRelease, strings.Join(slices.Sorted(maps.Keys(current)), "\n"))
-		if err := os.WriteFile(filepath.Join(dir, list), []byte(text), 0o644); err != nil {
-			t.Fatal(err)
+	byRelease := map[string]map[string]bool{}
+	names := map[string]bool{}
+	for _, release := range Releases(t) {
+		names = applyChanges(names, ReadFile(t, filepath.Join(releasesDir, release.Commit, list)))
+		byRelease[release.Name] = names
+	}
+	recorded, err := filepath.Glob(Path(filepath.Join(releasesDir, "*", list)))
+	if unlisted := len(recorded) > len(byRelease) && *newRelease == ""; err != nil || unlisted {
+		t.Fatalf("each of these needs its release's commit in the Makefile: %q, %v", recorded, err)
+	}
+	return byRelease
+}
+
+// RecordNames writes one list of public names for a new release, if -record-release is set.
+func RecordNames(t testing.TB, list string, current map[string]bool) {
+	t.Helper()
+	dir := NewReleaseDir(t)
+	if dir == "" {
+		return
+	}
+	releases := Releases(t)
+	previous := ReleasedNames(t, list)[releases[len(releases)-1].Name]
+	if err := os.WriteFile(filepath.Join(dir, list), []byte(describeChanges(previous, current)), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// droppedPrefix marks a line that the previous release had, such as a field that is no longer required.
+const droppedPrefix = "- "
+
+// describeChanges returns the text with which applyChanges turns previous into current.
+func describeChanges(previous, current map[string]bool) string {
+	var text strings.Builder
+	text.WriteString("# The public names that this release added, or dropped (-). Do not edit.\n")
+	for _, name := range slices.Sorted(maps.Keys(previous)) {
+		if !current[name] {
+			text.WriteString(droppedPrefix + name + "\n")
 		}
 	}
-	files, err := filepath.Glob(Path(filepath.Join(releasesDir, "*", list)))
-	if err != nil || len(files) == 0 {
-		t.Fatalf("no release has a %s: %v", list, err)
-	}
-	releases := map[string]map[string]bool{}
-	for _, file := range files {
-		release, names := filepath.Base(filepath.Dir(file)), map[string]bool{}
-		for line := range strings.Lines(ReadFile(t, filepath.Join(releasesDir, release, list))) {
-			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-				names[line] = true
-			}
+	for _, name := range slices.Sorted(maps.Keys(current)) {
+		if !previous[name] {
+			text.WriteString(name + "\n")
 		}
-		releases[release] = names
 	}
-	return releases
+	return text.String()
+}
+
+func applyChanges(previous map[string]bool, changes string) map[string]bool {
+	names := maps.Clone(previous)
+	for line := range strings.Lines(changes) {
+		name, dropped := strings.CutPrefix(strings.TrimSpace(line), droppedPrefix)
+		switch {
+		case name == "" || name[0] == '#':
+		case dropped:
+			delete(names, name)
+		default:
+			names[name] = true
+		}
+	}
+	return names
 }

@@ -2,6 +2,8 @@ package compat
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,12 +17,14 @@ import (
 	"muster/test/testkit"
 )
 
-// lastUndeclared is release 0.3. Whatever is newer declares the level that it needs, even if that is 3 because it works
-// beside nodes of 0.3.
-const lastUndeclared = "066f4549"
+// Whatever is newer than this release declares the level that it needs, even if that is 3 because it works beside nodes
+// of 0.3.
+var lastUndeclared = testkit.Release{Name: "0.3", Commit: "066f4549"}
 
+// releasedText returns one of that release's lists of names, with a line break before each name.
 func releasedText(t *testing.T, list string) string {
-	return testkit.ReadFile(t, "test/e2e/compat/testdata/"+lastUndeclared+"/"+list)
+	released := testkit.ReleasedNames(t, list)[lastUndeclared.Name]
+	return "\n" + strings.Join(slices.Collect(maps.Keys(released)), "\n")
 }
 
 func TestNewRequestFieldsDeclareTheirLevel(t *testing.T) {
@@ -60,7 +64,7 @@ func TestNewSettingsDeclareTheirLevel(t *testing.T) {
 
 func TestNewRowsDeclareTheirLevel(t *testing.T) {
 	t.Parallel()
-	released := releasedText(t, "rows.txt")
+	released := testkit.ReadFile(t, "test/e2e/compat/testdata/"+lastUndeclared.Commit+"/rows.txt")
 	for _, k := range inventory.Kinds {
 		place := fmt.Sprintf("\n%q %q %q ", k.Place.Section, k.Place.Actor, k.Place.Prefix)
 		if k.Since == 0 && !strings.Contains(released, place) {

@@ -35,7 +35,8 @@ func (n names) inherit(from, to string) {
 func TestReleasedNamesStay(t *testing.T) {
 	t.Parallel()
 	current := publicNames(t)
-	for release, released := range testkit.ReleasedNames(t, "names.txt", current) {
+	testkit.RecordNames(t, "names.txt", current)
+	for release, released := range testkit.ReleasedNames(t, "names.txt") {
 		t.Run(release, func(t *testing.T) { compareNames(t, released, current) })
 	}
 }
