@@ -157,10 +157,8 @@ func (s *sim) compare(user string) {
 	}
 }
 
-// checkIndex requires that the settled index is complete, and has no word that the log has lost.
-func (s *sim) checkIndex() {
-	s.env.LowDisk = false
-	s.settle()
+// termsInLog returns the terms of every version of every message.
+func (s *sim) termsInLog() map[string]bool {
 	h, inLog, x := s.head(), map[string]bool{}, query.Extractor{Fields: s.env.Search}
 	for _, e := range core.Scan[schema.Entry](s.rows, schema.EntryRow(0), schema.EntryRow(h.Offset)) {
 		e.Message.Text += schema.ReadTail(s.rows, e.Message.Offset).Text
@@ -173,42 +171,74 @@ func (s *sim) checkIndex() {
 			}
 		}
 	}
+	return inLog
+}
+
+// passAfterLastEntry lets time pass until the newest entry has an age.
+func (s *sim) passAfterLastEntry(age time.Duration) {
+	for {
+		at := schema.ReadEntry(s.rows, s.head().Offset).GetMessage().GetAt()
+		left := time.UnixMilli(int64(at)).Add(age).Sub(s.now)
+		if left <= 0 {
+			return
+		}
+		s.pass(left)
+	}
+}
+
+// checkIndex requires that the index drops a lost word within about a minute, and follows an entry within two seconds.
+// Both count from the change, because the log changes without any command: messages expire, and silent streams end.
+func (s *sim) checkIndex() {
+	s.env.LowDisk = false
+	inLog := s.termsInLog()
+	s.settle()
+	s.passAfterLastEntry(2 * time.Second)
 	for _, term := range s.indexed() {
 		if !inLog[term] {
 			s.t.Fatalf("the index still has %q", term)
 		}
 	}
-	if h.Search.GetStale() || h.Offset > max(h.Search.GetTo(), h.First-1)+5 {
+	if h := s.head(); h.Search.GetStale() || h.Offset > max(h.Search.GetTo(), h.First-1)+5 {
 		s.t.Fatalf("the index has not caught up: %v", h)
 	}
 }
 
+func simulate(t *testing.T, seed uint64) (trace, failure string) {
+	s := &sim{world: newWorld(t, "team:a"), rng: rand.New(rand.NewPCG(seed, 1)), users: []string{"ann", "bob"}}
+	if seed%4 == 0 {
+		s.id = wire.DirectRoom("ann", "bob")
+		s.do("ann", `"send":{"user":"bob","body":{"text":"a"}}`)
+		s.block("ann", false)
+		s.block("bob", false)
+	} else {
+		s.do("", `"room.create":{"members":["ann","bob"],"settings":{"join":"everyone",%s}}`,
+			[]string{`"history":"all"`, `"history":"since_join"`, `"keep_ms":100000`}[seed%4-1])
+		s.users = append(s.users, "cat", "dan")
+	}
+	for i := 1; i <= 600; i++ {
+		s.act()
+		if s.pass(time.Duration(s.rng.IntN(300)) * time.Millisecond); i%25 == 0 {
+			s.compare(append(s.users, "")[i/25%(len(s.users)+1)])
+		}
+		if i%200 == 0 {
+			s.checkIndex()
+		}
+	}
+	if s.matches == 0 {
+		t.Error("no search has found anything")
+	}
+	return fmt.Sprint(s.rng.Uint64(), s.matches, s.rows), ""
+}
+
 func TestSim(t *testing.T) {
 	search.UseSmallSizes(t)
-	simtest.Run(t, simtest.Options{Seeds: 8}, func(t *testing.T, seed uint64) (trace, failure string) {
-		s := &sim{world: newWorld(t, "team:a"), rng: rand.New(rand.NewPCG(seed, 1)), users: []string{"ann", "bob"}}
-		if seed%4 == 0 {
-			s.id = wire.DirectRoom("ann", "bob")
-			s.do("ann", `"send":{"user":"bob","body":{"text":"a"}}`)
-			s.block("ann", false)
-			s.block("bob", false)
-		} else {
-			s.do("", `"room.create":{"members":["ann","bob"],"settings":{"join":"everyone",%s}}`,
-				[]string{`"history":"all"`, `"history":"since_join"`, `"keep_ms":100000`}[seed%4-1])
-			s.users = append(s.users, "cat", "dan")
-		}
-		for i := 1; i <= 600; i++ {
-			s.act()
-			if s.pass(time.Duration(s.rng.IntN(300)) * time.Millisecond); i%25 == 0 {
-				s.compare(append(s.users, "")[i/25%(len(s.users)+1)])
-			}
-			if i%200 == 0 {
-				s.checkIndex()
-			}
-		}
-		if s.matches == 0 {
-			t.Error("no search has found anything")
-		}
-		return fmt.Sprint(s.rng.Uint64(), s.matches, s.rows), ""
-	})
+	simtest.Run(t, simtest.Options{Seeds: 8}, simulate)
+}
+
+// With these seeds, a stream ends or a message expires around the time at which the index is checked.
+func TestLogChangesWhileTheIndexSettles(t *testing.T) {
+	search.UseSmallSizes(t)
+	for _, seed := range []uint64{25, 75, 76, 89, 92} {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { simulate(t, seed) })
+	}
 }
