@@ -4,13 +4,14 @@
 //
 // # Files
 //
-//	fields.go     the setting search, and the searchable text of a message
-//	fold.go       characters that are interchangeable
-//	spellings.go  words that can be typed in several ways
-//	text.go       dividing text into words
-//	terms.go      what the index stores for a message
-//	phrase.go     adjacent words: their terms, and finding them in a text
-//	query.go      parsing a search, and comparing it with a message
+//	fields.go       the setting search, and the searchable text of a message
+//	fold.go         characters that are interchangeable
+//	spellings.go    words that can be typed in several ways
+//	text.go         dividing text into words
+//	terms.go        what the index stores for a message
+//	phrase.go       adjacent words: their terms, and finding them in a text
+//	punctuation.go  which punctuation of a query is part of a term
+//	query.go        parsing a search, and comparing it with a message
 package query
 
 import (
@@ -91,15 +92,18 @@ func countSpacedWords(text []byte) (n int) {
 	return n
 }
 
-// splitPhrases divides a query at its quotation marks, and at the spaces outside them. The last part is empty if one
-// of those ends the query. A mark inside a word is ordinary punctuation, as is one after a word that closes nothing.
+// splitPhrases divides a query at its quotation marks, and at what separates words outside them. The last part is empty
+// if one of those ends the query. A mark inside a word is ordinary punctuation, as is one after a word that closes
+// nothing. A query without any word is a search for its symbols.
 func splitPhrases(text []byte) (parts [][]byte) {
+	hasWord := bytes.ContainsFunc(text, func(r rune) bool { return classOf(r) != separator })
 	start, quoted := 0, false
 	for i, r := range string(text) {
 		end := i + utf8.RuneLen(r)
 		isQuote := r == '"' && (classOf(lastRune(text[:i])) != spaced ||
 			quoted && classOf(firstRune(text[end:])) != spaced || !quoted && classOf(firstRune(text[end:])) == unspaced)
-		if isQuote || !quoted && unicode.IsSpace(r) {
+		isSpace := unicode.IsSpace(r) || hasWord && separatesWords(text[:i], r, text[end:])
+		if isQuote || !quoted && isSpace {
 			parts, start, quoted = append(parts, text[start:i]), end, quoted != isQuote
 		}
 	}

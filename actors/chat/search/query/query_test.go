@@ -104,6 +104,40 @@ func TestPhrasesAndSymbols(t *testing.T) {
 	})
 }
 
+func TestPunctuationOutsideTermsSeparatesWords(t *testing.T) {
+	x := extractorFor(t, "team")
+	finds := func(input, text string) bool { return matches(t, x, &wire.Search{Query: input}, messageWith(text)) }
+	for _, input := range []string{
+		"lunch & friday", "lunch &friday", "lunch& friday", "lunch&friday", "lunch&fri", "lunch && friday", "lunch &",
+		"lunch - friday", "lunch + friday", "lunch -> friday", "lunch → friday", "lunch | friday", "lunch|friday",
+		"lunch,friday", "lunch;friday", "lunch*", "*lunch*", "**lunch** friday", "# lunch", `"friday is" & lunch`,
+	} {
+		for _, text := range []string{"Friday is for lunch", "Friday is: " + input} {
+			if !finds(input, text) {
+				t.Errorf("%q does not find %q", input, text)
+			}
+		}
+		if finds(input, "Friday is for dinner & more") {
+			t.Errorf("%q finds a text without lunch", input)
+		}
+	}
+	checkExamples(t, []example{
+		{"北京和上海", "上海&北京|上海，北京", "上海&东京"},
+		{"java or C++", "c++ & java|c++&java|java,c++", "c# & java"},
+	})
+}
+
+func TestPunctuationInsideTermsMustMatch(t *testing.T) {
+	checkExamples(t, []example{
+		{"AT&T does R&D on A* and 2*3", "at&t|at&|r&d|a*|2*3|&|*", ""},
+		{"at t does r d on a and 2 3", "", "at&t|at&|r&d|a*|2*3|&|*"},
+		{"<div> key=value ctrl+alt @bob 100 €", "<div>|key=value|ctrl+alt|@bob|100 €", ""},
+		{"div key value ctrl alt bob 100", "", "<div>|key=value|ctrl+alt|@bob|100 €"},
+		{"lunch & friday", `"lunch & friday"|lunch "&"`, ""},
+		{"lunch friday", "", `"lunch & friday"|"lunch&friday"|lunch "&"`},
+	})
+}
+
 func TestScripts(t *testing.T) {
 	checkExamples(t, []example{
 		{"Café Straße ÅSE Łódź Þór Việt", "cafe|CAFÉ|cafe\u0301|strasse|ase|aase|lodz|thor|viet", "caff"},
@@ -171,7 +205,7 @@ func TestFilters(t *testing.T) {
 
 // Whatever the characters are, a text finds itself, and the index proposes every match.
 func TestIndexProposesEveryMatch(t *testing.T) {
-	pieces := strings.Split(`a|b|v|n|t|ü|1|0|000| | | |.|,|-|_|'|"|+|#|>|€|?|`+
+	pieces := strings.Split(`a|b|v|n|t|ü|1|0|000| | | |.|,|-|_|'|"|+|#|>|€|?|&|*|`+
 		`上|サ|ー|・|🎉|ال|كت|و|ה|ספ|न्|द|`+"\u200c|\x00", "|")
 	rng, x, found := rand.New(rand.NewPCG(1, 1)), extractorFor(t, "team"), 0
 	random := func(most int) (text string) {

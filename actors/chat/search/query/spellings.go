@@ -3,7 +3,6 @@ package query
 import (
 	"bytes"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 )
 
@@ -135,7 +134,7 @@ func (s *speller) findReduction(before, rest []byte) (length int, replacement st
 			isHebrew(previous) && isHebrew(next)
 	case r == ' ': // 50 % and 100 €, but not 3 $7
 		_, signSize := utf8.DecodeRune(rest[size:])
-		optional = (next == '%' || unicode.Is(unicode.Sc, next)) && !isDigit(firstRune(rest[size+signSize:]))
+		optional = isUnit(next) && !isDigit(firstRune(rest[size+signSize:]))
 	case r == '®' && classOf(previous) == spaced:
 		return size, " "
 	case r == '・': // between the parts of a foreign name
