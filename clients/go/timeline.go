@@ -15,8 +15,9 @@ import (
 // applies edits, deletions, reactions and streamed text, and follows erasures, expiry, restores and changes of access.
 // Create it with Client.OpenTimeline.
 //
-// New messages never remove those that the user is reading. At the end, the timeline keeps the latest 500. After
-// LoadOlder or a jump, it accepts 1,000 new messages and then sets Newer.
+// At the end, the timeline keeps the latest 500 messages. After LoadOlder or a jump, it keeps what is loaded while up
+// to 5,000 new messages join it, and then returns to the end. If you have called LoadNewer or opened the timeline at a
+// message, it instead accepts 1,000 new messages and then sets Newer.
 type Timeline struct {
 	c      *Client
 	room   *Room
@@ -92,6 +93,7 @@ func (c *Client) OpenTimelineWith(room string, o TimelineOptions) (*Timeline, er
 	} else if o.At != 0 {
 		t.loadFirst = func(t *Timeline) error { return t.log.load(o.At) }
 	}
+	t.log.pagesForward = t.loadFirst != nil
 	if err := t.start(room); err != nil {
 		return nil, err
 	}
@@ -206,7 +208,7 @@ func (t *Timeline) Changes(ctx context.Context) iter.Seq[TimelineState] {
 // LoadOlder adds a page of older messages, if there is one.
 func (t *Timeline) LoadOlder(ctx context.Context) error { return t.do(ctx, t.log.loadOlder) }
 
-// LoadNewer adds a page of newer messages after a jump, if there is one.
+// LoadNewer adds a page of newer messages, if there is one. Call it whenever the user scrolls to the end.
 func (t *Timeline) LoadNewer(ctx context.Context) error { return t.do(ctx, t.log.loadNewer) }
 
 // Jump replaces the messages by those around an offset. With 0, it replaces them by the latest page.

@@ -12,6 +12,7 @@ import (
 const (
 	maxAtEnd     = 500  // the messages that a window keeps while the user reads its end
 	maxJoined    = 1000 // the messages that join a window while the user reads inside it
+	maxFollowed  = 5000 // the same if the application does not page forward; the position then returns to the end
 	aroundAnchor = 100  // the messages on each side of the reading position that a reload after a long gap keeps
 )
 
@@ -26,9 +27,12 @@ type readingPosition struct {
 
 // join adds a new message to a window that follows the log, unless the user has left too many unread.
 func (w *logWindow) join(m RoomMessage) {
-	if w.anchor != 0 && w.joined == maxJoined {
+	if w.anchor != 0 && w.pagesForward && w.joined >= maxJoined {
 		w.to, w.detached = m.Offset-1, true
 		return
+	}
+	if w.joined >= maxFollowed {
+		w.readingPosition = readingPosition{target: w.target}
 	}
 	w.messages = append(w.messages, m)
 	if w.anchor != 0 {
@@ -39,10 +43,21 @@ func (w *logWindow) join(m RoomMessage) {
 	}
 }
 
+// mustFollow reports whether the window must get every new message, although the user reads inside it.
+func (w *logWindow) mustFollow() bool { return w.anchor != 0 && !w.pagesForward && !w.newer() }
+
+// maxGap returns the number of missed entries up to which the window replays them.
+func (w *logWindow) maxGap() uint64 {
+	if w.mustFollow() {
+		return maxFollowed
+	}
+	return maxCatchUp
+}
+
 // skipGap reloads the window after more entries than are worth replaying.
 func (w *logWindow) skipGap() error {
 	w.markReloading()
-	if w.anchor == 0 {
+	if w.anchor == 0 || w.mustFollow() {
 		return w.load(0)
 	}
 	i, _ := w.find(w.anchor)

@@ -67,6 +67,21 @@ func TestTimelineJumpsAndPages(t *testing.T) {
 	})
 }
 
+func TestTimelineKeepsOlderPageFor5000Messages(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		c, p, timeline := openTimeline(t, srv)
+		defer c.Close()
+		go func() { _ = timeline.LoadOlder(t.Context()) }()
+		p.reply(p.expect(`"before":99`), logPage(49, 98, true))
+		for from := uint64(101); from <= 5100; from += 100 {
+			p.push("%s", said("a", from, from+99))
+		}
+		wantWindow(t, timeline, "49..5100 older=true newer=false")
+		p.push("%s", said("a", 5101, 5101))
+		wantWindow(t, timeline, "4602..5101 older=true newer=false")
+	})
+}
+
 func TestTimelineReloadsOnlyWhatItShows(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, timeline := openTimeline(t, srv)

@@ -25,6 +25,7 @@ type logWindow struct {
 	fetch         func(*wire.History) (*wire.HistoryReply, error)
 	markReloading func() // reports that the messages are outdated, and about to be replaced
 	filter        filter
+	pagesForward  bool // the application loads newer pages, so the window may stop following the log
 	readingPosition
 
 	epoch    string // empty while nothing is loaded
@@ -56,7 +57,7 @@ func reloadOf(m *wire.RoomMessage) *wire.Reload {
 }
 
 func (w *logWindow) clear() {
-	*w = logWindow{fetch: w.fetch, markReloading: w.markReloading, filter: w.filter}
+	*w = logWindow{fetch: w.fetch, markReloading: w.markReloading, filter: w.filter, pagesForward: w.pagesForward}
 }
 
 func (w *logWindow) newer() bool { return w.epoch != "" && w.to != math.MaxUint64 }
@@ -102,6 +103,7 @@ func (w *logWindow) replace(to, backTo uint64) error {
 		fetch: w.fetch, markReloading: w.markReloading, readingPosition: w.readingPosition,
 		epoch: page.Epoch, cursor: page.Head, first: page.First, to: math.MaxUint64,
 		ticks: Ticks{}.merge(page.Ticks), unsureOfMine: w.unsureOfMine, filter: w.filter.withPage(page),
+		pagesForward: w.pagesForward,
 	}
 	if to != 0 && to < page.Head {
 		next.to = max(to, max(page.First, 1)-1)
@@ -153,6 +155,7 @@ func (w *logWindow) loadOlder() error {
 }
 
 func (w *logWindow) loadNewer() error {
+	w.pagesForward = true
 	before := w.readingPosition
 	w.anchor, w.joined = min(w.to, w.cursor), 0
 	err := w.extend()
@@ -188,11 +191,11 @@ func (w *logWindow) catchUp() error {
 	if w.epoch == "" {
 		return w.load(0)
 	}
-	cursor := w.cursor
+	replaysUpTo := w.cursor + w.maxGap()
 	err := w.fetchEntries()
 	w.unsureOfMine = true
 	for _, m := range w.messages {
-		if err == nil && m.Open && w.cursor <= cursor+maxCatchUp { // otherwise it has just been loaded
+		if err == nil && m.Open && w.cursor <= replaysUpTo { // otherwise it has just been loaded
 			err = w.refetch(m.Offset)
 		}
 	}
@@ -209,7 +212,7 @@ func (w *logWindow) fetchEntries() error {
 		case page.Epoch != w.epoch || page.Head < w.cursor:
 			w.markReloading()
 			return w.load(0)
-		case page.Head > w.cursor+maxCatchUp:
+		case page.Head > w.cursor+w.maxGap():
 			return w.skipGap()
 		case page.First > w.cursor+1 || page.First < w.first:
 			return w.reload()

@@ -9,7 +9,7 @@ import (
 )
 
 // timelineStories are about the part of a long room that a client shows.
-var timelineStories = sharingApp(storiesOf(sharedServers, catchUpAfterLongGap, busyRoom, openAtMessage))
+var timelineStories = sharingApp(storiesOf(sharedServers, catchUpAfterLongGap, busyRoom, olderOnly, openAtMessage))
 
 func sharingApp(stories []story) []story {
 	for i := range stories {
@@ -37,16 +37,31 @@ func (r *run) fill(messages int) (head int64) {
 	return r.api("GET /rooms/"+team, nil).num("head")
 }
 
-// openAndLoadOlder opens the team and loads one older page. It returns the oldest offset and the number of messages.
-func (r *run) openAndLoadOlder(head int64) (t *tab, oldest int64, count int) {
-	t = r.open("ann", team)
+// openAndPageForward opens the team, shows the SDK that the application loads newer pages, and returns to the end.
+func (r *run) openAndPageForward(head int64) *tab {
+	const early = 30
+	t := r.open("ann", team)
+	t.awaitMessage(team, "offset", head)
+	t.jump(early)
+	t.awaitWindow(early, maxPage, true)
+	messages := shownMessages(t.awaitMessage(team, "offset", early))
+	t.logf("loads newer messages")
+	t.request("newer", object{"room": team})
+	t.awaitMessage(team, "offset", messages[len(messages)-1].num("offset")+1)
+	t.jump("latest")
+	t.awaitWindow(head, maxPage, false)
+	return t
+}
+
+// loadOlder loads one older page of the team. It returns the oldest offset and the number of messages.
+func (t *tab) loadOlder(head int64) (oldest int64, count int) {
 	before := len(shownMessages(t.awaitMessage(team, "offset", head)))
 	t.logf("loads older messages")
 	t.request("older", object{"room": team})
 	messages := shownMessages(t.awaitView("show more", func(view object) string {
 		return when(len(shownMessages(view.room(team))) <= before, "it has %s", summary(view.room(team)))
 	}).room(team))
-	return t, messages[0].num("offset"), len(messages)
+	return messages[0].num("offset"), len(messages)
 }
 
 // failToLoadOlder asks for an older page that never arrives, so the user is still reading where they were.
@@ -112,11 +127,15 @@ func (t *tab) historyRequests() (n int) {
 	return n
 }
 
-// Three tabs miss 10,000 messages: one at the end, one that has scrolled up, and one that listens for every entry.
+// Four tabs miss 10,000 messages: one at the end, one that listens for every entry, and two that have scrolled up, of
+// which only the reader pages forward.
 func catchUpAfterLongGap(r *run) {
 	start := r.fill(150)
 	plain, listener := r.open("ann", team), r.openWith(object{"listen": true}, "ann", team)
-	reader, oldest, _ := r.openAndLoadOlder(start)
+	reader := r.openAndPageForward(start)
+	oldest, _ := reader.loadOlder(start)
+	follower := r.open("ann", team)
+	follower.loadOlder(start)
 	for _, t := range r.tabs {
 		t.awaitMessage(team, "offset", start)
 		if t == plain {
@@ -139,6 +158,9 @@ func catchUpAfterLongGap(r *run) {
 
 	reader.goOnline()
 	reader.awaitWindow(oldest, 3*maxPage, true)
+
+	follower.goOnline()
+	follower.awaitWindow(head, maxPage, false)
 
 	forward := 0 // the window must not wait for the requests that read the gap
 	listener.link.play(script{hold: func(method string, params object) bool {
@@ -172,13 +194,15 @@ func (t *tab) awaitHeard(from, to int64) {
 	})
 }
 
-// Messages keep arriving while one tab is at the end and two have scrolled up.
+// Messages keep arriving while one tab is at the end and two, which page forward, have scrolled up.
 func busyRoom(r *run) {
 	head := r.fill(150)
 	follower := r.open("ann", team)
 	follower.awaitMessage(team, "offset", head)
-	reader, oldest, loaded := r.openAndLoadOlder(head)
-	writer, _, _ := r.openAndLoadOlder(head)
+	reader := r.openAndPageForward(head)
+	oldest, loaded := reader.loadOlder(head)
+	writer := r.openAndPageForward(head)
+	writer.loadOlder(head)
 	for range 3 {
 		head = r.fill(350) // each batch is too small to count as a long gap
 		follower.awaitMessage(team, "offset", head)
@@ -199,6 +223,26 @@ func busyRoom(r *run) {
 	r.awaitResult(writer.call("send", message(team, r.marker())))
 	r.together(func() {})
 	writer.awaitWindow(r.api("GET /rooms/"+team, nil).num("head"), 2*maxPage, false)
+	r.closeRooms()
+}
+
+// A chat loads one older page, and never a newer one. It keeps that page and shows every new message.
+func olderOnly(r *run) {
+	head := r.fill(150)
+	chat := r.open("ann", team)
+	oldest, _ := chat.loadOlder(head)
+	awaitAllMessages := func() {
+		chat.awaitWindow(head, int(head), false)
+		chat.awaitWindow(oldest, int(head), false)
+	}
+	for _, missed := range []int{520, 1200} {
+		chat.goOffline()
+		head = r.fill(missed)
+		chat.goOnline()
+		awaitAllMessages()
+	}
+	head = r.fill(10)
+	awaitAllMessages()
 	r.closeRooms()
 }
 

@@ -45,7 +45,8 @@ namespace Muster {
 		public Task<bool> OlderAsync() => Window?.Older() ?? Task.FromResult(false);
 		/// <summary>
 		/// Loads one page of newer messages. Returns whether even newer ones exist. If none do, the user counts as
-		/// reading at the end again.
+		/// reading at the end again. After the first call, the view can stop following new messages while the user
+		/// reads older ones.
 		/// </summary>
 		public Task<bool> NewerAsync() => Window?.Newer() ?? Task.FromResult(false);
 		/// <summary>
@@ -67,6 +68,9 @@ namespace Muster {
 			await Client.Loop.Result(Jump(new MessageWindow.Target { Offset = offset }));
 			return offset ?? 0;
 		}
+
+		/// <summary>Whether the application has asked for newer messages.</summary>
+		internal bool PagesForward { get; set; }
 
 		internal Task<ulong> Jump(MessageWindow.Target target) => Window?.Jump(target) ?? Task.FromResult(0UL);
 

@@ -25,6 +25,7 @@ static class Timelines {
 		var room = Views.Open(sim, 51, 100);
 		Post(sim, 101, 600);
 		Want.Equal(Shown(room), "101-600 Ready");
+		room.NewerAsync();
 		room.OlderAsync();
 		Post(sim, 601, 610);
 		sim.Answer("history", Page(51, 100, 610, More));
@@ -35,6 +36,20 @@ static class Timelines {
 		Want.Equal(Shown(room), "51-1620 Ready");
 		Post(sim, 1621, 1621);
 		Want.Equal(Shown(room), "1122-1621 Ready");
+	}
+
+	public static void WithoutPagingForwardThePageStaysFor5000Messages() {
+		var sim = new Sim().Connected(more: ",'revision':1");
+		var room = Views.Open(sim, 101, 150);
+		room.OlderAsync();
+		sim.Answer("history", Page(51, 100, 150, More));
+		Post(sim, 151, 4550);
+		sim.Push("'messages':[{'room':'a:b','offset':4551,'at':4551,'reload':{'from':1,'to':150}}]");
+		for (var from = 51; from < 4451; from += 100) sim.Answer("history", Page(from, from + 99, 4551, More));
+		sim.Answer("history", Rooms.Page(4451, 4551));
+		Want.Equal(Shown(room), "51-4551 Ready");
+		Post(sim, 4552, 9552);
+		Want.Equal(Shown(room), "9053-9552 Ready");
 	}
 
 	public static void AnErasureKeepsTheReadingPositionAndTheEnd() {

@@ -33,6 +33,7 @@ void _positions() {
   ) async {
     final server = RoomServer(sim, 200);
     final (_, room) = await _open(sim);
+    await room.loadNewer();
     await room.loadOlder();
     await server.push(server.append(1010));
     expect(rangeOf(room), [true, 101, 1200, true]);
@@ -42,9 +43,22 @@ void _positions() {
     expect(rangeOf(room), [true, 712, 1211, false]);
   });
 
+  simTest('without paging forward, the page being read stays until 5,000 new messages have arrived', (sim) async {
+    final server = RoomServer(sim, 200);
+    final (_, room) = await _open(sim);
+    await room.loadOlder();
+    await server.push(server.append(4500));
+    await server.push([server.erase(120)]);
+    await sim.elapse(5000);
+    expect(rangeOf(room), [true, 101, 4700, false]);
+    await server.push(server.append(600));
+    expect(rangeOf(room), [true, 4802, 5301, false]);
+  });
+
   simTest('sending returns to the end after a long gap, but not after a jump', (sim) async {
     final server = RoomServer(sim, 200);
     final (_, room) = await _open(sim);
+    await room.loadNewer();
     await room.loadOlder();
     server.append(600);
     sim.socket.drop();

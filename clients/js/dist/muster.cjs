@@ -2393,6 +2393,7 @@ function listsMessage(filter, { reply_to, in_room }) {
 // src/window.ts
 const CAPACITY = 500;
 const MAX_JOINED = 1e3;
+const MAX_FOLLOWED = 5e3;
 const PAGE$2 = 50;
 const MAX_PAGE = 100;
 const MAX_SAVED$1 = 100;
@@ -2520,7 +2521,15 @@ var MessageWindow = class {
 			filter
 		});
 	}
-	stayBehind(head) {
+	#mustFollow(end) {
+		return this.inside && !this.#host.pagesForward() && (this.last ?? 0) >= end;
+	}
+	maxGap(end) {
+		return this.#mustFollow(end) ? MAX_FOLLOWED : 500;
+	}
+	skipGap(end, head) {
+		if (this.last === void 0) return;
+		if (!this.inside || this.#mustFollow(end)) return this.outdate();
 		this.#minHead = head;
 		this.stopped = this.verifying = true;
 		this.invalidate(() => true);
@@ -2561,11 +2570,13 @@ var MessageWindow = class {
 		}
 	}
 	#join(items, to) {
-		const [excess] = this.inside ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
+		const mayStop = this.inside && this.#host.pagesForward();
+		const [excess] = mayStop ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
 		this.#items = [...this.#items, ...items];
 		this.#joined += items.length;
 		this.last = excess ? excess.message.offset - 1 : to;
 		if (excess) this.stopped = true;
+		if (!mayStop && this.#joined > MAX_FOLLOWED) this.inside = false;
 		if (!this.inside && items.length) this.keepNewest(CAPACITY);
 	}
 	keepNewest(count = PAGE$2) {
@@ -2765,7 +2776,6 @@ var MessageWindow = class {
 };
 // src/log.ts
 const MAX_AHEAD = 100;
-const LONG_GAP = 500;
 const notEntered = (room) => new MusterError({
 	name: "NOT_ENTERED",
 	message: `the client is not in the room ${room}`
@@ -2788,6 +2798,7 @@ var Log = class {
 	reading;
 	syncedOn;
 	error;
+	pagesForward = false;
 	openedAt;
 	standIn;
 	constructor(id, host, after) {
@@ -2801,6 +2812,7 @@ var Log = class {
 			keyOf: this.#host.keyOf,
 			hides: this.#host.hides,
 			filter: () => this.filter,
+			pagesForward: () => this.pagesForward,
 			accepts: (page) => !this.#changeEpoch(page) && !this.#changeSetting(page),
 			changed: () => this.view?.window === window && this.#host.show(this),
 			failed: (error) => this.#host.failed(this, error, () => this.view?.window.refresh())
@@ -2849,7 +2861,7 @@ var Log = class {
 	close() {
 		this.view?.window.clear();
 		this.view = this.syncedOn = this.openedAt = this.standIn = this.error = void 0;
-		this.#resumed = false;
+		this.#resumed = this.pagesForward = false;
 		this.wake();
 	}
 	discard(error) {
@@ -2929,7 +2941,7 @@ var Log = class {
 		this.epoch = page.epoch;
 		this.error = void 0;
 		this.#head = Math.max(this.#head, head);
-		const long = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : window?.last ?? 0) > LONG_GAP;
+		const long = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : window?.last ?? 0) > (window?.maxGap(this.#end) ?? 500);
 		if (after === void 0) {
 			if (this.#needsLatest) window?.open(page);
 			if (from > cursor + 1) this.#gapEnd = from - 1;
@@ -2956,10 +2968,8 @@ var Log = class {
 		this.wake();
 	}
 	#passGap(head) {
-		const window = this.view?.window;
+		this.view?.window.skipGap(this.#end, head);
 		this.#gapEnd = head;
-		if (window?.inside) window.stayBehind(head);
-		else if (window?.last !== void 0) window.outdate();
 	}
 	#changeEpoch({ epoch, began = 0 }) {
 		if (!this.epoch || epoch === this.epoch) return false;
@@ -3042,6 +3052,7 @@ var Log = class {
 		return !this.#needsLatest && (this.view?.window.last ?? 1e400) < this.#end;
 	}
 	async newer() {
+		if (this.view) this.pagesForward = true;
 		await this.view?.window.newer(() => this.hasNewer);
 		return this.hasNewer;
 	}
@@ -3176,7 +3187,11 @@ var Logs = class {
 	clear(cursors) {
 		for (const log of [...this.#logs.values()]) {
 			const room = log.view?.room;
-			if (cursors && room) Object.assign(this.#create(log.id), { filter: log.filter }).open(room, false);
+			const { filter, pagesForward } = log;
+			if (cursors && room) Object.assign(this.#create(log.id), {
+				filter,
+				pagesForward
+			}).open(room, false);
 		}
 		for (const log of this.#all) log.discard();
 	}
@@ -3809,6 +3824,7 @@ var Chat = class {
 	}
 	openAt(log, room, at) {
 		log.standIn = [];
+		log.pagesForward = true;
 		this.#standInIfOffline(log);
 		const opening = () => log.view?.room === room && (log.openedAt ?? at) === at;
 		const arrive = () => {

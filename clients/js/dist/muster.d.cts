@@ -332,7 +332,8 @@ declare class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> 
     older(room: string): Promise<boolean>;
     /**
      * Loads one page of newer messages, if the list ends before the latest. Resolves to whether even newer ones exist.
-     * If none do, the list follows new messages again, so call it whenever the user scrolls to the end.
+     * If none do, the list follows new messages again, so call it whenever the user scrolls to the end. After the first
+     * call, the list can stop following new messages while the user reads older ones.
      */
     newer(room: string): Promise<boolean>;
     /**

@@ -2636,6 +2636,7 @@ function listsMessage(filter, { reply_to, in_room }) {
 // src/window.ts
 const CAPACITY = 500;
 const MAX_JOINED = 1e3;
+const MAX_FOLLOWED = 5e3;
 const PAGE$2 = 50;
 const MAX_PAGE = 100;
 const MAX_SAVED$1 = 100;
@@ -2788,8 +2789,18 @@ var MessageWindow = class {
 			filter
 		});
 	}
-	/** Stays where it is although the log has moved on to `head`, and fetches its messages again. */
-	stayBehind(head) {
+	/** Returns whether the window must get every new entry up to the log's `end`, although the user reads further up. */
+	#mustFollow(end) {
+		return this.inside && !this.#host.pagesForward() && (this.last ?? 0) >= end;
+	}
+	/** Returns the longest gap after the log's `end` that is replayed instead of skipped. */
+	maxGap(end) {
+		return this.#mustFollow(end) ? MAX_FOLLOWED : 500;
+	}
+	/** Gets past a long gap from `end` to `head`. It either stays and fetches its messages again, or is replaced. */
+	skipGap(end, head) {
+		if (this.last === void 0) return;
+		if (!this.inside || this.#mustFollow(end)) return this.outdate();
 		this.#minHead = head;
 		this.stopped = this.verifying = true;
 		this.invalidate(() => true);
@@ -2832,11 +2843,13 @@ var MessageWindow = class {
 	}
 	/** Appends new entries, which reach up to the offset `to`, and bounds the window where nobody is reading. */
 	#join(items, to) {
-		const [excess] = this.inside ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
+		const mayStop = this.inside && this.#host.pagesForward();
+		const [excess] = mayStop ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
 		this.#items = [...this.#items, ...items];
 		this.#joined += items.length;
 		this.last = excess ? excess.message.offset - 1 : to;
 		if (excess) this.stopped = true;
+		if (!mayStop && this.#joined > MAX_FOLLOWED) this.inside = false;
 		if (!this.inside && items.length) this.keepNewest(CAPACITY);
 	}
 	keepNewest(count = PAGE$2) {
@@ -3050,7 +3063,6 @@ var MessageWindow = class {
 };
 // src/log.ts
 const MAX_AHEAD = 100;
-const LONG_GAP = 500;
 /** @internal */
 const notEntered = (room) => new MusterError({
 	name: "NOT_ENTERED",
@@ -3087,6 +3099,8 @@ var Log = class {
 	syncedOn;
 	/** Why the log cannot be read. */
 	error;
+	/** Whether the application has asked for newer messages, or has opened the window at a message. */
+	pagesForward = false;
 	/** The option `at` with which the room was last entered. */
 	openedAt;
 	/** While the room is opening at a message: what to show until the window is there. */
@@ -3103,6 +3117,7 @@ var Log = class {
 			keyOf: this.#host.keyOf,
 			hides: this.#host.hides,
 			filter: () => this.filter,
+			pagesForward: () => this.pagesForward,
 			accepts: (page) => !this.#changeEpoch(page) && !this.#changeSetting(page),
 			changed: () => this.view?.window === window && this.#host.show(this),
 			failed: (error) => this.#host.failed(this, error, () => this.view?.window.refresh())
@@ -3155,7 +3170,7 @@ var Log = class {
 	close() {
 		this.view?.window.clear();
 		this.view = this.syncedOn = this.openedAt = this.standIn = this.error = void 0;
-		this.#resumed = false;
+		this.#resumed = this.pagesForward = false;
 		this.wake();
 	}
 	/** Discards the window, and ignores the pages in flight. The next page loads the window again. */
@@ -3245,7 +3260,7 @@ var Log = class {
 		this.epoch = page.epoch;
 		this.error = void 0;
 		this.#head = Math.max(this.#head, head);
-		const long = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : window?.last ?? 0) > LONG_GAP;
+		const long = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : window?.last ?? 0) > (window?.maxGap(this.#end) ?? 500);
 		if (after === void 0) {
 			if (this.#needsLatest) window?.open(page);
 			if (from > cursor + 1) this.#gapEnd = from - 1;
@@ -3273,10 +3288,8 @@ var Log = class {
 	}
 	/** Takes the window past a long gap, so that the missed entries don't run across the screen. */
 	#passGap(head) {
-		const window = this.view?.window;
+		this.view?.window.skipGap(this.#end, head);
 		this.#gapEnd = head;
-		if (window?.inside) window.stayBehind(head);
-		else if (window?.last !== void 0) window.outdate();
 	}
 	/** Returns false unless a page is from another epoch. In that case any entry may differ, so start over. */
 	#changeEpoch({ epoch, began = 0 }) {
@@ -3366,6 +3379,7 @@ var Log = class {
 	}
 	/** Loads one page of newer messages, and returns whether even newer ones exist. */
 	async newer() {
+		if (this.view) this.pagesForward = true;
 		await this.view?.window.newer(() => this.hasNewer);
 		return this.hasNewer;
 	}
@@ -3517,7 +3531,11 @@ var Logs = class {
 	clear(cursors) {
 		for (const log of [...this.#logs.values()]) {
 			const room = log.view?.room;
-			if (cursors && room) Object.assign(this.#create(log.id), { filter: log.filter }).open(room, false);
+			const { filter, pagesForward } = log;
+			if (cursors && room) Object.assign(this.#create(log.id), {
+				filter,
+				pagesForward
+			}).open(room, false);
 		}
 		for (const log of this.#all) log.discard();
 	}
@@ -4186,6 +4204,7 @@ var Chat = class {
 	/** Makes a log that has just opened show a place first. */
 	openAt(log, room, at) {
 		log.standIn = [];
+		log.pagesForward = true;
 		this.#standInIfOffline(log);
 		const opening = () => log.view?.room === room && (log.openedAt ?? at) === at;
 		const arrive = () => {
@@ -9865,7 +9884,8 @@ var Muster = class extends PresenceClient {
 	}
 	/**
 	* Loads one page of newer messages, if the list ends before the latest. Resolves to whether even newer ones exist.
-	* If none do, the list follows new messages again, so call it whenever the user scrolls to the end.
+	* If none do, the list follows new messages again, so call it whenever the user scrolls to the end. After the first
+	* call, the list can stop following new messages while the user reads older ones.
 	*/
 	async newer(room) {
 		return this.#client.chat.logs.get(room)?.newer() ?? false;

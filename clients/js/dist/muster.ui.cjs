@@ -5538,6 +5538,9 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 	const composer = (0, __muster_stores_cjs.composerStore)(muster, room, offset);
 	const actions = (0, react.useMemo)(() => ({ edit: (message) => composer.edit(message) }), [composer]);
 	const target = (0, react.useMemo)(() => anchor ? { offset: anchor } : void 0, [anchor]);
+	(0, react.useEffect)(() => {
+		if (at === void 0) thread?.newer().catch(() => {});
+	}, [thread, at]);
 	const follow = useStoreOf(__muster_stores_cjs.roomStore, room)?.settings?.threads && /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Button, {
 		onClick: () => attempt(() => muster.followThread({
 			room,

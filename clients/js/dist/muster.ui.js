@@ -5537,6 +5537,9 @@ const ThreadPanel = /* @__PURE__ */ replaceable("ThreadPanel", ({ room, offset, 
 	const composer = composerStore(muster, room, offset);
 	const actions = useMemo(() => ({ edit: (message) => composer.edit(message) }), [composer]);
 	const target = useMemo(() => anchor ? { offset: anchor } : void 0, [anchor]);
+	useEffect(() => {
+		if (at === void 0) thread?.newer().catch(() => {});
+	}, [thread, at]);
 	const follow = useStoreOf(roomStore, room)?.settings?.threads && /* @__PURE__ */ jsx(Button, {
 		onClick: () => attempt(() => muster.followThread({
 			room,

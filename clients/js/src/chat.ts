@@ -264,6 +264,7 @@ export class Chat implements LogsHost, ConversationHost, BlockHost, SavedWindows
   /** Makes a log that has just opened show a place first. */
   openAt(log: Log, room: Room, at: number | "unread"): void {
     log.standIn = [];
+    log.pagesForward = true;
     this.#standInIfOffline(log);
     const opening = () => log.view?.room === room && (log.openedAt ?? at) === at;
     const arrive = () => {

@@ -5,11 +5,10 @@ import { type Filter, isFiltered } from "./filter.js";
 import type { Position } from "./outbox.js";
 import type { Room } from "./room.js";
 import type { Progress } from "./statuses.js";
-import { MessageWindow, type Query, type SavedWindow } from "./window.js";
+import { LONG_GAP, MessageWindow, type Query, type SavedWindow } from "./window.js";
 import type * as wire from "./wire.js";
 
 const MAX_AHEAD = 100; // pushed entries that wait for a gap to be filled
-const LONG_GAP = 500; // entries; after more, the window is reloaded
 
 /** @internal */
 export const notEntered = (room: string) =>
@@ -67,6 +66,8 @@ export class Log {
   syncedOn: Conn | undefined;
   /** Why the log cannot be read. */
   error: MusterError | undefined;
+  /** Whether the application has asked for newer messages, or has opened the window at a message. */
+  pagesForward = false;
   /** The option `at` with which the room was last entered. */
   openedAt: number | "unread" | undefined;
   /** While the room is opening at a message: what to show until the window is there. */
@@ -85,6 +86,7 @@ export class Log {
       keyOf: this.#host.keyOf,
       hides: this.#host.hides,
       filter: () => this.filter,
+      pagesForward: () => this.pagesForward,
       accepts: (page) => !this.#changeEpoch(page) && !this.#changeSetting(page),
       changed: () => this.view?.window === window && this.#host.show(this),
       failed: (error) => this.#host.failed(this, error, () => this.view?.window.refresh()),
@@ -125,7 +127,7 @@ export class Log {
   close(): void {
     this.view?.window.clear();
     this.view = this.syncedOn = this.openedAt = this.standIn = this.error = undefined;
-    this.#resumed = false;
+    this.#resumed = this.pagesForward = false;
     this.wake();
   }
   /** Discards the window, and ignores the pages in flight. The next page loads the window again. */
@@ -212,7 +214,8 @@ export class Log {
     this.epoch = page.epoch;
     this.error = undefined;
     this.#head = Math.max(this.#head, head);
-    const long = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : (window?.last ?? 0)) > LONG_GAP;
+    const missed = head - Math.max(cursor, this.#gapEnd, this.#needsLatest ? 0 : (window?.last ?? 0));
+    const long = missed > (window?.maxGap(this.#end) ?? LONG_GAP);
     if (after === undefined) {
       if (this.#needsLatest) window?.open(page);
       if (from > cursor + 1) this.#gapEnd = from - 1;
@@ -240,10 +243,8 @@ export class Log {
   }
   /** Takes the window past a long gap, so that the missed entries don't run across the screen. */
   #passGap(head: number): void {
-    const window = this.view?.window;
+    this.view?.window.skipGap(this.#end, head);
     this.#gapEnd = head;
-    if (window?.inside) window.stayBehind(head);
-    else if (window?.last !== undefined) window.outdate();
   }
   /** Returns false unless a page is from another epoch. In that case any entry may differ, so start over. */
   #changeEpoch({ epoch, began = 0 }: wire.HistoryReply): boolean {
@@ -327,6 +328,7 @@ export class Log {
   }
   /** Loads one page of newer messages, and returns whether even newer ones exist. */
   async newer(): Promise<boolean> {
+    if (this.view) this.pagesForward = true;
     await this.view?.window.newer(() => this.hasNewer);
     return this.hasNewer;
   }

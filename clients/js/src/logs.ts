@@ -117,7 +117,8 @@ export class Logs {
   clear(cursors: boolean): void {
     for (const log of [...this.#logs.values()]) {
       const room = log.view?.room;
-      if (cursors && room) Object.assign(this.#create(log.id), { filter: log.filter }).open(room, false);
+      const { filter, pagesForward } = log;
+      if (cursors && room) Object.assign(this.#create(log.id), { filter, pagesForward }).open(room, false);
     }
     for (const log of this.#all) log.discard();
   }

@@ -6,12 +6,16 @@ import type * as wire from "./wire.js";
 
 const CAPACITY = 500; // entries, while the user reads at the end
 const MAX_JOINED = 1_000; // new entries since the last page, while the user reads further up
+const MAX_FOLLOWED = 5_000; // the same if the application does not page forward; the position then returns to the end
 const PAGE = 50; // the server's default
 const MAX_PAGE = 100;
 const MAX_SAVED = 100;
 const ENOUGH = 25; // a load of older entries stops after this many messages
 const MAX_HELD = 3_000; // entries at the end, including the hidden ones
 const MAX_PAGES = 40; // per load; only long runs of entries that are not messages need more than two
+
+/** @internal After a gap of more entries, a window is reloaded. */
+export const LONG_GAP = 500;
 
 /** @internal */
 export type Query = Omit<wire.History, "room" | "user">;
@@ -48,6 +52,8 @@ export function newestOf(saved: SavedWindow): SavedWindow {
 /** @internal */
 export interface WindowHost {
   filter(): Filter;
+  /** Returns whether the application loads newer pages. Otherwise the window must not stop following the log. */
+  pagesForward(): boolean;
   keyOf(entry: wire.RoomMessage): string;
   /** Returns whether a message is from a blocked user, so that it takes no space on screen. */
   hides(entry: wire.RoomMessage): boolean;
@@ -176,8 +182,18 @@ export class MessageWindow {
     const range = this.#restored ?? (end ? { last: end, stopsAt: this.last } : { last: this.last ?? 0 });
     return newestOf({ epoch, first: this.#first, ...range, more: this.more, messages, filter });
   }
-  /** Stays where it is although the log has moved on to `head`, and fetches its messages again. */
-  stayBehind(head: number): void {
+  /** Returns whether the window must get every new entry up to the log's `end`, although the user reads further up. */
+  #mustFollow(end: number): boolean {
+    return this.inside && !this.#host.pagesForward() && (this.last ?? 0) >= end;
+  }
+  /** Returns the longest gap after the log's `end` that is replayed instead of skipped. */
+  maxGap(end: number): number {
+    return this.#mustFollow(end) ? MAX_FOLLOWED : LONG_GAP;
+  }
+  /** Gets past a long gap from `end` to `head`. It either stays and fetches its messages again, or is replaced. */
+  skipGap(end: number, head: number): void {
+    if (this.last === undefined) return;
+    if (!this.inside || this.#mustFollow(end)) return this.outdate();
     this.#minHead = head;
     this.stopped = this.verifying = true;
     this.invalidate(() => true);
@@ -219,11 +235,13 @@ export class MessageWindow {
   }
   /** Appends new entries, which reach up to the offset `to`, and bounds the window where nobody is reading. */
   #join(items: Item[], to: number): void {
-    const [excess] = this.inside ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
+    const mayStop = this.inside && this.#host.pagesForward();
+    const [excess] = mayStop ? items.splice(Math.max(MAX_JOINED - this.#joined, 0)) : [];
     this.#items = [...this.#items, ...items];
     this.#joined += items.length;
     this.last = excess ? excess.message.offset - 1 : to;
     if (excess) this.stopped = true;
+    if (!mayStop && this.#joined > MAX_FOLLOWED) this.inside = false;
     if (!this.inside && items.length) this.keepNewest(CAPACITY);
   }
   keepNewest(count = PAGE): void {

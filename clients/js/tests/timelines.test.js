@@ -30,12 +30,29 @@ async function older({ m, hall, s }) {
 
 test("new messages never remove the page being read, and a message of the user's returns to the end", async () => {
   const { m, hall, room, s } = await open(200);
+  await m.newer(ROOM);
   await older({ m, hall, s });
   s.say(...fill(hall, 1_200));
   assert.deepEqual([range(m), room.newer], [[101, 1_200], true]);
   m.send(ROOM, "mine").catch(() => {});
   await hall.answer(s);
   assert.deepEqual([range(m), room.newer, m.messages(ROOM).at(-1).body], [[1_351, 1_401], false, "mine"]);
+});
+
+test("without paging forward, the page being read stays until 5,000 new messages have arrived", async () => {
+  const { m, hall, room, s } = await open(200);
+  await older({ m, hall, s });
+  s.say({ push: { messages: fill(hall, 5_000).flatMap(({ push }) => push.messages) } });
+  assert.deepEqual([range(m), room.newer], [[101, 5_200], false]);
+  s.say(...fill(hall, 1));
+  assert.deepEqual([range(m), room.newer], [[4_702, 5_201], false]);
+});
+
+test("a room that opens at a message stays there after a long gap", async () => {
+  const { m, hall, room } = await open(200, {}, { at: 190 });
+  fill(hall, 520);
+  await reconnect(hall);
+  assert.deepEqual([range(m), room.newer], [[151, 200], true]);
 });
 
 test("a jump to the end shrinks the window without a request", async () => {
@@ -74,6 +91,7 @@ test("a listener gets a long gap in order, while the window is at the end and fo
 
 test("after a long gap, a reader stays in place and sees what has changed there", async () => {
   const { m, hall, room, s } = await open(200);
+  await m.newer(ROOM);
   await older({ m, hall, s });
   fill(hall, 1_000);
   hall.entries[109] = { ...hall.entries[109], body: "changed" };

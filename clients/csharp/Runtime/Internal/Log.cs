@@ -11,7 +11,7 @@ namespace Muster.Internal {
 	sealed class Log {
 		public const int PageSize = 100;
 		const int MaxAhead = 100;
-		const ulong MaxReplay = 500; // a longer gap is skipped
+		public const ulong MaxReplay = 500; // a longer gap is skipped, unless a window needs it
 
 		static readonly string[] placeholderFields = { "room", "offset", "at", "count", "reload" };
 
@@ -196,7 +196,8 @@ namespace Muster.Internal {
 			if (requestedAfter > Last) return true; // a new epoch has moved the cursor back meanwhile
 			head = Math.Max(head, page.Head);
 			var first = !Started;
-			var skips = !first && page.Head > Last + MaxReplay;
+			var maxGap = windows.Select(window => window.MaxGap).DefaultIfEmpty(MaxReplay).Max();
+			var skips = !first && page.Head > Last + maxGap;
 			if (first) last = 0;
 			if (first) EachWindow(window => window.Start(page));
 			else EachWindow(window => window.Trim(page.First, page.Head));

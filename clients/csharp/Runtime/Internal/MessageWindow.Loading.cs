@@ -68,10 +68,11 @@ namespace Muster.Internal {
 		Task<bool> Reload() {
 			if (anchor == 0) return Fetch(LatestPage, page => Replace(page, 0));
 			var end = loaded ? End : suspendedEnd;
+			var maxPages = MustFollow ? int.MaxValue : MaxPages;
 			return Fetch(PageAfter(anchor - 1), page => {
 				if (anchor <= page.Head) Replace(page, anchor);
 				else anchor = 0; // the position was lost with an epoch
-			}, page => page.To < end);
+			}, page => page.To < end, maxPages);
 		}
 
 		async Task<bool> LoadTarget(Target wanted) {
@@ -123,7 +124,8 @@ namespace Muster.Internal {
 		/// Fetches a page and applies it. While needsMore returns true, it first appends the following pages. Returns
 		/// false if the page was outdated when it arrived.
 		/// </summary>
-		async Task<bool> Fetch(History request, Action<HistoryReply> apply, Func<HistoryReply, bool> needsMore = null) {
+		async Task<bool> Fetch(History request, Action<HistoryReply> apply, Func<HistoryReply, bool> needsMore = null,
+			int maxPages = MaxPages) {
 			var journal = new List<Action>();
 			var started = generation;
 			journals.Add(journal);
@@ -140,7 +142,7 @@ namespace Muster.Internal {
 						return false;
 					}
 					page = page == null ? part : Concatenate(page, part);
-				} while (part.More && needsMore != null && needsMore(page) && ++pages < MaxPages);
+				} while (part.More && needsMore != null && needsMore(page) && ++pages < maxPages);
 				apply(page);
 				if (loaded) journal.ForEach(change => change());
 				Publish();
@@ -224,6 +226,7 @@ namespace Muster.Internal {
 		}
 
 		public async Task<bool> Newer() {
+			view.PagesForward = true;
 			while (HasNewer && await Loop.Result(WaitFor(() => !stale && target == null)) && HasNewer) {
 				var after = To;
 				var applied = await Loop.Result(Fetch(new History { Room = view.Home.Id, After = after }, page => {

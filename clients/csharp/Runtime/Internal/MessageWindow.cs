@@ -11,12 +11,14 @@ namespace Muster.Internal {
 	/// fetched, so those are applied again on top of it. What no change describes invalidates the window, which keeps
 	/// its messages until it has fetched their replacement.
 	///
-	/// New entries never remove what the user is reading. At the end of the log they push out the oldest entries.
-	/// Anywhere else, the window stops following the log when it has grown too much.
+	/// At the end of the log, new entries push out the oldest ones. Anywhere else they remove nothing, and the window
+	/// stops following the log when it has grown too much. It stops only if the application pages forward. Otherwise it
+	/// accepts more, and then returns to the end.
 	/// </summary>
 	sealed partial class MessageWindow {
 		const int Capacity = 500; // at the end of the log
 		const int MaxJoined = 1000; // anywhere else
+		const int MaxFollowed = 5000; // the same if the application does not page forward
 		const int MaxParticipants = 5;
 		const ulong ReloadAfterGap = 2 * Log.PageSize; // entries from the reading position on
 
@@ -57,6 +59,11 @@ namespace Muster.Internal {
 		public bool IsCurrent => loaded && !stale && log.IsCurrent;
 		/// <summary>The offset up to which a reload restores the window.</summary>
 		ulong End => HasNewer ? To : ulong.MaxValue;
+
+		/// <summary>Whether the window must get every new entry, although the user reads inside it.</summary>
+		bool MustFollow => anchor != 0 && !view.PagesForward && !HasNewer;
+		/// <summary>The number of missed entries up to which the log must replay them for this window.</summary>
+		public ulong MaxGap => MustFollow ? MaxFollowed : Log.MaxReplay;
 
 		bool IsShowing => log.WindowOf(view) == this;
 
@@ -116,6 +123,7 @@ namespace Muster.Internal {
 		/// <summary>Called before the log skips a long gap that ends at head.</summary>
 		public void Skip(ulong head) {
 			if (loaded && loadedAtHead >= head) return;
+			if (MustFollow) anchor = 0;
 			leftBehind |= anchor != 0 && !HasNewer;
 			Suspend();
 			suspendedEnd = Math.Min(To, anchor + ReloadAfterGap - 1);
@@ -161,12 +169,14 @@ namespace Muster.Internal {
 
 		/// <summary>Adds new entries, and keeps the window's size bounded at the end that is not being read.</summary>
 		void Join(List<RoomMessage> added, ulong end) {
-			if (anchor != 0 && joined + added.Count > MaxJoined) {
-				added.RemoveRange(MaxJoined - joined, joined + added.Count - MaxJoined);
+			var space = Math.Max(MaxJoined - joined, 0);
+			if (anchor != 0 && view.PagesForward && added.Count > space) {
+				added.RemoveRange(space, added.Count - space);
 				end = added.LastOrDefault()?.Offset ?? To;
 				leftBehind = changed = true;
 			}
 			if (anchor != 0) joined += added.Count;
+			if (!view.PagesForward && joined > MaxFollowed) anchor = 0;
 			Append(added, end);
 			if (anchor != 0 || added.Count == 0 || entries.Count <= Capacity) return;
 			entries.RemoveRange(0, entries.Count - Capacity);

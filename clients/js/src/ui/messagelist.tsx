@@ -84,6 +84,10 @@ export const ThreadPanel = replaceable<ThreadPanelProps>("ThreadPanel", ({ room,
   const composer = composerStore(muster, room, offset);
   const actions = useMemo((): ListActions => ({ edit: (message) => composer.edit(message) }), [composer]);
   const target = useMemo(() => (anchor ? { offset: anchor } : undefined), [anchor]);
+  // Tells the client that this list pages forward. A thread that opens at a reply has already done so.
+  useEffect(() => {
+    if (at === undefined) thread?.newer().catch(() => {});
+  }, [thread, at]);
   const canFollow = useStoreOf(roomStore, room)?.settings?.threads;
   const follow = canFollow && (
     <Button onClick={() => attempt(() => muster.followThread({ room, offset }, !following))}>

@@ -136,11 +136,12 @@ final class Room {
     _owner.isGone || _engine.term.ended != null ? onDone?.call(false) : _engine.outgoingCasts.add(request, onDone);
   }
 
-  /// Loads one page of older messages. New messages don't remove it until the user returns to the end.
+  /// Loads one page of older messages. It stays until the user returns to the end, or 5,000 new messages arrive.
   Future<void> loadOlder() async => _room.window?.loadOlder();
 
   /// Loads one page of newer messages. Call it whenever the user scrolls to the bottom, even without
-  /// [Timeline.hasNewer], so that new messages push out the oldest again.
+  /// [Timeline.hasNewer], so that new messages push out the oldest again. After the first call, the timeline can stop
+  /// following new messages while the user reads older ones.
   Future<void> loadNewer() async => _room.window?.loadNewer();
 
   /// Replaces the timeline with the page around a message, such as a search result.

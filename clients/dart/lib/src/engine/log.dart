@@ -15,8 +15,8 @@ final class Log {
   Log(this._engine, this.id, {this.epoch = '', int? after}) : _last = after;
 
   static const pageSize = 100;
+  static const longGap = 500;
   static const _maxAhead = 100;
-  static const _longGap = 500;
 
   final Engine _engine;
   final String id;
@@ -177,7 +177,8 @@ final class Log {
     if (_requestedAfter > last) return true; // a new epoch has moved the cursor back meanwhile
     _head = max(_head, page.head);
     final isFirst = !isStarted;
-    final skips = !isFirst && page.more && page.head - max(last, page.first - 1) > _longGap;
+    final maxGap = windows.map((window) => window.maxGap).fold(longGap, max);
+    final skips = !isFirst && page.more && page.head - max(last, page.first - 1) > maxGap;
     _last = last;
     eachWindow((window) => isFirst ? window.start(page) : window.trim(page.first, page.head));
     if (skips) _skipTo(page.head);

@@ -23,6 +23,9 @@ final class OpenTimeline {
   /// The loaded messages. An ephemeral room has none, and neither has a closed thread.
   MessageWindow? window;
 
+  /// Whether the application has asked for newer messages, or has opened the timeline at a message.
+  bool pagesForward = false;
+
   bool _isVisible = false, _isReadingThread = false;
   int _markedRead = 0;
 

@@ -26,7 +26,8 @@ const Place latestPlace = (offset: null, unread: false);
 /// messages until it has fetched their replacement.
 ///
 /// The user reads either at the end, where new entries push out the oldest, or inside, where nothing is removed and the
-/// window stops following the log when too many entries have joined it.
+/// window stops following the log when too many entries have joined it. It stops only if the application pages forward.
+/// Otherwise it accepts more, and then returns to the end.
 final class MessageWindow {
   MessageWindow(this._engine, this._room, this._timeline, this.log);
 
@@ -35,6 +36,7 @@ final class MessageWindow {
   static const _enoughMessages = 25, _maxPages = 40;
   static const _capacity = 500; // at the end
   static const _maxJoined = 1000; // inside, since the last page was loaded
+  static const _maxFollowed = 5000; // the same if the application does not page forward
   static const _maxReloaded = 2000; // inside, the offsets that a reload covers
   static const _jumpContext = 20; // entries before the target of a jump
 
@@ -74,6 +76,12 @@ final class MessageWindow {
 
   bool get hasNewer => _isLoaded && _reading != null && to < log.last;
 
+  /// Whether the window must get every new entry, although the user reads inside it.
+  bool get _mustFollow => _reading != null && !_timeline.pagesForward && !hasNewer;
+
+  /// The number of missed entries up to which the log must replay them for this window.
+  int get maxGap => _mustFollow ? _maxFollowed : Log.longGap;
+
   /// Whether the entries come from the log's current epoch, and follow its changes.
   bool get isLoaded => _isLoaded;
 
@@ -109,6 +117,7 @@ final class MessageWindow {
 
   /// Makes the first page the one around [place], or jumps there if it is too late for that.
   void openAt(Place place) {
+    _timeline.pagesForward = true;
     if (_isLoaded) return jumpTo(place).ignore();
     _opensAt = place;
     _invalidate();
@@ -170,6 +179,7 @@ final class MessageWindow {
 
   /// Reloads the window, because the log has skipped a long gap. Inside, only the reading position is fetched.
   void entriesSkipped() {
+    if (_mustFollow) _readAt(null);
     if (_reading case final reading?) {
       _reloadsFrom = max(_from, reading);
       _isLeftBehind |= !hasNewer;
@@ -211,7 +221,8 @@ final class MessageWindow {
   /// Fetches the loaded range again, or as much of it as is reasonable from the reading position on.
   Future<bool> _reloadInside(int reading) {
     final from = _reloadsFrom ?? (to - _from <= _maxReloaded ? _from : max(_from, reading));
-    final end = _reloadsFrom ?? min(hasNewer ? to : maxSafeInteger, from + _maxReloaded);
+    final limit = _mustFollow ? maxSafeInteger : from + _maxReloaded;
+    final end = _reloadsFrom ?? min(hasNewer ? to : maxSafeInteger, limit);
     Future<HistoryReply> next(int after) => _query(History(room: _room.id, after: after, limit: Log.pageSize));
     Future<HistoryReply> load() async {
       var all = await next(max(from - 1, 0));
@@ -321,6 +332,7 @@ final class MessageWindow {
   }
 
   Future<void> loadNewer() async {
+    _timeline.pagesForward = true;
     final generation = _generation;
     if (hasNewer) await _loadNewer();
     if (!hasNewer && generation == _generation && !_isStale) _readAt(null);
@@ -433,14 +445,16 @@ final class MessageWindow {
 
   /// Appends new entries, as far as the reading position allows.
   void _follow(List<RoomMessage> added, int end) {
-    if (_reading != null) {
-      final space = _maxJoined - _joined;
+    if (_reading != null && _timeline.pagesForward) {
+      final space = max(_maxJoined - _joined, 0);
       _joined += min(added.length, space);
       _isLeftBehind |= added.length > space;
       return added.length <= space ? _extend(added, end) : _extend(added.sublist(0, space), added[space].offset - 1);
     }
     _extend(added, end);
-    if (entries.length <= _capacity) return;
+    _joined += added.length;
+    if (_joined > _maxFollowed) _readAt(null);
+    if (_reading != null || entries.length <= _capacity) return;
     entries.removeRange(0, entries.length - _capacity);
     _from = entries.first.offset;
     hasOlder = true;
