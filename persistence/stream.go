@@ -69,21 +69,21 @@ func (s *streamWriter) chunk(kind byte, payload []byte) error {
 }
 
 // writeGroup writes a group as the iterator sees it. The iterator's bounds must include the group.
-func (s *streamWriter) writeGroup(writeGroup uint32, it *pebble.Iterator, withHard bool) error {
-	st, hard, err := readHead(it, writeGroup)
+func (s *streamWriter) writeGroup(group uint32, it *pebble.Iterator, withHard bool) error {
+	st, hard, err := readHead(it, group)
 	if err != nil {
 		return err
 	}
 	if !withHard {
 		hard = nil
 	}
-	if err := s.chunk(chunkGroup, groupHead{writeGroup, st, hard}.encode()); err != nil {
+	if err := s.chunk(chunkGroup, groupHead{group, st, hard}.encode()); err != nil {
 		return err
 	}
 	var rows uint64
 	s.buf = s.buf[:0]
-	_, end := partSpan(writeGroup, partRow)
-	for ok := it.SeekGE(rowKey(writeGroup, nil)); ok && bytes.Compare(it.Key(), end) < 0; ok = it.Next() {
+	_, end := partSpan(group, partRow)
+	for ok := it.SeekGE(rowKey(group, nil)); ok && bytes.Compare(it.Key(), end) < 0; ok = it.Next() {
 		v, err := it.ValueAndErr()
 		if err != nil {
 			return err

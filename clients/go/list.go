@@ -254,7 +254,7 @@ func (l *ConversationList) row(room string) *listRow {
 }
 
 // applyPush applies the parts of a push that affect the list.
-func (l *ConversationList) applyPush(applyPush *wire.Push) {
+func (l *ConversationList) applyPush(push *wire.Push) {
 	me := l.c.Session().User
 	l.mu.Lock()
 	if l.err != nil {
@@ -262,20 +262,20 @@ func (l *ConversationList) applyPush(applyPush *wire.Push) {
 		return
 	}
 	l.clock++
-	for _, m := range applyPush.GetMessages() {
+	for _, m := range push.GetMessages() {
 		l.applyEntry(m, me)
 	}
-	for _, t := range applyPush.GetTicks() {
+	for _, t := range push.GetTicks() {
 		r := l.row(t.Room)
 		r.Ticks, r.ticksAt = r.Ticks.merge(t), l.clock
 		l.feeds.notify(r.Room)
 	}
-	for _, t := range applyPush.GetTrimmed() {
+	for _, t := range push.GetTrimmed() {
 		if r := l.rows[t.Room]; r != nil {
 			l.trim(r, t.First)
 		}
 	}
-	for _, v := range applyPush.GetConversations() {
+	for _, v := range push.GetConversations() {
 		r := l.row(v.Room)
 		if v.Gone {
 			*r = listRow{Conversation: Conversation{Room: v.Room}, updatedAt: l.clock}

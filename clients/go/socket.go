@@ -210,14 +210,14 @@ func (s *socket) pingIsLate() bool {
 }
 
 // handleLine handles one line of a frame. It returns false if the line made it drop the socket.
-func (s *socket) handleLine(handleLine []byte) bool {
-	if wire.IsPing(handleLine) {
+func (s *socket) handleLine(line []byte) bool {
+	if wire.IsPing(line) {
 		s.post(s.ctx, s.pong(s))
 		return true
 	}
 	var reply wire.Reply
 	var field *wire.FieldError
-	if err := wire.Decode(handleLine, &reply); errors.As(err, &field) {
+	if err := wire.Decode(line, &reply); errors.As(err, &field) {
 		return true // skip a line that a newer server has encoded differently
 	} else if err != nil {
 		s.drop(fmt.Errorf("muster: bad line: %w", err))

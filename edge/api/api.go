@@ -307,8 +307,8 @@ func userShard(ctx context.Context, user string) uint32 {
 }
 
 // applyUserCommand sends a command to a user's shard and waits for it to finish. It returns a rejection as an error.
-func (a *API) applyUserCommand(ctx context.Context, applyUserCommand *link.Act) error {
-	acted, err := a.callUserShard(ctx, applyUserCommand)
+func (a *API) applyUserCommand(ctx context.Context, act *link.Act) error {
+	acted, err := a.callUserShard(ctx, act)
 	if err != nil {
 		return err
 	}

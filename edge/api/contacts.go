@@ -184,9 +184,9 @@ func parseIDCursor(cursor string) (string, error) {
 }
 
 // askUserShard sends a query to a user's shard and returns the answer.
-func (a *API) askUserShard(ctx context.Context, user string, askUserShard *link.Ask) (*link.Answer, error) {
-	down, err := a.askShard(ctx, userShard(ctx, user), askUserShard)
-	if err != nil && askUserShard.Linearizable {
+func (a *API) askUserShard(ctx context.Context, user string, ask *link.Ask) (*link.Answer, error) {
+	down, err := a.askShard(ctx, userShard(ctx, user), ask)
+	if err != nil && ask.Linearizable {
 		return nil, unconfirmedError()
 	}
 	if err != nil {
