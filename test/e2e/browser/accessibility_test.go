@@ -10,6 +10,7 @@ import (
 
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // TestDemoAccessibility walks by keyboard through the demos that do not use the kit. It checks each view's title, text
@@ -18,8 +19,8 @@ import (
 // All user input is Hebrew, so that audit can tell it from the page's own English text.
 func TestDemoAccessibility(t *testing.T) {
 	server := testkit.StartNode(t, node.Config{Dev: true, RoomDefaults: []string{"demo-puck:lobby.countdown_ms=0"}})
-	b := testkit.StartLightBrowser(t).At(server.Addr().String())
-	for name, story := range map[string]func(*testing.T, *testkit.Browser){
+	b := chrome.StartLight(t).At(server.Addr().String())
+	for name, story := range map[string]func(*testing.T, *chrome.Browser){
 		"sign-in":  auditSignIn,
 		"presence": auditPresence,
 		"game":     auditGame,
@@ -33,9 +34,9 @@ func TestDemoAccessibility(t *testing.T) {
 
 const hebrew = "שלום!"
 
-func auditSignIn(t *testing.T, b *testkit.Browser) {
+func auditSignIn(t *testing.T, b *chrome.Browser) {
 	tb := b.Open(t, "/logo.svg")
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	for path, demo := range map[string]string{
 		"/": "Chat", "/presence": "Presence", "/game": "Game", "/desk": "Support desk",
 	} {
@@ -45,18 +46,18 @@ func auditSignIn(t *testing.T, b *testkit.Browser) {
 	}
 }
 
-func auditPresence(t *testing.T, b *testkit.Browser) {
+func auditPresence(t *testing.T, b *chrome.Browser) {
 	tb, other := openChat(t, b, "/presence?as=גל&watch=דנה"), openChat(t, b, "/presence?as=דנה&watch=גל")
 	submit(other, "#status-text", hebrew)
 	submit(other, ".type-to", hebrew)
 	other.Activate(`[aria-label^="Add contact"]`)
 	tb.Eventually("the status, note and request",
-		saying(".person .text", hebrew)+" && "+testkit.Visible("#messages li")+" && "+
-			testkit.Visible("#requests li"))
+		saying(".person .text", hebrew)+" && "+chrome.Visible("#messages li")+" && "+
+			chrome.Visible("#requests li"))
 	focus(other, "#pad")
 	other.Press(kb.ArrowRight + kb.ArrowDown)
 	tb.Eventually("the other user's cursor",
-		testkit.HasText(".cursor b", "דנה")+" && "+each(".cursor", "style.cssText", []string{"left: 55%; top: 60%;"}))
+		chrome.HasText(".cursor b", "דנה")+" && "+each(".cursor", "style.cssText", []string{"left: 55%; top: 60%;"}))
 	saveScreenshot(tb, "presence")
 	audit(tb, "the inbox", "גל · Presence · Muster")
 	pressAndExpectFocus(tb, `#requests [aria-label^="Accept"]`, "#inbox-title")
@@ -66,11 +67,11 @@ func auditPresence(t *testing.T, b *testkit.Browser) {
 	pressAndExpectFocus(tb, ".person .remove", "#add-name")
 }
 
-func auditGame(t *testing.T, b *testkit.Browser) {
+func auditGame(t *testing.T, b *chrome.Browser) {
 	const title = "הילה · Game · Muster"
 	tb, other := openChat(t, b, "/game?as=הילה"), openChat(t, b, "/game?as=ורד")
 	pressAndExpectFocus(tb, "#quick", "#lobby h2")
-	other.Eventually("the lobby is listed", testkit.Visible("#lobbies button"))
+	other.Eventually("the lobby is listed", chrome.Visible("#lobbies button"))
 	audit(other, "the list of lobbies", "ורד · Game · Muster")
 	pressAndExpectFocus(other, "#lobbies button", "#lobby h2")
 	pressAndExpectFocus(other, `[data-move="spectator"]`, `[data-team="spectator"] h3`)
@@ -85,27 +86,27 @@ func auditGame(t *testing.T, b *testkit.Browser) {
 }
 
 // submit types text into a field and presses Enter.
-func submit(tb *testkit.Tab, selector, text string) {
+func submit(tb *chrome.Tab, selector, text string) {
 	tb.T.Helper()
 	focus(tb, selector)
 	tb.Press(text + "\r")
 }
 
 // focus waits for an element to be visible and focuses it.
-func focus(tb *testkit.Tab, selector string) {
+func focus(tb *chrome.Tab, selector string) {
 	tb.T.Helper()
 	tb.Eventually("focus on "+selector,
-		fmt.Sprintf(`(document.querySelector(%s)?.focus(), %s)`, testkit.Literal(selector), testkit.Focused(selector)))
+		fmt.Sprintf(`(document.querySelector(%s)?.focus(), %s)`, chrome.Literal(selector), chrome.Focused(selector)))
 }
 
 // pressAndExpectFocus presses Enter on a control, and waits until it has disappeared and the focus has moved.
-func pressAndExpectFocus(tb *testkit.Tab, control, wantFocus string) {
+func pressAndExpectFocus(tb *chrome.Tab, control, wantFocus string) {
 	tb.T.Helper()
 	focus(tb, control)
 	tb.Run(`void (window.pressed = document.activeElement)`)
 	tb.Press("\r")
 	tb.Eventually("the focus moves from "+control+" to "+wantFocus,
-		`!pressed.checkVisibility() && document.activeElement.checkVisibility() && `+testkit.Focused(wantFocus))
+		`!pressed.checkVisibility() && document.activeElement.checkVisibility() && `+chrome.Focused(wantFocus))
 }
 
 // wrongDirections lists the visible text that is laid out against the direction of its script, and the text fields
@@ -124,7 +125,7 @@ void axe.run({ iframes: false, resultTypes: ["violations"] }).then(
 ).then((found) => (window.violations = found))`
 
 // audit checks the title, text direction and accessibility of the current view.
-func audit(tb *testkit.Tab, view, wantTitle string) {
+func audit(tb *chrome.Tab, view, wantTitle string) {
 	tb.T.Helper()
 	if title := tb.Eval(`document.title.replace(/[\u2068\u2069]/g, "")`); title != wantTitle {
 		tb.T.Errorf("%s: the title is %q, want %q", view, title, wantTitle)
@@ -133,7 +134,7 @@ func audit(tb *testkit.Tab, view, wantTitle string) {
 	checkWithAxe(tb, view)
 }
 
-func checkDirections(tb *testkit.Tab, view string) {
+func checkDirections(tb *chrome.Tab, view string) {
 	tb.T.Helper()
 	if wrong := tb.Eval(wrongDirections); wrong != "" {
 		tb.T.Errorf("%s: wrong text direction:\n%s", view, wrong)
@@ -141,7 +142,7 @@ func checkDirections(tb *testkit.Tab, view string) {
 }
 
 // checkWithAxe fails the test if axe-core finds a violation in the current view.
-func checkWithAxe(tb *testkit.Tab, view string) {
+func checkWithAxe(tb *chrome.Tab, view string) {
 	tb.T.Helper()
 	if tb.Eval(`typeof axe`) == "undefined" {
 		source, err := os.ReadFile(testkit.Path("clients/js/node_modules/axe-core/axe.min.js"))

@@ -7,13 +7,13 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"muster/clients/wire"
-	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // The demo's chat in a real browser against a real server, used as people use it: by clicks and keys.
 func TestChat(t *testing.T) {
-	b, _ := testkit.StartLightBrowser(t).Serve(t)
-	for name, story := range map[string]func(*testing.T, *testkit.Browser){
+	b, _ := chrome.StartLight(t).Serve(t)
+	for name, story := range map[string]func(*testing.T, *chrome.Browser){
 		"a newcomer is two people at once":      testNewcomer,
 		"history, and a reconnect with no hole": testHistory,
 		"offline start, audio and sign-out":     testDevice,
@@ -26,7 +26,7 @@ func TestChat(t *testing.T) {
 	}
 }
 
-func testNewcomer(t *testing.T, b *testkit.Browser) {
+func testNewcomer(t *testing.T, b *chrome.Browser) {
 	alice := b.Open(t, "/")
 	alice.Click("#both")
 	bob := func(condition string) string {
@@ -39,7 +39,7 @@ func testNewcomer(t *testing.T, b *testkit.Browser) {
 	alice.Eventually("with other conversations", unread("Owl (sample)", 2)+" && "+unread("Book club", 0))
 	checkView(alice, "samples", saying(`.person[data-user="bob"]`, "BobOnline"))
 	alice.Activate(`.person[data-user="bob"] button`)
-	alice.Eventually("ready to write", titled("Bob")+" && "+testkit.Focused("textarea"))
+	alice.Eventually("ready to write", titled("Bob")+" && "+chrome.Focused("textarea"))
 	alice.Eventually("bob watches her", bob(saying(`.person[data-user="alice"]`, "Online")))
 	expectBriefly(alice, "bob sees her type", bob(saying(`.person[data-user="alice"]`, "Typing…")),
 		func() { alice.Press("Hi") })
@@ -64,7 +64,7 @@ func testNewcomer(t *testing.T, b *testkit.Browser) {
 	alice.Eventually("the back button works", titled("Weekend hike"))
 }
 
-func testAssistant(t *testing.T, b *testkit.Browser) {
+func testAssistant(t *testing.T, b *chrome.Browser) {
 	outcomes := func(want ...string) string {
 		return each(".mu-meta > span:not([class], [data-progress])", "textContent", want)
 	}
@@ -90,7 +90,7 @@ func testAssistant(t *testing.T, b *testkit.Browser) {
 	saveScreenshot(ida, "assistant")
 }
 
-func testHistory(t *testing.T, b *testkit.Browser) {
+func testHistory(t *testing.T, b *chrome.Browser) {
 	hana, hugo := openChat(t, b, "/?as=hana#@hugo"), openChat(t, b, "/?as=hugo#")
 	all := numbers(1, 70)
 	use(hugo, "Go offline")
@@ -113,7 +113,7 @@ func testHistory(t *testing.T, b *testkit.Browser) {
 	hugo.Eventually("a search loads an older message", inView("11"))
 	offset := fetched(hugo, `muster.search("35").then(({ messages }) => messages[0].offset)`)
 	goTo(hugo, wire.DirectRoom("hana", "hugo")+"/"+offset)
-	hugo.Eventually("so does a link", inView("35")+" && "+testkit.HasText(`[data-mark="target"] .mu-markdown`, "35"))
+	hugo.Eventually("so does a link", inView("35")+" && "+chrome.HasText(`[data-mark="target"] .mu-markdown`, "35"))
 	sendMessages(hana, "hugo", "71")
 	hugo.Eventually("what comes meanwhile is unread, and moves nothing",
 		`document.title.startsWith("(4)") && `+inView("35"))
@@ -125,7 +125,7 @@ func testHistory(t *testing.T, b *testkit.Browser) {
 	sendMessages(hana, "hugo", "72", "73")
 	hana.Eventually("not delivered", tickOf("73", "sent"))
 	use(hugo, "Go online")
-	for peer, tab := range map[string]*testkit.Tab{"hugo": hana, "hana": hugo} {
+	for peer, tab := range map[string]*chrome.Tab{"hugo": hana, "hana": hugo} {
 		tab.Eventually("the last message", inView("74"))
 		tab.Eventually("each once and in order", scrollingTo(false, loaded(peer, numbers(1, 74)...)))
 	}

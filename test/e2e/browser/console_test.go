@@ -21,6 +21,7 @@ import (
 	muster "muster/clients/go"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 var screenshots = flag.String("screenshots", "", "a folder for screenshots of the console and the demos")
@@ -33,7 +34,7 @@ const (
 
 // consoleRig is a cluster with people in it, and a browser.
 type consoleRig struct {
-	browser *testkit.Browser
+	browser *chrome.Browser
 	nodes   node.Cluster
 	phone   *muster.Client // ann's
 	lobby   *muster.Lobby  // as bob has it
@@ -44,7 +45,7 @@ type consoleRig struct {
 // The console in a real browser, against a cluster of three.
 func TestConsole(t *testing.T) {
 	t.Parallel()
-	c := &consoleRig{browser: testkit.StartLightBrowser(t)}
+	c := &consoleRig{browser: chrome.StartLight(t)}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*testkit.Timeout)
 	defer cancel()
 	var err error
@@ -127,18 +128,18 @@ func insist(t *testing.T, try func() error) {
 }
 
 // open opens the console of a node.
-func (c *consoleRig) open(t *testing.T, at int, page string) *testkit.Tab {
+func (c *consoleRig) open(t *testing.T, at int, page string) *chrome.Tab {
 	t.Helper()
 	tb := c.browser.At(c.nodes[at].APIAddr().String()).Open(t, "/console"+page)
-	tb.Eventually("asks for a key", testkit.Focused("#key"))
+	tb.Eventually("asks for a key", chrome.Focused("#key"))
 	return tb
 }
 
-func (c *consoleRig) signedIn(t *testing.T, at int, key, page string) *testkit.Tab {
+func (c *consoleRig) signedIn(t *testing.T, at int, key, page string) *chrome.Tab {
 	t.Helper()
 	tb := c.open(t, at, page)
 	tb.Press(key + "\r")
-	tb.Eventually("signed in", testkit.Focused("h1"))
+	tb.Eventually("signed in", chrome.Focused("h1"))
 	return tb
 }
 
@@ -148,27 +149,27 @@ func saying(selector, pattern string) string {
 		selector, pattern)
 }
 
-func goTo(tb *testkit.Tab, hash string) {
+func goTo(tb *chrome.Tab, hash string) {
 	tb.T.Helper()
-	tb.Run("location.hash = " + testkit.Literal(hash))
+	tb.Run("location.hash = " + chrome.Literal(hash))
 }
 
 // choose clicks what may move between a look and a click, as the page lives.
-func choose(tb *testkit.Tab, selector string) {
+func choose(tb *chrome.Tab, selector string) {
 	tb.T.Helper()
-	tb.Eventually("can be clicked", "((e) => (e?.click(), !!e))(document.querySelector("+testkit.Literal(selector)+"))")
+	tb.Eventually("can be clicked", "((e) => (e?.click(), !!e))(document.querySelector("+chrome.Literal(selector)+"))")
 }
 
 // reach is tabTo for what may be still to come.
-func reach(tb *testkit.Tab, selector string) {
+func reach(tb *chrome.Tab, selector string) {
 	tb.T.Helper()
-	tb.Eventually("is there", testkit.Visible("%s", selector))
+	tb.Eventually("is there", chrome.Visible("%s", selector))
 	tb.TabTo(selector)
 	tb.Require("the focus is seen", `getComputedStyle(document.activeElement).outlineStyle !== "none"`)
 }
 
 // screenshot takes screenshots in both themes, if they are wanted.
-func screenshot(tb *testkit.Tab, name string) {
+func screenshot(tb *chrome.Tab, name string) {
 	tb.T.Helper()
 	if *screenshots == "" {
 		return
@@ -180,7 +181,7 @@ func screenshot(tb *testkit.Tab, name string) {
 }
 
 // saveScreenshot saves the page as it is, if screenshots are wanted.
-func saveScreenshot(tb *testkit.Tab, name string) {
+func saveScreenshot(tb *chrome.Tab, name string) {
 	tb.T.Helper()
 	if *screenshots == "" {
 		return
@@ -199,7 +200,7 @@ func (c *consoleRig) testFigures(t *testing.T) {
 	tb.Eventually("all nodes", saying(`[data-name="Active nodes"]`, "3 of 3"))
 	tb.Eventually("all replicas", saying(`[data-name="Shards with 3 live voters"]`, "64 of 64"))
 	tb.Eventually("all shards", `document.querySelectorAll(".shards li:not(.leaderless)").length === 64`)
-	tb.Eventually("sessions of all nodes", testkit.HasText(`[data-name="Sessions"] dd`, "5"))
+	tb.Eventually("sessions of all nodes", chrome.HasText(`[data-name="Sessions"] dd`, "5"))
 	tb.Eventually("cat's changes reach two sockets of one edge",
 		saying(`[data-name="Deliveries per change"] dd`, `^[12]`))
 	for _, chart := range []string{"sessions", "commands", "fanout", "answers", "writes", "syncs"} {
@@ -215,17 +216,17 @@ func (c *consoleRig) testFigures(t *testing.T) {
 	}
 	screenshot(tb, "cluster")
 	tb.Run(`{ const s = document.querySelector("select"); s.value = "n2"; s.dispatchEvent(new Event("change")) }`)
-	tb.Eventually("sessions of one node", testkit.HasText("#chart-sessions li:first-child b", "3"))
+	tb.Eventually("sessions of one node", chrome.HasText("#chart-sessions li:first-child b", "3"))
 
 	tb.Click("#theme")
 	const dark = `getComputedStyle(document.documentElement).backgroundColor === "rgb(17, 21, 19)"`
 	tb.Eventually("dark", dark)
 	tb.Do(chromedp.Reload())
-	tb.Eventually("still dark, and signed in", dark+" && "+testkit.Visible("#nodes"))
+	tb.Eventually("still dark, and signed in", dark+" && "+chrome.Visible("#nodes"))
 	tb.Require("all came from the node",
 		`performance.getEntriesByType("resource").every((r) => r.name.startsWith(location.origin))`)
 	tb.Click("#sign-out")
-	tb.Eventually("the key is gone", testkit.Visible("#key")+fmt.Sprintf(
+	tb.Eventually("the key is gone", chrome.Visible("#key")+fmt.Sprintf(
 		` && !JSON.stringify([sessionStorage, localStorage, location.href]).includes(%q)`, opsKey))
 }
 
@@ -234,7 +235,7 @@ func (c *consoleRig) testUsage(t *testing.T) {
 	choose(tb, `nav a[href^="#usage"]`)
 	tb.Eventually("the room's size", saying("#usage-rooms tr", c.room+`default\d+[1-9]\d0 B[1-9]$`))
 	tb.Eventually("all nodes and shards", `document.querySelectorAll("#usage-nodes tbody tr").length === 3 && `+
-		saying("#usage-shards header", "20 of 64")+" && "+testkit.Not(testkit.Visible(".problem")))
+		saying("#usage-shards header", "20 of 64")+" && "+chrome.Not(chrome.Visible(".problem")))
 	screenshot(tb, "usage")
 	choose(tb, `#usage-apps [data-name="default"] a`)
 	tb.Eventually("one app", saying("h1", "app default")+" && "+saying(`[data-name="Rooms"] dd`, "^[2-9]$"))
@@ -254,7 +255,7 @@ func (c *consoleRig) testUsage(t *testing.T) {
 
 func (c *consoleRig) testNarrow(t *testing.T) {
 	tb := c.signedIn(t, 1, opsKey, "")
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	for _, page := range []struct{ name, hash, shows string }{
 		{"cluster", "cluster", saying("#chart-sessions b", "5")},
 		{"usage", "usage", saying("#usage-rooms", c.room)},
@@ -262,7 +263,7 @@ func (c *consoleRig) testNarrow(t *testing.T) {
 		{"rooms", "rooms", saying("#rooms", c.room)},
 		{"online", "find", saying("#online", "<img src=x>")},
 		{"user", "user?id=ann",
-			saying("#watchers", "<img src=x>") + " && " + testkit.HasText(`[data-name="Status"] dd`, markup)},
+			saying("#watchers", "<img src=x>") + " && " + chrome.HasText(`[data-name="Status"] dd`, markup)},
 		{"lobby", "room?id=" + c.lobby.ID(), saying("#seats", "bob")},
 		{"room", "room?id=" + c.room,
 			saying("#changes", "ann.*message sent") + " && " + saying("#messages", "a secret")},
@@ -276,7 +277,7 @@ func (c *consoleRig) testNarrow(t *testing.T) {
 	}
 	goTo(tb, "find")
 	choose(tb, `#online tr[data-name^="<"] a`)
-	tb.Eventually("an id is one in addresses, too", testkit.HasText("h1 bdi", markup)+" && "+saying("#devices", "live"))
+	tb.Eventually("an id is one in addresses, too", chrome.HasText("h1 bdi", markup)+" && "+saying("#devices", "live"))
 }
 
 // testAPIReference follows the console's link. The tab fails the test if the page violates its content security policy.
@@ -285,7 +286,7 @@ func (c *consoleRig) testAPIReference(t *testing.T) {
 	tb.Run(`location = document.querySelector("#api-reference").href + "#cancel-a-nodes-drain"`)
 	tb.Eventually("shows the operation", saying("h3:target + p", "POST /v1/nodes/.name./undrain"))
 	tb.Require("has its style", `getComputedStyle(document.querySelector("nav")).position === "fixed"`)
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	tb.Eventually("fits", fitsPhone)
 }
 
@@ -340,22 +341,22 @@ func (c *consoleRig) testModeration(t *testing.T) {
 	goTo(tb, "find?id=joe&app=forum")
 	choose(tb, `#named [data-name="user"] a`) // he has never connected, but is a member
 	check("conversations", saying("#conversations tr", "club:cats.*2$")+" && "+
-		testkit.Not(testkit.Visible(".notice:not(#reported)")))
+		chrome.Not(chrome.Visible(".notice:not(#reported)")))
 
 	choose(tb, `nav a[href^="#reports"]`)
 	check("reports", saying(`.report[data-name="max"]`, "Buy followers! <img.*idaspamThird time.*joespam")+" && "+
 		saying(`.report[data-name="joe"]`, `"color": "red"`)+" && "+saying(`.report[data-name="ned"]`, "impersonation"))
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	check("narrow-reports", fitsPhone)
 	resolve := func(user string, measures ...string) {
 		t.Helper()
 		card := fmt.Sprintf(`.report[data-name=%q]`, user)
 		choose(tb, card+" button")
-		tb.Eventually("is asked", testkit.Visible("dialog"))
+		tb.Eventually("is asked", chrome.Visible("dialog"))
 		tick(tb, measures...)
-		check("resolve-"+user, testkit.Visible("dialog"))
+		check("resolve-"+user, chrome.Visible("dialog"))
 		confirm(tb)
-		tb.Eventually("it leaves the queue", testkit.Not(testkit.Visible("%s", card)))
+		tb.Eventually("it leaves the queue", chrome.Not(chrome.Visible("%s", card)))
 	}
 	resolve("max", "Ban the user from this room", "shown in this room")
 	resolve("joe", "Mute the user in this room", "Delete this")
@@ -380,28 +381,28 @@ func (c *consoleRig) testBoundKey(t *testing.T) {
 	tb.Eventually("is refused", saying("[role=alert]", "not valid"))
 	screenshot(tb, "signin")
 	tb.Do(chromedp.Reload())
-	tb.Eventually("asks for a key", testkit.Focused("#key"))
+	tb.Eventually("asks for a key", chrome.Focused("#key"))
 	tb.Press(shopOwn + "\r")
 	tb.Eventually("sees nobody of the other app", saying("#online", "No online users"))
 	tb.Require("has its name, and no cluster",
-		testkit.HasText(".account span", "key 2")+" && "+testkit.Not(saying("nav", "Cluster|Disk")))
+		chrome.HasText(".account span", "key 2")+" && "+chrome.Not(saying("nav", "Cluster|Disk")))
 	tb.Click(`nav a[href="#pools"]`)
 	tb.Eventually("its own queues", saying("#pools", "app shop.*ranked00––0$"))
 	screenshot(tb, "pools")
 	tb.Click(`nav a[href="#actions"]`)
 	tb.Eventually("its own log alone",
-		saying("#app-actions", "shop.*No actions yet")+" && "+testkit.Not(testkit.Visible("#cluster-actions")))
+		saying("#app-actions", "shop.*No actions yet")+" && "+chrome.Not(chrome.Visible("#cluster-actions")))
 	goTo(tb, "user?id=ann&app=default")
 	tb.Eventually("a link into another app", saying("[role=alert]", "PERMISSION_DENIED"))
 }
 
 // confirm presses the button of the dialog until the action is done: a busy machine has leaders change.
-func confirm(tb *testkit.Tab) {
+func confirm(tb *chrome.Tab) {
 	tb.T.Helper()
 	reach(tb, "dialog .danger")
 	for range 20 {
 		tb.Press("\r")
-		tb.Eventually("an answer", noDialog+" || "+testkit.Visible("dialog [role=alert]"))
+		tb.Eventually("an answer", noDialog+" || "+chrome.Visible("dialog [role=alert]"))
 		if tb.Eval("String("+noDialog+")") == "true" {
 			return
 		}
@@ -429,9 +430,9 @@ func (c *consoleRig) testKeyboard(t *testing.T) {
 	for _, key := range []string{kb.Escape, "\r"} {
 		tb.Press("\r")
 		tb.Eventually("is asked", saying("dialog[open] h2", "End session of ann on phone"))
-		tb.Require("Cancel has the focus", testkit.Focused("dialog button:not(.danger)"))
+		tb.Require("Cancel has the focus", chrome.Focused("dialog button:not(.danger)"))
 		tb.Press(key)
-		tb.Eventually("is back where it was", noDialog+" && "+testkit.Focused(end))
+		tb.Eventually("is back where it was", noDialog+" && "+chrome.Focused(end))
 	}
 	if err := c.phone.Err(); err != nil {
 		t.Fatalf("ended without a yes: %v", err)
@@ -444,7 +445,7 @@ func (c *consoleRig) testKeyboard(t *testing.T) {
 		t.Fatal("the phone is still connected")
 	}
 	tb.Eventually("the laptop alone is left",
-		saying("#devices", "laptop.*live")+" && "+testkit.Not(testkit.Visible(end)))
+		saying("#devices", "laptop.*live")+" && "+chrome.Not(chrome.Visible(end)))
 	reach(tb, `nav a[href="#actions"]`)
 	tb.Press("\r")
 	tb.Eventually("it is logged", saying("#app-actions tr", "opsfrom 127.0.0.1.* via n1disconnectannsession .*OK"))
@@ -473,7 +474,7 @@ func (c *consoleRig) testLobby(t *testing.T) {
 func (c *consoleRig) testNodes(t *testing.T) {
 	tb := c.signedIn(t, 0, opsKey, "")
 	choose(tb, `[aria-label="Drain n2"]`)
-	tb.Eventually("is asked", testkit.Visible("dialog"))
+	tb.Eventually("is asked", chrome.Visible("dialog"))
 	screenshot(tb, "drain")
 	confirm(tb)
 	tb.Eventually("says why it waits", saying("#nodes tr", "n2draining")+" && "+saying("#nodes .notice", "n2 ."))
@@ -483,11 +484,11 @@ func (c *consoleRig) testNodes(t *testing.T) {
 
 	tb.Eventually("n3 leads", saying(".shards b", "n3"))
 	last := c.signedIn(t, 2, opsKey, "")
-	last.Eventually("its own console", testkit.Visible("#nodes"))
+	last.Eventually("its own console", chrome.Visible("#nodes"))
 	c.nodes[2].Kill()
 	last.Eventually("says that it is old news",
-		saying("[role=alert]", "not responding")+" && "+testkit.Visible(".stale #nodes"))
-	tb.Eventually("others lead its shards", testkit.Not(saying(".shards b", "n3|none")))
+		saying("[role=alert]", "not responding")+" && "+chrome.Visible(".stale #nodes"))
+	tb.Eventually("others lead its shards", chrome.Not(saying(".shards b", "n3|none")))
 	tb.Eventually("it is missed", saying("#nodes header", "no metrics from n3"))
 	screenshot(tb, "failure")
 
@@ -497,13 +498,13 @@ func (c *consoleRig) testNodes(t *testing.T) {
 	screenshot(tb, "usage-failure")
 
 	goTo(tb, "actions")
-	for _, at := range []*testkit.Tab{tb, c.signedIn(t, 1, opsKey, "#actions")} {
+	for _, at := range []*chrome.Tab{tb, c.signedIn(t, 1, opsKey, "#actions")} {
 		at.Eventually("the orders", saying("#cluster-actions tr", "ops.*n1drain-noden2OK")+" && "+
 			saying("#cluster-actions tr", "ops.*n1undrain-noden2OK"))
 		at.Eventually("all else", saying("#app-actions", "via n2end-room"+c.lobby.ID()+"OK.*via n1disconnectann"))
 	}
 	screenshot(tb, "actions")
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	tb.Eventually("the log fits a phone", fitsPhone)
 	screenshot(tb, "narrow-actions")
 }

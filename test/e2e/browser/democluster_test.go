@@ -11,6 +11,7 @@ import (
 
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
@@ -19,14 +20,14 @@ import (
 func TestDemoCluster(t *testing.T) {
 	demo := testkit.Start(t, "demo-cluster", "--listen", "127.0.0.1:0")
 	demo.Timeout = testkit.LongTimeout
-	b := testkit.StartLightBrowser(t)
+	b := chrome.StartLight(t)
 	address, api := demo.WaitReady()
 	checkDemoClusterGuards(t, address)
 	b = b.At(address)
 	b.Server = demo
 	tb := b.Open(t, "/cluster?grace_ms=120000")
 	awaitCluster(tb, "up", "up", "up")
-	tb.Eventually("the sample users chat", testkit.Visible(".mu-message"))
+	tb.Eventually("the sample users chat", chrome.Visible(".mu-message"))
 
 	pressNodeButton(tb, "n3", "freeze", "n3 was frozen")
 	tb.Eventually("the shards move", `document.querySelectorAll('[data-status="up"] .led').length === 64`)
@@ -35,7 +36,7 @@ func TestDemoCluster(t *testing.T) {
 	awaitCluster(tb, "up", "up", "up")
 	pressNodeButton(tb, "n1", "kill", "n1 was killed")
 	awaitCluster(tb, "down", "up", "up")
-	tb.Require("nobody went offline", testkit.HasText("#offline .value", "0"))
+	tb.Require("nobody went offline", chrome.HasText("#offline .value", "0"))
 	checkWithAxe(tb, "a node is down")
 
 	pressNodeButton(tb, "n2", "freeze", "n2 was frozen")
@@ -49,9 +50,9 @@ func TestDemoCluster(t *testing.T) {
 
 	pid := tb.Eval(`document.querySelector("#n3 small").textContent`)
 	pressNodeButton(tb, "n3", "restart", "n3 was restarted")
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	tb.Eventually("the page fits a phone", `document.documentElement.scrollWidth <= 360`)
-	tb.Eventually("a new process", saying("#n3 small", "pid")+" && "+testkit.Not(testkit.HasText("#n3 small", pid)))
+	tb.Eventually("a new process", saying("#n3 small", "pid")+" && "+chrome.Not(chrome.HasText("#n3 small", pid)))
 	awaitCluster(tb, "up", "up", "up")
 
 	pressNodeButton(tb, "n2", "silence", "n2 lost power")
@@ -69,28 +70,28 @@ func TestDemoCluster(t *testing.T) {
 	tb.Eventually("the page notices", saying("#condition", "The demo has stopped"))
 }
 
-func pressNodeButton(tb *testkit.Tab, name, action, event string) {
+func pressNodeButton(tb *chrome.Tab, name, action, event string) {
 	tb.T.Helper()
 	tb.Activate(fmt.Sprintf(`#%s [data-action="%s"][aria-disabled="false"]`, name, action))
-	tb.Eventually(event, testkit.HasText(".history td", event))
+	tb.Eventually(event, chrome.HasText(".history td", event))
 }
 
 // awaitCluster waits until the nodes have these statuses, those that are up have all actors and sockets, and all
 // messages have arrived.
-func awaitCluster(tb *testkit.Tab, statuses ...string) {
+func awaitCluster(tb *chrome.Tab, statuses ...string) {
 	tb.T.Helper()
 	conditions := []string{
 		`document.querySelectorAll('[data-status="up"] .actors li').length === 9`,
 		`document.querySelectorAll('[data-status="up"] .sockets li').length === 6`,
 		`document.querySelectorAll('[data-status="up"] .led').length === 64`,
 		saying("#lost .note", `^[1-9]\d* delivered$`), saying("#pause .value", `^[\d.]+ m?s$`),
-		testkit.Visible(`#condition[data-tone="good"]`),
+		chrome.Visible(`#condition[data-tone="good"]`),
 	}
 	for i, status := range statuses {
-		conditions = append(conditions, testkit.Visible(`#n%d[data-status="%s"]`, i+1, status))
+		conditions = append(conditions, chrome.Visible(`#n%d[data-status="%s"]`, i+1, status))
 	}
 	tb.Eventually(fmt.Sprint("the cluster works with nodes that are ", statuses), strings.Join(conditions, " && "))
-	tb.Require("no message is lost", testkit.HasText("#lost .value", "0"))
+	tb.Require("no message is lost", chrome.HasText("#lost .value", "0"))
 }
 
 func checkDemoClusterGuards(t *testing.T, address string) {

@@ -8,27 +8,28 @@ import (
 
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
-func testDesk(t *testing.T, b *testkit.Browser) {
+func testDesk(t *testing.T, b *chrome.Browser) {
 	site := b.At(testkit.StartNode(t, node.Config{Dev: true}).Addr().String())
-	open := func(query string) *testkit.Tab { return openChat(t, site, "/desk?"+query) }
+	open := func(query string) *chrome.Tab { return openChat(t, site, "/desk?"+query) }
 	const first, second = "<i>My parcel</i>", "My bill"
 	cleo, carl, ada, abe := open("as=cleo"), open("as=carl"), open("as=ada&role=agent"), open("as=abe&role=agent")
-	ada.Eventually("an empty queue", testkit.HasText(".cases", "No customers are waiting."))
+	ada.Eventually("an empty queue", chrome.HasText(".cases", "No customers are waiting."))
 	checkView(cleo, "desk-form",
 		`[...document.querySelectorAll(".agents li")].map((e) => e.dataset.user).sort() == "abe,ada"`)
 	submit(cleo, `[name="topic"]`, first)
-	cleo.Eventually("first in line", waitsAt(1)+" && "+testkit.Focused("textarea"))
+	cleo.Eventually("first in line", waitsAt(1)+" && "+chrome.Focused("textarea"))
 	cleo.Press("It is late\r")
-	carl.Do(testkit.AsPhone)
-	carl.Eventually("the form fits a phone", testkit.Visible(".ask")+" && "+fits)
+	carl.Do(chrome.AsPhone)
+	carl.Eventually("the form fits a phone", chrome.Visible(".ask")+" && "+fits)
 	submit(carl, `[name="topic"]`, second)
 	carl.Eventually("second in line", waitsAt(2)+" && "+fits)
 	checkView(ada, "desk-queue", `document.title === "(2) Ada · Support desk · Muster"`)
 
 	winner, loser := takeTogether(ada, abe, first)
-	checkView(winner, "desk-case", about(first)+" && "+shows(first, "It is late")+" && "+testkit.Focused("textarea"))
+	checkView(winner, "desk-case", about(first)+" && "+shows(first, "It is late")+" && "+chrome.Focused("textarea"))
 
 	// The customer and the agent see each other's typing and presence.
 	winner.Eventually("the customer is online", saying(".case .mu-header", "^CleoOnline"))
@@ -41,7 +42,7 @@ func testDesk(t *testing.T, b *testkit.Browser) {
 
 	use(loser, "Take next case")
 	loser.Eventually("has the other case", saying(".case", "Carl is your customer."))
-	loser.Do(testkit.AsPhone, chromedp.Navigate(site.URL("/desk?as="+loser.Eval(`location.search.slice(4, 7)`))))
+	loser.Do(chrome.AsPhone, chromedp.Navigate(site.URL("/desk?as="+loser.Eval(`location.search.slice(4, 7)`))))
 	loser.Eventually("finds it again", saying(".case", "Carl is your customer.")+" && "+fits)
 	room := fetched(loser, `muster.lobbies.mine().then(({ seats }) => seats[0].room)`)
 	use(loser, "Return to queue")
@@ -54,8 +55,8 @@ func testDesk(t *testing.T, b *testkit.Browser) {
 	}
 	winner.Eventually("owns the case", `window.taken.me.owner === true`)
 	use(winner, "End chat")
-	cleo.Eventually("the form is back", testkit.Focused(".ask h2"))
-	winner.Eventually("sees who waits", testkit.HasText(".cases b", second)+" && "+testkit.Focused(".lists h2"))
+	cleo.Eventually("the form is back", chrome.Focused(".ask h2"))
+	winner.Eventually("sees who waits", chrome.HasText(".cases b", second)+" && "+chrome.Focused(".lists h2"))
 	awaitNoSeat(winner)
 	use(winner, "Take case: "+second)
 	winner.Eventually("has the next case", about(second))
@@ -64,22 +65,22 @@ func testDesk(t *testing.T, b *testkit.Browser) {
 }
 
 func waitsAt(place int) string {
-	return testkit.HasText(".case > .bar small", fmt.Sprintf("You are number %d in the queue.", place))
+	return chrome.HasText(".case > .bar small", fmt.Sprintf("You are number %d in the queue.", place))
 }
 
-func about(topic string) string { return testkit.HasText(".case h2", topic) }
+func about(topic string) string { return chrome.HasText(".case h2", topic) }
 
 // awaitNoSeat waits until the user's own shard has heard that their case has ended.
-func awaitNoSeat(tb *testkit.Tab) {
+func awaitNoSeat(tb *chrome.Tab) {
 	tb.T.Helper()
 	fetched(tb, `(async () => { while ((await muster.lobbies.mine()).seats); })()`)
 }
 
 // takeTogether has two agents take the oldest case. Their requests wait until both have pressed the button.
-func takeTogether(a, b *testkit.Tab, topic string) (winner, loser *testkit.Tab) {
-	for _, agent := range []*testkit.Tab{a, b} {
+func takeTogether(a, b *chrome.Tab, topic string) (winner, loser *chrome.Tab) {
+	for _, agent := range []*chrome.Tab{a, b} {
 		agent.Eventually("the oldest comes first",
-			testkit.HasText(".cases b", topic)+` && document.querySelectorAll(".cases li").length === 2`)
+			chrome.HasText(".cases b", topic)+` && document.querySelectorAll(".cases li").length === 2`)
 		fetched(agent, `{
 			const [join, { promise, resolve }] = [muster.lobbies.join.bind(muster.lobbies), Promise.withResolvers()];
 			muster.lobbies.join = (to) => promise.then(() => join(to)).then((lobby) => (window.taken = lobby));
@@ -100,7 +101,7 @@ func takeTogether(a, b *testkit.Tab, topic string) (winner, loser *testkit.Tab) 
 }
 
 // handOver has the assistant answer first, and then hand the customer over to a person.
-func handOver(customer, agent *testkit.Tab) {
+func handOver(customer, agent *chrome.Tab) {
 	const topic = "My password"
 	fill(customer, "topic", topic)
 	use(customer, "Ask the scripted assistant first")

@@ -6,7 +6,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
-	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
@@ -19,7 +19,7 @@ const cachedText = `new Promise((resolve) => {
 })`
 
 // testDevice checks what only a browser has: a media player, IndexedDB, and tabs that share a storage.
-func testDevice(t *testing.T, b *testkit.Browser) {
+func testDevice(t *testing.T, b *chrome.Browser) {
 	ida := openChat(t, b, "/?as=ida#@ivo")
 	write(ida, "kept on the device")
 	ida.Eventually("stored", ticks("sent"))
@@ -28,26 +28,26 @@ func testDevice(t *testing.T, b *testkit.Browser) {
 		return fetched(ida, cachedText+`.then((text) => text.includes("silence.wav"))`) == "true"
 	})
 
-	testkit.DevTools(ida, network.Enable, network.EnableParams{})
+	chrome.DevTools(ida, network.Enable, network.EnableParams{})
 	block := func(patterns ...*network.BlockPattern) {
-		testkit.DevTools(ida, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: patterns})
+		chrome.DevTools(ida, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: patterns})
 	}
 	block(&network.BlockPattern{URLPattern: "*://*:*/demo/token", Block: true})
 	ida.Do(chromedp.Reload())
 	checkView(ida, "offline", saying(".mu-main", "kept on the device")+" && "+saying("nav", "ivo")+" && "+
-		testkit.Visible("#connection[data-state=waiting]"))
+		chrome.Visible("#connection[data-state=waiting]"))
 	block(&network.BlockPattern{URLPattern: "*://*:*/demo/token"})
 	ida.Eventually("connected", connected)
 
 	other := ida.OpenSibling("/?as=ida#@ivo")
 	other.Eventually("connected", connected)
 	useAccountMenu(other, "Sign out")
-	ida.Eventually("the first tab is signed out too", testkit.Visible("#welcome"))
+	ida.Eventually("the first tab is signed out too", chrome.Visible("#welcome"))
 	wait.Until(t, "the cache is empty", func() bool { return fetched(ida, cachedText) == `""` })
 }
 
 // playThroughRenewal plays a file while the client gets new URLs for it, as it does every few minutes.
-func playThroughRenewal(tb *testkit.Tab) {
+func playThroughRenewal(tb *chrome.Tab) {
 	fetched(tb, `{
 		const bytes = 8000 * 600; // ten minutes of 8-bit mono
 		const numbers = (...all) => new Uint32Array(all);

@@ -10,11 +10,12 @@ import (
 
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // features has two users of the chat demo. Pia has a laptop in light mode, and Paul a phone in dark mode.
 type features struct {
-	pia, paul *testkit.Tab
+	pia, paul *chrome.Tab
 }
 
 // TestChatFeatures covers what the demo adds to the kit. It is one story, because opening a tab costs more than most of
@@ -22,10 +23,10 @@ type features struct {
 func TestChatFeatures(t *testing.T) {
 	t.Parallel()
 	n := testkit.StartNode(t, node.Config{Dev: true})
-	b := testkit.StartLightBrowser(t).At(n.Addr().String())
+	b := chrome.StartLight(t).At(n.Addr().String())
 	f := features{pia: openChat(t, b, "/?as=pia#"), paul: openChat(t, b, "/?as=paul#")}
-	f.paul.Do(testkit.AsPhone)
-	testkit.DevTools(f.paul, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+	f.paul.Do(chrome.AsPhone)
+	chrome.DevTools(f.paul, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: "dark"}},
 	})
 	f.editProfileAndStatus()
@@ -41,7 +42,7 @@ func TestChatFeatures(t *testing.T) {
 }
 
 // checkView waits for a condition, and then checks the view's width and accessibility.
-func checkView(tb *testkit.Tab, name, condition string) {
+func checkView(tb *chrome.Tab, name, condition string) {
 	tb.T.Helper()
 	tb.Eventually(name, condition)
 	saveScreenshot(tb, "chat-"+name)
@@ -60,25 +61,25 @@ func (f features) editProfileAndStatus() {
 	useAccountMenu(f.paul, "Edit profile")
 	fill(f.paul, "name", "Paul Roy")
 	f.paul.Click(`.animals [value="fox"]`)
-	checkView(f.paul, "profile", testkit.Visible(".animals :checked"))
+	checkView(f.paul, "profile", chrome.Visible(".animals :checked"))
 	save(f.paul)
-	f.pia.Eventually("his name and picture", testkit.HasText(paulsRow+" b", "Paul Roy")+
+	f.pia.Eventually("his name and picture", chrome.HasText(paulsRow+" b", "Paul Roy")+
 		fmt.Sprintf(` && document.querySelector('%s img[src$="fox.svg"]')?.naturalWidth > 0`, paulsRow))
 
 	setStatus(f.paul, "invisible", "")
-	f.pia.Eventually("he seems to have gone", testkit.Not(testkit.Visible(paulsRow+" .mu-status")))
+	f.pia.Eventually("he seems to have gone", chrome.Not(chrome.Visible(paulsRow+" .mu-status")))
 	use(f.paul, "Become visible")
-	f.paul.Eventually("he is visible", testkit.HasText(".account small", "Online"))
+	f.paul.Eventually("he is visible", chrome.HasText(".account small", "Online"))
 	useAccountMenu(f.paul, "Set status")
-	checkView(f.paul, "status", testkit.Visible(`[value="online"]:checked`))
+	checkView(f.paul, "status", chrome.Visible(`[value="online"]:checked`))
 	f.paul.Press(kb.Escape)
-	f.paul.Eventually("the focus is back", testkit.Focused(".account"))
+	f.paul.Eventually("the focus is back", chrome.Focused(".account"))
 	long := markup + strings.Repeat("w", 60)
 	setStatus(f.paul, "away", long)
-	f.pia.Eventually("his status as text", testkit.HasText(paulsRow+" small", "Away · "+long))
+	f.pia.Eventually("his status as text", chrome.HasText(paulsRow+" small", "Away · "+long))
 }
 
-func setStatus(tb *testkit.Tab, state, text string) {
+func setStatus(tb *chrome.Tab, state, text string) {
 	tb.T.Helper()
 	useAccountMenu(tb, "Set status")
 	tb.Activate(fmt.Sprintf(`[value=%q]`, state))
@@ -95,8 +96,8 @@ func (f features) becomeContacts() {
 	save(f.paul)
 	f.pia.Eventually("his request", saying(paulsRow, "Sent you a contact request"))
 	use(f.pia, "Contact options for Paul Roy", "Accept")
-	for _, tb := range []*testkit.Tab{f.pia, f.paul} {
-		tb.Eventually("they are contacts", testkit.HasText(".person .mu-tag", "contact"))
+	for _, tb := range []*chrome.Tab{f.pia, f.paul} {
+		tb.Eventually("they are contacts", chrome.HasText(".person .mu-tag", "contact"))
 	}
 }
 
@@ -132,7 +133,7 @@ func (f features) readThread() {
 	}`)
 	f.pia.Eventually("the reply and the reaction", saying(".mu-reactions", "🎉 11 reply"))
 	use(f.pia, "Chat options", "Threads")
-	checkView(f.pia, "threads", saying("dialog li", "The view1 reply")+" && "+testkit.HasText("dialog .mu-badge", "1"))
+	checkView(f.pia, "threads", saying("dialog li", "The view1 reply")+" && "+chrome.HasText("dialog .mu-badge", "1"))
 	f.pia.Activate("dialog li button")
 	f.pia.Eventually("the thread", each(".mu-panel .mu-markdown", "textContent", []string{"The view", "Lovely"}))
 	f.pia.Eventually("it is read", `(`+pageClient+`.then((muster) => muster.threads(`+inClimbers+`))
@@ -149,7 +150,7 @@ func (f features) organize() {
 	openConversation(f.paul, "Pia")
 	f.pia.Eventually("he has read it", ticks("read"))
 	useMessageMenu(f.paul, "café", "Mark as unread")
-	checkView(f.paul, "list", testkit.Visible("nav")+" && "+unread("Pia", 1))
+	checkView(f.paul, "list", chrome.Visible("nav")+" && "+unread("Pia", 1))
 	openConversation(f.paul, "Pia")
 	f.paul.Eventually("opens at the mark, and clears it", firstUnread("A lovely café")+" && "+unread("Pia", 0))
 
@@ -178,7 +179,7 @@ func (f features) setQuietHours() {
 		friday: { start: "23:30", end: "10:00" }, saturday: {} } })`)
 	useAccountMenu(f.paul, "Notification settings")
 	checkView(f.paul, "preferences",
-		testkit.Visible(`[name="start"]`)+" && "+saying("dialog", "Fridays: 23:30 to 10:00"))
+		chrome.Visible(`[name="start"]`)+" && "+saying("dialog", "Fridays: 23:30 to 10:00"))
 	fill(f.paul, "level", "mentions")
 	save(f.paul)
 	got := fetched(f.paul, `muster.notificationSettings()`)
@@ -208,7 +209,7 @@ func (f features) report() {
 	save(f.pia)
 
 	console := f.pia.OpenSibling("/demo/reports")
-	console.Eventually("the console asks for a key", testkit.Focused("#key"))
+	console.Eventually("the console asks for a key", chrome.Focused("#key"))
 	console.Press(node.DevSecret + "\r")
 	console.Eventually("the reports are in the queue", `document.querySelectorAll(".report").length === 4 && `+
 		saying(`.report[data-name="paul"]`, "Lovely.*piaspamToo cheerful")+" && "+
@@ -228,7 +229,7 @@ func (f features) seeDisguises(api string) {
 	call("rooms/demo-group:old/members", `{"users":["pia"]}`)
 	openConversation(f.pia, "Old group")
 	f.pia.Eventually("the message", saying(".mu-message", "Eve.*holidaygpj.exe.*cd 1"))
-	f.pia.Require("no direction override is shown", testkit.Not(saying("body", `\u202e`)))
+	f.pia.Require("no direction override is shown", chrome.Not(saying("body", `\u202e`)))
 }
 
 func (f features) blockAndDeleteAll() {
@@ -240,7 +241,7 @@ func (f features) blockAndDeleteAll() {
 
 	useMessageMenu(f.pia, "Lovely", "Delete all from Paul Roy")
 	save(f.pia)
-	for _, tb := range []*testkit.Tab{f.pia, f.paul} {
+	for _, tb := range []*chrome.Tab{f.pia, f.paul} {
 		tb.Eventually("only his message is deleted", shows("The view")+" && "+saying("article", "message was deleted"))
 	}
 	use(f.paul, "Chat options", "Leave")
@@ -255,7 +256,7 @@ func (f features) clearAndLeave() {
 	save(f.paul)
 	f.paul.Eventually("his history is empty", shows())
 	use(f.paul, "Chat options", "Remove from list")
-	f.paul.Eventually("it has left his list", testkit.Visible("nav")+" && !"+listed("Pia"))
+	f.paul.Eventually("it has left his list", chrome.Visible("nav")+" && !"+listed("Pia"))
 	openConversation(f.pia, "Paul Roy")
 	f.pia.Eventually("she keeps it", shows("A lovely café"))
 }

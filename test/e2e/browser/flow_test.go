@@ -8,28 +8,29 @@ import (
 	"muster/clients/wire"
 	"muster/node/push/web/pushtest"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // TestChatNotifications needs the complete Chromium, unlike the chat's other tests.
 func TestChatNotifications(t *testing.T) {
 	t.Parallel()
-	service := testkit.StartPushService(t)
-	b, api := testkit.StartBrowser(t).Serve(t, service.Flags()...)
+	service := chrome.StartPushService(t)
+	b, api := chrome.Start(t).Serve(t, service.Flags()...)
 	t.Run("from sent to read, by way of a push", func(t *testing.T) { testFlow(t, b, api, service) })
 	t.Run("without a push service a hidden tab notifies", func(t *testing.T) { testNoPushService(t, b) })
 }
 
 // The flow of a chat on the demo's page. Sam writes to Rita, and each has a laptop and a phone.
-func testFlow(t *testing.T, b *testkit.Browser, api string, service *pushtest.Service) {
+func testFlow(t *testing.T, b *chrome.Browser, api string, service *pushtest.Service) {
 	laptop, phone := openChat(t, b, "/?as=sam#@rita"), openChat(t, b, "/?as=sam#@rita")
-	phone.Do(testkit.AsPhone)
+	phone.Do(chrome.AsPhone)
 	samSees := func(text, state string) {
 		t.Helper()
 		laptop.Eventually(state+" on the laptop", tickOf(text, state))
 		phone.Eventually(state+" on the phone", tickOf(text, state))
 	}
 	hers := b.OpenWithNotifications(t, "/?as=rita#", service.Script())
-	hers.Do(testkit.AsPhone)
+	hers.Do(chrome.AsPhone)
 	hers.Eventually("connected", connected+" && "+unread("Owl (sample)", 2)+" && "+unread("Cat (sample)", 1))
 	fetched(hers, `Promise.all(muster.conversations.map((c) => muster.read(c.room, c.head)))`) // or they cause pushes
 	use(hers, "Go offline")
@@ -40,7 +41,7 @@ func testFlow(t *testing.T, b *testkit.Browser, api string, service *pushtest.Se
 	hers.Eventually("unread", unread("Sam", 1))
 	hers.Click(".bell")
 	hers.Eventually("subscribed", `localStorage["muster.rita.push"] === "rita" && `+
-		testkit.Visible(`.bell[aria-pressed="true"]`))
+		chrome.Visible(`.bell[aria-pressed="true"]`))
 	openConversation(hers, "Sam")
 	samSees("1", "read")
 
@@ -60,10 +61,10 @@ func testFlow(t *testing.T, b *testkit.Browser, api string, service *pushtest.Se
 	hers.Eventually("the tap opens the conversation where she left", titled("Sam")+" && "+firstUnread("2"))
 	use(hers, "Go to the latest message")
 	hers.Eventually("the latest message", inView("55"))
-	hers.Eventually("and closes the notification", testkit.Notifications(`[]`))
+	hers.Eventually("and closes the notification", chrome.Notifications(`[]`))
 	herLaptop.Eventually("it is read on her laptop, too", unread("Sam", 0))
 	openConversation(herLaptop, "Sam")
-	for _, tab := range []*testkit.Tab{hers, herLaptop} {
+	for _, tab := range []*chrome.Tab{hers, herLaptop} {
 		tab.Eventually("the latest page", inView("55"))
 		tab.Eventually("the whole history", scrollingTo(false, loaded("sam", numbers(1, 55)...)))
 	}
@@ -73,7 +74,7 @@ func testFlow(t *testing.T, b *testkit.Browser, api string, service *pushtest.Se
 }
 
 // As on a machine without internet, where the browser cannot subscribe.
-func testNoPushService(t *testing.T, b *testkit.Browser) {
+func testNoPushService(t *testing.T, b *chrome.Browser) {
 	nora := b.OpenWithNotifications(t, "/?as=nora", `
 		PushManager.prototype.subscribe = () => Promise.reject(new DOMException("no push service", "AbortError"));
 		window.Notification = class extends Notification { constructor(...a) { super(...a); window.rung = this; } };`)

@@ -18,13 +18,14 @@ import (
 	"muster/actors/link"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
 // The demo's game and desk in a real browser.
 func TestLobbiesInBrowsers(t *testing.T) {
 	t.Parallel()
-	b := testkit.StartLightBrowser(t)
+	b := chrome.StartLight(t)
 	t.Run("four players, of whom one drops out while the node of the lobby is killed",
 		func(t *testing.T) { testFourPlayers(t, b) })
 	t.Run("alone on a phone, with the example's game server", func(t *testing.T) { testGameServer(t, b) })
@@ -33,20 +34,20 @@ func TestLobbiesInBrowsers(t *testing.T) {
 }
 
 // exposeModules lets conditions read what the modules of a page export, such as page.lobby.
-func exposeModules(tb *testkit.Tab, modules ...string) {
+func exposeModules(tb *chrome.Tab, modules ...string) {
 	tb.T.Helper()
 	tb.Eventually("connected", connected)
 	tb.Run(fmt.Sprintf(`void Promise.all(%s.map((name) => import(name))).then((all) => {
 		window.page = new Proxy({}, { get: (_, key) => all.find((m) => key in m)?.[key] });
-	})`, testkit.Literal(append(modules, "/shared/session.js", "/shared/lobby.js"))))
+	})`, chrome.Literal(append(modules, "/shared/session.js", "/shared/lobby.js"))))
 	tb.Eventually("its modules", `!!window.page`)
 }
 
 func seat(user, state string) string {
-	return testkit.Visible(`.seat[data-user="%s"][data-state="%s"]`, user, state)
+	return chrome.Visible(`.seat[data-user="%s"][data-state="%s"]`, user, state)
 }
 
-func phase(name string) string { return testkit.Visible(`#phase[data-phase="%s"]`, name) }
+func phase(name string) string { return chrome.Visible(`#phase[data-phase="%s"]`, name) }
 
 // hasMessage holds if the lobby's chat shows exactly one stored message with this text.
 func hasMessage(text string) string {
@@ -76,7 +77,7 @@ func leaderOf(t *testing.T, nodes node.Cluster, room string) *node.Node {
 	return nodes[i]
 }
 
-func testFourPlayers(t *testing.T, b *testkit.Browser) {
+func testFourPlayers(t *testing.T, b *chrome.Browser) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	// However slow the machine is, no timer of the lobby is to decide what happens here.
@@ -88,7 +89,7 @@ func testFourPlayers(t *testing.T, b *testkit.Browser) {
 		t.Fatal(err)
 	}
 	defer nodes.Stop()
-	names, tabs, ways := []string{"ann", "bob", "cat", "dan"}, []*testkit.Tab{}, []*way{}
+	names, tabs, ways := []string{"ann", "bob", "cat", "dan"}, []*chrome.Tab{}, []*way{}
 	for i, name := range names {
 		w := &way{edges: slices.Concat(nodes[i%3:], nodes[:i%3])}
 		tb := openBehind(t, b, w)
@@ -113,9 +114,9 @@ func testFourPlayers(t *testing.T, b *testkit.Browser) {
 	bob.Activate("#lobbies button")
 	bob.Eventually("in by the list", seat("bob", "taken"))
 	bob.Activate(`[data-move="spectator"]`)
-	ann.Eventually("bob watches", testkit.Visible(`[data-team="spectator"] [data-user="bob"]`))
+	ann.Eventually("bob watches", chrome.Visible(`[data-team="spectator"] [data-user="bob"]`))
 	bob.Activate(`[data-move="blue"]`)
-	ann.Eventually("bob has changed teams", testkit.Visible(`[data-team="blue"] [data-user="bob"]`))
+	ann.Eventually("bob has changed teams", chrome.Visible(`[data-team="blue"] [data-user="bob"]`))
 	cat.TypeInto("#code", strings.ToLower(ann.Eval(`document.querySelector("#own-code").textContent`))+"\r")
 	all("sees four", everybody+` && page.lobby.state.document.public.seconds === 900`)
 	seats := `page.lobby.seats.map((s) => [s.number, s.user, s.type, s.owner]).join(" ")`
@@ -126,7 +127,7 @@ func testFourPlayers(t *testing.T, b *testkit.Browser) {
 	all("the game runs", phase("in_game")+" && "+skater("dan", "true"))
 
 	ways[3].offline(true)
-	bob.Eventually("a bot plays for dan", seat("dan", "disconnected")+" && "+testkit.Not(skater("dan", "true")))
+	bob.Eventually("a bot plays for dan", seat("dan", "disconnected")+" && "+chrome.Not(skater("dan", "true")))
 	bob.TypeInto("#draft", "<b>dan?</b>\r")
 	bob.Eventually("stored", hasMessage("<b>dan?</b>"))
 	leaderOf(t, nodes, room).Kill()
@@ -135,21 +136,21 @@ func testFourPlayers(t *testing.T, b *testkit.Browser) {
 	all("all are back, in their seats", fmt.Sprintf(`%s && %s === %q`, everybody, seats, before))
 	all("nothing is missing", hasMessage("<b>dan?</b>")+" && "+hasMessage("still there"))
 	ann.Require("the authors", each(".author", "textContent", []string{"Bob", "Cat"}))
-	testkit.DevTools(dan, input.DispatchKeyEvent,
+	chrome.DevTools(dan, input.DispatchKeyEvent,
 		input.DispatchKeyEventParams{Type: "keyDown", Key: "ArrowUp", Code: "ArrowUp"})
 	all("dan skates to the upper edge", skater("dan", "at[1] < 6"))
 
 	ann.Activate("#quit")
 	cat.Eventually("the next owner's tab goes on with the game",
-		`page.lobby.status.data?.referee === "dan" && `+skater("cat", "true")+" && "+testkit.Not(skater("ann", "true")))
+		`page.lobby.status.data?.referee === "dan" && `+skater("cat", "true")+" && "+chrome.Not(skater("ann", "true")))
 	dan.Activate("#stop")
 	cat.Eventually("the lobby is open again", phase("open"))
 	dan.Activate(`[data-kick="cat"]`)
-	cat.Eventually("is told", testkit.HasText("#fault", "The host removed you from the lobby.")+" && "+
-		testkit.Visible("#home"))
+	cat.Eventually("is told", chrome.HasText("#fault", "The host removed you from the lobby.")+" && "+
+		chrome.Visible("#home"))
 }
 
-func testGameServer(t *testing.T, b *testkit.Browser) {
+func testGameServer(t *testing.T, b *chrome.Browser) {
 	hook := "127.0.0.1:" + testkit.FreePort(t)
 	server := testkit.StartNode(t, node.Config{
 		Dev: true, LaunchHook: "http://" + hook, RoomDefaults: []string{"demo-puck:lobby.countdown_ms=0"},
@@ -164,16 +165,16 @@ func testGameServer(t *testing.T, b *testkit.Browser) {
 	forged.Body.Close()
 
 	phone := b.At(server.Addr().String()).Open(t, "/game")
-	phone.Do(testkit.AsPhone)
+	phone.Do(chrome.AsPhone)
 	phone.TypeInto("#name", strings.Repeat("long", 16)+"\r")
 	exposeModules(phone, "/game/rink.js")
-	phone.Eventually("the first page fits", testkit.Visible("#create")+" && "+fits)
+	phone.Eventually("the first page fits", chrome.Visible("#create")+" && "+fits)
 	phone.Activate("#create")
 	phone.Eventually("the lobby fits", phase("open")+" && "+fits)
 	phone.RequireNamedControls(7)
 	last := func(seconds int) {
 		phone.Run(fmt.Sprintf(`void page.lobby.set({ document: { public: { seconds: %d } } })`, seconds))
-		phone.Eventually("so long", testkit.HasText("#length", fmt.Sprint("Length: ", seconds, " s")))
+		phone.Eventually("so long", chrome.HasText("#length", fmt.Sprint("Length: ", seconds, " s")))
 		phone.Activate("#ready")
 	}
 	last(1)
@@ -182,16 +183,16 @@ func testGameServer(t *testing.T, b *testkit.Browser) {
 	phone.Eventually("the example is the referee", `!!page.lobby.status.data?.referee.startsWith("$server/")`)
 	phone.Do(chromedp.Reload())
 	exposeModules(phone, "/game/rink.js")
-	phone.Eventually("back in the game, which fits", testkit.Visible("#rink")+" && "+fits)
+	phone.Eventually("back in the game, which fits", chrome.Visible("#rink")+" && "+fits)
 	for i, kind := range []input.DispatchTouchEventType{"touchStart", "touchMove"} {
 		finger := []*input.TouchPoint{{X: 180, Y: float64(400 + 80*i)}}
-		testkit.DevTools(phone, input.DispatchTouchEvent,
+		chrome.DevTools(phone, input.DispatchTouchEvent,
 			input.DispatchTouchEventParams{Type: kind, TouchPoints: finger})
 	}
 	phone.Eventually("a drag skates to the lower edge", skater(strings.Repeat("long", 16), "at[1] > 94"))
 }
 
-func testRanked(t *testing.T, b *testkit.Browser) {
+func testRanked(t *testing.T, b *chrome.Browser) {
 	server := testkit.StartNode(t, node.Config{Dev: true, RoomDefaults: []string{"demo-ranked:lobby.countdown_ms=0"}})
 	site := b.At(server.Addr().String())
 	says := func(id, text string) string {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	chrome "github.com/chromedp/cdproto/browser"
+	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/page"
 	"github.com/chromedp/chromedp"
@@ -15,12 +15,13 @@ import (
 	muster "muster/clients/go"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // What happens to a page in a real browser. The server pings more seldom than a test waits, so nothing but what the
 // browser tells can make the client look at its connection.
 func TestLifeOfAPage(t *testing.T) {
-	b, server := testkit.StartBrowser(t), testkit.StartNode(t, node.Config{Dev: true, Ping: 4 * time.Minute})
+	b, server := chrome.Start(t), testkit.StartNode(t, node.Config{Dev: true, Ping: 4 * time.Minute})
 	for name, story := range map[string]func(*life){
 		"hidden":  (*life).hidden,
 		"frozen":  (*life).frozen,
@@ -53,7 +54,7 @@ func mustToken(t *testing.T, n *node.Node, user string) string {
 
 // life is the page of a user, who watches a friend.
 type life struct {
-	*testkit.Tab
+	*chrome.Tab
 	way    *way
 	user   string
 	friend *muster.Client
@@ -98,30 +99,30 @@ func (l *life) miss(text string) {
 	l.friendSays(text)
 }
 
-func (l *life) window(state chrome.WindowState, visibility string) {
+func (l *life) window(state cdpbrowser.WindowState, visibility string) {
 	l.T.Helper()
-	id := testkit.DevTools(l.Tab, chrome.GetWindowForTarget, chrome.GetWindowForTargetParams{}).WindowID
-	testkit.DevTools(l.Tab, chrome.SetWindowBounds,
-		chrome.SetWindowBoundsParams{WindowID: id, Bounds: &chrome.Bounds{WindowState: state}})
+	id := chrome.DevTools(l.Tab, cdpbrowser.GetWindowForTarget, cdpbrowser.GetWindowForTargetParams{}).WindowID
+	chrome.DevTools(l.Tab, cdpbrowser.SetWindowBounds,
+		cdpbrowser.SetWindowBoundsParams{WindowID: id, Bounds: &cdpbrowser.Bounds{WindowState: state}})
 	l.Eventually(visibility, fmt.Sprintf(`document.visibilityState === %q`, visibility))
 }
 
 func (l *life) hidden() {
 	l.begin()
-	l.window(chrome.WindowStateMinimized, "hidden")
+	l.window(cdpbrowser.WindowStateMinimized, "hidden")
 	l.friendSends("unseen")
 	l.Eventually("gets messages", `got.join() === "unseen"`)
 	l.miss("missed")
-	l.window(chrome.WindowStateNormal, "visible")
+	l.window(cdpbrowser.WindowStateNormal, "visible")
 	l.shows("missed")
 }
 
 // Browsers stop hidden pages, close their sockets, and let them go on.
 func (l *life) frozen() {
 	l.begin()
-	l.window(chrome.WindowStateMinimized, "hidden")
+	l.window(cdpbrowser.WindowStateMinimized, "hidden")
 	become := func(state page.SetWebLifecycleStateState) {
-		testkit.DevTools(l.Tab, page.SetWebLifecycleState, page.SetWebLifecycleStateParams{State: state})
+		chrome.DevTools(l.Tab, page.SetWebLifecycleState, page.SetWebLifecycleStateParams{State: state})
 	}
 	become(page.SetWebLifecycleStateStateFrozen)
 	l.miss("missed")
@@ -140,9 +141,9 @@ func (l *life) asleep() {
 func (l *life) network() {
 	l.begin()
 	l.miss("missed")
-	testkit.DevTools(l.Tab, network.Enable, network.EnableParams{})
+	chrome.DevTools(l.Tab, network.Enable, network.EnableParams{})
 	for _, offline := range []bool{true, false} {
-		testkit.DevTools(l.Tab, network.OverrideNetworkState,
+		chrome.DevTools(l.Tab, network.OverrideNetworkState,
 			network.OverrideNetworkStateParams{Offline: offline, DownloadThroughput: -1, UploadThroughput: -1})
 		l.Eventually("knows of the network", fmt.Sprintf(`navigator.onLine !== %t`, offline))
 	}

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // Helpers for the pages that are built from the UI kit. The kit has its own tests, in clients/js/browser.
 
 // openChat opens a page of the demo, and waits for its connection.
-func openChat(t *testing.T, b *testkit.Browser, path string) *testkit.Tab {
+func openChat(t *testing.T, b *chrome.Browser, path string) *chrome.Tab {
 	t.Helper()
 	tab := b.Open(t, path)
 	tab.Eventually("connected", connected)
@@ -22,11 +22,11 @@ func openChat(t *testing.T, b *testkit.Browser, path string) *testkit.Tab {
 func control(name string) string {
 	return fmt.Sprintf(`[...(document.querySelector("dialog[open]") ?? document).querySelectorAll("button, a")]
 		.findLast((e) => (e.ariaLabel ?? e.textContent) === %s && e.checkVisibility() && !e.disabled)`,
-		testkit.Literal(name))
+		chrome.Literal(name))
 }
 
 // use focuses and clicks the controls with these names, in turn.
-func use(tb *testkit.Tab, names ...string) {
+func use(tb *chrome.Tab, names ...string) {
 	tb.T.Helper()
 	for _, name := range names {
 		tb.Eventually("the control "+name, `((e) => (e?.focus(), e?.click(), !!e))(`+control(name)+`)`)
@@ -34,20 +34,20 @@ func use(tb *testkit.Tab, names ...string) {
 }
 
 // save submits the open dialog, and waits until it has closed.
-func save(tb *testkit.Tab) {
+func save(tb *chrome.Tab) {
 	tb.T.Helper()
 	tb.Activate(`dialog [type="submit"]:enabled`)
 	tb.Eventually("the dialog closes", `!document.querySelector("dialog[open]")`)
 }
 
 // fill replaces the value of a form's field.
-func fill(tb *testkit.Tab, name, value string) {
+func fill(tb *chrome.Tab, name, value string) {
 	tb.T.Helper()
 	tb.Eventually("the field "+name, fmt.Sprintf(
-		`((e) => !!e && (e.value = %s, true))(document.querySelector('[name=%q]'))`, testkit.Literal(value), name))
+		`((e) => !!e && (e.value = %s, true))(document.querySelector('[name=%q]'))`, chrome.Literal(value), name))
 }
 
-func useAccountMenu(tb *testkit.Tab, item string) {
+func useAccountMenu(tb *chrome.Tab, item string) {
 	tb.T.Helper()
 	focus(tb, ".account")
 	tb.Activate(".account")
@@ -55,24 +55,24 @@ func useAccountMenu(tb *testkit.Tab, item string) {
 }
 
 // useMessageMenu chooses from the menu of the message that contains a text.
-func useMessageMenu(tb *testkit.Tab, text, item string) {
+func useMessageMenu(tb *chrome.Tab, text, item string) {
 	tb.T.Helper()
 	tb.Eventually("the message "+text, fmt.Sprintf(`
 		((row, more = row?.querySelector('[aria-label="Message actions"]')) =>
 		(row?.focus(), more?.click(), !!more))([...document.querySelectorAll(".mu-main article")]
-		.find((row) => row.querySelector(".mu-markdown")?.textContent.includes(%s)))`, testkit.Literal(text)))
+		.find((row) => row.querySelector(".mu-markdown")?.textContent.includes(%s)))`, chrome.Literal(text)))
 	use(tb, item)
 }
 
 // openConversation clicks a conversation in the list.
-func openConversation(tb *testkit.Tab, title string) {
+func openConversation(tb *chrome.Tab, title string) {
 	tb.T.Helper()
 	tb.Eventually("the conversation "+title, `((e) => (e?.click(), !!e))(`+listed(title)+`)`)
 	tb.Eventually(title+" is open", titled(title))
 }
 
 // write types a message in the open conversation, and sends it.
-func write(tb *testkit.Tab, text string) {
+func write(tb *chrome.Tab, text string) {
 	tb.T.Helper()
 	focus(tb, ".mu-main textarea")
 	tb.Press(text)
@@ -80,15 +80,15 @@ func write(tb *testkit.Tab, text string) {
 }
 
 // sendMessages sends messages to a user through the page's client, faster than keys could.
-func sendMessages(tb *testkit.Tab, to string, texts ...string) {
+func sendMessages(tb *chrome.Tab, to string, texts ...string) {
 	tb.T.Helper()
 	fetched(tb, fmt.Sprintf(`%s.map((text) => void muster.send({ user: %q }, { text }, { preview: text }))`,
-		testkit.Literal(texts), to))
+		chrome.Literal(texts), to))
 }
 
 // expectBriefly runs an action, and waits until a condition has held. It is for what a timer removes again, such as a
 // toast, which a slow test could miss. The condition may concern a frame.
-func expectBriefly(tb *testkit.Tab, what, condition string, action func()) {
+func expectBriefly(tb *chrome.Tab, what, condition string, action func()) {
 	tb.T.Helper()
 	tb.Run(`{
 		window.held = false;
@@ -105,7 +105,7 @@ func expectBriefly(tb *testkit.Tab, what, condition string, action func()) {
 const pageClient = `import(document.querySelector("script[src]").src).then((main) => main.muster)`
 
 // fetched returns the result of an expression of the page's client, once the promise has resolved.
-func fetched(tb *testkit.Tab, expression string) string {
+func fetched(tb *chrome.Tab, expression string) string {
 	tb.T.Helper()
 	tb.Run(`window.result = undefined; void ` + pageClient + `.then((muster) => ` + expression + `)
 		.then(JSON.stringify, String).then((text) => (window.result = text ?? ""))`)
@@ -122,15 +122,15 @@ func numbers(from, to int) (all []string) {
 
 // Conditions, as JavaScript.
 
-var connected = testkit.Visible("#connection[data-state=connected]")
+var connected = chrome.Visible("#connection[data-state=connected]")
 
 // each holds if a property of all elements of a selector is as wanted.
 func each(selector, property string, want []string) string {
 	return fmt.Sprintf(`[...document.querySelectorAll(%q)].map((e) => e.%s).join("|") === %s`,
-		selector, property, testkit.Literal(strings.Join(want, "|")))
+		selector, property, chrome.Literal(strings.Join(want, "|")))
 }
 
-func titled(title string) string { return testkit.HasText(".mu-main .mu-header h2", title) }
+func titled(title string) string { return chrome.HasText(".mu-main .mu-header h2", title) }
 
 // toasted holds if the kit shows a notice or an error that matches a pattern.
 func toasted(pattern string) string { return saying(".mu-toast", pattern) }
@@ -160,7 +160,7 @@ func loaded(user string, texts ...string) string {
 // listed is JavaScript for a conversation's row in the list.
 func listed(title string) string {
 	return fmt.Sprintf(`[...document.querySelectorAll("nav .mu-item")]
-		.find((e) => e.querySelector("b").textContent === %s)`, testkit.Literal(title))
+		.find((e) => e.querySelector("b").textContent === %s)`, chrome.Literal(title))
 }
 
 // unread holds if a conversation has so many unread messages.
@@ -179,7 +179,7 @@ func inView(text string) string {
 
 // firstUnread holds if a message is in view, below the line "New messages".
 func firstUnread(text string) string {
-	return testkit.HasText(`[data-mark="unread"] .mu-markdown`, text) + " && " + inView(text)
+	return chrome.HasText(`[data-mark="unread"] .mu-markdown`, text) + " && " + inView(text)
 }
 
 // scrollingTo is a condition that also scrolls the messages to their start or end, as a user does until pages load.

@@ -16,6 +16,7 @@ import (
 	"muster/clients/wire"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
@@ -25,7 +26,7 @@ const readOnlyKey = "the-key-that-only-reads"
 type abuse struct {
 	t       *testing.T
 	node    *node.Node
-	site    *testkit.Browser
+	site    *chrome.Browser
 	picture string // the URL of the reported picture
 }
 
@@ -76,7 +77,7 @@ func (a *abuse) populate() {
 		`"document":{"public":{"title":"Free\u202e followers\nhere","topic":"Visit my shop"}}}`)
 	files := []string{a.upload("cat.png", "image/png", checkerboard()), a.upload("a.svg", "image/svg+xml", script),
 		a.upload("fake.png", "image/png", script)}
-	a.call("rooms/club:cats/messages?user=max", `{"body":"Look!","files":`+testkit.Literal(files)+`}`)
+	a.call("rooms/club:cats/messages?user=max", `{"body":"Look!","files":`+chrome.Literal(files)+`}`)
 	a.call("rooms/club:cats/messages?user=max", `{"body":"Cheap followers"}`)
 	a.call("rooms/club:cats/messages?user=joe", `{"body":"Go away"}`)
 	a.call("archive/import", `{"profiles":[{"id":"max","name":"מקס\u202e Admin",`+
@@ -92,36 +93,36 @@ func (a *abuse) populate() {
 	testkit.CallMethod(a.t, "DELETE", api+"/v1/rooms/club:cats/messages/2?user=max", "")
 }
 
-func (a *abuse) signIn(key, page string) *testkit.Tab {
+func (a *abuse) signIn(key, page string) *chrome.Tab {
 	tb := a.site.Open(a.t, "/console/"+page)
-	tb.Eventually("asks for a key", testkit.Focused("#key"))
+	tb.Eventually("asks for a key", chrome.Focused("#key"))
 	tb.Press(key + "\r")
 	return tb
 }
 
 // checkPage waits for a condition, and checks the page on a laptop and on a phone.
-func checkPage(tb *testkit.Tab, name, condition string) {
+func checkPage(tb *chrome.Tab, name, condition string) {
 	tb.T.Helper()
 	tb.Eventually(name, condition)
-	tb.Require("no direction override is shown", testkit.Not(saying("body", `[\u202a-\u202e]`)))
+	tb.Require("no direction override is shown", chrome.Not(saying("body", `[\u202a-\u202e]`)))
 	checkWithAxe(tb, name)
 	saveScreenshot(tb, name)
-	tb.Do(testkit.AsPhone)
+	tb.Do(chrome.AsPhone)
 	tb.Eventually(name+" fits a phone", fitsPhone)
 	saveScreenshot(tb, "narrow-"+name)
 	tb.Do(chromedp.EmulateViewport(1120, 800))
 }
 
 // act presses a button, checks the options whose labels contain some texts, and confirms.
-func act(tb *testkit.Tab, button string, options ...string) {
+func act(tb *chrome.Tab, button string, options ...string) {
 	tb.T.Helper()
 	choose(tb, button)
-	tb.Eventually("is asked", testkit.Visible("dialog"))
+	tb.Eventually("is asked", chrome.Visible("dialog"))
 	tick(tb, options...)
 	confirm(tb)
 }
 
-func tick(tb *testkit.Tab, options ...string) {
+func tick(tb *chrome.Tab, options ...string) {
 	tb.T.Helper()
 	for _, label := range options {
 		tb.Run(`[...document.querySelectorAll("dialog label")]` +
@@ -138,16 +139,16 @@ func (a *abuse) lookWithoutRights() {
 		{"cluster", "#nodes"},
 	} {
 		goTo(tb, page[0])
-		tb.Eventually(page[0]+" can be read", testkit.Visible("%s", page[1])+" && "+testkit.Visible("#read-only"))
+		tb.Eventually(page[0]+" can be read", chrome.Visible("%s", page[1])+" && "+chrome.Visible("#read-only"))
 		tb.Require("it has no actions and no errors",
-			testkit.Not(saying("main button", "…"))+" && "+testkit.Not(testkit.Visible("[role=alert]")))
+			chrome.Not(saying("main button", "…"))+" && "+chrome.Not(chrome.Visible("[role=alert]")))
 	}
 	tb.Close()
 }
 
-func (a *abuse) reviewPicture(tb *testkit.Tab) {
+func (a *abuse) reviewPicture(tb *chrome.Tab) {
 	const picture = `document.querySelector('img[alt="cat.png"]')`
-	tb.Eventually("the queue", testkit.Visible(`.report[data-name="ned"]`))
+	tb.Eventually("the queue", chrome.Visible(`.report[data-name="ned"]`))
 	tb.TypeInto(`#report-filter [name="user"]`, "max\r")
 	checkPage(tb, "reported", `document.querySelectorAll(".report").length === 3 && `+
 		picture+`?.naturalWidth === 480 && `+saying(".report", "a.svg.*Download.*not a picture.*Still there")+" && "+
@@ -159,18 +160,18 @@ func (a *abuse) reviewPicture(tb *testkit.Tab) {
 	saveScreenshot(tb, "reported-shown")
 }
 
-func (a *abuse) cleanRoom(tb *testkit.Tab) {
+func (a *abuse) cleanRoom(tb *chrome.Tab) {
 	choose(tb, `.report a[href^="#room"]`)
 	checkPage(tb, "room-content", saying("#document", "Free followers here")+" && "+
 		saying("#messages", "joe.*Go away.*max.*Cheap followers.*Deleted")+" && "+saying("#reported", "2 open reports"))
 	act(tb, `#document [data-name="public.title"] button`)
 	act(tb, `#messages [data-name="4"] button`)
-	tb.Eventually("the title and the message are gone", testkit.Not(saying("#document, #messages", "Free|Go away")))
+	tb.Eventually("the title and the message are gone", chrome.Not(saying("#document, #messages", "Free|Go away")))
 	choose(tb, "#reported a")
 	tb.Eventually("the room's reports", `document.querySelectorAll(".report").length === 2`)
 }
 
-func (a *abuse) banAndRemove(tb *testkit.Tab) {
+func (a *abuse) banAndRemove(tb *chrome.Tab) {
 	choose(tb, `.report a[href="#user?id=max"]`)
 	choose(tb, `#profile [name="load-picture"]`)
 	checkPage(tb, "user-profile", saying("#profile", "מקס Admin")+
@@ -181,14 +182,14 @@ func (a *abuse) banAndRemove(tb *testkit.Tab) {
 
 	choose(tb, "#reported a")
 	choose(tb, `.report [aria-label*="message 2"]`)
-	tb.Eventually("is asked", testkit.Visible("dialog"))
+	tb.Eventually("is asked", chrome.Visible("dialog"))
 	tick(tb, "Ban the user from the app", "shown in the app", "all other reports")
-	checkPage(tb, "resolve", testkit.Visible("dialog"))
+	checkPage(tb, "resolve", chrome.Visible("dialog"))
 	confirm(tb)
 	tb.Eventually("no report is left", saying("main", "No open reports match"))
 	goTo(tb, "user?id=max")
 	checkPage(tb, "user-banned", saying(".restricted", "^Banned")+" && "+saying("#profile", "No profile")+" && "+
-		testkit.Visible("#devices")+" && "+testkit.Not(saying("main", "Muted|open report")))
+		chrome.Visible("#devices")+" && "+chrome.Not(saying("main", "Muted|open report")))
 
 	wait.Until(a.t, "everything of his to be gone", func() bool {
 		left := a.call("rooms/club:cats", "") + a.call("rooms/club:cats/messages", "") + a.call("users/max", "")
@@ -198,7 +199,7 @@ func (a *abuse) banAndRemove(tb *testkit.Tab) {
 	})
 }
 
-func (a *abuse) exportAndErase(tb *testkit.Tab) {
+func (a *abuse) exportAndErase(tb *chrome.Tab) {
 	goTo(tb, "user?id=ida")
 	tb.Run(`HTMLAnchorElement.prototype.click = () => {};
 		URL.createObjectURL = (file) => (file.text().then((text) => (window.saved = text)), "")`)

@@ -18,7 +18,7 @@ import (
 	muster "muster/clients/go"
 	"muster/clients/js"
 	"muster/node"
-	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // way is how a device comes to the cluster: a page, and behind it the first of its edges that answers.
@@ -57,7 +57,7 @@ func (w *way) offline(cut bool) {
 }
 
 // openBehind opens an empty page on a way to the cluster.
-func openBehind(t *testing.T, b *testkit.Browser, w *way) *testkit.Tab {
+func openBehind(t *testing.T, b *chrome.Browser, w *way) *chrome.Tab {
 	t.Helper()
 	pages := http.NewServeMux()
 	pages.HandleFunc("/{$}", func(w http.ResponseWriter, _ *http.Request) {
@@ -87,7 +87,7 @@ func openBehind(t *testing.T, b *testkit.Browser, w *way) *testkit.Tab {
 }
 
 // openDevice opens a page that is in a room.
-func openDevice(t *testing.T, b *testkit.Browser, w *way, token, room string) *testkit.Tab {
+func openDevice(t *testing.T, b *chrome.Browser, w *way, token, room string) *chrome.Tab {
 	t.Helper()
 	page := openBehind(t, b, w)
 	page.Do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`void import("/muster.js").then(({ Muster }) => {
@@ -105,7 +105,7 @@ func openDevice(t *testing.T, b *testkit.Browser, w *way, token, room string) *t
 
 // Two people on three devices: one is offline for a while, and the edge of another is killed. In the end all show the
 // same.
-func testRoom(t *testing.T, b *testkit.Browser) {
+func testRoom(t *testing.T, b *chrome.Browser) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	nodes, err := node.StartCluster(ctx, 3, node.Config{})
@@ -133,11 +133,11 @@ func testRoom(t *testing.T, b *testkit.Browser) {
 	away := &way{edges: []*node.Node{nodes[1]}}
 	phone := openDevice(t, b, away, token("ann"), room)
 	bob := openDevice(t, b, &way{edges: []*node.Node{nodes[2]}}, token("bob"), room)
-	devices := []*testkit.Tab{laptop, phone, bob}
+	devices := []*chrome.Tab{laptop, phone, bob}
 	for _, d := range devices {
 		d.Eventually("in the room", `window.room?.position !== undefined`)
 	}
-	write := func(d *testkit.Tab, from, to int) {
+	write := func(d *chrome.Tab, from, to int) {
 		d.Do(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`write(%d, %d)`, from, to)))
 	}
 

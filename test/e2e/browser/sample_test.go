@@ -13,6 +13,7 @@ import (
 	"muster/clients/wire"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 const hikeRoom = "demo-group:weekend-hike"
@@ -20,7 +21,7 @@ const hikeRoom = "demo-group:weekend-hike"
 // visit asks for the samples as the chat page does, and returns the room that it would open.
 func visit(t *testing.T, n *node.Node, user string) string {
 	response, err := http.Post("http://"+n.Addr().String()+"/demo/seed", "application/json",
-		strings.NewReader(`{"user":`+testkit.Literal(user)+`}`))
+		strings.NewReader(`{"user":`+chrome.Literal(user)+`}`))
 	if err != nil {
 		t.Error(err)
 		return ""

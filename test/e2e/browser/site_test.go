@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // TestSite searches the manual's site under a base path, on a phone. tools/site/test checks its links and its ranking.
@@ -25,14 +26,14 @@ func TestSite(t *testing.T) {
 		files.ServeHTTP(w, r)
 	}))
 	t.Cleanup(server.Close)
-	browser := testkit.StartLightBrowser(t)
+	browser := chrome.StartLight(t)
 	tab := browser.At(strings.TrimPrefix(server.URL, "http://")).Open(t, "/any/base/docs/reference/api/rooms.html")
-	tab.Do(testkit.AsPhone)
+	tab.Do(chrome.AsPhone)
 	tab.Eventually("the page fits the screen", `document.documentElement.scrollWidth <= 360`)
 
 	tab.Click("#site-theme")
 	tab.Press("/")
-	tab.Eventually("the search has the focus", testkit.Focused("#site-search input"))
+	tab.Eventually("the search has the focus", chrome.Focused("#site-search input"))
 	tab.Press("rate limts")
 	tab.Eventually("the section is found",
 		`document.querySelector("#site-results a")?.href.endsWith("/any/base/docs/reference/limits.html#rate-limits")`)
@@ -40,5 +41,5 @@ func TestSite(t *testing.T) {
 	tab.Eventually("the result opens", `document.querySelector("h2:target")?.textContent === "Rate limits"`)
 	tab.Require("the theme is kept", `getComputedStyle(document.documentElement).colorScheme === "dark"`)
 	tab.Click("#site-menu")
-	tab.Eventually("the menu shows the page", testkit.Visible("#site-pages [aria-current]"))
+	tab.Eventually("the menu shows the page", chrome.Visible("#site-pages [aria-current]"))
 }

@@ -14,6 +14,7 @@ import (
 	"muster/edge/demo"
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
@@ -21,7 +22,7 @@ import (
 // server: it subscribes over a stream, and when the page is gone the worker says that a message was delivered.
 func TestWithoutWebSocketsInABrowser(t *testing.T) {
 	t.Parallel()
-	service := testkit.StartPushService(t)
+	service := chrome.StartPushService(t)
 	process, ws, api := testkit.Serve(t, service.Flags()...)
 	to, _ := url.Parse("http://" + strings.TrimSuffix(strings.TrimPrefix(ws, "ws://"), "/v1/ws"))
 	passOn := httputil.NewSingleHostReverseProxy(to)
@@ -55,7 +56,7 @@ func TestWithoutWebSocketsInABrowser(t *testing.T) {
 	})
 	site := httptest.NewServer(mux)
 	t.Cleanup(site.Close)
-	b := testkit.StartBrowser(t).At(site.Listener.Addr().String())
+	b := chrome.Start(t).At(site.Listener.Addr().String())
 	b.Server = process
 
 	tab := b.OpenWithNotifications(t, "/chat", service.Script())

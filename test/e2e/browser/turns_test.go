@@ -9,6 +9,7 @@ import (
 
 	"muster/node"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // TestTurnsInBrowsers plays chess and the card game to their ends. The server restarts in the middle of both.
@@ -22,7 +23,7 @@ func TestTurnsInBrowsers(t *testing.T) {
 		},
 	}
 	server := testkit.StartNode(t, cfg)
-	b := testkit.StartLightBrowser(t).At(cfg.Listen)
+	b := chrome.StartLight(t).At(cfg.Listen)
 	finishChess, finishCards := beginChess(t, b), beginCards(t, b)
 	server.Kill()
 	finishChess(func() { testkit.StartNode(t, cfg) })
@@ -30,39 +31,39 @@ func TestTurnsInBrowsers(t *testing.T) {
 }
 
 // seatTwo starts a game between a player on a laptop and one on a phone.
-func seatTwo(t *testing.T, b *testkit.Browser, page string) (laptop, phone *testkit.Tab) {
+func seatTwo(t *testing.T, b *chrome.Browser, page string) (laptop, phone *chrome.Tab) {
 	laptop, phone = openChat(t, b, "/"+page+"?as=ann"), openChat(t, b, "/"+page+"?as=bob")
-	phone.Do(testkit.AsPhone)
+	phone.Do(chrome.AsPhone)
 	pressAndExpectFocus(laptop, "#quick", "#lobby h2")
 	saveScreenshot(laptop, page+"-lobby")
 	laptop.Eventually("a code", saying("#own-code", `\w`))
 	phone.TypeInto("#code", laptop.Eval(`document.querySelector("#own-code").textContent`)+"\r")
-	for _, tb := range []*testkit.Tab{laptop, phone} {
+	for _, tb := range []*chrome.Tab{laptop, phone} {
 		tb.Eventually("both are seated", seat("ann", "taken")+" && "+seat("bob", "taken"))
 	}
 	laptop.Activate("#ready")
 	phone.Activate("#ready")
-	for _, tb := range []*testkit.Tab{laptop, phone} {
-		tb.Eventually("the game has started", testkit.Visible("#table"))
+	for _, tb := range []*chrome.Tab{laptop, phone} {
+		tb.Eventually("the game has started", chrome.Visible("#table"))
 	}
 	return laptop, phone
 }
 
-var myTurn = testkit.Visible("#status") + " && " + saying("#status", `Your turn\.`)
+var myTurn = chrome.Visible("#status") + " && " + saying("#status", `Your turn\.`)
 
 func square(name string) string { return fmt.Sprintf(`[data-square="%s"]`, name) }
 
 // movePiece waits for the player's turn, and clicks two squares.
-func movePiece(tb *testkit.Tab, from, to string) {
+func movePiece(tb *chrome.Tab, from, to string) {
 	tb.T.Helper()
 	tb.Eventually("the turn for "+from+to, myTurn)
 	tb.Activate(square(from))
 	tb.Activate(square(to) + "[data-target]")
-	tb.Eventually("the piece has moved", testkit.Not(testkit.Visible("%s .piece", square(from))))
+	tb.Eventually("the piece has moved", chrome.Not(chrome.Visible("%s .piece", square(from))))
 }
 
 // beginChess plays the opening. Its result continues the game while the server is down, until restart is called.
-func beginChess(t *testing.T, b *testkit.Browser) (finish func(restart func())) {
+func beginChess(t *testing.T, b *chrome.Browser) (finish func(restart func())) {
 	laptop, phone := seatTwo(t, b, "chess")
 	white, black := laptop, phone
 	if laptop.Eval(`String(`+saying("#near", "Black")+`)`) == "true" {
@@ -71,14 +72,14 @@ func beginChess(t *testing.T, b *testkit.Browser) (finish func(restart func())) 
 	white.Eventually("white begins", myTurn)
 	focus(white, square("e4"))
 	white.Press(kb.ArrowDown + kb.ArrowDown + "\r")
-	white.Eventually("the pawn can move", testkit.Visible("%s[data-target]", square("e4")))
+	white.Eventually("the pawn can move", chrome.Visible("%s[data-target]", square("e4")))
 	white.Press(kb.ArrowUp + kb.ArrowUp + "\r")
 	black.Activate("#offer")
 	movePiece(black, "e7", "e5")
-	white.Eventually("a draw is offered", testkit.Visible("#accept"))
+	white.Eventually("a draw is offered", chrome.Visible("#accept"))
 	movePiece(white, "f1", "c4")
-	black.Eventually("only black's clock runs", myTurn+" && "+testkit.Visible("#near [data-running]")+" && "+
-		testkit.Not(testkit.Visible("#far [data-running]")))
+	black.Eventually("only black's clock runs", myTurn+" && "+chrome.Visible("#near [data-running]")+" && "+
+		chrome.Not(chrome.Visible("#far [data-running]")))
 	black.Activate(square("b8"))
 	black.Eventually("the knight's moves", `document.querySelectorAll("[data-target]").length === 2`)
 	saveScreenshot(laptop, "chess-laptop")
@@ -88,7 +89,7 @@ func beginChess(t *testing.T, b *testkit.Browser) (finish func(restart func())) 
 
 	return func(restart func()) {
 		black.Activate(square("c6")) // it waits in the client's queue
-		black.Eventually("the move is shown at once", testkit.Visible("%s .piece", square("c6")))
+		black.Eventually("the move is shown at once", chrome.Visible("%s .piece", square("c6")))
 		restart()
 		white.Eventually("the move arrives", myTurn)
 		white.Activate("#back")
@@ -99,9 +100,9 @@ func beginChess(t *testing.T, b *testkit.Browser) (finish func(restart func())) 
 		black.Do(chromedp.Reload())
 		movePiece(black, "g8", "f6")
 		movePiece(white, "h5", "f7")
-		for _, tb := range []*testkit.Tab{white, black} {
+		for _, tb := range []*chrome.Tab{white, black} {
 			tb.Eventually("the result", saying("#status", `^Checkmate\. (Ann|Bob) wins\.$`)+" && "+
-				testkit.HasText("#log", "1. e4 e52. Bc4 Nc63. Qh5 Nf64. Qxf7# "))
+				chrome.HasText("#log", "1. e4 e52. Bc4 Nc63. Qh5 Nf64. Qxf7# "))
 		}
 		white.Require("white has won", `document.querySelector("#status").textContent.includes(
 			document.querySelector("#near .name").textContent)`)
@@ -110,14 +111,14 @@ func beginChess(t *testing.T, b *testkit.Browser) (finish func(restart func())) 
 		black.Activate("#ready")
 		phone.Activate("#resign")
 		laptop.Eventually("the rematch is resigned",
-			testkit.HasText("#status", "Bob resigned. Ann wins.")+" && "+testkit.HasText("#log", ""))
+			chrome.HasText("#status", "Bob resigned. Ann wins.")+" && "+chrome.HasText("#log", ""))
 	}
 }
 
 const handCards = `[...document.querySelectorAll("#hand [data-card]")].map((e) => e.dataset.card).join()`
 
 // playCard waits for a round, plays the first card of the hand and returns it.
-func playCard(tb *testkit.Tab, round int) (card string) {
+func playCard(tb *chrome.Tab, round int) (card string) {
 	tb.T.Helper()
 	tb.Eventually("a full hand", saying("#round", fmt.Sprint("^Round ", round))+" && "+myTurn+
 		` && document.querySelectorAll("#hand button").length === 3`)
@@ -127,14 +128,14 @@ func playCard(tb *testkit.Tab, round int) (card string) {
 }
 
 // beginCards plays one round, and Ann's sealed move of the second.
-func beginCards(t *testing.T, b *testkit.Browser) (finish func()) {
+func beginCards(t *testing.T, b *chrome.Browser) (finish func()) {
 	ann, bob := seatTwo(t, b, "cards")
 	playCard(ann, 1)
 	playCard(bob, 1)
 	sealed := playCard(ann, 2)
-	shows := func(where string) string { return testkit.Visible(`%s [data-card="%s"]`, where, sealed) }
-	bob.Eventually("a card lies face down", myTurn+" && "+testkit.Visible(`[data-user="ann"] .back`)+" && "+
-		testkit.Not(shows("body")))
+	shows := func(where string) string { return chrome.Visible(`%s [data-card="%s"]`, where, sealed) }
+	bob.Eventually("a card lies face down", myTurn+" && "+chrome.Visible(`[data-user="ann"] .back`)+" && "+
+		chrome.Not(shows("body")))
 	ann.Eventually("she sees her own", shows("#plays"))
 	hand := ann.Eval(handCards)
 	saveScreenshot(ann, "cards-laptop")
@@ -148,14 +149,14 @@ func beginCards(t *testing.T, b *testkit.Browser) (finish func()) {
 			shows("#plays")+fmt.Sprintf(" && %s === %q", handCards, hand))
 		playCard(bob, 2)
 		bob.Eventually("the card is revealed", shows("#log"))
-		for round, tb := range []*testkit.Tab{other, ann, other} {
+		for round, tb := range []*chrome.Tab{other, ann, other} {
 			playCard(tb, round+3)
 			playCard(bob, round+3)
 		}
 		ann.Eventually("the result", saying("#status", `wins?\.$`))
 		result := ann.Eval(`document.querySelector("#status").textContent`)
-		for _, tb := range []*testkit.Tab{bob, other} {
-			tb.Eventually("the same result", testkit.HasText("#status", result)+
+		for _, tb := range []*chrome.Tab{bob, other} {
+			tb.Eventually("the same result", chrome.HasText("#status", result)+
 				` && document.querySelectorAll("#log [data-card]").length === 10`)
 		}
 		saveScreenshot(ann, "cards-end")

@@ -12,16 +12,17 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // The page of docs/guides/push-notifications.md in a real browser, with the real service worker. The browser reaches no
 // push service: its subscription is one of package pushtest, and what that has decrypted is handed to it as a push.
 func TestWebPushInABrowser(t *testing.T) {
 	t.Parallel()
-	service := testkit.StartPushService(t)
+	service := chrome.StartPushService(t)
 	process, ws, api := testkit.Serve(t, service.Flags()...)
 	origin := pushSite(t, "http://"+strings.TrimSuffix(strings.TrimPrefix(ws, "ws://"), "/v1/ws"))
-	b := testkit.StartBrowser(t).At(strings.TrimPrefix(origin, "http://"))
+	b := chrome.Start(t).At(strings.TrimPrefix(origin, "http://"))
 	b.Server = process
 
 	tab := b.OpenWithNotifications(t, "/chat", service.Script())
@@ -37,7 +38,7 @@ func TestWebPushInABrowser(t *testing.T) {
 
 	tab.Do(chromedp.Navigate(origin + "/chat"))
 	tab.Eventually("still subscribed", `window.muster?.push.state === "on"`)
-	tab.Eventually("the page has closed the notification", testkit.Notifications(`[]`))
+	tab.Eventually("the page has closed the notification", chrome.Notifications(`[]`))
 	tab.Do(chromedp.Evaluate[chromedp.Void](`muster.bye()`))
 	tab.Eventually("signing out unsubscribes", `muster.push.state === "off" && !localStorage.pushtest`)
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 func TestDartWebExample(t *testing.T) {
@@ -20,9 +21,9 @@ func TestDartWebExample(t *testing.T) {
 	t.Cleanup(site.Close)
 
 	server, ws, api := testkit.Serve(t, "--origin", site.URL)
-	browser := testkit.StartBrowser(t).At(strings.TrimPrefix(site.URL, "http://"))
+	browser := chrome.Start(t).At(strings.TrimPrefix(site.URL, "http://"))
 	browser.Server = server
-	open := func(user, other string) *testkit.Tab {
+	open := func(user, other string) *chrome.Tab {
 		query := url.Values{"server": {ws}, "token": {testkit.Token(t, user)}, "with": {other}}
 		return browser.Open(t, "/?"+query.Encode())
 	}
@@ -44,19 +45,19 @@ func TestDartWebExample(t *testing.T) {
 
 	testkit.CallMethod(t, http.MethodPost, api+"/v1/users/bob/status", `{"state":"dnd"}`)
 	ann.Eventually("Bob's new status", `document.body.innerText.includes("bob is dnd")`)
-	for _, tab := range []*testkit.Tab{ann, bob} {
+	for _, tab := range []*chrome.Tab{ann, bob} {
 		tab.Require("no error", `document.querySelector("#error").textContent === ""`)
 	}
 	checkCacheAcrossTabs(t, ann, ws, site.URL)
 }
 
 // checkCacheAcrossTabs opens more tabs of Ann's, with and without a server, and signs her out in one.
-func checkCacheAcrossTabs(t *testing.T, ann *testkit.Tab, ws, site string) {
+func checkCacheAcrossTabs(t *testing.T, ann *chrome.Tab, ws, site string) {
 	const records = `new Promise(resolve => indexedDB.open("muster.dart").onsuccess = ({target}) =>
 		target.result.transaction("cache").objectStore("cache").getAll().onsuccess = e => resolve(e.target.result))`
 	ann.Run(`setInterval(async () => window.records = await ` + records + `, 50)`)
 	ann.Eventually("the stored messages", `window.records?.some(r => r.includes('"body":"the plan"'))`)
-	open := func(server string) *testkit.Tab {
+	open := func(server string) *chrome.Tab {
 		query := url.Values{"server": {server}, "token": {testkit.Token(t, "ann")}, "with": {"bob"}}
 		tab := ann.OpenSibling("/?" + query.Encode())
 		tab.Eventually("both messages", `document.querySelectorAll("li").length === 2`)
@@ -64,7 +65,7 @@ func checkCacheAcrossTabs(t *testing.T, ann *testkit.Tab, ws, site string) {
 	}
 	offline, online := open("ws"+strings.TrimPrefix(site, "http")+"/nothing"), open(ws)
 	online.Activate("#sign-out")
-	for _, tab := range []*testkit.Tab{online, offline, ann} {
+	for _, tab := range []*chrome.Tab{online, offline, ann} {
 		tab.Eventually("no messages", `document.querySelector("li") === null`)
 	}
 	ann.Eventually("an empty database", `window.records.length === 0`)

@@ -14,6 +14,7 @@ import (
 	muster "muster/clients/go"
 	"muster/clients/go/backend"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // setupGuide starts the server that several guides use, and has the component Realtime, which provides the client.
@@ -98,14 +99,14 @@ func readFile(t *testing.T, folder, name string) string {
 // app is the web app into which a reader has pasted the examples of a guide.
 type app struct {
 	*desk
-	site    *testkit.Browser
+	site    *chrome.Browser
 	api     string          // the URL of the HTTP API, up to /v1
 	unshown map[string]bool // the guide's components that the test has yet to show
 }
 
 // startApp runs the commands of a guide, and serves its html blocks and the components. A guide that starts no server
 // uses that of the desk `shared`. The test fails unless it shows every component of the guide.
-func startApp(t *testing.T, b *testkit.Browser, page, components string, shared *desk) *app {
+func startApp(t *testing.T, b *chrome.Browser, page, components string, shared *desk) *app {
 	a := &app{desk: newDesk(t), unshown: map[string]bool{}}
 	var commands []testkit.Block
 	html, script := appPage, ""
@@ -180,12 +181,12 @@ func (a *app) token(user string, claims backend.Claims) string {
 }
 
 // open logs in with a token in a new browser profile.
-func (a *app) open(token string) *testkit.Tab {
+func (a *app) open(token string) *chrome.Tab {
 	return a.site.Open(a.t, "/?token="+strings.TrimSpace(token))
 }
 
 // show adds a component to a tab, in an element whose ID is the component's name. props is a JavaScript expression.
-func (a *app) show(tab *testkit.Tab, name, props string) {
+func (a *app) show(tab *chrome.Tab, name, props string) {
 	tab.Eventually("the app", `!!window.show`)
 	tab.Run(fmt.Sprintf("show(%q, %s)", name, props))
 	delete(a.unshown, name)

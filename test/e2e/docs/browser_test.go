@@ -12,33 +12,34 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // The backend and the page of docs/getting-started/presence.md, made as a reader makes them.
-func testStartGuide(t *testing.T, b *testkit.Browser) {
+func testStartGuide(t *testing.T, b *chrome.Browser) {
 	site := b.At(runBlocks(t, testkit.CodeBlocks(t, "docs/getting-started/presence.md")).free("127.0.0.1:3000"))
 	ann, bob := site.Open(t, "/?as=ann"), site.Open(t, "/?as=bob")
-	for _, tab := range []*testkit.Tab{ann, bob} {
-		tab.Eventually("both are here", testkit.HasText("#here", "ann, bob"))
-		tab.Eventually("the team", testkit.HasText("#team", "ann: online\nbob: online\ncarol: offline"))
+	for _, tab := range []*chrome.Tab{ann, bob} {
+		tab.Eventually("both are here", chrome.HasText("#here", "ann, bob"))
+		tab.Eventually("the team", chrome.HasText("#team", "ann: online\nbob: online\ncarol: offline"))
 	}
 	bob.Activate("#busy")
-	ann.Eventually("bob is busy", testkit.HasText("#team", "ann: online\nbob: dnd, in a call\ncarol: offline"))
+	ann.Eventually("bob is busy", chrome.HasText("#team", "ann: online\nbob: dnd, in a call\ncarol: offline"))
 	ann.TypeInto("#draft", "h")
-	bob.Eventually("ann types", testkit.HasText("#typists", "ann is typing"))
+	bob.Eventually("ann types", chrome.HasText("#typists", "ann is typing"))
 	bob.Run("muster.bye()")
-	ann.Eventually("bob has left", testkit.HasText("#here", "ann")+` && team.textContent.includes("bob: offline")`)
+	ann.Eventually("bob has left", chrome.HasText("#here", "ann")+` && team.textContent.includes("bob: offline")`)
 	ann.Run(`muster.enter("/docs/42")`)
 	ann.Eventually("the error for an invalid room name", `/room/.test(here.textContent)`)
 }
 
 // The backend and the page of docs/getting-started/chat.md.
-func testChatGuide(t *testing.T, b *testkit.Browser) {
+func testChatGuide(t *testing.T, b *chrome.Browser) {
 	blocks := testkit.CodeBlocks(t, "docs/getting-started/chat.md")
 	blocks = slices.DeleteFunc(blocks, func(b testkit.Block) bool { return b.NotRun })
 	production := slices.IndexFunc(blocks,
 		func(b testkit.Block) bool { return strings.HasPrefix(b.Text, "muster init") })
-	service := testkit.StartPushService(t)
+	service := chrome.StartPushService(t)
 	flags := strings.Replace(strings.Join(service.Flags(), " "), ":", `':'`, 1) // keeps its port from being replaced
 	blocks[0].Text = strings.TrimSpace(blocks[0].Text) + " " + flags + "\n"
 	desk := runBlocks(t, blocks[:production])
@@ -62,7 +63,7 @@ func testChatGuide(t *testing.T, b *testkit.Browser) {
 	bob.Eventually("the message", shows("article", "Ann Lee<b>hi</b>"))
 
 	bob.Click("#notify")
-	bob.Eventually("subscribed", testkit.Not(testkit.Visible("#notify")))
+	bob.Eventually("subscribed", chrome.Not(chrome.Visible("#notify")))
 	tap := bob.AwaitPush(service, "Ann Lee · team:new: later", func() { // the first room's next push would take 30 s
 		testkit.CallMethod(t, http.MethodPost, rooms, `{"room":"team:new","members":["ann","bob"]}`)
 		testkit.CallMethod(t, http.MethodPost, rooms+"/team:new/messages?user=ann",
@@ -73,7 +74,7 @@ func testChatGuide(t *testing.T, b *testkit.Browser) {
 }
 
 // The backend, the page and the game server of docs/getting-started/game.md.
-func testGameGuide(t *testing.T, b *testkit.Browser) {
+func testGameGuide(t *testing.T, b *chrome.Browser) {
 	blocks := testkit.CodeBlocks(t, "docs/getting-started/game.md")
 	// No clock is to end the game on a slow machine.
 	patient := strings.NewReplacer("25_000", "600_000",
@@ -92,40 +93,40 @@ func testGameGuide(t *testing.T, b *testkit.Browser) {
 	ann.Activate("#quit")
 	ann.Activate("#quick")
 	bob.Activate("#list button")
-	bob.Eventually("two teams", testkit.HasText("#seats", "ann: left, takenbob: right, taken"))
+	bob.Eventually("two teams", chrome.HasText("#seats", "ann: left, takenbob: right, taken"))
 	bob.Activate("#swap")
-	ann.Eventually("bob has moved", testkit.HasText("#seats li:last-child", "bob: left, taken"))
+	ann.Eventually("bob has moved", chrome.HasText("#seats li:last-child", "bob: left, taken"))
 	ann.Activate("#swap")
-	bob.Eventually("ann has moved", testkit.HasText("#seats li:first-child", "ann: right, taken"))
+	bob.Eventually("ann has moved", chrome.HasText("#seats li:first-child", "ann: right, taken"))
 	ann.Activate("#ready")
 	bob.Activate("#ready")
-	bob.Eventually("the game", testkit.Visible("#pull"))
+	bob.Eventually("the game", chrome.Visible("#pull"))
 	bob.Do(chromedp.Reload())
-	bob.Eventually("back in it, with a token", testkit.Visible("#pull")+" && !!pull.onclick")
+	bob.Eventually("back in it, with a token", chrome.Visible("#pull")+" && !!pull.onclick")
 	bob.Activate("#pull")
 	ann.Eventually("the rope has moved", `rope.value === 9`)
 	bob.Run(`for (let n = 0; n < 9; n++) pull.click()`)
-	ann.Eventually("the game is over", testkit.HasText("#news", "Left wins")+` && phase.textContent.endsWith("open")`)
+	ann.Eventually("the game is over", chrome.HasText("#news", "Left wins")+` && phase.textContent.endsWith("open")`)
 }
 
 // The page of docs/guides/turn-based-games.md, with the backend of the presence tutorial.
-func testTurnsGuide(t *testing.T, b *testkit.Browser) {
+func testTurnsGuide(t *testing.T, b *chrome.Browser) {
 	blocks := testkit.CodeBlocks(t, "docs/guides/turn-based-games.md")
 	blocks[0].Text = strings.Replace(blocks[0].Text, "turn_ms=60000", "turn_ms=3000000", 1) // for a slow machine
 	server := slices.DeleteFunc(testkit.CodeBlocks(t, "docs/getting-started/presence.md"),
 		func(b testkit.Block) bool { return b.File != "server.mjs" })
 	site := b.At(runBlocks(t, append(server, blocks...)).free("127.0.0.1:3000"))
 	ann := site.Open(t, "/?as=ann")
-	ann.Eventually("she waits", testkit.HasText("#news", "Waiting for an opponent"))
+	ann.Eventually("she waits", chrome.HasText("#news", "Waiting for an opponent"))
 	bob := site.Open(t, "/?as=bob")
 	for turn, cell := range []string{"1", "4", "2", "5", "3"} {
-		tab := []*testkit.Tab{ann, bob}[turn%2]
+		tab := []*chrome.Tab{ann, bob}[turn%2]
 		if turn == 3 {
 			tab.Do(chromedp.Reload())
 		}
 		tab.Activate("#grid :nth-child(" + cell + "):enabled")
 	}
-	for _, tab := range []*testkit.Tab{ann, bob} {
-		tab.Eventually("the end", testkit.HasText("#news", "ann wins")+" && "+testkit.HasText("#grid", "XXXOO"))
+	for _, tab := range []*chrome.Tab{ann, bob} {
+		tab.Eventually("the end", chrome.HasText("#news", "ann wins")+" && "+chrome.HasText("#grid", "XXXOO"))
 	}
 }

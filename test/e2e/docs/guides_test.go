@@ -11,15 +11,16 @@ import (
 	"testing"
 
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 )
 
 // guides are the pages that a newcomer follows, in that order. TestPages runs their commands and compares what they
 // print, and a story uses the result in a browser.
 var guides = []struct {
 	page   string
-	story  func(*testing.T, *testkit.Browser) // for a page that builds a whole site
-	pasted func(*app)                         // for a page whose html and tsx blocks go into the reader's app
-	unrun  int                                // blocks that need a phone or a provider's keys
+	story  func(*testing.T, *chrome.Browser) // for a page that builds a whole site
+	pasted func(*app)                        // for a page whose html and tsx blocks go into the reader's app
+	unrun  int                               // blocks that need a phone or a provider's keys
 }{
 	{page: "getting-started/presence.md", story: testStartGuide},
 	{page: chatGuide, story: testChatGuide},
@@ -51,7 +52,7 @@ func runByStory(page string) bool {
 
 func TestGuidesInBrowsers(t *testing.T) {
 	t.Parallel()
-	b, components := testkit.StartLightBrowser(t), bundleComponents(t)
+	b, components := chrome.StartLight(t), bundleComponents(t)
 	shared := runBlocks(t, testkit.CodeBlocks(t, "docs/"+setupGuide)[:1])
 	for _, guide := range guides {
 		if guide.story == nil && guide.pasted == nil {
@@ -61,7 +62,7 @@ func TestGuidesInBrowsers(t *testing.T) {
 			t.Parallel()
 			switch {
 			case guide.page == chatGuide:
-				guide.story(t, testkit.StartBrowser(t))
+				guide.story(t, chrome.Start(t))
 			case guide.story != nil:
 				guide.story(t, b)
 			default:

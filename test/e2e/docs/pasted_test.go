@@ -14,6 +14,7 @@ import (
 	muster "muster/clients/go"
 	"muster/clients/go/backend"
 	"muster/test/testkit"
+	"muster/test/testkit/chrome"
 	"muster/test/testkit/wait"
 )
 
@@ -25,7 +26,7 @@ func contains(selector, text string) string {
 }
 
 // press clicks the button with a label.
-func press(tab *testkit.Tab, label string) {
+func press(tab *chrome.Tab, label string) {
 	tab.T.Helper()
 	button := fmt.Sprintf(`[...document.querySelectorAll("button")].find((b) => b.textContent === %q)`, label)
 	tab.Eventually("the button", fmt.Sprintf(`!!%s && !%[1]s.click()`, button))
@@ -60,17 +61,17 @@ func testPresence(a *app) {
 	pia := a.open(a.token("pia", backend.Claims{}))
 	a.show(pia, "Status", `{user: "tom"}`)
 	a.show(pia, "Inbox", `{}`)
-	pia.Eventually("tom has never connected", testkit.HasText("#Status", "tom is offline"))
+	pia.Eventually("tom has never connected", chrome.HasText("#Status", "tom is offline"))
 
 	tom := a.connect("tom", backend.Claims{})
 	a.check(tom.SetStatus(ctx, muster.Status{State: "dnd", Text: "cooking"}))
-	pia.Eventually("his status", testkit.HasText("#Status", "tom is dnd, cooking"))
+	pia.Eventually("his status", chrome.HasText("#Status", "tom is dnd, cooking"))
 	a.show(pia, "MeetingButton", `{}`)
 	press(pia, "Do not disturb")
 	a.awaitView(tom, "pia", "dnd in a meeting")
 
 	a.call(http.MethodPost, "/rooms/team:lunch/messages?user=tom", `{"body":{"text":"Soon"},"mentions":["pia"]}`)
-	pia.Eventually("the badge", testkit.HasText("#Inbox", "team:lunch: 1 unread @")+` && document.title === "(1) Chat"`)
+	pia.Eventually("the badge", chrome.HasText("#Inbox", "team:lunch: 1 unread @")+` && document.title === "(1) Chat"`)
 	a.show(pia, "Messages", props)
 	a.show(pia, "Draft", props)
 	pia.Eventually("she reads while she is active", `dispatchEvent(new Event("keydown")) && document.title === "Chat"`)
@@ -99,26 +100,26 @@ func testChatFeatures(a *app) {
 	a.call(http.MethodPost, "/rooms/team:cats/messages?user=ann", `{"body":{"text":"Buy followers"}}`)
 	bob := a.open(a.token("bob", backend.Claims{}))
 	a.show(bob, "Author", `{user: "ann"}`)
-	bob.Eventually("her name and avatar", contains("#Author", "Ann Lee")+" && "+testkit.Visible(`img[src$="ann.png"]`))
+	bob.Eventually("her name and avatar", contains("#Author", "Ann Lee")+" && "+chrome.Visible(`img[src$="ann.png"]`))
 
 	a.show(bob, "Files", `{room: "team:cats"}`)
-	bob.Eventually("the input", testkit.Visible("#Files input"))
+	bob.Eventually("the input", chrome.Visible("#Files input"))
 	bob.Run(`const chosen = new DataTransfer(), input = document.querySelector("#Files input");
 		chosen.items.add(new File(["soup"], "menu.txt"));
 		input.files = chosen.files;
 		input.dispatchEvent(new Event("change", { bubbles: true }))`)
-	bob.Eventually("the link", testkit.HasText("#Files a", "menu.txt"))
+	bob.Eventually("the link", chrome.HasText("#Files a", "menu.txt"))
 	if _, text := testkit.Request(a.t, "", bob.Eval(`document.querySelector("#Files a").href`), ""); text != "soup" {
 		a.t.Errorf("the file has %q", text)
 	}
 
 	a.show(bob, "Results", `{query: "follow"}`)
-	bob.Eventually("the result", testkit.HasText("#Results", "ann: Buy followers"))
+	bob.Eventually("the result", chrome.HasText("#Results", "ann: Buy followers"))
 	a.show(bob, "Messages", `{room: "team:cats"}`)
 	bob.Eventually("her message", contains("#Messages", "Buy followers"))
 	a.show(bob, "ReportButton", `{message: {room: "team:cats", offset: 2, from: "ann"}}`)
 	press(bob, "Report and block")
-	bob.Eventually("the block hides it", testkit.Not(contains("#Messages", "Buy followers")))
+	bob.Eventually("the block hides it", chrome.Not(contains("#Messages", "Buy followers")))
 	a.awaitResponse("/reports", "Buy followers")
 }
 
@@ -131,20 +132,20 @@ func testPrivacy(a *app) {
 	} {
 		a.show(ida, name, props)
 	}
-	ida.Eventually("connected", testkit.HasText("#Status", "fay is online"))
+	ida.Eventually("connected", chrome.HasText("#Status", "fay is online"))
 	press(ida, "Do not disturb")
 	a.awaitView(stranger, "ida", "dnd in a meeting")
 	press(ida, "Add friend")
 	_, err := friend.Contact(ctx, "ida", "subscribe")
 	a.check(err)
 	press(ida, "Show my status only to friends")
-	ida.Eventually("the rule", testkit.Visible("[aria-pressed=true]:first-child"))
+	ida.Eventually("the rule", chrome.Visible("[aria-pressed=true]:first-child"))
 	a.awaitView(stranger, "ida", "dnd")
 	a.awaitView(friend, "ida", "dnd in a meeting")
 	press(ida, "Block")
 	a.awaitView(friend, "ida", "offline")
 	press(ida, "Appear offline")
-	ida.Eventually("invisible", testkit.Visible("[aria-pressed=true]:last-child"))
+	ida.Eventually("invisible", chrome.Visible("[aria-pressed=true]:last-child"))
 	a.awaitView(stranger, "ida", "offline")
 }
 
@@ -170,13 +171,13 @@ func testRanked(a *app) {
 	defer cancel()
 	rated := func(rating int) backend.Claims { return backend.Claims{Attributes: map[string]any{"rating": rating}} }
 	ann, bob := a.open(readFile(a.t, a.folder, "ann.jwt")), a.open(a.token("bob", rated(1600)))
-	tabs := []*testkit.Tab{ann, bob}
+	tabs := []*chrome.Tab{ann, bob}
 	for _, tab := range tabs {
 		a.show(tab, "Ranked", `{play: (address, token) => (window.launches ??= []).push(token && address)}`)
 	}
 	press(ann, "New party")
 	ann.Eventually("a code", `/^Party \w+:/.test(Ranked.textContent)`)
-	bob.Run(`prompt = () => ` + testkit.Literal(ann.Eval(`/^Party (\w+)/.exec(Ranked.textContent)[1]`)))
+	bob.Run(`prompt = () => ` + chrome.Literal(ann.Eval(`/^Party (\w+)/.exec(Ranked.textContent)[1]`)))
 	press(bob, "Join party")
 	ann.Eventually("the party", contains("#Ranked", "ann, bob"))
 	press(ann, "Find a match")
@@ -230,7 +231,7 @@ func testSupportDesk(a *app) {
 	cleo, abe := a.open(a.token("cleo", claims)), a.open(a.token("abe", claims))
 	a.show(cleo, "MyCase", `{}`)
 	a.show(abe, "MyCase", `{}`)
-	cleo.Eventually("her agent", testkit.HasText("#MyCase h2", "ada"))
+	cleo.Eventually("her agent", chrome.HasText("#MyCase h2", "ada"))
 	cleo.TypeInto("#MyCase textarea", "My parcel?\r")
 	a.awaitResponse("/rooms/case:1/messages", "My parcel")
 
@@ -239,5 +240,5 @@ func testSupportDesk(a *app) {
 	a.call(http.MethodPost, "/rooms/case:1/join?user=abe", `{"type":"agent"}`)
 	abe.Eventually("the next agent has the case and its messages", contains("#MyCase", "My parcel?"))
 	a.call(http.MethodDelete, "/rooms/case:1", "")
-	cleo.Eventually("closed", testkit.Not(testkit.Visible("#MyCase textarea")))
+	cleo.Eventually("closed", chrome.Not(chrome.Visible("#MyCase textarea")))
 }

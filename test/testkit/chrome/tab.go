@@ -1,4 +1,4 @@
-package testkit
+package chrome
 
 import (
 	"context"
@@ -67,7 +67,7 @@ func (tab *Tab) Attach(id target.ID) *Tab {
 // Do runs chromedp actions.
 func (tab *Tab) Do(actions ...chromedp.Action[chromedp.Void]) {
 	tab.T.Helper()
-	ctx, cancel := context.WithTimeout(tab.Ctx, Timeout)
+	ctx, cancel := context.WithTimeout(tab.Ctx, wait.Timeout)
 	defer cancel()
 	if err := chromedp.Do(ctx, actions...); err != nil {
 		tab.T.Fatalf("%v\n%s", err, tab.Site.serverLog())
@@ -92,7 +92,7 @@ func (tab *Tab) Run(script string) {
 
 // Eval returns the value of a JavaScript expression of type string, or the text of the error.
 func (tab *Tab) Eval(expression string) string {
-	ctx, cancel := context.WithTimeout(tab.Ctx, Timeout)
+	ctx, cancel := context.WithTimeout(tab.Ctx, wait.Timeout)
 	defer cancel()
 	s, err := chromedp.Run(ctx, chromedp.Evaluate[string](expression))
 	if err != nil {
@@ -153,9 +153,9 @@ func (tab *Tab) TabTo(selector string) {
 // Eventually waits until a JavaScript condition holds.
 func (tab *Tab) Eventually(what, condition string) {
 	tab.T.Helper()
-	ctx, cancel := context.WithTimeout(tab.Ctx, Timeout)
+	ctx, cancel := context.WithTimeout(tab.Ctx, wait.Timeout)
 	defer cancel()
-	if !wait.Within(Timeout, func() bool {
+	if !wait.Within(wait.Timeout, func() bool {
 		ok, err := chromedp.Run(ctx, chromedp.Evaluate[bool](condition)) // fails while the page navigates
 		return err == nil && ok
 	}) {

@@ -1,4 +1,4 @@
-package testkit
+package chrome
 
 import (
 	"encoding/json"

@@ -1,4 +1,6 @@
-package testkit
+// Package chrome drives a headless Chromium for browser tests. It is apart from testkit because the DevTools protocol
+// takes long to compile.
+package chrome
 
 import (
 	"context"
@@ -7,12 +9,15 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"muster/test/testkit"
+	"muster/test/testkit/wait"
 )
 
 // Browser is a headless Chromium together with the site whose pages it opens.
 type Browser struct {
-	Address string   // host and port of the site
-	Server  *Process // optional; its log is printed when a tab fails the test
+	Address string           // host and port of the site
+	Server  *testkit.Process // optional; its log is printed when a tab fails the test
 
 	ctx context.Context
 }
@@ -22,16 +27,16 @@ type Browser struct {
 const unusedFeatures = "Translate,BlinkGenPropertyTrees,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI," +
 	"WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess"
 
-// StartBrowser starts Chromium. Use At to choose a site. If Chromium is not installed the test fails, so that browser
+// Start starts Chromium. Use At to choose a site. If Chromium is not installed the test fails, so that browser
 // tests are never skipped unnoticed.
-func StartBrowser(t testing.TB) *Browser {
+func Start(t testing.TB) *Browser {
 	t.Helper()
 	return startBrowser(t, findChromium(t))
 }
 
-// StartLightBrowser is StartBrowser with Chromium's headless shell, if that is installed. The shell has the same web
+// StartLight is Start with Chromium's headless shell, if that is installed. The shell has the same web
 // engine and needs much less CPU for each tab, but has no notifications and no windows that could be minimized.
-func StartLightBrowser(t testing.TB) *Browser {
+func StartLight(t testing.TB) *Browser {
 	t.Helper()
 	program := findChromium(t)
 	// Debian's wrapper in /usr/bin does not exec the program, which would then outlive the test.
@@ -44,7 +49,7 @@ func StartLightBrowser(t testing.TB) *Browser {
 func startBrowser(t testing.TB, program string) *Browser {
 	t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
-		chromedp.ExecPath(program), chromedp.DisableGPU, chromedp.WSURLReadTimeout(Timeout),
+		chromedp.ExecPath(program), chromedp.DisableGPU, chromedp.WSURLReadTimeout(wait.Timeout),
 		chromedp.Flag("disable-features", unusedFeatures),
 		chromedp.Flag("autoplay-policy", "no-user-gesture-required"),
 		chromedp.Flag("enable-bfcache", true), // the shell's default differs from Chromium's
@@ -70,16 +75,12 @@ func startBrowser(t testing.TB, program string) *Browser {
 
 func findChromium(t testing.TB) string {
 	t.Helper()
-	if os.Getenv("MUSTER_NO_BROWSER") == "1" {
-		t.Skip("MUSTER_NO_BROWSER=1: no browser tests")
-	}
 	for _, name := range []string{"/usr/bin/chromium", "chromium", "chromium-browser", "google-chrome"} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path
 		}
 	}
-	t.Fatal("Chromium not found. Install it (Debian: apt-get install chromium), " +
-		"or set MUSTER_NO_BROWSER=1 to skip the browser tests.")
+	t.Fatal("Chromium not found. `make packages` installs it.")
 	return ""
 }
 
@@ -89,7 +90,7 @@ func (b *Browser) At(address string) *Browser { return &Browser{Address: address
 // Serve starts `muster serve --dev` and returns the same Chromium for that server's pages, and the URL of its HTTP API.
 func (b *Browser) Serve(t testing.TB, args ...string) (site *Browser, api string) {
 	t.Helper()
-	server, _, api := Serve(t, args...)
+	server, _, api := testkit.Serve(t, args...)
 	address, _ := server.WaitReady()
 	return &Browser{Address: address, Server: server, ctx: b.ctx}, api
 }

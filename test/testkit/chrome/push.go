@@ -1,4 +1,4 @@
-package testkit
+package chrome
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"muster/node/push/web/pushtest"
+	"muster/test/testkit/wait"
 )
 
 // StartPushService starts a local stand-in for a browser vendor's push service.
@@ -32,10 +33,10 @@ func (b *Browser) OpenWithNotifications(t *testing.T, path, script string) *Tab 
 	t.Helper()
 	tab := b.Open(t, "/muster.js")
 	DevTools(tab, page.AddScriptToEvaluateOnNewDocument, page.AddScriptToEvaluateOnNewDocumentParams{Source: script})
-	chrome := chromedp.FromContext(tab.Ctx)
-	if _, err := cdp.Call(tab.Ctx, chrome.Browser, cdpbrowser.SetPermission, cdpbrowser.SetPermissionParams{
+	session := chromedp.FromContext(tab.Ctx)
+	if _, err := cdp.Call(tab.Ctx, session.Browser, cdpbrowser.SetPermission, cdpbrowser.SetPermissionParams{
 		Permission: &cdpbrowser.PermissionDescriptor{Name: "notifications"}, Setting: "granted",
-		Origin: b.URL(""), BrowserContextID: chrome.BrowserContextID,
+		Origin: b.URL(""), BrowserContextID: session.BrowserContextID,
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +60,7 @@ func (tab *Tab) AwaitPush(service *pushtest.Service, want string, trigger func()
 	DevTools(tab, serviceworker.Enable, cdp.Empty{})
 	tab.Do(chromedp.Navigate(tab.Site.URL("/muster.js")))
 	trigger()
-	ctx, cancel := context.WithTimeout(tab.Ctx, Timeout)
+	ctx, cancel := context.WithTimeout(tab.Ctx, wait.Timeout)
 	defer cancel()
 	m, err := subscription.Next(ctx)
 	if err != nil {
