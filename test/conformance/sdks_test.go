@@ -73,8 +73,9 @@ func selectSDKs(t *testing.T) (sdks []*sdk) {
 // gives its adapters the later operations that its SDKs were able to perform.
 func extractSDKs(t *testing.T, commit string) (dir string) {
 	const script = `set -e
-		git archive -o "$1/sdks.tar" "$2" clients test/conformance/adapters go.mod go.sum
+		git archive -o "$1/sdks.tar" "$2"
 		tar -x -C "$1" -f "$1/sdks.tar"
+		[ -d "$1/test" ] || mv "$1/lab" "$1/test" # up to 0.4, the suite was in lab
 		ln -s "$PWD/clients/js/node_modules" "$1/clients/js/"
 		patch="$PWD/test/conformance/testdata/adapters-$2.patch"
 		[ ! -f "$patch" ] || git -C "$1" apply "$patch"`
