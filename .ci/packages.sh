@@ -1,5 +1,5 @@
 #!/usr/bin/env sh
-# Installs the Debian packages that `make test` needs and this machine lacks. Without root or apt it names them.
+# Installs the Debian packages that `make test-more` needs and this machine lacks. Without root or apt it names them.
 set -eu
 
 missing=
@@ -26,7 +26,8 @@ ruby -rjwt -e 0 2>/dev/null || missing="$missing ruby ruby-jwt"
 
 if [ -n "$missing" ]; then
   if [ "$(id -u)" != 0 ] || ! command -v apt-get >/dev/null 2>&1; then
-    echo "make test needs more programs. With Debian: sudo apt-get update && sudo apt-get install$missing" >&2
+    echo "make test-more needs more programs. With Debian:" \
+      "sudo apt-get update && sudo apt-get install$missing" >&2
     exit 1
   fi
   echo "installing$missing"
@@ -41,12 +42,12 @@ unpack() ( # DIRECTORY PACKAGE...
   shift
   [ ! -d "bin/$dir" ] || exit 0
   command -v apt-get >/dev/null 2>&1 ||
-    { echo "make test runs Debian's $*: start it there, or in a container" >&2; exit 1; }
+    { echo "make test-more runs Debian's $*: start it there, or in a container" >&2; exit 1; }
   rm -rf "bin/$dir.new"
   mkdir -p "bin/$dir.new"
   cd "bin/$dir.new"
   fetch "$@" 2>/dev/null || { apt-get update -qq 2>/dev/null && fetch "$@"; } || {
-    echo "make test unpacks $*, and cannot get that: sudo apt-get update" >&2
+    echo "make test-more unpacks $*, and cannot get that: sudo apt-get update" >&2
     exit 1
   }
   for package in *.deb; do dpkg-deb -x "$package" .; done
@@ -69,7 +70,7 @@ unpack prometheus prometheus
 conda() { # PACKAGE DIRECTORY PROGRAM
   [ ! -x "bin/$2/bin/$3" ] || return 0
   command -v micromamba >/dev/null 2>&1 || {
-    echo "make test needs $1. Install micromamba, which then gets it from conda-forge," \
+    echo "make test-more needs $1. Install micromamba, which then gets it from conda-forge," \
       "or put the program $3 at bin/$2/bin/$3" >&2
     exit 1
   }
