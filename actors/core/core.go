@@ -164,6 +164,8 @@ const (
 	NotMember  Code = 23
 	Elsewhere  Code = 24
 	WrongBuild Code = 25
+
+	IgnoredField Code = 26 // a strict command has a field that would have no effect
 )
 
 // Hash replaces a user's ID in rows that the user's erasure does not visit. The result is stored, so the function must

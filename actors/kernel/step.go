@@ -139,6 +139,7 @@ type Reply struct {
 	Body    *wire.Reply
 	Refused []string // users for whom the command hit the limit in Message; it succeeded for all others
 	Recurs  bool     // with a rejection: every copy of the command would be rejected too, so it need not be recorded
+	Ignored []string // the fields of the command that had no effect, each as "path: reason"
 }
 
 // Reject returns a reply with an error code and a formatted message.

@@ -54,6 +54,7 @@ const (
 	Code_NOT_MEMBER      Code = 23
 	Code_ELSEWHERE       Code = 24
 	Code_WRONG_BUILD     Code = 25
+	Code_IGNORED_FIELD   Code = 26 // a strict command has a field that would have no effect
 )
 
 // Enum value maps for Code.
@@ -85,6 +86,7 @@ var (
 		23: "NOT_MEMBER",
 		24: "ELSEWHERE",
 		25: "WRONG_BUILD",
+		26: "IGNORED_FIELD",
 	}
 	Code_value = map[string]int32{
 		"OK":              0,
@@ -113,6 +115,7 @@ var (
 		"NOT_MEMBER":      23,
 		"ELSEWHERE":       24,
 		"WRONG_BUILD":     25,
+		"IGNORED_FIELD":   26,
 	}
 )
 
@@ -2871,6 +2874,7 @@ type Result struct {
 	Data          string                 `protobuf:"bytes,20,opt,name=data,proto3" json:"data,omitempty"`                   // with a rejection: JSON details for the client
 	Inside        []uint32               `protobuf:"fixed32,21,rep,packed,name=inside,proto3" json:"inside,omitempty"`      // with FULL: the lobby is full for everyone but the users with these UserHash values
 	Work          uint32                 `protobuf:"varint,40,opt,name=work,proto3" json:"work,omitempty"`                  // what the command has cost the shard; see work.go
+	Ignored       []string               `protobuf:"bytes,50,rep,name=ignored,proto3" json:"ignored,omitempty"`             // the fields of Act.command that had no effect, each as "path: reason"
 	Entered       *RoomReply             `protobuf:"bytes,210,opt,name=entered,proto3" json:"entered,omitempty"`            // Act.enter was applied, and every change after the state in reply follows this message
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2988,6 +2992,13 @@ func (x *Result) GetWork() uint32 {
 		return x.Work
 	}
 	return 0
+}
+
+func (x *Result) GetIgnored() []string {
+	if x != nil {
+		return x.Ignored
+	}
+	return nil
 }
 
 func (x *Result) GetEntered() *RoomReply {
@@ -12012,7 +12023,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\t_approved\"<\n" +
 	"\bResender\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\aR\x06device\x12\x18\n" +
-	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xa8\x03\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\xc2\x03\n" +
 	"\x06Result\x12\x12\n" +
 	"\x04call\x18\x01 \x01(\x04R\x04call\x12%\n" +
 	"\x04code\x18\x02 \x01(\x0e2\x11.muster.link.CodeR\x04code\x12\x18\n" +
@@ -12025,7 +12036,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\await_ms\x18\t \x01(\x04R\x06waitMs\x12\x12\n" +
 	"\x04data\x18\x14 \x01(\tR\x04data\x12\x16\n" +
 	"\x06inside\x18\x15 \x03(\aR\x06inside\x12\x12\n" +
-	"\x04work\x18( \x01(\rR\x04work\x121\n" +
+	"\x04work\x18( \x01(\rR\x04work\x12\x18\n" +
+	"\aignored\x182 \x03(\tR\aignored\x121\n" +
 	"\aentered\x18\xd2\x01 \x01(\v2\x16.muster.link.RoomReplyR\aentered\"8\n" +
 	"\n" +
 	"ContactAct\x12\x12\n" +
@@ -12749,7 +12761,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x14\n" +
 	"\x05after\x18\x03 \x01(\tR\x05after\x12\x16\n" +
-	"\x06erased\x18\x04 \x03(\tR\x06erased*\xf7\x02\n" +
+	"\x06erased\x18\x04 \x03(\tR\x06erased*\x8a\x03\n" +
 	"\x04Code\x12\x06\n" +
 	"\x02OK\x10\x00\x12\x0f\n" +
 	"\vBAD_REQUEST\x10\x01\x12\t\n" +
@@ -12783,7 +12795,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\n" +
 	"NOT_MEMBER\x10\x17\x12\r\n" +
 	"\tELSEWHERE\x10\x18\x12\x0f\n" +
-	"\vWRONG_BUILD\x10\x19*\x92\x01\n" +
+	"\vWRONG_BUILD\x10\x19\x12\x11\n" +
+	"\rIGNORED_FIELD\x10\x1a*\x92\x01\n" +
 	"\x05Cause\x12\x15\n" +
 	"\x11CAUSE_UNSPECIFIED\x10\x00\x12\a\n" +
 	"\x03BYE\x10\x01\x12\b\n" +

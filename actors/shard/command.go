@@ -127,6 +127,6 @@ func commandReply(act *link.Act, r *kernel.Reply, work int) *link.Down {
 	}
 	return &link.Down{Body: &link.Down_Result{Result: &link.Result{
 		Call: act.Call, Conn: act.Conn, Code: link.Code(r.Code), Message: r.Message, WaitMs: uint64(r.WaitMs),
-		Refused: r.Refused, Data: r.Data, Reply: r.Body, Work: uint32(work),
+		Refused: r.Refused, Data: r.Data, Reply: r.Body, Work: uint32(work), Ignored: r.Ignored,
 	}}}
 }

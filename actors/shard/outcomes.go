@@ -108,7 +108,7 @@ func isFinal(code link.Code) bool {
 	switch code {
 	case link.Code_BAD_REQUEST, link.Code_LIMIT, link.Code_NOT_FOUND, link.Code_DENIED, link.Code_BLOCKED,
 		link.Code_CONFLICT, link.Code_ENDED, link.Code_FULL, link.Code_LOCKED, link.Code_BANNED, link.Code_NOT_MEMBER,
-		link.Code_ELSEWHERE, link.Code_WRONG_BUILD:
+		link.Code_ELSEWHERE, link.Code_WRONG_BUILD, link.Code_IGNORED_FIELD:
 		return true
 	}
 	return false

@@ -52,6 +52,8 @@ type Options struct {
 	Queue QueueStore
 	// Grace, if not nil, overrides how long the user stays online after losing the connection.
 	Grace *time.Duration
+	// Strict makes a request fail with IGNORED_FIELD if the server would ignore one of its fields.
+	Strict bool
 	// Inactive starts the session in the background. See Client.SetInactive.
 	Inactive bool
 	// Idle returns the time since the user's last input. Default: the time since Client.Activity or Dial.

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"bytes"
 	"errors"
 	"strconv"
 	"sync"
@@ -13,7 +14,7 @@ type Message interface {
 	// AppendJSON appends the message as one JSON object without line breaks.
 	AppendJSON(b []byte) []byte
 	Reset()
-	decodeJSON(d *jx.Decoder) error
+	decodeJSON(d *decoder) error
 }
 
 type pointer[T any] interface {
@@ -46,20 +47,43 @@ func (e *FieldError) Error() string {
 	return e.Path + ": " + e.Reason
 }
 
-var decoders = sync.Pool{New: func() any { return new(jx.Decoder) }}
+// UnknownField is a field of a command that the schema does not have.
+type UnknownField struct {
+	Path  string // of the object that has the field, such as connect.rooms; "" is the line itself
+	Name  string
+	Value string // JSON, and never null
+}
+
+// decoder reads one line.
+type decoder struct {
+	jx.Decoder
+	collects bool // whether to fill unknown
+	unknown  []UnknownField
+}
+
+var decoders = sync.Pool{New: func() any { return new(decoder) }}
 
 // Decode replaces m with the JSON object in line. It returns a *SyntaxError or a *FieldError, after which m holds the
 // fields decoded so far. m does not retain line.
 //
 // Unknown fields and enum values are ignored, and null is the same as absent. A repeated field or a second method is an
 // error. Numbers must be integers within their type's range, or floats that WholeNumber accepts.
-func Decode(line []byte, m Message) error {
+func Decode(line []byte, m Message) error { return decode(line, m, nil) }
+
+// DecodeCommand is like Decode, but also returns the fields that it has ignored.
+func DecodeCommand(line []byte, c *Command) (unknown []UnknownField, err error) {
+	err = decode(line, c, &unknown)
+	return unknown, err
+}
+
+// decode implements Decode. If unknown is not nil, it receives the unknown fields.
+func decode(line []byte, m Message, unknown *[]UnknownField) error {
 	m.Reset()
 	switch surrogate, err := checkJSON(line, MaxDepth); {
 	case err != nil && err.Reason == tooDeep:
 		// If the excess nesting is in application JSON, report it as an error of that field.
 		field := (*FieldError)(nil)
-		if _, worse := checkJSON(line, 4*MaxDepth); worse == nil && errors.As(decodeValid(line, m), &field) {
+		if _, worse := checkJSON(line, 4*MaxDepth); worse == nil && errors.As(decodeValid(line, m, nil), &field) {
 			return field
 		}
 		return err
@@ -70,14 +94,19 @@ func Decode(line []byte, m Message) error {
 		field.ID = commandID(line)
 		return field
 	}
-	return decodeValid(line, m)
+	return decodeValid(line, m, unknown)
 }
 
 // decodeValid decodes a line that is known to be valid JSON.
-func decodeValid(line []byte, m Message) error {
-	d := decoders.Get().(*jx.Decoder)
+func decodeValid(line []byte, m Message, unknown *[]UnknownField) error {
+	d := decoders.Get().(*decoder)
 	d.ResetBytes(line)
+	d.collects = unknown != nil
 	err := m.decodeJSON(d)
+	if d.collects {
+		*unknown = d.unknown
+		d.unknown = nil
+	}
 	d.ResetBytes(nil)
 	decoders.Put(d)
 	if err == nil {
@@ -96,7 +125,8 @@ func decodeValid(line []byte, m Message) error {
 
 // commandID extracts the id from a line that is valid JSON but failed to decode. It returns 0 if there is none.
 func commandID(line []byte) (id uint64) {
-	d := jx.DecodeBytes(line)
+	d := new(decoder)
+	d.ResetBytes(line)
 	f := object(d)
 	for f.next() {
 		if string(f.key()) != "id" {
@@ -114,14 +144,16 @@ func commandID(line []byte) (id uint64) {
 
 // fields iterates over one JSON object for the generated decoders. It stops after the first error.
 type fields struct {
-	d    *jx.Decoder
-	it   jx.ObjIter
-	seen uint64 // bit n is set once field n has been read
-	err  error
+	d      *decoder
+	it     jx.ObjIter
+	seen   uint64 // bit n is set once field n has been read
+	placed int    // d.unknown from this index on is inside the current field
+	err    error
 }
 
-func object(d *jx.Decoder) (f fields) {
+func object(d *decoder) (f fields) {
 	f.d = d
+	f.placed = len(d.unknown)
 	if d.Next() != jx.Object {
 		f.err = &FieldError{Reason: "must be an object"}
 		return f
@@ -147,6 +179,36 @@ func (f *fields) next() bool {
 func (f *fields) key() []byte { return f.it.Key() }
 
 func (f *fields) skip() { f.err = f.d.Skip() }
+
+// unknown skips a field that the message does not have.
+func (f *fields) unknown() {
+	if !f.d.collects {
+		f.skip()
+		return
+	}
+	name := string(f.key())
+	var value jx.Raw
+	value, f.err = f.d.Raw()
+	f.d.unknown = append(f.d.unknown, UnknownField{Name: name, Value: string(bytes.Trim(value, space))})
+	f.placed = len(f.d.unknown)
+}
+
+// placeUnknown prepends a field's name to the paths of the unknown fields in its value.
+func (f *fields) placeUnknown(name string) {
+	for ; f.placed < len(f.d.unknown); f.placed++ {
+		if inner := &f.d.unknown[f.placed]; inner.Path == "" {
+			inner.Path = name
+		} else {
+			inner.Path = name + "." + inner.Path
+		}
+	}
+}
+
+// message reads a field's value into m.
+func (f *fields) message(name string, m Message) {
+	f.end(name, m.decodeJSON(f.d))
+	f.placeUnknown(name)
+}
 
 func (f *fields) fail(name, reason string) {
 	f.err = &FieldError{Path: name, Reason: reason}

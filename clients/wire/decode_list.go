@@ -47,7 +47,7 @@ func isTime(name string) bool {
 }
 
 // readUint reads an integer that fits in T, or a float that WholeNumber accepts.
-func readUint[T uint32 | uint64](d *jx.Decoder, name string) (v T, err error) {
+func readUint[T uint32 | uint64](d *decoder, name string) (v T, err error) {
 	text, err := d.Raw()
 	if err != nil {
 		return 0, err
@@ -115,6 +115,7 @@ func messages[T any, P pointer[T]](f *fields, n int, name string, p *[]P) {
 		*p = add(*p, m)
 		return m.decodeJSON(f.d)
 	})
+	f.placeUnknown(name)
 }
 
 // add appends to a list. Its initial capacity saves small lists from being reallocated.

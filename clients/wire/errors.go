@@ -38,6 +38,7 @@ const (
 	CodeNotMember             Code = 133
 	CodeElsewhere             Code = 134
 	CodeWrongBuild            Code = 135
+	CodeIgnoredField          Code = 136
 )
 
 // CodeInfo describes an error code. docs/reference/errors.md is generated from these values.
@@ -108,6 +109,9 @@ var codes = []CodeInfo{
 		"Leave the other lobby or pool first, or repeat the request with `switch`."},
 	{CodeWrongBuild, "WRONG_BUILD", false, 409, "the lobby requires a different build of the game",
 		"Update the game, or choose a lobby with the same `build`."},
+	{CodeIgnoredField, "IGNORED_FIELD", false, 400, "a strict request has a field that is unknown or has no effect",
+		"Correct or remove the field that the error's message names. See " +
+			"[strict requests](replies.md#strict-requests)."},
 }
 
 // Codes returns all error codes in ascending order. The caller must not modify the result.

@@ -584,6 +584,57 @@ func (CommandSpec_Overload) EnumDescriptor() ([]byte, []int) {
 	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 3}
 }
 
+// Exposure is what other users can see of a command. It decides which unknown fields ask for secrecy, and are
+// therefore rejected instead of ignored.
+type CommandSpec_Exposure int32
+
+const (
+	CommandSpec_UNSEEN  CommandSpec_Exposure = 0 // nothing, unless the command names them or is meant to inform them
+	CommandSpec_ACTION  CommandSpec_Exposure = 1 // that the caller has done it. A field `to` has another meaning there, such as a position.
+	CommandSpec_CONTENT CommandSpec_Exposure = 2 // what the caller has written
+)
+
+// Enum value maps for CommandSpec_Exposure.
+var (
+	CommandSpec_Exposure_name = map[int32]string{
+		0: "UNSEEN",
+		1: "ACTION",
+		2: "CONTENT",
+	}
+	CommandSpec_Exposure_value = map[string]int32{
+		"UNSEEN":  0,
+		"ACTION":  1,
+		"CONTENT": 2,
+	}
+)
+
+func (x CommandSpec_Exposure) Enum() *CommandSpec_Exposure {
+	p := new(CommandSpec_Exposure)
+	*p = x
+	return p
+}
+
+func (x CommandSpec_Exposure) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (CommandSpec_Exposure) Descriptor() protoreflect.EnumDescriptor {
+	return file_clients_wire_muster_proto_enumTypes[9].Descriptor()
+}
+
+func (CommandSpec_Exposure) Type() protoreflect.EnumType {
+	return &file_clients_wire_muster_proto_enumTypes[9]
+}
+
+func (x CommandSpec_Exposure) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use CommandSpec_Exposure.Descriptor instead.
+func (CommandSpec_Exposure) EnumDescriptor() ([]byte, []int) {
+	return file_clients_wire_muster_proto_rawDescGZIP(), []int{1, 4}
+}
+
 // Order says which earlier writes must have a final result before a write is sent. Every write waits for USER writes.
 type QueueRules_Order int32
 
@@ -627,11 +678,11 @@ func (x QueueRules_Order) String() string {
 }
 
 func (QueueRules_Order) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[9].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[10].Descriptor()
 }
 
 func (QueueRules_Order) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[9]
+	return &file_clients_wire_muster_proto_enumTypes[10]
 }
 
 func (x QueueRules_Order) Number() protoreflect.EnumNumber {
@@ -683,11 +734,11 @@ func (x QueueRules_Expiry) String() string {
 }
 
 func (QueueRules_Expiry) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[10].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[11].Descriptor()
 }
 
 func (QueueRules_Expiry) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[10]
+	return &file_clients_wire_muster_proto_enumTypes[11]
 }
 
 func (x QueueRules_Expiry) Number() protoreflect.EnumNumber {
@@ -733,11 +784,11 @@ func (x QueueRules_Undo_Guard) String() string {
 }
 
 func (QueueRules_Undo_Guard) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[11].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[12].Descriptor()
 }
 
 func (QueueRules_Undo_Guard) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[11]
+	return &file_clients_wire_muster_proto_enumTypes[12]
 }
 
 func (x QueueRules_Undo_Guard) Number() protoreflect.EnumNumber {
@@ -783,11 +834,11 @@ func (x Route_Body) String() string {
 }
 
 func (Route_Body) Descriptor() protoreflect.EnumDescriptor {
-	return file_clients_wire_muster_proto_enumTypes[12].Descriptor()
+	return file_clients_wire_muster_proto_enumTypes[13].Descriptor()
 }
 
 func (Route_Body) Type() protoreflect.EnumType {
-	return &file_clients_wire_muster_proto_enumTypes[12]
+	return &file_clients_wire_muster_proto_enumTypes[13]
 }
 
 func (x Route_Body) Number() protoreflect.EnumNumber {
@@ -860,7 +911,8 @@ type CommandSpec struct {
 	Queue    *QueueRules `protobuf:"bytes,10,opt,name=queue,proto3" json:"queue,omitempty"`
 	// The fields of Push that report the command's change to the sessions that may see it, including the user's other
 	// devices, separated by spaces. It is `none` only if no client can read the change.
-	Pushes        string `protobuf:"bytes,11,opt,name=pushes,proto3" json:"pushes,omitempty"`
+	Pushes        string               `protobuf:"bytes,11,opt,name=pushes,proto3" json:"pushes,omitempty"`
+	Exposure      CommandSpec_Exposure `protobuf:"varint,12,opt,name=exposure,proto3,enum=muster.v1.CommandSpec_Exposure" json:"exposure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -970,6 +1022,13 @@ func (x *CommandSpec) GetPushes() string {
 		return x.Pushes
 	}
 	return ""
+}
+
+func (x *CommandSpec) GetExposure() CommandSpec_Exposure {
+	if x != nil {
+		return x.Exposure
+	}
+	return CommandSpec_UNSEEN
 }
 
 // QueueRules declares how the SDKs' write queues order, expire and undo a command. It is never sent. order is required,
@@ -1271,6 +1330,11 @@ type Command struct {
 	// For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has
 	// been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset.
 	Epoch string `protobuf:"bytes,141,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// If true, the command fails with `IGNORED_FIELD` if it has a field that is unknown or would have no effect.
+	Strict bool `protobuf:"varint,142,opt,name=strict,proto3" json:"strict,omitempty"`
+	// Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the
+	// command unless its target is already private.
+	Secrecy string `protobuf:"bytes,143,opt,name=secrecy,proto3" json:"secrecy,omitempty"`
 	// Types that are valid to be assigned to Method:
 	//
 	//	*Command_Connect
@@ -1418,6 +1482,20 @@ func (x *Command) GetCancel() bool {
 func (x *Command) GetEpoch() string {
 	if x != nil {
 		return x.Epoch
+	}
+	return ""
+}
+
+func (x *Command) GetStrict() bool {
+	if x != nil {
+		return x.Strict
+	}
+	return false
+}
+
+func (x *Command) GetSecrecy() string {
+	if x != nil {
+		return x.Secrecy
 	}
 	return ""
 }
@@ -4600,7 +4678,10 @@ type Connect struct {
 	// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true,
 	// Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If
 	// false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.
-	Resends       *bool `protobuf:"varint,140,opt,name=resends,proto3,oneof" json:"resends,omitempty"`
+	Resends *bool `protobuf:"varint,140,opt,name=resends,proto3,oneof" json:"resends,omitempty"`
+	// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is
+	// unknown or would have no effect.
+	Strict        bool `protobuf:"varint,141,opt,name=strict,proto3" json:"strict,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4743,6 +4824,13 @@ func (x *Connect) GetConversations() bool {
 func (x *Connect) GetResends() bool {
 	if x != nil && x.Resends != nil {
 		return *x.Resends
+	}
+	return false
+}
+
+func (x *Connect) GetStrict() bool {
+	if x != nil {
+		return x.Strict
 	}
 	return false
 }
@@ -8752,7 +8840,7 @@ type Lobby struct {
 	Launch string `protobuf:"bytes,36,opt,name=launch,proto3" json:"launch,omitempty"`
 	// The address of the game server.
 	Address string `protobuf:"bytes,37,opt,name=address,proto3" json:"address,omitempty"`
-	// Custom data from the game server for the players.
+	// Custom data from the game server for the players. Between games, the result that it sent with `end`.
 	Data string `protobuf:"bytes,38,opt,name=data,proto3" json:"data,omitempty"`
 	// The number of additional players who may join the running game.
 	Backfill uint32 `protobuf:"varint,39,opt,name=backfill,proto3" json:"backfill,omitempty"`
@@ -10962,7 +11050,7 @@ func (x *QuickJoin) GetCreate() *NewLobby {
 // NewLobby describes the lobby that a quick join creates when it finds no suitable one.
 type NewLobby struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The new lobby's room settings.
+	// The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.
 	Settings *RoomSettings `protobuf:"bytes,1,opt,name=settings,proto3" json:"settings,omitempty"`
 	// The new lobby's initial document.
 	Document      *RoomDocument `protobuf:"bytes,2,opt,name=document,proto3" json:"document,omitempty"`
@@ -12006,7 +12094,8 @@ type LobbyServer struct {
 	Data string `protobuf:"bytes,5,opt,name=data,proto3" json:"data,omitempty"`
 	// The number of additional players who may join the game from now on.
 	Backfill *uint32 `protobuf:"varint,6,opt,name=backfill,proto3,oneof" json:"backfill,omitempty"`
-	// If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.
+	// If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next
+	// launch. `address` and `backfill` are ignored.
 	End           bool `protobuf:"varint,7,opt,name=end,proto3" json:"end,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -14884,8 +14973,12 @@ type Edit struct {
 	// The new preview text for conversation lists. At most 256 characters. An edit does not change the message's
 	// mentions.
 	Preview string `protobuf:"bytes,5,opt,name=preview,proto3" json:"preview,omitempty"`
-	// If true, remove the `text` of a streamed message. Otherwise the edit keeps it.
+	// If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is
+	// not by its author.
 	ClearText bool `protobuf:"varint,370,opt,name=clear_text,json=clearText,proto3" json:"clear_text,omitempty"`
+	// If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its
+	// author. Not allowed with `clear_text`.
+	KeepText bool `protobuf:"varint,371,opt,name=keep_text,json=keepText,proto3" json:"keep_text,omitempty"`
 	// For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with
 	// `EXPIRED` once the lease has ended.
 	Term          uint64 `protobuf:"varint,390,opt,name=term,proto3" json:"term,omitempty"`
@@ -14968,6 +15061,13 @@ func (x *Edit) GetPreview() string {
 func (x *Edit) GetClearText() bool {
 	if x != nil {
 		return x.ClearText
+	}
+	return false
+}
+
+func (x *Edit) GetKeepText() bool {
+	if x != nil {
+		return x.KeepText
 	}
 	return false
 }
@@ -23475,6 +23575,14 @@ var file_clients_wire_muster_proto_extTypes = []protoimpl.ExtensionInfo{
 		Tag:           "varint,50040,opt,name=shown,enum=muster.v1.Content_Kind",
 		Filename:      "clients/wire/muster.proto",
 	},
+	{
+		ExtendedType:  (*descriptorpb.FieldOptions)(nil),
+		ExtensionType: (*string)(nil),
+		Field:         50050,
+		Name:          "muster.v1.ignored_with",
+		Tag:           "bytes,50050,opt,name=ignored_with",
+		Filename:      "clients/wire/muster.proto",
+	},
 }
 
 // Extension fields to descriptorpb.FieldOptions.
@@ -23513,6 +23621,10 @@ var (
 	//
 	// optional muster.v1.Content.Kind shown = 50040;
 	E_Shown = &file_clients_wire_muster_proto_extTypes[7]
+	// The field has no effect if the named field of the same message is set. See `strict` in Command.
+	//
+	// optional string ignored_with = 50050;
+	E_IgnoredWith = &file_clients_wire_muster_proto_extTypes[8]
 )
 
 var File_clients_wire_muster_proto protoreflect.FileDescriptor
@@ -23540,7 +23652,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04CAST\x10\n" +
 	"\x12\v\n" +
 	"\aPUBLISH\x10\v\x12\b\n" +
-	"\x04MOVE\x10\f\"\x8b\a\n" +
+	"\x04MOVE\x10\f\"\xf9\a\n" +
 	"\vCommandSpec\x122\n" +
 	"\x05owner\x18\x01 \x01(\x0e2\x1c.muster.v1.CommandSpec.OwnerR\x05owner\x12A\n" +
 	"\n" +
@@ -23555,7 +23667,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\tlast_wins\x18\t \x01(\bR\blastWins\x12+\n" +
 	"\x05queue\x18\n" +
 	" \x01(\v2\x15.muster.v1.QueueRulesR\x05queue\x12\x16\n" +
-	"\x06pushes\x18\v \x01(\tR\x06pushes\"\x97\x01\n" +
+	"\x06pushes\x18\v \x01(\tR\x06pushes\x12;\n" +
+	"\bexposure\x18\f \x01(\x0e2\x1f.muster.v1.CommandSpec.ExposureR\bexposure\"\x97\x01\n" +
 	"\x05Owner\x12\x15\n" +
 	"\x11OWNER_UNSPECIFIED\x10\x00\x12\b\n" +
 	"\x04EDGE\x10\x01\x12\b\n" +
@@ -23588,7 +23701,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x13REJECTED_WITHOUT_ID\x10\x01\x12\v\n" +
 	"\aDROPPED\x10\x02\x12\f\n" +
 	"\bADMITTED\x10\x03\x12\x15\n" +
-	"\x11ADMITTED_BY_SHARD\x10\x04B\t\n" +
+	"\x11ADMITTED_BY_SHARD\x10\x04\"/\n" +
+	"\bExposure\x12\n" +
+	"\n" +
+	"\x06UNSEEN\x10\x00\x12\n" +
+	"\n" +
+	"\x06ACTION\x10\x01\x12\v\n" +
+	"\aCONTENT\x10\x02B\t\n" +
 	"\a_writes\"\x9a\x06\n" +
 	"\n" +
 	"QueueRules\x121\n" +
@@ -23655,12 +23774,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04Body\x12\x14\n" +
 	"\x10BODY_UNSPECIFIED\x10\x00\x12\f\n" +
 	"\bOPTIONAL\x10\x01\x12\b\n" +
-	"\x04NONE\x10\x02\"\x8c\xad\x01\n" +
+	"\x04NONE\x10\x02\"\xfe\xad\x01\n" +
 	"\aCommand\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
 	"\x06cancel\x18\x8c\x01 \x01(\bR\x06cancel\x12\x15\n" +
-	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12<\n" +
-	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\f\x9a\xb5\x18\b\b\x01\x10\x01\x18\x00@\x03H\x00R\aconnect\x12>\n" +
+	"\x05epoch\x18\x8d\x01 \x01(\tR\x05epoch\x12\x1d\n" +
+	"\x06strict\x18\x8e\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strict\x12#\n" +
+	"\asecrecy\x18\x8f\x01 \x01(\tB\b\xf0\xb6\x18\x05\xc0\xb7\x18\x01R\asecrecy\x12>\n" +
+	"\aconnect\x18\x02 \x01(\v2\x12.muster.v1.ConnectB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x01\x18\x00@\x03`\x01H\x00R\aconnect\x12>\n" +
 	"\arefresh\x18\x03 \x01(\v2\x12.muster.v1.RefreshB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x01\x18\x008\x01@\x03H\x00R\arefresh\x122\n" +
 	"\x03bye\x18\x04 \x01(\v2\x0e.muster.v1.ByeB\x0e\x9a\xb5\x18\n" +
@@ -23668,11 +23790,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04ping\x18\x05 \x01(\v2\x0f.muster.v1.PingB\x10\x9a\xb5\x18\f\b\x01\x10\x01\x18\x000\x018\x01@\x03H\x00R\x04ping\x126\n" +
 	"\x05watch\x18\x06 \x01(\v2\x10.muster.v1.WatchB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\x05watch\x12\xc7\x02\n" +
 	"\x05query\x18\a \x01(\v2\x10.muster.v1.QueryB\x9c\x02\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01\xa2\xb5\x18\x8b\x02\n" +
-	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xa1\x02\n" +
-	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xf3\x01\x9a\xb5\x18!\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence\xa2\xb5\x18\xc9\x01\n" +
+	"\bpresence\x12\x11POST /v1/presence\x1a%Get the presence of up to 1,000 users\"\xa5\x01Returns one item for each user. A user that Muster has never seen is offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.*\bpresenceB\tpresencesJ\bpresenceH\x00R\x05query\x12\xa3\x02\n" +
+	"\x06status\x18\b \x01(\v2\x11.muster.v1.StatusB\xf5\x01\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xc9\x01\n" +
 	"\n" +
-	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xc6\x03\n" +
-	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\x9b\x03\x9a\xb5\x18!\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence\xa2\xb5\x18\xf1\x02\n" +
+	"set-status\x12\x1aPOST /v1/users/{id}/status\x1a\x1cSet or clear a user's status\"lSets the claim with the source manual. Any state other than invisible makes an invisible user visible again.B\tsetStatusR\bpresenceH\x00R\x06status\x12\xc8\x03\n" +
+	"\x05claim\x18\t \x01(\v2\x10.muster.v1.ClaimB\x9d\x03\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x03Z\rself presence`\x02\xa2\xb5\x18\xf1\x02\n" +
 	"\tset-claim\x12\x1aPOST /v1/users/{id}/claims\x1a\x12Set a status claim\"\x9f\x02A claim is a user's status from one source, such as a calendar. A user can have up to 8. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.B\bsetClaimR\bpresenceH\x00R\x05claim\x12\xc1\x01\n" +
 	"\tclaim_end\x18\n" +
 	" \x01(\v2\x13.muster.v1.ClaimEndB\x8b\x01\x9a\xb5\x18'\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\b\b\x03\x10\x01B\x02idZ\rself presence\xa2\xb5\x18\\\n" +
@@ -23680,12 +23802,14 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bactivity\x18\v \x01(\v2\x13.muster.v1.ActivityB\x0e\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\bactivity\x12K\n" +
 	"\fclient_state\x18\f \x01(\v2\x16.muster.v1.ClientStateB\x0e\x9a\xb5\x18\n" +
-	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\vclientState\x12\x8f\x02\n" +
-	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xdb\x01\x9a\xb5\x18!\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01Z\rself presence\xa2\xb5\x18\xb1\x01\n" +
-	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceR\x05usersH\x00R\baudience\x129\n" +
-	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00@\x02H\x00R\x06typing\x12D\n" +
+	"\b\x01\x10\x02\x18\x008\x01@\x03H\x00R\vclientState\x12\x91\x02\n" +
+	"\baudience\x18\r \x01(\v2\x13.muster.v1.AudienceB\xdd\x01\x9a\xb5\x18#\b\x02\x10\x02\x18\x01 \x028\x01H\x01R\x04\b\x03\x10\x01Z\rself presence`\x02\xa2\xb5\x18\xb1\x01\n" +
+	"\fset-audience\x12\x1cPOST /v1/users/{id}/audience\x1a\x1aSet a user's privacy rules\"SSets who may see each part of the user's presence. Omitted fields keep their rules.B\vsetAudienceR\x05usersH\x00R\baudience\x12;\n" +
+	"\x06typing\x18\x0e \x01(\v2\x11.muster.v1.TypingB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00@\x02`\x02H\x00R\x06typing\x12F\n" +
 	"\n" +
-	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x00H\x01H\x00R\n" +
+	"room_enter\x18\x0f \x01(\v2\x14.muster.v1.RoomEnterB\x0e\x9a\xb5\x18\n" +
+	"\b\x01\x10\x02\x18\x00H\x01`\x01H\x00R\n" +
 	"room.enter\x12F\n" +
 	"\n" +
 	"room_leave\x18\x10 \x01(\v2\x14.muster.v1.RoomLeaveB\x0e\x9a\xb5\x18\n" +
@@ -23708,15 +23832,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"notifyWhenR\rnotificationsH\x00R\n" +
 	"notifyWhen\x12\xd6\x01\n" +
 	"\x06device\x18\x18 \x01(\v2\x11.muster.v1.DeviceB\xa8\x01\x9a\xb5\x18\x1a\b\x02\x10\x02\x18\x01 \x028\x01@\x04H\x01R\x04\b\x03\x10\x01Z\x04none\xa2\xb5\x18\x85\x01\n" +
-	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceR\rnotificationsH\x00R\x06device\x12\xb7\x02\n" +
-	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xfb\x01\x9a\xb5\x18E\b\x03\x10\x03\x18\x01 \x02R&\b\x04\x10\x04\x1a\x0esettings.lobby*\x10\n" +
-	"\broom.end\"\x04roomZ\x13conversations stale\xa2\xb5\x18\xad\x01\n" +
+	"\x06device\x12$POST /v1/users/{id}/devices/{device}\x1a6Register or unregister a device for push notifications*\x06outboxB\x06deviceR\rnotificationsH\x00R\x06device\x12\xb9\x02\n" +
+	"\vroom_create\x18\x19 \x01(\v2\x15.muster.v1.RoomCreateB\xfd\x01\x9a\xb5\x18G\b\x03\x10\x03\x18\x01 \x02R&\b\x04\x10\x04\x1a\x0esettings.lobby*\x10\n" +
+	"\broom.end\"\x04roomZ\x13conversations stale`\x02\xa2\xb5\x18\xad\x01\n" +
 	"\vcreate-room\x12\x0ePOST /v1/rooms\x1a\x18Create a persistent room\"cA persistent room keeps its members and messages. If the room already exists, it is left unchanged.8\x01R\rrooms lobbiesH\x00R\vroom.create\x12\x8f\x01\n" +
 	"\broom_get\x18\x1a \x01(\v2\x12.muster.v1.RoomGetB]\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18M\n" +
-	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomJ\x18rooms lobbies moderationH\x00R\broom.get\x12\xfd\x02\n" +
-	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xd5\x02\x9a\xb5\x18m\b\x03\x10\x03\x18\x01 \x02@\x01RM\b\x02\x10\x01*)\n" +
+	"\x04room\x12\x14GET /v1/rooms/{room}\x1a\x15Get a persistent roomJ\x18rooms lobbies moderationH\x00R\broom.get\x12\xff\x02\n" +
+	"\x04send\x18\x1b \x01(\v2\x0f.muster.v1.SendB\xd7\x02\x9a\xb5\x18o\b\x03\x10\x03\x18\x01 \x02@\x01RM\b\x02\x10\x01*)\n" +
 	"\tscheduled\x12\x03due\x1a\x04room\x1a\tclient_id*\x06cancel*\x1c\n" +
-	"\x06delete\x1a\x04room\x1a\x04user\"\x06offsetZ\x12messages scheduled\xa2\xb5\x18\xdf\x01\n" +
+	"\x06delete\x1a\x04room\x1a\x04user\"\x06offsetZ\x12messages scheduled`\x02\xa2\xb5\x18\xdf\x01\n" +
 	"\x04send\x12\x1ePOST /v1/rooms/{room}/messages\x1a\x18Send a message to a room\"\x93\x01A successful response means that the message is durably stored. After MOVING or NOT_READY the outcome is unknown, so retry with the same client_id.8\x01R\x05roomsH\x00R\x04send\x12\xa0\x01\n" +
 	"\ahistory\x18\x1c \x01(\v2\x12.muster.v1.HistoryBp\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18b\n" +
 	"\ahistory\x12\x1dGET /v1/rooms/{room}/messages\x1a\x1dList a room's message historyB\ahistoryJ\x10rooms moderationH\x00R\ahistory\x12\xd8\x02\n" +
@@ -23750,30 +23874,30 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0ereport_resolve\x18\xb4\x01 \x01(\v2\x18.muster.v1.ReportResolveB\xf5\x01\x9a\xb5\x18\x14\b\x14\x10\x05\x18\x01 \x02R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18\xd8\x01\n" +
 	"\x0fresolve-reports\x12\x14POST /v1/resolutions\x1a\x0fResolve reports\"dDeletes the reports with their copies of messages. It does nothing to the messages or their authors.*\n" +
 	"moderationR\n" +
-	"moderationZ\x0fresolve-reportsb\areportsj\x06{note}H\x00R\x0ereport.resolve\x12\x89\x04\n" +
-	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xd3\x03\x9a\xb5\x18V\b\x03\x10\x03\x18\x01 \x02R.\b\x04\x10\x04\x1a\x04code\x1a\x06friend\x1a\x05quick*\x13\n" +
-	"\troom.quit\"\x04room0\x01Z\x1cmessages conversations stale\xa2\xb5\x18\x97\x01\n" +
+	"moderationZ\x0fresolve-reportsb\areportsj\x06{note}H\x00R\x0ereport.resolve\x12\x8b\x04\n" +
+	"\troom_join\x18\x1d \x01(\v2\x13.muster.v1.RoomJoinB\xd5\x03\x9a\xb5\x18X\b\x03\x10\x03\x18\x01 \x02R.\b\x04\x10\x04\x1a\x04code\x1a\x06friend\x1a\x05quick*\x13\n" +
+	"\troom.quit\"\x04room0\x01Z\x1cmessages conversations stale`\x01\xa2\xb5\x18\x97\x01\n" +
 	"\tjoin-room\x12\x1aPOST /v1/rooms/{room}/join\x1a\x15Join a room as a user\"FThe room's log records that the user joined, not that they were added.0\x01R\rrooms lobbies\xa2\xb5\x18\xd8\x01\n" +
 	"\n" +
 	"find-lobby\x12\x15POST /v1/lobbies/join\x1a\"Find a lobby and join it as a user\"{Joins by code, by friend or by quick join, with the permissions of that user. Set client_id to make the request idempotent.*\alobbies8\x01R\alobbiesH\x00R\troom.join\x12\x82\x02\n" +
 	"\troom_quit\x18\x1e \x01(\v2\x13.muster.v1.RoomQuitB\xcc\x01\x9a\xb5\x18,\b\x03\x10\x03\x18\x01 \x02R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa2\xb5\x18\x97\x01\n" +
-	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02R\rrooms lobbiesH\x00R\troom.quit\x12\xd1\x01\n" +
-	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddB\x9e\x01\x9a\xb5\x18,\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x1cmessages conversations stale\xa2\xb5\x18j\n" +
+	"\tquit-room\x12\x1aPOST /v1/rooms/{room}/quit\x1a\x15Quit a room as a user\"FThe room's log records that the user left, not that they were removed.0\x02R\rrooms lobbiesH\x00R\troom.quit\x12\xd3\x01\n" +
+	"\broom_add\x18\x1f \x01(\v2\x12.muster.v1.RoomAddB\xa0\x01\x9a\xb5\x18.\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x1cmessages conversations stale`\x01\xa2\xb5\x18j\n" +
 	"\vadd-members\x12\x1dPOST /v1/rooms/{room}/members\x1a!Add members or change their rolesB\n" +
 	"addMembersR\rrooms lobbiesH\x00R\broom.add\x12\xfb\x02\n" +
 	"\vroom_remove\x18  \x01(\v2\x15.muster.v1.RoomRemoveB\xbf\x02\x9a\xb5\x185\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z%messages conversations expelled stale\xa2\xb5\x18\x81\x02\n" +
 	"\x0eremove-members\x12$POST /v1/rooms/{room}/members/remove\x1a\x15Remove or ban members\"?The users leave the room immediately and can no longer read it.B\rremoveMembersR\x18rooms lobbies moderationZ\x0eremove-membersb\x05usersj\a{final}j\x05{ban}j\runtil {until}j\tin {room}j\aas {as}H\x00R\vroom.remove\x12\xb1\x01\n" +
 	"\froom_members\x18! \x01(\v2\x16.muster.v1.RoomMembersBs\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18e\n" +
-	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersJ\x18rooms lobbies moderationH\x00R\froom.members\x12\x9b\x01\n" +
-	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBt\x9a\xb5\x18#\b\x03\x10\x02\x18\x01(\x01R\x04\b\x05\x10\x01Z\x13conversations ticks\xa2\xb5\x18I\n" +
+	"\amembers\x12\x1cGET /v1/rooms/{room}/members\x1a\x15List a room's membersB\vlistMembersJ\x18rooms lobbies moderationH\x00R\froom.members\x12\x9d\x01\n" +
+	"\x04read\x18' \x01(\v2\x0f.muster.v1.ReadBv\x9a\xb5\x18%\b\x03\x10\x02\x18\x01(\x01R\x04\b\x05\x10\x01Z\x13conversations ticks`\x01\xa2\xb5\x18I\n" +
 	"\x04read\x12\x1aPOST /v1/rooms/{room}/read\x1a\x1eMark a room as read for a userR\x05roomsH\x00R\x04read\x12\xa6\x02\n" +
 	"\rconversations\x18( \x01(\v2\x18.muster.v1.ConversationsB\xe3\x01\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x000\x018\x01\xa2\xb5\x18\xd0\x01\n" +
 	"\rconversations\x12 GET /v1/users/{id}/conversations\x1a\x1bList a user's conversations\"jReturns the persistent rooms that the user is a member of, with unread counts, most recently active first.B\rconversationsJ\x05roomsH\x00R\rconversations\x12\xe3\x01\n" +
 	"\fconversation\x18) \x01(\v2\x1a.muster.v1.ConversationSetB\xa0\x01\x9a\xb5\x18,\b\x04\x10\x02\x18\x01 \x02H\x01R\x11\b\x02\x10\x01J\vmarked_fromZ\rconversations\xa2\xb5\x18l\n" +
-	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xe5\x01\n" +
-	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xa8\x01\x9a\xb5\x18\x1a\b\n" +
-	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles\xa2\xb5\x18\x85\x01\n" +
+	"\fconversation\x12(POST /v1/users/{id}/conversations/{room}\x1a+Change a user's settings for a conversationR\x05roomsH\x00R\fconversation\x12\xe7\x01\n" +
+	"\vprofile_set\x18\x9b\x01 \x01(\v2\x15.muster.v1.ProfileSetB\xaa\x01\x9a\xb5\x18\x1c\b\n" +
+	"\x10\x04\x18\x01 \x028\x01R\x04\b\x02\x10\x01Z\bprofiles`\x02\xa2\xb5\x18\x85\x01\n" +
 	"\vset-profile\x12\x1aPUT /v1/users/{id}/profile\x1a\x14Set a user's profile\"7Replaces the whole profile. An empty object removes it.*\x04userR\x05usersH\x00R\vprofile.set\x12\xbf\x01\n" +
 	"\bprofiles\x18\x9c\x01 \x01(\v2\x13.muster.v1.ProfilesB\x8a\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x01H\x01\xa2\xb5\x18v\n" +
 	"\bprofiles\x12\x11POST /v1/profiles\x1a#Get the profiles of up to 200 users\"%Users without a profile are left out.*\x04userJ\x05usersH\x00R\bprofiles\x12\xd5\x01\n" +
@@ -23798,8 +23922,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0ethreads_unread\x18\xa5\x01 \x01(\v2\x18.muster.v1.UnreadThreadsB\xd3\x01\x9a\xb5\x18\f\b\x01\x10\x02\x18\x00 \x010\x018\x01\xa2\xb5\x18\xba\x01\n" +
 	"\x0eunread-threads\x12\x1aGET /v1/users/{id}/threads\x1a2List a user's followed threads with unread replies\"QReturns them from all of the user's conversations, the latest unread reply first.J\x05rooms\xf0\xb6\x18\x04H\x00R\x0ethreads.unread\x12\xc3\x01\n" +
 	"\vthread_read\x18\xa3\x01 \x01(\v2\x15.muster.v1.ThreadReadB\x86\x01\x9a\xb5\x18\x19\b\x03\x10\x02\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\athreads\xa2\xb5\x18e\n" +
-	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\xfe\x02\n" +
-	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xcb\x02\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xaa\x02\n" +
+	"\vread-thread\x12-POST /v1/rooms/{room}/threads/{reply_to}/read\x1a Mark a thread as read for a userR\x05roomsH\x00R\vthread.read\x12\x80\x03\n" +
+	"\broom_set\x18\" \x01(\v2\x12.muster.v1.RoomSetB\xcd\x02\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xaa\x02\n" +
 	"\bset-room\x12\x15POST /v1/rooms/{room}\x1a%Update a room's settings and document\"\x9b\x01With if_ver, the update applies only if the room has not changed since that version. Otherwise it fails with CONFLICT, and the error has the current state.B\asetRoomR\rrooms lobbiesZ\n" +
 	"close-roomb\x04roomj\aas {as}r\x0fsettings.closedH\x00R\broom.set\x12\xe3\x02\n" +
 	"\broom_end\x18# \x01(\v2\x12.muster.v1.RoomEndB\xb0\x02\x9a\xb5\x18.\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x04\x10\x01Z\x1cmessages conversations stale\xa2\xb5\x18\xf9\x01\n" +
@@ -23807,19 +23931,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x06upload\x18\xbe\x01 \x01(\v2\x11.muster.v1.UploadB\xd0\x01\x9a\xb5\x18\x14\b\b\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x04none\xa2\xb5\x18\xb3\x01\n" +
 	"\rcreate-upload\x12\x1dPOST /v1/rooms/{room}/uploads\x1a\x1dGet a URL to upload a file to\"[Upload the file with PUT, and then send its ID in the files of a message, as the same user.8\x01R\x05roomsH\x00R\x06upload\x12\xbd\x01\n" +
 	"\bdownload\x18\xbf\x01 \x01(\v2\x13.muster.v1.DownloadB\x88\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18x\n" +
-	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesJ\x10rooms moderationH\x00R\bdownload\x12\xf2\x01\n" +
-	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xca\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xa9\x01\n" +
+	"\rmessage-files\x12,GET /v1/rooms/{room}/messages/{offset}/files\x1a'Get download URLs for a message's filesJ\x10rooms moderationH\x00R\bdownload\x12\xf4\x01\n" +
+	"\x04edit\x18$ \x01(\v2\x0f.muster.v1.EditB\xcc\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xa9\x01\n" +
 	"\x04edit\x12&PUT /v1/rooms/{room}/messages/{offset}\x1a\x0eEdit a message\"`Replaces the message's body and notifies the members. History returns the new body from then on.8\x01R\x05roomsH\x00R\x04edit\x12\xa6\x02\n" +
 	"\x06delete\x18% \x01(\v2\x11.muster.v1.DeleteB\xf8\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xd5\x01\n" +
-	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.R\x10rooms moderationZ\x0edelete-messageb\x04roomj\x0foffset {offset}H\x00R\x06delete\x12\xcd\x01\n" +
-	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\xa5\x01\x9a\xb5\x18\b\b\x03\x10\x03\x18\x00@\x02\xa2\xb5\x18\x94\x01\n" +
+	"\x06delete\x12)DELETE /v1/rooms/{room}/messages/{offset}\x1a\x10Delete a message\"UThe message stays in the log as an entry without a body. The operation is idempotent.R\x10rooms moderationZ\x0edelete-messageb\x04roomj\x0foffset {offset}H\x00R\x06delete\x12\xcf\x01\n" +
+	"\x04cast\x18& \x01(\v2\x0f.muster.v1.CastB\xa7\x01\x9a\xb5\x18\n" +
+	"\b\x03\x10\x03\x18\x00@\x02`\x02\xa2\xb5\x18\x94\x01\n" +
 	"\x04cast\x12\x1bPOST /v1/rooms/{room}/casts\x1a)Send transient data to a room's occupants\"=A cast is not stored. Each occupant receives it at most once.R\x05roomsH\x00R\x04cast\x12B\n" +
 	"\thistories\x18+ \x01(\v2\x14.muster.v1.HistoriesB\f\x9a\xb5\x18\b\b\x01\x10\x02\x18\x000\x01H\x00R\thistories\x12\xd0\x03\n" +
 	"\x06search\x18\xc8\x01 \x01(\v2\x11.muster.v1.SearchB\xa1\x03\x9a\xb5\x18\n" +
 	"\b\x01\x10\x02\x18\x00 \x010\x01\xa2\xb5\x18\xcc\x01\n" +
 	"\vsearch-room\x12\x1bGET /v1/rooms/{room}/search\x1a\x18Search a room's messages\"\x7fReturns the messages that match the query and the filters, newest first. The server's setting search must list the room's kind.J\x05rooms\xa2\xb5\x18\xbd\x01\n" +
-	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"cReturns the messages that match the query and the filters and that the user can read, newest first.J\x05roomsH\x00R\x06search\x12\xae\x01\n" +
-	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactB\x83\x01\x9a\xb5\x18 \b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x10messages reacted\xa2\xb5\x18[\n" +
+	"\x14search-conversations\x12\x1aPOST /v1/users/{id}/search\x1a\x1dSearch a user's conversations\"cReturns the messages that match the query and the filters and that the user can read, newest first.J\x05roomsH\x00R\x06search\x12\xb0\x01\n" +
+	"\x05react\x18, \x01(\v2\x10.muster.v1.ReactB\x85\x01\x9a\xb5\x18\"\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x10messages reacted`\x02\xa2\xb5\x18[\n" +
 	"\x05react\x121POST /v1/rooms/{room}/messages/{offset}/reactions\x1a\x18Add or remove a reactionR\x05roomsH\x00R\x05react\x12\x9e\x01\n" +
 	"\breceipts\x18- \x01(\v2\x13.muster.v1.ReceiptsBk\x9a\xb5\x18\x06\b\x03\x10\x02\x18\x00\xa2\xb5\x18]\n" +
 	"\breceipts\x12/GET /v1/rooms/{room}/messages/{offset}/receipts\x1a\x19List a message's receiptsJ\x05roomsH\x00R\breceipts\x12\xe0\x02\n" +
@@ -23830,10 +23955,10 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bbot_done\x18\x88\x03 \x01(\v2\x12.muster.v1.BotDoneB\x8e\x01\x9a\xb5\x18\x1e\b\x03\x10\x05\x18\x01 \x01(\x01R\x02\b\x01Z\x0emessages stale\xa2\xb5\x18d\n" +
 	"\rend-bot-lease\x12\x1ePOST /v1/rooms/{room}/bot/done\x1a&Complete a bot's work, or give it back*\x04botsR\x05rooms\xf0\xb6\x18\x04H\x00R\bbot.done\x12\xc3\x01\n" +
 	"\troom_stop\x18\x89\x03 \x01(\v2\x13.muster.v1.RoomStopB\x8c\x01\x9a\xb5\x18\x1e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x02Z\x0emessages stale\xa2\xb5\x18b\n" +
-	"\tstop-bots\x12\x1aPOST /v1/rooms/{room}/stop\x1a*Stop the bots that are answering in a room*\x04bots0\x01R\x05rooms\xf0\xb6\x18\x04H\x00R\troom.stop\x12\xb9\x01\n" +
-	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendB\x8b\x01\x9a\xb5\x18!\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\x0fappend messages\xa2\xb5\x18b\n" +
-	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageR\x05roomsH\x00R\x06append\x12\xb7\x02\n" +
-	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\x80\x02\x9a\xb5\x187\b\x04\x10\x03\x18\x01(\x01R\"\b\x02\x10\x012\tclient_id:\tchange_idB\x06cancelZ\tscheduled\xa2\xb5\x18W\n" +
+	"\tstop-bots\x12\x1aPOST /v1/rooms/{room}/stop\x1a*Stop the bots that are answering in a room*\x04bots0\x01R\x05rooms\xf0\xb6\x18\x04H\x00R\troom.stop\x12\xbb\x01\n" +
+	"\x06append\x18. \x01(\v2\x11.muster.v1.AppendB\x8d\x01\x9a\xb5\x18#\b\x03\x10\x03\x18\x01 \x01(\x01R\x04\b\x02\x10\x01Z\x0fappend messages`\x02\xa2\xb5\x18b\n" +
+	"\x06append\x12.POST /v1/rooms/{room}/messages/{offset}/append\x1a!Append text to a streamed messageR\x05roomsH\x00R\x06append\x12\xb9\x02\n" +
+	"\tscheduled\x18/ \x01(\v2\x14.muster.v1.ScheduledB\x82\x02\x9a\xb5\x189\b\x04\x10\x03\x18\x01(\x01R\"\b\x02\x10\x012\tclient_id:\tchange_idB\x06cancelZ\tscheduled`\x02\xa2\xb5\x18W\n" +
 	"\tscheduled\x12\x1dPOST /v1/users/{id}/scheduled\x1a$Update or cancel a scheduled messageR\x05rooms\xa2\xb5\x18f\n" +
 	"\x0elist-scheduled\x12\x1cGET /v1/users/{id}/scheduled\x1a List a user's scheduled messagesB\rlistScheduledJ\x05roomsH\x00R\tscheduled\x12\x81\x02\n" +
 	"\troom_mute\x18* \x01(\v2\x13.muster.v1.RoomMuteB\xcb\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xaa\x01\n" +
@@ -23843,11 +23968,11 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\vlobby_start\x188 \x01(\v2\x15.muster.v1.LobbyStartB\xde\x01\x9a\xb5\x18 \b\x03\x10\x03\x18\x01 \x02R\f\b\x02\x10\x04\"\x06cancelZ\bmessages\xa2\xb5\x18\xb5\x01\n" +
 	"\vlobby-start\x12\x1dPOST /v1/lobbies/{room}/start\x1a)Start a lobby's game, or cancel the start\"SThe countdown begins if enough players are ready. Otherwise the ready check begins.R\alobbiesH\x00R\vlobby.start\x12\xc3\x01\n" +
 	"\vlobby_owner\x189 \x01(\v2\x15.muster.v1.LobbyOwnerB\x87\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18g\n" +
-	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsR\alobbiesH\x00R\vlobby.owner\x12\xb4\x02\n" +
-	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xf5\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages\xa2\xb5\x18\xcf\x01\n" +
-	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.R\alobbiesH\x00R\flobby.server\x12\xa8\x02\n" +
+	"\vlobby-owner\x12\x1dPOST /v1/lobbies/{room}/owner\x1a0Transfer a lobby's ownership, or name successorsR\alobbiesH\x00R\vlobby.owner\x12\xb6\x02\n" +
+	"\flobby_server\x18: \x01(\v2\x16.muster.v1.LobbyServerB\xf7\x01\x9a\xb5\x18\x1f\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x02\xa2\xb5\x18\xcf\x01\n" +
+	"\flobby-server\x12\x1ePOST /v1/lobbies/{room}/server\x1a:Attach a game server, open backfill seats, or end the game\"ZLike every request made with the game server's credential, this renews the server's lease.R\alobbiesH\x00R\flobby.server\x12\xaa\x02\n" +
 	"\n" +
-	"lobby_move\x18\xac\x02 \x01(\v2\x14.muster.v1.LobbyMoveB\xee\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\xc9\x01\n" +
+	"lobby_move\x18\xac\x02 \x01(\v2\x14.muster.v1.LobbyMoveB\xf0\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x02\xa2\xb5\x18\xc9\x01\n" +
 	"\n" +
 	"lobby-move\x12\x1dPOST /v1/lobbies/{room}/moves\x1a6Make a move in a game with turns, or decide its result\"[With user, it moves for that player. Without, it requires result and ends the game with it.R\alobbies\xf0\xb6\x18\x04H\x00R\n" +
 	"lobby.move\x12\xb0\x01\n" +
@@ -23855,12 +23980,12 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\n" +
 	"user-turns\x12\x18GET /v1/users/{id}/turns\x1a+List the games in which it is a user's turnJ\alobbies\xf0\xb6\x18\x04H\x00R\vlobby.turns\x12\xe0\x01\n" +
 	"\vlobby_token\x18; \x01(\v2\x15.muster.v1.LobbyTokenB\xa4\x01\x9a\xb5\x18\b\b\x03\x10\x02\x18\x00 \x01\xa2\xb5\x18\x93\x01\n" +
-	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenR\alobbiesH\x00R\vlobby.token\x12\xe3\x01\n" +
+	"\vlobby-token\x12\x1dPOST /v1/lobbies/{room}/token\x1a-Get a member's join token for the game server\"\"The token is valid for one minute.B\tjoinTokenR\alobbiesH\x00R\vlobby.token\x12\xe5\x01\n" +
 	"\n" +
-	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\xaa\x01\x9a\xb5\x18\x1e\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x0emessages stale\xa2\xb5\x18\x83\x01\n" +
+	"lobby_seat\x182 \x01(\v2\x14.muster.v1.LobbySeatB\xac\x01\x9a\xb5\x18 \b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\x0emessages stale`\x01\xa2\xb5\x18\x83\x01\n" +
 	"\x04seat\x12\x1bPOST /v1/rooms/{room}/seats\x1a0Move members between teams or update member data\"#All changes are applied atomically.R\alobbiesH\x00R\n" +
-	"lobby.seat\x12\xfe\x01\n" +
-	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\xbc\x01\x9a\xb5\x18\x1d\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages\xa2\xb5\x18\x96\x01\n" +
+	"lobby.seat\x12\x80\x02\n" +
+	"\rlobby_reserve\x183 \x01(\v2\x17.muster.v1.LobbyReserveB\xbe\x01\x9a\xb5\x18\x1f\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\bmessages`\x01\xa2\xb5\x18\x96\x01\n" +
 	"\areserve\x12\"POST /v1/rooms/{room}/reservations\x1a$Reserve seats or cancel reservations\"8Reserves seats for all of the users, or fails with FULL.R\alobbiesH\x00R\rlobby.reserve\x12\xe6\x01\n" +
 	"\flobby_invite\x184 \x01(\v2\x16.muster.v1.LobbyInviteB\xa7\x01\x9a\xb5\x18\x1b\b\x03\x10\x03\x18\x01 \x02R\t\b\x02\x10\x04\"\x03endZ\x06outbox\xa2\xb5\x18\x83\x01\n" +
 	"\x06invite\x12\x1dPOST /v1/rooms/{room}/invites\x1a\x1eInvite users or revoke invites\"1Muster notifies the users through their outboxes.R\alobbiesH\x00R\flobby.invite\x12\xb9\x01\n" +
@@ -23891,8 +24016,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\rqueue_release\x18F \x01(\v2\x17.muster.v1.QueueReleaseB\x7f\x9a\xb5\x18\x14\b\x06\x10\x05\x18\x01(\x01R\x04\b\x02\x10\x01Z\x04none\xa2\xb5\x18c\n" +
 	"\x0frelease-tickets\x12\x1dPOST /v1/pools/{pool}/release\x1a(Release the unmatched tickets of a leaseR\alobbiesH\x00R\rqueue.release\x12\xa1\x01\n" +
 	"\fqueue_status\x18} \x01(\v2\x16.muster.v1.QueueStatusBc\x9a\xb5\x18\b\b\x06\x10\x02\x18\x00 \x01\xa2\xb5\x18S\n" +
-	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitJ\alobbiesH\x00R\fqueue.status\x12\xd1\x01\n" +
-	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\xac\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\x8b\x01\n" +
+	"\vpool-status\x12\x14GET /v1/pools/{pool}\x1a%Get a pool's length and expected waitJ\alobbiesH\x00R\fqueue.status\x12\xd3\x01\n" +
+	"\x03pin\x18G \x01(\v2\x0e.muster.v1.PinB\xae\x01\x9a\xb5\x18\x1a\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages`\x01\xa2\xb5\x18\x8b\x01\n" +
 	"\vpin-message\x12+POST /v1/rooms/{room}/messages/{offset}/pin\x1a\rPin a message\"9Pinning a message that is already pinned changes nothing.R\x05roomsH\x00R\x03pin\x12\xdb\x01\n" +
 	"\x05unpin\x18H \x01(\v2\x10.muster.v1.UnpinB\xb0\x01\x9a\xb5\x18\x18\b\x03\x10\x03\x18\x01 \x02R\x04\b\x02\x10\x01Z\bmessages\xa2\xb5\x18\x8f\x01\n" +
 	"\runpin-message\x12-DELETE /v1/rooms/{room}/messages/{offset}/pin\x1a\x0fUnpin a message\"7Unpinning a message that is not pinned changes nothing.R\x05roomsH\x00R\x05unpin\x12\xce\x01\n" +
@@ -24027,7 +24152,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x0eretry_after_ms\x18\x05 \x01(\x04R\fretryAfterMs\x12\x14\n" +
 	"\x05users\x18\x06 \x03(\tR\x05users\x12\x18\n" +
 	"\x04data\x18\a \x01(\tB\x04\x88\xb5\x18\x01R\x04data\x120\n" +
-	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xb1\x04\n" +
+	"\alobbies\x182 \x03(\v2\x16.muster.v1.ListedLobbyR\alobbies\"\xd0\x04\n" +
 	"\aConnect\x12\x1a\n" +
 	"\x05token\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x05token\x12!\n" +
 	"\tdevice_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bdeviceId\x12,\n" +
@@ -24046,7 +24171,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\bcontacts\x18\r \x01(\bR\bcontacts\x12\x12\n" +
 	"\x04away\x18\x0e \x01(\bR\x04away\x12$\n" +
 	"\rconversations\x18\x0f \x01(\bR\rconversations\x12\x1e\n" +
-	"\aresends\x18\x8c\x01 \x01(\bH\x02R\aresends\x88\x01\x01B\n" +
+	"\aresends\x18\x8c\x01 \x01(\bH\x02R\aresends\x88\x01\x01\x12\x1d\n" +
+	"\x06strict\x18\x8d\x01 \x01(\bB\x04\xf0\xb6\x18\x05R\x06strictB\n" +
 	"\n" +
 	"\b_idle_msB\v\n" +
 	"\t_grace_msB\n" +
@@ -24181,13 +24307,13 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04room\x18\x02 \x01(\tR\x04room\x12(\n" +
 	"\x04kind\x18\x03 \x01(\tB\x14\xb2\xb5\x18\x10text audio videoR\x04kind\x12\x12\n" +
-	"\x04stop\x18\x04 \x01(\bR\x04stop\"\x89\x01\n" +
+	"\x04stop\x18\x04 \x01(\bR\x04stop\"\x9b\x01\n" +
 	"\tRoomEnter\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12%\n" +
 	"\x0esubscribe_only\x18\x02 \x01(\bR\rsubscribeOnly\x12\x1d\n" +
 	"\n" +
-	"enter_only\x18\x03 \x01(\bR\tenterOnly\x12\x1c\n" +
-	"\x04info\x18\x04 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\tR\x04info\"\xda\x01\n" +
+	"enter_only\x18\x03 \x01(\bR\tenterOnly\x12.\n" +
+	"\x04info\x18\x04 \x01(\tB\x1a\x88\xb5\x18\x01\xc0\xb7\x18\t\x92\xb8\x18\x0esubscribe_onlyR\x04info\"\xda\x01\n" +
 	"\x0eRoomEnterReply\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x10\n" +
 	"\x03ver\x18\x02 \x03(\x04R\x03ver\x121\n" +
@@ -24384,21 +24510,21 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04term\x18\x05 \x01(\x04R\x04term\".\n" +
 	"\x04Move\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
-	"\x04type\x18\x02 \x01(\tR\x04type\"\x9e\x01\n" +
+	"\x04type\x18\x02 \x01(\tR\x04type\"\xb0\x01\n" +
 	"\fLobbyReserve\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
-	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x12\n" +
-	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
-	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x10\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x1b\n" +
+	"\x04type\x18\x03 \x01(\tB\a\x92\xb8\x18\x03endR\x04type\x12\x1e\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04B\a\x92\xb8\x18\x03endR\x05ttlMs\x12\x10\n" +
 	"\x03end\x18\x05 \x01(\bR\x03end\x12\x1b\n" +
-	"\tclient_id\x18\x06 \x01(\tR\bclientId\"\xd4\x01\n" +
+	"\tclient_id\x18\x06 \x01(\tR\bclientId\"\xf6\x01\n" +
 	"\vLobbyInvite\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1a\n" +
-	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x12\n" +
-	"\x04type\x18\x03 \x01(\tR\x04type\x12\x15\n" +
-	"\x06ttl_ms\x18\x04 \x01(\x04R\x05ttlMs\x12\x12\n" +
-	"\x04hold\x18\x05 \x01(\bR\x04hold\x12!\n" +
-	"\bcritical\x18\xca\x02 \x01(\bB\x04\xf0\xb6\x18\x04R\bcritical\x12\x10\n" +
+	"\x05users\x18\x02 \x03(\tB\x04\xa8\xb5\x18\x01R\x05users\x12\x1b\n" +
+	"\x04type\x18\x03 \x01(\tB\a\x92\xb8\x18\x03endR\x04type\x12\x1e\n" +
+	"\x06ttl_ms\x18\x04 \x01(\x04B\a\x92\xb8\x18\x03endR\x05ttlMs\x12\x1b\n" +
+	"\x04hold\x18\x05 \x01(\bB\a\x92\xb8\x18\x03endR\x04hold\x12(\n" +
+	"\bcritical\x18\xca\x02 \x01(\bB\v\xf0\xb6\x18\x04\x92\xb8\x18\x03endR\bcritical\x12\x10\n" +
 	"\x03end\x18\x06 \x01(\bR\x03end\x12\x1b\n" +
 	"\tclient_id\x18\a \x01(\tR\bclientId\"\x83\x04\n" +
 	"\x05Lobby\x12%\n" +
@@ -24672,15 +24798,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x04 \x01(\tR\x04user\x12\x1e\n" +
 	"\n" +
 	"successors\x18\x05 \x03(\tR\n" +
-	"successors\"\xf5\x01\n" +
+	"successors\"\x85\x02\n" +
 	"\vLobbyServer\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
 	"\x06launch\x18\x03 \x01(\tR\x06launch\x12\x19\n" +
-	"\x04term\x18\xca\x02 \x01(\x04B\x04\xf0\xb6\x18\x04R\x04term\x12\x1e\n" +
-	"\aaddress\x18\x04 \x01(\tB\x04\xc0\xb7\x18\bR\aaddress\x12\x1c\n" +
-	"\x04data\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\x04data\x12\x1f\n" +
-	"\bbackfill\x18\x06 \x01(\rH\x00R\bbackfill\x88\x01\x01\x12\x10\n" +
+	"\x04term\x18\xca\x02 \x01(\x04B\x04\xf0\xb6\x18\x04R\x04term\x12%\n" +
+	"\aaddress\x18\x04 \x01(\tB\v\xc0\xb7\x18\b\x92\xb8\x18\x03endR\aaddress\x12\x1c\n" +
+	"\x04data\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\bR\x04data\x12(\n" +
+	"\bbackfill\x18\x06 \x01(\rB\a\x92\xb8\x18\x03endH\x00R\bbackfill\x88\x01\x01\x12\x10\n" +
 	"\x03end\x18\a \x01(\bR\x03endB\v\n" +
 	"\t_backfill\"\x88\x01\n" +
 	"\x04Pile\x12\x1c\n" +
@@ -24901,7 +25027,7 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"expires_at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\texpiresAt\"W\n" +
 	"\fDownloadLink\x12/\n" +
 	"\x04file\x18\x01 \x01(\v2\x15.muster.v1.AttachmentB\x04\xa8\xb5\x18\x01R\x04file\x12\x16\n" +
-	"\x03url\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03url\"\xf2\x01\n" +
+	"\x03url\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\x03url\"\x96\x02\n" +
 	"\x04Edit\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12!\n" +
 	"\tclient_id\x18\x02 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x1c\n" +
@@ -24910,7 +25036,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04user\x18\x06 \x01(\tR\x04user\x12\x1e\n" +
 	"\apreview\x18\x05 \x01(\tB\x04\xc0\xb7\x18\x02R\apreview\x12$\n" +
 	"\n" +
-	"clear_text\x18\xf2\x02 \x01(\bB\x04\xf0\xb6\x18\x04R\tclearText\x12\x19\n" +
+	"clear_text\x18\xf2\x02 \x01(\bB\x04\xf0\xb6\x18\x04R\tclearText\x12\"\n" +
+	"\tkeep_text\x18\xf3\x02 \x01(\bB\x04\xf0\xb6\x18\x05R\bkeepText\x12\x19\n" +
 	"\x04term\x18\x86\x03 \x01(\x04B\x04\xf0\xb6\x18\x04R\x04term\"\x86\x01\n" +
 	"\x06Delete\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1c\n" +
@@ -25156,14 +25283,15 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
 	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\x04R\x02at\x12\x18\n" +
-	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\xee\x01\n" +
+	"\x04text\x18\x04 \x01(\tB\x04\xa8\xb5\x18\x01R\x04text\"\x8e\x02\n" +
 	"\tScheduled\x12\x12\n" +
 	"\x04room\x18\x01 \x01(\tR\x04room\x12\x1b\n" +
 	"\tclient_id\x18\x02 \x01(\tR\bclientId\x12\x16\n" +
-	"\x06cancel\x18\x03 \x01(\bR\x06cancel\x12\x10\n" +
-	"\x03due\x18\x04 \x01(\x04R\x03due\x12\x1c\n" +
-	"\x04body\x18\x05 \x01(\tB\b\x88\xb5\x18\x01\xc0\xb7\x18\x02R\x04body\x12\x1e\n" +
-	"\apreview\x18\x06 \x01(\tB\x04\xc0\xb7\x18\x02R\apreview\x12\x14\n" +
+	"\x06cancel\x18\x03 \x01(\bR\x06cancel\x12\x1c\n" +
+	"\x03due\x18\x04 \x01(\x04B\n" +
+	"\x92\xb8\x18\x06cancelR\x03due\x12&\n" +
+	"\x04body\x18\x05 \x01(\tB\x12\x88\xb5\x18\x01\xc0\xb7\x18\x02\x92\xb8\x18\x06cancelR\x04body\x12(\n" +
+	"\apreview\x18\x06 \x01(\tB\x0e\xc0\xb7\x18\x02\x92\xb8\x18\x06cancelR\apreview\x12\x14\n" +
 	"\x05limit\x18\a \x01(\rR\x05limit\x12\x14\n" +
 	"\x05after\x18\b \x01(\tR\x05after\x12\x1c\n" +
 	"\tchange_id\x18\x8c\x01 \x01(\tR\bchangeId\"]\n" +
@@ -25424,20 +25552,20 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\back_mode\x18\a \x01(\tB\x1a\xb2\xb5\x18\x16each_device any_deviceR\aackMode\"G\n" +
 	"\fPublishReply\x12!\n" +
 	"\tclient_id\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\bclientId\x12\x14\n" +
-	"\x02at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"z\n" +
+	"\x02at\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x02at\"\x85\x01\n" +
 	"\x03Ack\x12\x16\n" +
-	"\x06outbox\x18\x01 \x01(\x04R\x06outbox\x12\x14\n" +
-	"\x05epoch\x18\x02 \x01(\tR\x05epoch\x12(\n" +
+	"\x06outbox\x18\x01 \x01(\x04R\x06outbox\x12\x1f\n" +
+	"\x05epoch\x18\x02 \x01(\tB\t\x92\xb8\x18\x05roomsR\x05epoch\x12(\n" +
 	"\x05rooms\x18\x03 \x03(\v2\x12.muster.v1.RoomAckR\x05rooms\x12\x1b\n" +
 	"\tclient_id\x18\x04 \x01(\tR\bclientId\"A\n" +
 	"\aRoomAck\x12\x18\n" +
 	"\x04room\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04room\x12\x1c\n" +
-	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\"\x82\x01\n" +
+	"\x06offset\x18\x02 \x01(\x04B\x04\xa8\xb5\x18\x01R\x06offset\"\x8b\x01\n" +
 	"\n" +
 	"NotifyWhen\x12\x18\n" +
 	"\x04user\x18\x01 \x01(\tB\x04\xa8\xb5\x18\x01R\x04user\x12\x14\n" +
-	"\x05state\x18\x02 \x01(\tR\x05state\x12\x15\n" +
-	"\x06ttl_ms\x18\x03 \x01(\x04R\x05ttlMs\x12\x10\n" +
+	"\x05state\x18\x02 \x01(\tR\x05state\x12\x1e\n" +
+	"\x06ttl_ms\x18\x03 \x01(\x04B\a\x92\xb8\x18\x03endR\x05ttlMs\x12\x10\n" +
 	"\x03end\x18\x04 \x01(\bR\x03end\x12\x1b\n" +
 	"\tclient_id\x18\x05 \x01(\tR\bclientId\"u\n" +
 	"\x06Device\x12\x1a\n" +
@@ -25603,7 +25731,8 @@ const file_clients_wire_muster_proto_rawDesc = "" +
 	"\brequired\x12\x1d.google.protobuf.FieldOptions\x18Ն\x03 \x01(\bR\brequired:7\n" +
 	"\x06values\x12\x1d.google.protobuf.FieldOptions\x18ֆ\x03 \x01(\tR\x06values:5\n" +
 	"\x05since\x12\x1d.google.protobuf.FieldOptions\x18\xee\x86\x03 \x01(\rR\x05since:N\n" +
-	"\x05shown\x12\x1d.google.protobuf.FieldOptions\x18\xf8\x86\x03 \x01(\x0e2\x17.muster.v1.Content.KindR\x05shownB\x15Z\x13muster/clients/wireb\x06proto3"
+	"\x05shown\x12\x1d.google.protobuf.FieldOptions\x18\xf8\x86\x03 \x01(\x0e2\x17.muster.v1.Content.KindR\x05shown:B\n" +
+	"\fignored_with\x12\x1d.google.protobuf.FieldOptions\x18\x82\x87\x03 \x01(\tR\vignoredWithB\x15Z\x13muster/clients/wireb\x06proto3"
 
 var (
 	file_clients_wire_muster_proto_rawDescOnce sync.Once
@@ -25617,7 +25746,7 @@ func file_clients_wire_muster_proto_rawDescGZIP() []byte {
 	return file_clients_wire_muster_proto_rawDescData
 }
 
-var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
+var file_clients_wire_muster_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
 var file_clients_wire_muster_proto_msgTypes = make([]protoimpl.MessageInfo, 230)
 var file_clients_wire_muster_proto_goTypes = []any{
 	(State)(0),                        // 0: muster.v1.State
@@ -25629,649 +25758,652 @@ var file_clients_wire_muster_proto_goTypes = []any{
 	(CommandSpec_Permission)(0),       // 6: muster.v1.CommandSpec.Permission
 	(CommandSpec_Retry)(0),            // 7: muster.v1.CommandSpec.Retry
 	(CommandSpec_Overload)(0),         // 8: muster.v1.CommandSpec.Overload
-	(QueueRules_Order)(0),             // 9: muster.v1.QueueRules.Order
-	(QueueRules_Expiry)(0),            // 10: muster.v1.QueueRules.Expiry
-	(QueueRules_Undo_Guard)(0),        // 11: muster.v1.QueueRules.Undo.Guard
-	(Route_Body)(0),                   // 12: muster.v1.Route.Body
-	(*Content)(nil),                   // 13: muster.v1.Content
-	(*CommandSpec)(nil),               // 14: muster.v1.CommandSpec
-	(*QueueRules)(nil),                // 15: muster.v1.QueueRules
-	(*Route)(nil),                     // 16: muster.v1.Route
-	(*Command)(nil),                   // 17: muster.v1.Command
-	(*Reply)(nil),                     // 18: muster.v1.Reply
-	(*Empty)(nil),                     // 19: muster.v1.Empty
-	(*Error)(nil),                     // 20: muster.v1.Error
-	(*Connect)(nil),                   // 21: muster.v1.Connect
-	(*OutboxPosition)(nil),            // 22: muster.v1.OutboxPosition
-	(*ConnectReply)(nil),              // 23: muster.v1.ConnectReply
-	(*SessionLimits)(nil),             // 24: muster.v1.SessionLimits
-	(*RateLimit)(nil),                 // 25: muster.v1.RateLimit
-	(*Refresh)(nil),                   // 26: muster.v1.Refresh
-	(*RefreshReply)(nil),              // 27: muster.v1.RefreshReply
-	(*Bye)(nil),                       // 28: muster.v1.Bye
-	(*Ping)(nil),                      // 29: muster.v1.Ping
-	(*PingReply)(nil),                 // 30: muster.v1.PingReply
-	(*Watch)(nil),                     // 31: muster.v1.Watch
-	(*WatchReply)(nil),                // 32: muster.v1.WatchReply
-	(*Query)(nil),                     // 33: muster.v1.Query
-	(*QueryReply)(nil),                // 34: muster.v1.QueryReply
-	(*Profile)(nil),                   // 35: muster.v1.Profile
-	(*ProfileSet)(nil),                // 36: muster.v1.ProfileSet
-	(*Profiles)(nil),                  // 37: muster.v1.Profiles
-	(*ProfilesReply)(nil),             // 38: muster.v1.ProfilesReply
-	(*Status)(nil),                    // 39: muster.v1.Status
-	(*Claim)(nil),                     // 40: muster.v1.Claim
-	(*ClaimEnd)(nil),                  // 41: muster.v1.ClaimEnd
-	(*Activity)(nil),                  // 42: muster.v1.Activity
-	(*ClientState)(nil),               // 43: muster.v1.ClientState
-	(*Rule)(nil),                      // 44: muster.v1.Rule
-	(*Audience)(nil),                  // 45: muster.v1.Audience
-	(*Grant)(nil),                     // 46: muster.v1.Grant
-	(*Typing)(nil),                    // 47: muster.v1.Typing
-	(*RoomEnter)(nil),                 // 48: muster.v1.RoomEnter
-	(*RoomEnterReply)(nil),            // 49: muster.v1.RoomEnterReply
-	(*RoomLeave)(nil),                 // 50: muster.v1.RoomLeave
-	(*RoomWindow)(nil),                // 51: muster.v1.RoomWindow
-	(*RoomWindowReply)(nil),           // 52: muster.v1.RoomWindowReply
-	(*RoomCreate)(nil),                // 53: muster.v1.RoomCreate
-	(*RoomOpen)(nil),                  // 54: muster.v1.RoomOpen
-	(*RoomClear)(nil),                 // 55: muster.v1.RoomClear
-	(*RoomGet)(nil),                   // 56: muster.v1.RoomGet
-	(*RoomState)(nil),                 // 57: muster.v1.RoomState
-	(*RoomDocument)(nil),              // 58: muster.v1.RoomDocument
-	(*RoomSet)(nil),                   // 59: muster.v1.RoomSet
-	(*RoomSettings)(nil),              // 60: muster.v1.RoomSettings
-	(*LobbySettings)(nil),             // 61: muster.v1.LobbySettings
-	(*SeatType)(nil),                  // 62: muster.v1.SeatType
-	(*MemberData)(nil),                // 63: muster.v1.MemberData
-	(*MatchPreferences)(nil),          // 64: muster.v1.MatchPreferences
-	(*LobbySeat)(nil),                 // 65: muster.v1.LobbySeat
-	(*Move)(nil),                      // 66: muster.v1.Move
-	(*LobbyReserve)(nil),              // 67: muster.v1.LobbyReserve
-	(*LobbyInvite)(nil),               // 68: muster.v1.LobbyInvite
-	(*Lobby)(nil),                     // 69: muster.v1.Lobby
-	(*Seat)(nil),                      // 70: muster.v1.Seat
-	(*LobbyMatch)(nil),                // 71: muster.v1.LobbyMatch
-	(*MatchDetails)(nil),              // 72: muster.v1.MatchDetails
-	(*MatchPlayer)(nil),               // 73: muster.v1.MatchPlayer
-	(*LobbyMine)(nil),                 // 74: muster.v1.LobbyMine
-	(*LobbyMineReply)(nil),            // 75: muster.v1.LobbyMineReply
-	(*Cooldown)(nil),                  // 76: muster.v1.Cooldown
-	(*OwnSeat)(nil),                   // 77: muster.v1.OwnSeat
-	(*QueueJoin)(nil),                 // 78: muster.v1.QueueJoin
-	(*QueueLeave)(nil),                // 79: muster.v1.QueueLeave
-	(*Ticket)(nil),                    // 80: muster.v1.Ticket
-	(*TicketMember)(nil),              // 81: muster.v1.TicketMember
-	(*SeatAssignment)(nil),            // 82: muster.v1.SeatAssignment
-	(*QueueStatus)(nil),               // 83: muster.v1.QueueStatus
-	(*PoolStatus)(nil),                // 84: muster.v1.PoolStatus
-	(*Vacancy)(nil),                   // 85: muster.v1.Vacancy
-	(*QueueClaim)(nil),                // 86: muster.v1.QueueClaim
-	(*QueueClaimReply)(nil),           // 87: muster.v1.QueueClaimReply
-	(*QueueCommit)(nil),               // 88: muster.v1.QueueCommit
-	(*TicketPick)(nil),                // 89: muster.v1.TicketPick
-	(*QueueCommitReply)(nil),          // 90: muster.v1.QueueCommitReply
-	(*QueueRelease)(nil),              // 91: muster.v1.QueueRelease
-	(*RoomJoin)(nil),                  // 92: muster.v1.RoomJoin
-	(*QuickJoin)(nil),                 // 93: muster.v1.QuickJoin
-	(*NewLobby)(nil),                  // 94: muster.v1.NewLobby
-	(*LobbyList)(nil),                 // 95: muster.v1.LobbyList
-	(*LobbyFilter)(nil),               // 96: muster.v1.LobbyFilter
-	(*LobbyPage)(nil),                 // 97: muster.v1.LobbyPage
-	(*ListedLobby)(nil),               // 98: muster.v1.ListedLobby
-	(*FreeSeats)(nil),                 // 99: muster.v1.FreeSeats
-	(*RoomQuit)(nil),                  // 100: muster.v1.RoomQuit
-	(*RoomAdd)(nil),                   // 101: muster.v1.RoomAdd
-	(*RoomRemove)(nil),                // 102: muster.v1.RoomRemove
-	(*LobbyReady)(nil),                // 103: muster.v1.LobbyReady
-	(*LobbyStart)(nil),                // 104: muster.v1.LobbyStart
-	(*LobbyOwner)(nil),                // 105: muster.v1.LobbyOwner
-	(*LobbyServer)(nil),               // 106: muster.v1.LobbyServer
-	(*Pile)(nil),                      // 107: muster.v1.Pile
-	(*LobbyMove)(nil),                 // 108: muster.v1.LobbyMove
-	(*Draw)(nil),                      // 109: muster.v1.Draw
-	(*GameItem)(nil),                  // 110: muster.v1.GameItem
-	(*GameResult)(nil),                // 111: muster.v1.GameResult
-	(*LobbyMoveReply)(nil),            // 112: muster.v1.LobbyMoveReply
-	(*Game)(nil),                      // 113: muster.v1.Game
-	(*GamePlayer)(nil),                // 114: muster.v1.GamePlayer
-	(*GameMove)(nil),                  // 115: muster.v1.GameMove
-	(*LobbyTurns)(nil),                // 116: muster.v1.LobbyTurns
-	(*LobbyTurnsReply)(nil),           // 117: muster.v1.LobbyTurnsReply
-	(*OwnGame)(nil),                   // 118: muster.v1.OwnGame
-	(*LobbyToken)(nil),                // 119: muster.v1.LobbyToken
-	(*JoinToken)(nil),                 // 120: muster.v1.JoinToken
-	(*RoomMute)(nil),                  // 121: muster.v1.RoomMute
-	(*RoomEnd)(nil),                   // 122: muster.v1.RoomEnd
-	(*RoomList)(nil),                  // 123: muster.v1.RoomList
-	(*RoomListReply)(nil),             // 124: muster.v1.RoomListReply
-	(*RoomSummary)(nil),               // 125: muster.v1.RoomSummary
-	(*RoomMembers)(nil),               // 126: muster.v1.RoomMembers
-	(*RoomMembersReply)(nil),          // 127: muster.v1.RoomMembersReply
-	(*RoomMember)(nil),                // 128: muster.v1.RoomMember
-	(*Send)(nil),                      // 129: muster.v1.Send
-	(*Recipients)(nil),                // 130: muster.v1.Recipients
-	(*Forward)(nil),                   // 131: muster.v1.Forward
-	(*SendReply)(nil),                 // 132: muster.v1.SendReply
-	(*Attachment)(nil),                // 133: muster.v1.Attachment
-	(*Upload)(nil),                    // 134: muster.v1.Upload
-	(*UploadReply)(nil),               // 135: muster.v1.UploadReply
-	(*UploadHeader)(nil),              // 136: muster.v1.UploadHeader
-	(*Download)(nil),                  // 137: muster.v1.Download
-	(*DownloadReply)(nil),             // 138: muster.v1.DownloadReply
-	(*DownloadLink)(nil),              // 139: muster.v1.DownloadLink
-	(*Edit)(nil),                      // 140: muster.v1.Edit
-	(*Delete)(nil),                    // 141: muster.v1.Delete
-	(*DeleteAll)(nil),                 // 142: muster.v1.DeleteAll
-	(*DeleteAllReply)(nil),            // 143: muster.v1.DeleteAllReply
-	(*Report)(nil),                    // 144: muster.v1.Report
-	(*ReportReply)(nil),               // 145: muster.v1.ReportReply
-	(*ReportList)(nil),                // 146: muster.v1.ReportList
-	(*ReportListReply)(nil),           // 147: muster.v1.ReportListReply
-	(*ReportGet)(nil),                 // 148: muster.v1.ReportGet
-	(*ReportFiles)(nil),               // 149: muster.v1.ReportFiles
-	(*ReportResolve)(nil),             // 150: muster.v1.ReportResolve
-	(*OpenReport)(nil),                // 151: muster.v1.OpenReport
-	(*ReportAddition)(nil),            // 152: muster.v1.ReportAddition
-	(*ReportedContent)(nil),           // 153: muster.v1.ReportedContent
-	(*React)(nil),                     // 154: muster.v1.React
-	(*Reacted)(nil),                   // 155: muster.v1.Reacted
-	(*Reaction)(nil),                  // 156: muster.v1.Reaction
-	(*Reactions)(nil),                 // 157: muster.v1.Reactions
-	(*ReactionsReply)(nil),            // 158: muster.v1.ReactionsReply
-	(*Reactor)(nil),                   // 159: muster.v1.Reactor
-	(*Threads)(nil),                   // 160: muster.v1.Threads
-	(*ThreadsReply)(nil),              // 161: muster.v1.ThreadsReply
-	(*ThreadRead)(nil),                // 162: muster.v1.ThreadRead
-	(*ThreadFollow)(nil),              // 163: muster.v1.ThreadFollow
-	(*UnreadThreads)(nil),             // 164: muster.v1.UnreadThreads
-	(*UnreadThreadsReply)(nil),        // 165: muster.v1.UnreadThreadsReply
-	(*RoomThread)(nil),                // 166: muster.v1.RoomThread
-	(*Pin)(nil),                       // 167: muster.v1.Pin
-	(*Unpin)(nil),                     // 168: muster.v1.Unpin
-	(*Pins)(nil),                      // 169: muster.v1.Pins
-	(*PinsReply)(nil),                 // 170: muster.v1.PinsReply
-	(*Receipts)(nil),                  // 171: muster.v1.Receipts
-	(*ReceiptsReply)(nil),             // 172: muster.v1.ReceiptsReply
-	(*Ticks)(nil),                     // 173: muster.v1.Ticks
-	(*Append)(nil),                    // 174: muster.v1.Append
-	(*AppendReply)(nil),               // 175: muster.v1.AppendReply
-	(*BotClaim)(nil),                  // 176: muster.v1.BotClaim
-	(*BotClaimReply)(nil),             // 177: muster.v1.BotClaimReply
-	(*BotLease)(nil),                  // 178: muster.v1.BotLease
-	(*BotRenew)(nil),                  // 179: muster.v1.BotRenew
-	(*BotRenewReply)(nil),             // 180: muster.v1.BotRenewReply
-	(*BotDone)(nil),                   // 181: muster.v1.BotDone
-	(*BotResult)(nil),                 // 182: muster.v1.BotResult
-	(*RoomStop)(nil),                  // 183: muster.v1.RoomStop
-	(*AppendPush)(nil),                // 184: muster.v1.AppendPush
-	(*Scheduled)(nil),                 // 185: muster.v1.Scheduled
-	(*ScheduledReply)(nil),            // 186: muster.v1.ScheduledReply
-	(*ScheduledMessage)(nil),          // 187: muster.v1.ScheduledMessage
-	(*Cast)(nil),                      // 188: muster.v1.Cast
-	(*CastPush)(nil),                  // 189: muster.v1.CastPush
-	(*History)(nil),                   // 190: muster.v1.History
-	(*Histories)(nil),                 // 191: muster.v1.Histories
-	(*HistoriesReply)(nil),            // 192: muster.v1.HistoriesReply
-	(*Search)(nil),                    // 193: muster.v1.Search
-	(*SearchReply)(nil),               // 194: muster.v1.SearchReply
-	(*RoomOffset)(nil),                // 195: muster.v1.RoomOffset
-	(*Read)(nil),                      // 196: muster.v1.Read
-	(*Conversations)(nil),             // 197: muster.v1.Conversations
-	(*ConversationsReply)(nil),        // 198: muster.v1.ConversationsReply
-	(*Conversation)(nil),              // 199: muster.v1.Conversation
-	(*ConversationSettings)(nil),      // 200: muster.v1.ConversationSettings
-	(*ConversationSet)(nil),           // 201: muster.v1.ConversationSet
-	(*Notifications)(nil),             // 202: muster.v1.Notifications
-	(*NotificationsSet)(nil),          // 203: muster.v1.NotificationsSet
-	(*NotificationSettings)(nil),      // 204: muster.v1.NotificationSettings
-	(*QuietHours)(nil),                // 205: muster.v1.QuietHours
-	(*QuietPeriod)(nil),               // 206: muster.v1.QuietPeriod
-	(*HistoryReply)(nil),              // 207: muster.v1.HistoryReply
-	(*RoomMessage)(nil),               // 208: muster.v1.RoomMessage
-	(*Reload)(nil),                    // 209: muster.v1.Reload
-	(*Trimmed)(nil),                   // 210: muster.v1.Trimmed
-	(*RoomChange)(nil),                // 211: muster.v1.RoomChange
-	(*MemberChange)(nil),              // 212: muster.v1.MemberChange
-	(*Contact)(nil),                   // 213: muster.v1.Contact
-	(*ContactReply)(nil),              // 214: muster.v1.ContactReply
-	(*Contacts)(nil),                  // 215: muster.v1.Contacts
-	(*ContactsReply)(nil),             // 216: muster.v1.ContactsReply
-	(*ContactRow)(nil),                // 217: muster.v1.ContactRow
-	(*Block)(nil),                     // 218: muster.v1.Block
-	(*Publish)(nil),                   // 219: muster.v1.Publish
-	(*PublishReply)(nil),              // 220: muster.v1.PublishReply
-	(*Ack)(nil),                       // 221: muster.v1.Ack
-	(*RoomAck)(nil),                   // 222: muster.v1.RoomAck
-	(*NotifyWhen)(nil),                // 223: muster.v1.NotifyWhen
-	(*Device)(nil),                    // 224: muster.v1.Device
-	(*WebpushKey)(nil),                // 225: muster.v1.WebpushKey
-	(*WebpushKeyReply)(nil),           // 226: muster.v1.WebpushKeyReply
-	(*OutboxPush)(nil),                // 227: muster.v1.OutboxPush
-	(*OutboxGap)(nil),                 // 228: muster.v1.OutboxGap
-	(*OutboxEntry)(nil),               // 229: muster.v1.OutboxEntry
-	(*Occupant)(nil),                  // 230: muster.v1.Occupant
-	(*DeviceState)(nil),               // 231: muster.v1.DeviceState
-	(*Presence)(nil),                  // 232: muster.v1.Presence
-	(*Self)(nil),                      // 233: muster.v1.Self
-	(*TypingPush)(nil),                // 234: muster.v1.TypingPush
-	(*RoomPush)(nil),                  // 235: muster.v1.RoomPush
-	(*RoomLeft)(nil),                  // 236: muster.v1.RoomLeft
-	(*ReconnectPush)(nil),             // 237: muster.v1.ReconnectPush
-	(*DisconnectPush)(nil),            // 238: muster.v1.DisconnectPush
-	(*SessionRevokedPush)(nil),        // 239: muster.v1.SessionRevokedPush
-	(*StaleQuery)(nil),                // 240: muster.v1.StaleQuery
-	(*Push)(nil),                      // 241: muster.v1.Push
-	(*QueueRules_Undo)(nil),           // 242: muster.v1.QueueRules.Undo
-	(*descriptorpb.FieldOptions)(nil), // 243: google.protobuf.FieldOptions
+	(CommandSpec_Exposure)(0),         // 9: muster.v1.CommandSpec.Exposure
+	(QueueRules_Order)(0),             // 10: muster.v1.QueueRules.Order
+	(QueueRules_Expiry)(0),            // 11: muster.v1.QueueRules.Expiry
+	(QueueRules_Undo_Guard)(0),        // 12: muster.v1.QueueRules.Undo.Guard
+	(Route_Body)(0),                   // 13: muster.v1.Route.Body
+	(*Content)(nil),                   // 14: muster.v1.Content
+	(*CommandSpec)(nil),               // 15: muster.v1.CommandSpec
+	(*QueueRules)(nil),                // 16: muster.v1.QueueRules
+	(*Route)(nil),                     // 17: muster.v1.Route
+	(*Command)(nil),                   // 18: muster.v1.Command
+	(*Reply)(nil),                     // 19: muster.v1.Reply
+	(*Empty)(nil),                     // 20: muster.v1.Empty
+	(*Error)(nil),                     // 21: muster.v1.Error
+	(*Connect)(nil),                   // 22: muster.v1.Connect
+	(*OutboxPosition)(nil),            // 23: muster.v1.OutboxPosition
+	(*ConnectReply)(nil),              // 24: muster.v1.ConnectReply
+	(*SessionLimits)(nil),             // 25: muster.v1.SessionLimits
+	(*RateLimit)(nil),                 // 26: muster.v1.RateLimit
+	(*Refresh)(nil),                   // 27: muster.v1.Refresh
+	(*RefreshReply)(nil),              // 28: muster.v1.RefreshReply
+	(*Bye)(nil),                       // 29: muster.v1.Bye
+	(*Ping)(nil),                      // 30: muster.v1.Ping
+	(*PingReply)(nil),                 // 31: muster.v1.PingReply
+	(*Watch)(nil),                     // 32: muster.v1.Watch
+	(*WatchReply)(nil),                // 33: muster.v1.WatchReply
+	(*Query)(nil),                     // 34: muster.v1.Query
+	(*QueryReply)(nil),                // 35: muster.v1.QueryReply
+	(*Profile)(nil),                   // 36: muster.v1.Profile
+	(*ProfileSet)(nil),                // 37: muster.v1.ProfileSet
+	(*Profiles)(nil),                  // 38: muster.v1.Profiles
+	(*ProfilesReply)(nil),             // 39: muster.v1.ProfilesReply
+	(*Status)(nil),                    // 40: muster.v1.Status
+	(*Claim)(nil),                     // 41: muster.v1.Claim
+	(*ClaimEnd)(nil),                  // 42: muster.v1.ClaimEnd
+	(*Activity)(nil),                  // 43: muster.v1.Activity
+	(*ClientState)(nil),               // 44: muster.v1.ClientState
+	(*Rule)(nil),                      // 45: muster.v1.Rule
+	(*Audience)(nil),                  // 46: muster.v1.Audience
+	(*Grant)(nil),                     // 47: muster.v1.Grant
+	(*Typing)(nil),                    // 48: muster.v1.Typing
+	(*RoomEnter)(nil),                 // 49: muster.v1.RoomEnter
+	(*RoomEnterReply)(nil),            // 50: muster.v1.RoomEnterReply
+	(*RoomLeave)(nil),                 // 51: muster.v1.RoomLeave
+	(*RoomWindow)(nil),                // 52: muster.v1.RoomWindow
+	(*RoomWindowReply)(nil),           // 53: muster.v1.RoomWindowReply
+	(*RoomCreate)(nil),                // 54: muster.v1.RoomCreate
+	(*RoomOpen)(nil),                  // 55: muster.v1.RoomOpen
+	(*RoomClear)(nil),                 // 56: muster.v1.RoomClear
+	(*RoomGet)(nil),                   // 57: muster.v1.RoomGet
+	(*RoomState)(nil),                 // 58: muster.v1.RoomState
+	(*RoomDocument)(nil),              // 59: muster.v1.RoomDocument
+	(*RoomSet)(nil),                   // 60: muster.v1.RoomSet
+	(*RoomSettings)(nil),              // 61: muster.v1.RoomSettings
+	(*LobbySettings)(nil),             // 62: muster.v1.LobbySettings
+	(*SeatType)(nil),                  // 63: muster.v1.SeatType
+	(*MemberData)(nil),                // 64: muster.v1.MemberData
+	(*MatchPreferences)(nil),          // 65: muster.v1.MatchPreferences
+	(*LobbySeat)(nil),                 // 66: muster.v1.LobbySeat
+	(*Move)(nil),                      // 67: muster.v1.Move
+	(*LobbyReserve)(nil),              // 68: muster.v1.LobbyReserve
+	(*LobbyInvite)(nil),               // 69: muster.v1.LobbyInvite
+	(*Lobby)(nil),                     // 70: muster.v1.Lobby
+	(*Seat)(nil),                      // 71: muster.v1.Seat
+	(*LobbyMatch)(nil),                // 72: muster.v1.LobbyMatch
+	(*MatchDetails)(nil),              // 73: muster.v1.MatchDetails
+	(*MatchPlayer)(nil),               // 74: muster.v1.MatchPlayer
+	(*LobbyMine)(nil),                 // 75: muster.v1.LobbyMine
+	(*LobbyMineReply)(nil),            // 76: muster.v1.LobbyMineReply
+	(*Cooldown)(nil),                  // 77: muster.v1.Cooldown
+	(*OwnSeat)(nil),                   // 78: muster.v1.OwnSeat
+	(*QueueJoin)(nil),                 // 79: muster.v1.QueueJoin
+	(*QueueLeave)(nil),                // 80: muster.v1.QueueLeave
+	(*Ticket)(nil),                    // 81: muster.v1.Ticket
+	(*TicketMember)(nil),              // 82: muster.v1.TicketMember
+	(*SeatAssignment)(nil),            // 83: muster.v1.SeatAssignment
+	(*QueueStatus)(nil),               // 84: muster.v1.QueueStatus
+	(*PoolStatus)(nil),                // 85: muster.v1.PoolStatus
+	(*Vacancy)(nil),                   // 86: muster.v1.Vacancy
+	(*QueueClaim)(nil),                // 87: muster.v1.QueueClaim
+	(*QueueClaimReply)(nil),           // 88: muster.v1.QueueClaimReply
+	(*QueueCommit)(nil),               // 89: muster.v1.QueueCommit
+	(*TicketPick)(nil),                // 90: muster.v1.TicketPick
+	(*QueueCommitReply)(nil),          // 91: muster.v1.QueueCommitReply
+	(*QueueRelease)(nil),              // 92: muster.v1.QueueRelease
+	(*RoomJoin)(nil),                  // 93: muster.v1.RoomJoin
+	(*QuickJoin)(nil),                 // 94: muster.v1.QuickJoin
+	(*NewLobby)(nil),                  // 95: muster.v1.NewLobby
+	(*LobbyList)(nil),                 // 96: muster.v1.LobbyList
+	(*LobbyFilter)(nil),               // 97: muster.v1.LobbyFilter
+	(*LobbyPage)(nil),                 // 98: muster.v1.LobbyPage
+	(*ListedLobby)(nil),               // 99: muster.v1.ListedLobby
+	(*FreeSeats)(nil),                 // 100: muster.v1.FreeSeats
+	(*RoomQuit)(nil),                  // 101: muster.v1.RoomQuit
+	(*RoomAdd)(nil),                   // 102: muster.v1.RoomAdd
+	(*RoomRemove)(nil),                // 103: muster.v1.RoomRemove
+	(*LobbyReady)(nil),                // 104: muster.v1.LobbyReady
+	(*LobbyStart)(nil),                // 105: muster.v1.LobbyStart
+	(*LobbyOwner)(nil),                // 106: muster.v1.LobbyOwner
+	(*LobbyServer)(nil),               // 107: muster.v1.LobbyServer
+	(*Pile)(nil),                      // 108: muster.v1.Pile
+	(*LobbyMove)(nil),                 // 109: muster.v1.LobbyMove
+	(*Draw)(nil),                      // 110: muster.v1.Draw
+	(*GameItem)(nil),                  // 111: muster.v1.GameItem
+	(*GameResult)(nil),                // 112: muster.v1.GameResult
+	(*LobbyMoveReply)(nil),            // 113: muster.v1.LobbyMoveReply
+	(*Game)(nil),                      // 114: muster.v1.Game
+	(*GamePlayer)(nil),                // 115: muster.v1.GamePlayer
+	(*GameMove)(nil),                  // 116: muster.v1.GameMove
+	(*LobbyTurns)(nil),                // 117: muster.v1.LobbyTurns
+	(*LobbyTurnsReply)(nil),           // 118: muster.v1.LobbyTurnsReply
+	(*OwnGame)(nil),                   // 119: muster.v1.OwnGame
+	(*LobbyToken)(nil),                // 120: muster.v1.LobbyToken
+	(*JoinToken)(nil),                 // 121: muster.v1.JoinToken
+	(*RoomMute)(nil),                  // 122: muster.v1.RoomMute
+	(*RoomEnd)(nil),                   // 123: muster.v1.RoomEnd
+	(*RoomList)(nil),                  // 124: muster.v1.RoomList
+	(*RoomListReply)(nil),             // 125: muster.v1.RoomListReply
+	(*RoomSummary)(nil),               // 126: muster.v1.RoomSummary
+	(*RoomMembers)(nil),               // 127: muster.v1.RoomMembers
+	(*RoomMembersReply)(nil),          // 128: muster.v1.RoomMembersReply
+	(*RoomMember)(nil),                // 129: muster.v1.RoomMember
+	(*Send)(nil),                      // 130: muster.v1.Send
+	(*Recipients)(nil),                // 131: muster.v1.Recipients
+	(*Forward)(nil),                   // 132: muster.v1.Forward
+	(*SendReply)(nil),                 // 133: muster.v1.SendReply
+	(*Attachment)(nil),                // 134: muster.v1.Attachment
+	(*Upload)(nil),                    // 135: muster.v1.Upload
+	(*UploadReply)(nil),               // 136: muster.v1.UploadReply
+	(*UploadHeader)(nil),              // 137: muster.v1.UploadHeader
+	(*Download)(nil),                  // 138: muster.v1.Download
+	(*DownloadReply)(nil),             // 139: muster.v1.DownloadReply
+	(*DownloadLink)(nil),              // 140: muster.v1.DownloadLink
+	(*Edit)(nil),                      // 141: muster.v1.Edit
+	(*Delete)(nil),                    // 142: muster.v1.Delete
+	(*DeleteAll)(nil),                 // 143: muster.v1.DeleteAll
+	(*DeleteAllReply)(nil),            // 144: muster.v1.DeleteAllReply
+	(*Report)(nil),                    // 145: muster.v1.Report
+	(*ReportReply)(nil),               // 146: muster.v1.ReportReply
+	(*ReportList)(nil),                // 147: muster.v1.ReportList
+	(*ReportListReply)(nil),           // 148: muster.v1.ReportListReply
+	(*ReportGet)(nil),                 // 149: muster.v1.ReportGet
+	(*ReportFiles)(nil),               // 150: muster.v1.ReportFiles
+	(*ReportResolve)(nil),             // 151: muster.v1.ReportResolve
+	(*OpenReport)(nil),                // 152: muster.v1.OpenReport
+	(*ReportAddition)(nil),            // 153: muster.v1.ReportAddition
+	(*ReportedContent)(nil),           // 154: muster.v1.ReportedContent
+	(*React)(nil),                     // 155: muster.v1.React
+	(*Reacted)(nil),                   // 156: muster.v1.Reacted
+	(*Reaction)(nil),                  // 157: muster.v1.Reaction
+	(*Reactions)(nil),                 // 158: muster.v1.Reactions
+	(*ReactionsReply)(nil),            // 159: muster.v1.ReactionsReply
+	(*Reactor)(nil),                   // 160: muster.v1.Reactor
+	(*Threads)(nil),                   // 161: muster.v1.Threads
+	(*ThreadsReply)(nil),              // 162: muster.v1.ThreadsReply
+	(*ThreadRead)(nil),                // 163: muster.v1.ThreadRead
+	(*ThreadFollow)(nil),              // 164: muster.v1.ThreadFollow
+	(*UnreadThreads)(nil),             // 165: muster.v1.UnreadThreads
+	(*UnreadThreadsReply)(nil),        // 166: muster.v1.UnreadThreadsReply
+	(*RoomThread)(nil),                // 167: muster.v1.RoomThread
+	(*Pin)(nil),                       // 168: muster.v1.Pin
+	(*Unpin)(nil),                     // 169: muster.v1.Unpin
+	(*Pins)(nil),                      // 170: muster.v1.Pins
+	(*PinsReply)(nil),                 // 171: muster.v1.PinsReply
+	(*Receipts)(nil),                  // 172: muster.v1.Receipts
+	(*ReceiptsReply)(nil),             // 173: muster.v1.ReceiptsReply
+	(*Ticks)(nil),                     // 174: muster.v1.Ticks
+	(*Append)(nil),                    // 175: muster.v1.Append
+	(*AppendReply)(nil),               // 176: muster.v1.AppendReply
+	(*BotClaim)(nil),                  // 177: muster.v1.BotClaim
+	(*BotClaimReply)(nil),             // 178: muster.v1.BotClaimReply
+	(*BotLease)(nil),                  // 179: muster.v1.BotLease
+	(*BotRenew)(nil),                  // 180: muster.v1.BotRenew
+	(*BotRenewReply)(nil),             // 181: muster.v1.BotRenewReply
+	(*BotDone)(nil),                   // 182: muster.v1.BotDone
+	(*BotResult)(nil),                 // 183: muster.v1.BotResult
+	(*RoomStop)(nil),                  // 184: muster.v1.RoomStop
+	(*AppendPush)(nil),                // 185: muster.v1.AppendPush
+	(*Scheduled)(nil),                 // 186: muster.v1.Scheduled
+	(*ScheduledReply)(nil),            // 187: muster.v1.ScheduledReply
+	(*ScheduledMessage)(nil),          // 188: muster.v1.ScheduledMessage
+	(*Cast)(nil),                      // 189: muster.v1.Cast
+	(*CastPush)(nil),                  // 190: muster.v1.CastPush
+	(*History)(nil),                   // 191: muster.v1.History
+	(*Histories)(nil),                 // 192: muster.v1.Histories
+	(*HistoriesReply)(nil),            // 193: muster.v1.HistoriesReply
+	(*Search)(nil),                    // 194: muster.v1.Search
+	(*SearchReply)(nil),               // 195: muster.v1.SearchReply
+	(*RoomOffset)(nil),                // 196: muster.v1.RoomOffset
+	(*Read)(nil),                      // 197: muster.v1.Read
+	(*Conversations)(nil),             // 198: muster.v1.Conversations
+	(*ConversationsReply)(nil),        // 199: muster.v1.ConversationsReply
+	(*Conversation)(nil),              // 200: muster.v1.Conversation
+	(*ConversationSettings)(nil),      // 201: muster.v1.ConversationSettings
+	(*ConversationSet)(nil),           // 202: muster.v1.ConversationSet
+	(*Notifications)(nil),             // 203: muster.v1.Notifications
+	(*NotificationsSet)(nil),          // 204: muster.v1.NotificationsSet
+	(*NotificationSettings)(nil),      // 205: muster.v1.NotificationSettings
+	(*QuietHours)(nil),                // 206: muster.v1.QuietHours
+	(*QuietPeriod)(nil),               // 207: muster.v1.QuietPeriod
+	(*HistoryReply)(nil),              // 208: muster.v1.HistoryReply
+	(*RoomMessage)(nil),               // 209: muster.v1.RoomMessage
+	(*Reload)(nil),                    // 210: muster.v1.Reload
+	(*Trimmed)(nil),                   // 211: muster.v1.Trimmed
+	(*RoomChange)(nil),                // 212: muster.v1.RoomChange
+	(*MemberChange)(nil),              // 213: muster.v1.MemberChange
+	(*Contact)(nil),                   // 214: muster.v1.Contact
+	(*ContactReply)(nil),              // 215: muster.v1.ContactReply
+	(*Contacts)(nil),                  // 216: muster.v1.Contacts
+	(*ContactsReply)(nil),             // 217: muster.v1.ContactsReply
+	(*ContactRow)(nil),                // 218: muster.v1.ContactRow
+	(*Block)(nil),                     // 219: muster.v1.Block
+	(*Publish)(nil),                   // 220: muster.v1.Publish
+	(*PublishReply)(nil),              // 221: muster.v1.PublishReply
+	(*Ack)(nil),                       // 222: muster.v1.Ack
+	(*RoomAck)(nil),                   // 223: muster.v1.RoomAck
+	(*NotifyWhen)(nil),                // 224: muster.v1.NotifyWhen
+	(*Device)(nil),                    // 225: muster.v1.Device
+	(*WebpushKey)(nil),                // 226: muster.v1.WebpushKey
+	(*WebpushKeyReply)(nil),           // 227: muster.v1.WebpushKeyReply
+	(*OutboxPush)(nil),                // 228: muster.v1.OutboxPush
+	(*OutboxGap)(nil),                 // 229: muster.v1.OutboxGap
+	(*OutboxEntry)(nil),               // 230: muster.v1.OutboxEntry
+	(*Occupant)(nil),                  // 231: muster.v1.Occupant
+	(*DeviceState)(nil),               // 232: muster.v1.DeviceState
+	(*Presence)(nil),                  // 233: muster.v1.Presence
+	(*Self)(nil),                      // 234: muster.v1.Self
+	(*TypingPush)(nil),                // 235: muster.v1.TypingPush
+	(*RoomPush)(nil),                  // 236: muster.v1.RoomPush
+	(*RoomLeft)(nil),                  // 237: muster.v1.RoomLeft
+	(*ReconnectPush)(nil),             // 238: muster.v1.ReconnectPush
+	(*DisconnectPush)(nil),            // 239: muster.v1.DisconnectPush
+	(*SessionRevokedPush)(nil),        // 240: muster.v1.SessionRevokedPush
+	(*StaleQuery)(nil),                // 241: muster.v1.StaleQuery
+	(*Push)(nil),                      // 242: muster.v1.Push
+	(*QueueRules_Undo)(nil),           // 243: muster.v1.QueueRules.Undo
+	(*descriptorpb.FieldOptions)(nil), // 244: google.protobuf.FieldOptions
 }
 var file_clients_wire_muster_proto_depIdxs = []int32{
 	5,   // 0: muster.v1.CommandSpec.owner:type_name -> muster.v1.CommandSpec.Owner
 	6,   // 1: muster.v1.CommandSpec.permission:type_name -> muster.v1.CommandSpec.Permission
 	7,   // 2: muster.v1.CommandSpec.retry:type_name -> muster.v1.CommandSpec.Retry
 	8,   // 3: muster.v1.CommandSpec.overload:type_name -> muster.v1.CommandSpec.Overload
-	15,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
-	9,   // 5: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
-	10,  // 6: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
-	242, // 7: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
-	12,  // 8: muster.v1.Route.body:type_name -> muster.v1.Route.Body
-	21,  // 9: muster.v1.Command.connect:type_name -> muster.v1.Connect
-	26,  // 10: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
-	28,  // 11: muster.v1.Command.bye:type_name -> muster.v1.Bye
-	29,  // 12: muster.v1.Command.ping:type_name -> muster.v1.Ping
-	31,  // 13: muster.v1.Command.watch:type_name -> muster.v1.Watch
-	33,  // 14: muster.v1.Command.query:type_name -> muster.v1.Query
-	39,  // 15: muster.v1.Command.status:type_name -> muster.v1.Status
-	40,  // 16: muster.v1.Command.claim:type_name -> muster.v1.Claim
-	41,  // 17: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
-	42,  // 18: muster.v1.Command.activity:type_name -> muster.v1.Activity
-	43,  // 19: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
-	45,  // 20: muster.v1.Command.audience:type_name -> muster.v1.Audience
-	47,  // 21: muster.v1.Command.typing:type_name -> muster.v1.Typing
-	48,  // 22: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
-	50,  // 23: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
-	51,  // 24: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
-	213, // 25: muster.v1.Command.contact:type_name -> muster.v1.Contact
-	215, // 26: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
-	218, // 27: muster.v1.Command.block:type_name -> muster.v1.Block
-	219, // 28: muster.v1.Command.publish:type_name -> muster.v1.Publish
-	221, // 29: muster.v1.Command.ack:type_name -> muster.v1.Ack
-	223, // 30: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
-	224, // 31: muster.v1.Command.device:type_name -> muster.v1.Device
-	53,  // 32: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
-	56,  // 33: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
-	129, // 34: muster.v1.Command.send:type_name -> muster.v1.Send
-	190, // 35: muster.v1.Command.history:type_name -> muster.v1.History
-	123, // 36: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
-	142, // 37: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
-	144, // 38: muster.v1.Command.report:type_name -> muster.v1.Report
-	146, // 39: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
-	148, // 40: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
-	149, // 41: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
-	150, // 42: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
-	92,  // 43: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
-	100, // 44: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
-	101, // 45: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
-	102, // 46: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
-	126, // 47: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
-	196, // 48: muster.v1.Command.read:type_name -> muster.v1.Read
-	197, // 49: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
-	201, // 50: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
-	36,  // 51: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
-	37,  // 52: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
-	202, // 53: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
-	203, // 54: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
-	54,  // 55: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
-	55,  // 56: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
-	157, // 57: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
-	160, // 58: muster.v1.Command.threads:type_name -> muster.v1.Threads
-	163, // 59: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
-	164, // 60: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
-	162, // 61: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
-	59,  // 62: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
-	122, // 63: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
-	134, // 64: muster.v1.Command.upload:type_name -> muster.v1.Upload
-	137, // 65: muster.v1.Command.download:type_name -> muster.v1.Download
-	140, // 66: muster.v1.Command.edit:type_name -> muster.v1.Edit
-	141, // 67: muster.v1.Command.delete:type_name -> muster.v1.Delete
-	188, // 68: muster.v1.Command.cast:type_name -> muster.v1.Cast
-	191, // 69: muster.v1.Command.histories:type_name -> muster.v1.Histories
-	193, // 70: muster.v1.Command.search:type_name -> muster.v1.Search
-	154, // 71: muster.v1.Command.react:type_name -> muster.v1.React
-	171, // 72: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
-	176, // 73: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
-	179, // 74: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
-	181, // 75: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
-	183, // 76: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
-	174, // 77: muster.v1.Command.append:type_name -> muster.v1.Append
-	185, // 78: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
-	121, // 79: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
-	103, // 80: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
-	104, // 81: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
-	105, // 82: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
-	106, // 83: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
-	108, // 84: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
-	116, // 85: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
-	119, // 86: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
-	65,  // 87: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
-	67,  // 88: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
-	68,  // 89: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
-	225, // 90: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
-	95,  // 91: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
-	74,  // 92: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
-	78,  // 93: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
-	79,  // 94: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
-	86,  // 95: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
-	88,  // 96: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
-	91,  // 97: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
-	83,  // 98: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
-	167, // 99: muster.v1.Command.pin:type_name -> muster.v1.Pin
-	168, // 100: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
-	169, // 101: muster.v1.Command.pins:type_name -> muster.v1.Pins
-	20,  // 102: muster.v1.Reply.error:type_name -> muster.v1.Error
-	23,  // 103: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
-	27,  // 104: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
-	19,  // 105: muster.v1.Reply.bye:type_name -> muster.v1.Empty
-	30,  // 106: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
-	32,  // 107: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
-	34,  // 108: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
-	19,  // 109: muster.v1.Reply.status:type_name -> muster.v1.Empty
-	19,  // 110: muster.v1.Reply.claim:type_name -> muster.v1.Empty
-	19,  // 111: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
-	19,  // 112: muster.v1.Reply.activity:type_name -> muster.v1.Empty
-	19,  // 113: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
-	19,  // 114: muster.v1.Reply.audience:type_name -> muster.v1.Empty
-	19,  // 115: muster.v1.Reply.typing:type_name -> muster.v1.Empty
-	49,  // 116: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
-	19,  // 117: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
-	52,  // 118: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
-	214, // 119: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
-	216, // 120: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
-	19,  // 121: muster.v1.Reply.block:type_name -> muster.v1.Empty
-	220, // 122: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
-	19,  // 123: muster.v1.Reply.ack:type_name -> muster.v1.Empty
-	19,  // 124: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
-	19,  // 125: muster.v1.Reply.device:type_name -> muster.v1.Empty
-	241, // 126: muster.v1.Reply.push:type_name -> muster.v1.Push
-	57,  // 127: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
-	57,  // 128: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
-	132, // 129: muster.v1.Reply.send:type_name -> muster.v1.SendReply
-	207, // 130: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
-	57,  // 131: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
-	19,  // 132: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
-	57,  // 133: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
-	57,  // 134: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
-	127, // 135: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
-	124, // 136: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
-	143, // 137: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
-	145, // 138: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
-	147, // 139: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
-	151, // 140: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
-	138, // 141: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
-	19,  // 142: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
-	199, // 143: muster.v1.Reply.read:type_name -> muster.v1.Conversation
-	198, // 144: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
-	19,  // 145: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
-	35,  // 146: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
-	38,  // 147: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
-	204, // 148: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
-	204, // 149: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
-	57,  // 150: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
-	199, // 151: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
-	158, // 152: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
-	161, // 153: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
-	166, // 154: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
-	166, // 155: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
-	165, // 156: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
-	57,  // 157: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
-	19,  // 158: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
-	135, // 159: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
-	138, // 160: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
-	132, // 161: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
-	132, // 162: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
-	19,  // 163: muster.v1.Reply.cast:type_name -> muster.v1.Empty
-	192, // 164: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
-	194, // 165: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
-	155, // 166: muster.v1.Reply.react:type_name -> muster.v1.Reacted
-	172, // 167: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
-	175, // 168: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
-	177, // 169: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
-	180, // 170: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
-	19,  // 171: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
-	19,  // 172: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
-	186, // 173: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
-	19,  // 174: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
-	57,  // 175: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
-	57,  // 176: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
-	57,  // 177: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
-	57,  // 178: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
-	112, // 179: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
-	117, // 180: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
-	120, // 181: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
-	19,  // 182: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
-	57,  // 183: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
-	19,  // 184: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
-	226, // 185: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
-	97,  // 186: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
-	75,  // 187: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
-	80,  // 188: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
-	19,  // 189: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
-	87,  // 190: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
-	90,  // 191: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
-	19,  // 192: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
-	84,  // 193: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
-	19,  // 194: muster.v1.Reply.pin:type_name -> muster.v1.Empty
-	19,  // 195: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
-	170, // 196: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
-	98,  // 197: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
-	1,   // 198: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
-	48,  // 199: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
-	22,  // 200: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
-	232, // 201: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
-	49,  // 202: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
-	233, // 203: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
-	227, // 204: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
-	198, // 205: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
-	24,  // 206: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
-	25,  // 207: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
-	25,  // 208: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
-	25,  // 209: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
-	232, // 210: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
-	232, // 211: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
-	35,  // 212: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
-	44,  // 213: muster.v1.Audience.state:type_name -> muster.v1.Rule
-	44,  // 214: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
-	44,  // 215: muster.v1.Audience.status:type_name -> muster.v1.Rule
-	44,  // 216: muster.v1.Audience.devices:type_name -> muster.v1.Rule
-	44,  // 217: muster.v1.Audience.activity:type_name -> muster.v1.Rule
-	44,  // 218: muster.v1.Audience.typing:type_name -> muster.v1.Rule
-	44,  // 219: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
-	46,  // 220: muster.v1.Audience.grant:type_name -> muster.v1.Grant
-	44,  // 221: muster.v1.Audience.add:type_name -> muster.v1.Rule
-	230, // 222: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
-	20,  // 223: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
-	230, // 224: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
-	60,  // 225: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
-	58,  // 226: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
-	63,  // 227: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
-	60,  // 228: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
-	58,  // 229: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
-	69,  // 230: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
-	113, // 231: muster.v1.RoomState.game:type_name -> muster.v1.Game
-	72,  // 232: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
-	60,  // 233: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
-	58,  // 234: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
-	61,  // 235: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
-	62,  // 236: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
-	107, // 237: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
-	64,  // 238: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
-	66,  // 239: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
-	63,  // 240: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
-	70,  // 241: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
-	71,  // 242: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
-	73,  // 243: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
-	77,  // 244: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
-	80,  // 245: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
-	80,  // 246: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
-	76,  // 247: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
-	81,  // 248: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
-	82,  // 249: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
-	81,  // 250: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
-	99,  // 251: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
-	81,  // 252: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
-	82,  // 253: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
-	80,  // 254: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
-	85,  // 255: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
-	89,  // 256: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
-	82,  // 257: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
-	63,  // 258: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
-	93,  // 259: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
-	95,  // 260: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
-	96,  // 261: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
-	94,  // 262: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
-	60,  // 263: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
-	58,  // 264: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
-	96,  // 265: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
-	98,  // 266: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
-	99,  // 267: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
-	109, // 268: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
-	110, // 269: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
-	111, // 270: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
-	110, // 271: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
-	114, // 272: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
-	111, // 273: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
-	111, // 274: muster.v1.Game.result:type_name -> muster.v1.GameResult
-	110, // 275: muster.v1.Game.hand:type_name -> muster.v1.GameItem
-	115, // 276: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
-	109, // 277: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
-	110, // 278: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
-	110, // 279: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
-	111, // 280: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
-	118, // 281: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
-	125, // 282: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
-	60,  // 283: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
-	128, // 284: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
-	130, // 285: muster.v1.Send.only:type_name -> muster.v1.Recipients
-	131, // 286: muster.v1.Send.forward:type_name -> muster.v1.Forward
-	182, // 287: muster.v1.Send.done:type_name -> muster.v1.BotResult
-	133, // 288: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
-	136, // 289: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
-	139, // 290: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
-	133, // 291: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
-	151, // 292: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
-	208, // 293: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
-	153, // 294: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
-	152, // 295: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
-	208, // 296: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
-	153, // 297: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
-	35,  // 298: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
-	58,  // 299: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
-	156, // 300: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
-	159, // 301: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
-	166, // 302: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
-	166, // 303: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
-	208, // 304: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
-	208, // 305: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
-	208, // 306: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
-	182, // 307: muster.v1.Append.done:type_name -> muster.v1.BotResult
-	178, // 308: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
-	208, // 309: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
-	187, // 310: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
-	129, // 311: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
-	130, // 312: muster.v1.Cast.only:type_name -> muster.v1.Recipients
-	130, // 313: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
-	195, // 314: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
-	207, // 315: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
-	208, // 316: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
-	199, // 317: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
-	199, // 318: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
-	208, // 319: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
-	200, // 320: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
-	173, // 321: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
-	205, // 322: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
-	205, // 323: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
-	206, // 324: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
-	206, // 325: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
-	206, // 326: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
-	206, // 327: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
-	206, // 328: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
-	206, // 329: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
-	206, // 330: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
-	208, // 331: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
-	20,  // 332: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
-	173, // 333: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
-	166, // 334: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
-	212, // 335: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
-	130, // 336: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
-	133, // 337: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
-	211, // 338: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
-	156, // 339: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
-	155, // 340: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
-	69,  // 341: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
-	115, // 342: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
-	113, // 343: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
-	209, // 344: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
-	60,  // 345: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
-	58,  // 346: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
-	70,  // 347: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
-	217, // 348: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
-	217, // 349: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
-	222, // 350: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
-	229, // 351: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
-	228, // 352: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
-	0,   // 353: muster.v1.Occupant.state:type_name -> muster.v1.State
-	1,   // 354: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
-	0,   // 355: muster.v1.DeviceState.state:type_name -> muster.v1.State
-	0,   // 356: muster.v1.Presence.state:type_name -> muster.v1.State
-	3,   // 357: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
-	231, // 358: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
-	2,   // 359: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
-	232, // 360: muster.v1.Self.presence:type_name -> muster.v1.Presence
-	40,  // 361: muster.v1.Self.claims:type_name -> muster.v1.Claim
-	45,  // 362: muster.v1.Self.audience:type_name -> muster.v1.Audience
-	230, // 363: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
-	230, // 364: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
-	236, // 365: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
-	2,   // 366: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
-	232, // 367: muster.v1.Push.presence:type_name -> muster.v1.Presence
-	233, // 368: muster.v1.Push.self:type_name -> muster.v1.Self
-	234, // 369: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
-	235, // 370: muster.v1.Push.room:type_name -> muster.v1.RoomPush
-	237, // 371: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
-	238, // 372: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
-	239, // 373: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
-	227, // 374: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
-	217, // 375: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
-	208, // 376: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
-	199, // 377: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
-	189, // 378: muster.v1.Push.cast:type_name -> muster.v1.CastPush
-	35,  // 379: muster.v1.Push.profiles:type_name -> muster.v1.Profile
-	204, // 380: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
-	166, // 381: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
-	173, // 382: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
-	155, // 383: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
-	184, // 384: muster.v1.Push.append:type_name -> muster.v1.AppendPush
-	97,  // 385: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
-	80,  // 386: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
-	210, // 387: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
-	240, // 388: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
-	11,  // 389: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
-	243, // 390: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
-	243, // 391: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
-	243, // 392: muster.v1.spec:extendee -> google.protobuf.FieldOptions
-	243, // 393: muster.v1.http:extendee -> google.protobuf.FieldOptions
-	243, // 394: muster.v1.required:extendee -> google.protobuf.FieldOptions
-	243, // 395: muster.v1.values:extendee -> google.protobuf.FieldOptions
-	243, // 396: muster.v1.since:extendee -> google.protobuf.FieldOptions
-	243, // 397: muster.v1.shown:extendee -> google.protobuf.FieldOptions
-	14,  // 398: muster.v1.spec:type_name -> muster.v1.CommandSpec
-	16,  // 399: muster.v1.http:type_name -> muster.v1.Route
-	4,   // 400: muster.v1.shown:type_name -> muster.v1.Content.Kind
-	401, // [401:401] is the sub-list for method output_type
-	401, // [401:401] is the sub-list for method input_type
-	398, // [398:401] is the sub-list for extension type_name
-	390, // [390:398] is the sub-list for extension extendee
-	0,   // [0:390] is the sub-list for field type_name
+	16,  // 4: muster.v1.CommandSpec.queue:type_name -> muster.v1.QueueRules
+	9,   // 5: muster.v1.CommandSpec.exposure:type_name -> muster.v1.CommandSpec.Exposure
+	10,  // 6: muster.v1.QueueRules.order:type_name -> muster.v1.QueueRules.Order
+	11,  // 7: muster.v1.QueueRules.expiry:type_name -> muster.v1.QueueRules.Expiry
+	243, // 8: muster.v1.QueueRules.undo:type_name -> muster.v1.QueueRules.Undo
+	13,  // 9: muster.v1.Route.body:type_name -> muster.v1.Route.Body
+	22,  // 10: muster.v1.Command.connect:type_name -> muster.v1.Connect
+	27,  // 11: muster.v1.Command.refresh:type_name -> muster.v1.Refresh
+	29,  // 12: muster.v1.Command.bye:type_name -> muster.v1.Bye
+	30,  // 13: muster.v1.Command.ping:type_name -> muster.v1.Ping
+	32,  // 14: muster.v1.Command.watch:type_name -> muster.v1.Watch
+	34,  // 15: muster.v1.Command.query:type_name -> muster.v1.Query
+	40,  // 16: muster.v1.Command.status:type_name -> muster.v1.Status
+	41,  // 17: muster.v1.Command.claim:type_name -> muster.v1.Claim
+	42,  // 18: muster.v1.Command.claim_end:type_name -> muster.v1.ClaimEnd
+	43,  // 19: muster.v1.Command.activity:type_name -> muster.v1.Activity
+	44,  // 20: muster.v1.Command.client_state:type_name -> muster.v1.ClientState
+	46,  // 21: muster.v1.Command.audience:type_name -> muster.v1.Audience
+	48,  // 22: muster.v1.Command.typing:type_name -> muster.v1.Typing
+	49,  // 23: muster.v1.Command.room_enter:type_name -> muster.v1.RoomEnter
+	51,  // 24: muster.v1.Command.room_leave:type_name -> muster.v1.RoomLeave
+	52,  // 25: muster.v1.Command.room_window:type_name -> muster.v1.RoomWindow
+	214, // 26: muster.v1.Command.contact:type_name -> muster.v1.Contact
+	216, // 27: muster.v1.Command.contacts:type_name -> muster.v1.Contacts
+	219, // 28: muster.v1.Command.block:type_name -> muster.v1.Block
+	220, // 29: muster.v1.Command.publish:type_name -> muster.v1.Publish
+	222, // 30: muster.v1.Command.ack:type_name -> muster.v1.Ack
+	224, // 31: muster.v1.Command.notify_when:type_name -> muster.v1.NotifyWhen
+	225, // 32: muster.v1.Command.device:type_name -> muster.v1.Device
+	54,  // 33: muster.v1.Command.room_create:type_name -> muster.v1.RoomCreate
+	57,  // 34: muster.v1.Command.room_get:type_name -> muster.v1.RoomGet
+	130, // 35: muster.v1.Command.send:type_name -> muster.v1.Send
+	191, // 36: muster.v1.Command.history:type_name -> muster.v1.History
+	124, // 37: muster.v1.Command.room_list:type_name -> muster.v1.RoomList
+	143, // 38: muster.v1.Command.delete_all:type_name -> muster.v1.DeleteAll
+	145, // 39: muster.v1.Command.report:type_name -> muster.v1.Report
+	147, // 40: muster.v1.Command.report_list:type_name -> muster.v1.ReportList
+	149, // 41: muster.v1.Command.report_get:type_name -> muster.v1.ReportGet
+	150, // 42: muster.v1.Command.report_files:type_name -> muster.v1.ReportFiles
+	151, // 43: muster.v1.Command.report_resolve:type_name -> muster.v1.ReportResolve
+	93,  // 44: muster.v1.Command.room_join:type_name -> muster.v1.RoomJoin
+	101, // 45: muster.v1.Command.room_quit:type_name -> muster.v1.RoomQuit
+	102, // 46: muster.v1.Command.room_add:type_name -> muster.v1.RoomAdd
+	103, // 47: muster.v1.Command.room_remove:type_name -> muster.v1.RoomRemove
+	127, // 48: muster.v1.Command.room_members:type_name -> muster.v1.RoomMembers
+	197, // 49: muster.v1.Command.read:type_name -> muster.v1.Read
+	198, // 50: muster.v1.Command.conversations:type_name -> muster.v1.Conversations
+	202, // 51: muster.v1.Command.conversation:type_name -> muster.v1.ConversationSet
+	37,  // 52: muster.v1.Command.profile_set:type_name -> muster.v1.ProfileSet
+	38,  // 53: muster.v1.Command.profiles:type_name -> muster.v1.Profiles
+	203, // 54: muster.v1.Command.notifications:type_name -> muster.v1.Notifications
+	204, // 55: muster.v1.Command.notifications_set:type_name -> muster.v1.NotificationsSet
+	55,  // 56: muster.v1.Command.room_open:type_name -> muster.v1.RoomOpen
+	56,  // 57: muster.v1.Command.room_clear:type_name -> muster.v1.RoomClear
+	158, // 58: muster.v1.Command.reactions:type_name -> muster.v1.Reactions
+	161, // 59: muster.v1.Command.threads:type_name -> muster.v1.Threads
+	164, // 60: muster.v1.Command.thread_follow:type_name -> muster.v1.ThreadFollow
+	165, // 61: muster.v1.Command.threads_unread:type_name -> muster.v1.UnreadThreads
+	163, // 62: muster.v1.Command.thread_read:type_name -> muster.v1.ThreadRead
+	60,  // 63: muster.v1.Command.room_set:type_name -> muster.v1.RoomSet
+	123, // 64: muster.v1.Command.room_end:type_name -> muster.v1.RoomEnd
+	135, // 65: muster.v1.Command.upload:type_name -> muster.v1.Upload
+	138, // 66: muster.v1.Command.download:type_name -> muster.v1.Download
+	141, // 67: muster.v1.Command.edit:type_name -> muster.v1.Edit
+	142, // 68: muster.v1.Command.delete:type_name -> muster.v1.Delete
+	189, // 69: muster.v1.Command.cast:type_name -> muster.v1.Cast
+	192, // 70: muster.v1.Command.histories:type_name -> muster.v1.Histories
+	194, // 71: muster.v1.Command.search:type_name -> muster.v1.Search
+	155, // 72: muster.v1.Command.react:type_name -> muster.v1.React
+	172, // 73: muster.v1.Command.receipts:type_name -> muster.v1.Receipts
+	177, // 74: muster.v1.Command.bot_claim:type_name -> muster.v1.BotClaim
+	180, // 75: muster.v1.Command.bot_renew:type_name -> muster.v1.BotRenew
+	182, // 76: muster.v1.Command.bot_done:type_name -> muster.v1.BotDone
+	184, // 77: muster.v1.Command.room_stop:type_name -> muster.v1.RoomStop
+	175, // 78: muster.v1.Command.append:type_name -> muster.v1.Append
+	186, // 79: muster.v1.Command.scheduled:type_name -> muster.v1.Scheduled
+	122, // 80: muster.v1.Command.room_mute:type_name -> muster.v1.RoomMute
+	104, // 81: muster.v1.Command.lobby_ready:type_name -> muster.v1.LobbyReady
+	105, // 82: muster.v1.Command.lobby_start:type_name -> muster.v1.LobbyStart
+	106, // 83: muster.v1.Command.lobby_owner:type_name -> muster.v1.LobbyOwner
+	107, // 84: muster.v1.Command.lobby_server:type_name -> muster.v1.LobbyServer
+	109, // 85: muster.v1.Command.lobby_move:type_name -> muster.v1.LobbyMove
+	117, // 86: muster.v1.Command.lobby_turns:type_name -> muster.v1.LobbyTurns
+	120, // 87: muster.v1.Command.lobby_token:type_name -> muster.v1.LobbyToken
+	66,  // 88: muster.v1.Command.lobby_seat:type_name -> muster.v1.LobbySeat
+	68,  // 89: muster.v1.Command.lobby_reserve:type_name -> muster.v1.LobbyReserve
+	69,  // 90: muster.v1.Command.lobby_invite:type_name -> muster.v1.LobbyInvite
+	226, // 91: muster.v1.Command.webpush_key:type_name -> muster.v1.WebpushKey
+	96,  // 92: muster.v1.Command.lobby_list:type_name -> muster.v1.LobbyList
+	75,  // 93: muster.v1.Command.lobby_mine:type_name -> muster.v1.LobbyMine
+	79,  // 94: muster.v1.Command.queue_join:type_name -> muster.v1.QueueJoin
+	80,  // 95: muster.v1.Command.queue_leave:type_name -> muster.v1.QueueLeave
+	87,  // 96: muster.v1.Command.queue_claim:type_name -> muster.v1.QueueClaim
+	89,  // 97: muster.v1.Command.queue_commit:type_name -> muster.v1.QueueCommit
+	92,  // 98: muster.v1.Command.queue_release:type_name -> muster.v1.QueueRelease
+	84,  // 99: muster.v1.Command.queue_status:type_name -> muster.v1.QueueStatus
+	168, // 100: muster.v1.Command.pin:type_name -> muster.v1.Pin
+	169, // 101: muster.v1.Command.unpin:type_name -> muster.v1.Unpin
+	170, // 102: muster.v1.Command.pins:type_name -> muster.v1.Pins
+	21,  // 103: muster.v1.Reply.error:type_name -> muster.v1.Error
+	24,  // 104: muster.v1.Reply.connect:type_name -> muster.v1.ConnectReply
+	28,  // 105: muster.v1.Reply.refresh:type_name -> muster.v1.RefreshReply
+	20,  // 106: muster.v1.Reply.bye:type_name -> muster.v1.Empty
+	31,  // 107: muster.v1.Reply.ping:type_name -> muster.v1.PingReply
+	33,  // 108: muster.v1.Reply.watch:type_name -> muster.v1.WatchReply
+	35,  // 109: muster.v1.Reply.query:type_name -> muster.v1.QueryReply
+	20,  // 110: muster.v1.Reply.status:type_name -> muster.v1.Empty
+	20,  // 111: muster.v1.Reply.claim:type_name -> muster.v1.Empty
+	20,  // 112: muster.v1.Reply.claim_end:type_name -> muster.v1.Empty
+	20,  // 113: muster.v1.Reply.activity:type_name -> muster.v1.Empty
+	20,  // 114: muster.v1.Reply.client_state:type_name -> muster.v1.Empty
+	20,  // 115: muster.v1.Reply.audience:type_name -> muster.v1.Empty
+	20,  // 116: muster.v1.Reply.typing:type_name -> muster.v1.Empty
+	50,  // 117: muster.v1.Reply.room_enter:type_name -> muster.v1.RoomEnterReply
+	20,  // 118: muster.v1.Reply.room_leave:type_name -> muster.v1.Empty
+	53,  // 119: muster.v1.Reply.room_window:type_name -> muster.v1.RoomWindowReply
+	215, // 120: muster.v1.Reply.contact:type_name -> muster.v1.ContactReply
+	217, // 121: muster.v1.Reply.contacts:type_name -> muster.v1.ContactsReply
+	20,  // 122: muster.v1.Reply.block:type_name -> muster.v1.Empty
+	221, // 123: muster.v1.Reply.publish:type_name -> muster.v1.PublishReply
+	20,  // 124: muster.v1.Reply.ack:type_name -> muster.v1.Empty
+	20,  // 125: muster.v1.Reply.notify_when:type_name -> muster.v1.Empty
+	20,  // 126: muster.v1.Reply.device:type_name -> muster.v1.Empty
+	242, // 127: muster.v1.Reply.push:type_name -> muster.v1.Push
+	58,  // 128: muster.v1.Reply.room_create:type_name -> muster.v1.RoomState
+	58,  // 129: muster.v1.Reply.room_get:type_name -> muster.v1.RoomState
+	133, // 130: muster.v1.Reply.send:type_name -> muster.v1.SendReply
+	208, // 131: muster.v1.Reply.history:type_name -> muster.v1.HistoryReply
+	58,  // 132: muster.v1.Reply.room_join:type_name -> muster.v1.RoomState
+	20,  // 133: muster.v1.Reply.room_quit:type_name -> muster.v1.Empty
+	58,  // 134: muster.v1.Reply.room_add:type_name -> muster.v1.RoomState
+	58,  // 135: muster.v1.Reply.room_remove:type_name -> muster.v1.RoomState
+	128, // 136: muster.v1.Reply.room_members:type_name -> muster.v1.RoomMembersReply
+	125, // 137: muster.v1.Reply.room_list:type_name -> muster.v1.RoomListReply
+	144, // 138: muster.v1.Reply.delete_all:type_name -> muster.v1.DeleteAllReply
+	146, // 139: muster.v1.Reply.report:type_name -> muster.v1.ReportReply
+	148, // 140: muster.v1.Reply.report_list:type_name -> muster.v1.ReportListReply
+	152, // 141: muster.v1.Reply.report_get:type_name -> muster.v1.OpenReport
+	139, // 142: muster.v1.Reply.report_files:type_name -> muster.v1.DownloadReply
+	20,  // 143: muster.v1.Reply.report_resolve:type_name -> muster.v1.Empty
+	200, // 144: muster.v1.Reply.read:type_name -> muster.v1.Conversation
+	199, // 145: muster.v1.Reply.conversations:type_name -> muster.v1.ConversationsReply
+	20,  // 146: muster.v1.Reply.conversation:type_name -> muster.v1.Empty
+	36,  // 147: muster.v1.Reply.profile_set:type_name -> muster.v1.Profile
+	39,  // 148: muster.v1.Reply.profiles:type_name -> muster.v1.ProfilesReply
+	205, // 149: muster.v1.Reply.notifications:type_name -> muster.v1.NotificationSettings
+	205, // 150: muster.v1.Reply.notifications_set:type_name -> muster.v1.NotificationSettings
+	58,  // 151: muster.v1.Reply.room_open:type_name -> muster.v1.RoomState
+	200, // 152: muster.v1.Reply.room_clear:type_name -> muster.v1.Conversation
+	159, // 153: muster.v1.Reply.reactions:type_name -> muster.v1.ReactionsReply
+	162, // 154: muster.v1.Reply.threads:type_name -> muster.v1.ThreadsReply
+	167, // 155: muster.v1.Reply.thread_read:type_name -> muster.v1.RoomThread
+	167, // 156: muster.v1.Reply.thread_follow:type_name -> muster.v1.RoomThread
+	166, // 157: muster.v1.Reply.threads_unread:type_name -> muster.v1.UnreadThreadsReply
+	58,  // 158: muster.v1.Reply.room_set:type_name -> muster.v1.RoomState
+	20,  // 159: muster.v1.Reply.room_end:type_name -> muster.v1.Empty
+	136, // 160: muster.v1.Reply.upload:type_name -> muster.v1.UploadReply
+	139, // 161: muster.v1.Reply.download:type_name -> muster.v1.DownloadReply
+	133, // 162: muster.v1.Reply.edit:type_name -> muster.v1.SendReply
+	133, // 163: muster.v1.Reply.delete:type_name -> muster.v1.SendReply
+	20,  // 164: muster.v1.Reply.cast:type_name -> muster.v1.Empty
+	193, // 165: muster.v1.Reply.histories:type_name -> muster.v1.HistoriesReply
+	195, // 166: muster.v1.Reply.search:type_name -> muster.v1.SearchReply
+	156, // 167: muster.v1.Reply.react:type_name -> muster.v1.Reacted
+	173, // 168: muster.v1.Reply.receipts:type_name -> muster.v1.ReceiptsReply
+	176, // 169: muster.v1.Reply.append:type_name -> muster.v1.AppendReply
+	178, // 170: muster.v1.Reply.bot_claim:type_name -> muster.v1.BotClaimReply
+	181, // 171: muster.v1.Reply.bot_renew:type_name -> muster.v1.BotRenewReply
+	20,  // 172: muster.v1.Reply.bot_done:type_name -> muster.v1.Empty
+	20,  // 173: muster.v1.Reply.room_stop:type_name -> muster.v1.Empty
+	187, // 174: muster.v1.Reply.scheduled:type_name -> muster.v1.ScheduledReply
+	20,  // 175: muster.v1.Reply.room_mute:type_name -> muster.v1.Empty
+	58,  // 176: muster.v1.Reply.lobby_ready:type_name -> muster.v1.RoomState
+	58,  // 177: muster.v1.Reply.lobby_start:type_name -> muster.v1.RoomState
+	58,  // 178: muster.v1.Reply.lobby_owner:type_name -> muster.v1.RoomState
+	58,  // 179: muster.v1.Reply.lobby_server:type_name -> muster.v1.RoomState
+	113, // 180: muster.v1.Reply.lobby_move:type_name -> muster.v1.LobbyMoveReply
+	118, // 181: muster.v1.Reply.lobby_turns:type_name -> muster.v1.LobbyTurnsReply
+	121, // 182: muster.v1.Reply.lobby_token:type_name -> muster.v1.JoinToken
+	20,  // 183: muster.v1.Reply.lobby_seat:type_name -> muster.v1.Empty
+	58,  // 184: muster.v1.Reply.lobby_reserve:type_name -> muster.v1.RoomState
+	20,  // 185: muster.v1.Reply.lobby_invite:type_name -> muster.v1.Empty
+	227, // 186: muster.v1.Reply.webpush_key:type_name -> muster.v1.WebpushKeyReply
+	98,  // 187: muster.v1.Reply.lobby_list:type_name -> muster.v1.LobbyPage
+	76,  // 188: muster.v1.Reply.lobby_mine:type_name -> muster.v1.LobbyMineReply
+	81,  // 189: muster.v1.Reply.queue_join:type_name -> muster.v1.Ticket
+	20,  // 190: muster.v1.Reply.queue_leave:type_name -> muster.v1.Empty
+	88,  // 191: muster.v1.Reply.queue_claim:type_name -> muster.v1.QueueClaimReply
+	91,  // 192: muster.v1.Reply.queue_commit:type_name -> muster.v1.QueueCommitReply
+	20,  // 193: muster.v1.Reply.queue_release:type_name -> muster.v1.Empty
+	85,  // 194: muster.v1.Reply.queue_status:type_name -> muster.v1.PoolStatus
+	20,  // 195: muster.v1.Reply.pin:type_name -> muster.v1.Empty
+	20,  // 196: muster.v1.Reply.unpin:type_name -> muster.v1.Empty
+	171, // 197: muster.v1.Reply.pins:type_name -> muster.v1.PinsReply
+	99,  // 198: muster.v1.Error.lobbies:type_name -> muster.v1.ListedLobby
+	1,   // 199: muster.v1.Connect.class:type_name -> muster.v1.DeviceClass
+	49,  // 200: muster.v1.Connect.rooms:type_name -> muster.v1.RoomEnter
+	23,  // 201: muster.v1.Connect.outbox:type_name -> muster.v1.OutboxPosition
+	233, // 202: muster.v1.ConnectReply.presences:type_name -> muster.v1.Presence
+	50,  // 203: muster.v1.ConnectReply.rooms:type_name -> muster.v1.RoomEnterReply
+	234, // 204: muster.v1.ConnectReply.self:type_name -> muster.v1.Self
+	228, // 205: muster.v1.ConnectReply.outbox:type_name -> muster.v1.OutboxPush
+	199, // 206: muster.v1.ConnectReply.conversations:type_name -> muster.v1.ConversationsReply
+	25,  // 207: muster.v1.ConnectReply.limits:type_name -> muster.v1.SessionLimits
+	26,  // 208: muster.v1.SessionLimits.commands:type_name -> muster.v1.RateLimit
+	26,  // 209: muster.v1.SessionLimits.casts:type_name -> muster.v1.RateLimit
+	26,  // 210: muster.v1.SessionLimits.acks:type_name -> muster.v1.RateLimit
+	233, // 211: muster.v1.WatchReply.presences:type_name -> muster.v1.Presence
+	233, // 212: muster.v1.QueryReply.presences:type_name -> muster.v1.Presence
+	36,  // 213: muster.v1.ProfilesReply.profiles:type_name -> muster.v1.Profile
+	45,  // 214: muster.v1.Audience.state:type_name -> muster.v1.Rule
+	45,  // 215: muster.v1.Audience.last_seen:type_name -> muster.v1.Rule
+	45,  // 216: muster.v1.Audience.status:type_name -> muster.v1.Rule
+	45,  // 217: muster.v1.Audience.devices:type_name -> muster.v1.Rule
+	45,  // 218: muster.v1.Audience.activity:type_name -> muster.v1.Rule
+	45,  // 219: muster.v1.Audience.typing:type_name -> muster.v1.Rule
+	45,  // 220: muster.v1.Audience.receipts:type_name -> muster.v1.Rule
+	47,  // 221: muster.v1.Audience.grant:type_name -> muster.v1.Grant
+	45,  // 222: muster.v1.Audience.add:type_name -> muster.v1.Rule
+	231, // 223: muster.v1.RoomEnterReply.occupants:type_name -> muster.v1.Occupant
+	21,  // 224: muster.v1.RoomEnterReply.error:type_name -> muster.v1.Error
+	231, // 225: muster.v1.RoomWindowReply.occupants:type_name -> muster.v1.Occupant
+	61,  // 226: muster.v1.RoomCreate.settings:type_name -> muster.v1.RoomSettings
+	59,  // 227: muster.v1.RoomCreate.document:type_name -> muster.v1.RoomDocument
+	64,  // 228: muster.v1.RoomCreate.data:type_name -> muster.v1.MemberData
+	61,  // 229: muster.v1.RoomState.settings:type_name -> muster.v1.RoomSettings
+	59,  // 230: muster.v1.RoomState.document:type_name -> muster.v1.RoomDocument
+	70,  // 231: muster.v1.RoomState.lobby:type_name -> muster.v1.Lobby
+	114, // 232: muster.v1.RoomState.game:type_name -> muster.v1.Game
+	73,  // 233: muster.v1.RoomState.match:type_name -> muster.v1.MatchDetails
+	61,  // 234: muster.v1.RoomSet.settings:type_name -> muster.v1.RoomSettings
+	59,  // 235: muster.v1.RoomSet.document:type_name -> muster.v1.RoomDocument
+	62,  // 236: muster.v1.RoomSettings.lobby:type_name -> muster.v1.LobbySettings
+	63,  // 237: muster.v1.LobbySettings.types:type_name -> muster.v1.SeatType
+	108, // 238: muster.v1.LobbySettings.piles:type_name -> muster.v1.Pile
+	65,  // 239: muster.v1.MemberData.match:type_name -> muster.v1.MatchPreferences
+	67,  // 240: muster.v1.LobbySeat.moves:type_name -> muster.v1.Move
+	64,  // 241: muster.v1.LobbySeat.data:type_name -> muster.v1.MemberData
+	71,  // 242: muster.v1.Lobby.seats:type_name -> muster.v1.Seat
+	72,  // 243: muster.v1.Lobby.match:type_name -> muster.v1.LobbyMatch
+	74,  // 244: muster.v1.MatchDetails.players:type_name -> muster.v1.MatchPlayer
+	78,  // 245: muster.v1.LobbyMineReply.seats:type_name -> muster.v1.OwnSeat
+	81,  // 246: muster.v1.LobbyMineReply.tickets:type_name -> muster.v1.Ticket
+	81,  // 247: muster.v1.LobbyMineReply.ended:type_name -> muster.v1.Ticket
+	77,  // 248: muster.v1.LobbyMineReply.cooldowns:type_name -> muster.v1.Cooldown
+	82,  // 249: muster.v1.QueueJoin.members:type_name -> muster.v1.TicketMember
+	83,  // 250: muster.v1.Ticket.seats:type_name -> muster.v1.SeatAssignment
+	82,  // 251: muster.v1.Ticket.members:type_name -> muster.v1.TicketMember
+	100, // 252: muster.v1.Vacancy.types:type_name -> muster.v1.FreeSeats
+	82,  // 253: muster.v1.Vacancy.players:type_name -> muster.v1.TicketMember
+	83,  // 254: muster.v1.Vacancy.seats:type_name -> muster.v1.SeatAssignment
+	81,  // 255: muster.v1.QueueClaimReply.tickets:type_name -> muster.v1.Ticket
+	86,  // 256: muster.v1.QueueClaimReply.vacancies:type_name -> muster.v1.Vacancy
+	90,  // 257: muster.v1.QueueCommit.tickets:type_name -> muster.v1.TicketPick
+	83,  // 258: muster.v1.TicketPick.seats:type_name -> muster.v1.SeatAssignment
+	64,  // 259: muster.v1.RoomJoin.data:type_name -> muster.v1.MemberData
+	94,  // 260: muster.v1.RoomJoin.quick:type_name -> muster.v1.QuickJoin
+	96,  // 261: muster.v1.RoomJoin.others:type_name -> muster.v1.LobbyList
+	97,  // 262: muster.v1.QuickJoin.filters:type_name -> muster.v1.LobbyFilter
+	95,  // 263: muster.v1.QuickJoin.create:type_name -> muster.v1.NewLobby
+	61,  // 264: muster.v1.NewLobby.settings:type_name -> muster.v1.RoomSettings
+	59,  // 265: muster.v1.NewLobby.document:type_name -> muster.v1.RoomDocument
+	97,  // 266: muster.v1.LobbyList.filters:type_name -> muster.v1.LobbyFilter
+	99,  // 267: muster.v1.LobbyPage.lobbies:type_name -> muster.v1.ListedLobby
+	100, // 268: muster.v1.ListedLobby.types:type_name -> muster.v1.FreeSeats
+	110, // 269: muster.v1.LobbyMove.draw:type_name -> muster.v1.Draw
+	111, // 270: muster.v1.LobbyMove.show:type_name -> muster.v1.GameItem
+	112, // 271: muster.v1.LobbyMove.result:type_name -> muster.v1.GameResult
+	111, // 272: muster.v1.LobbyMoveReply.hand:type_name -> muster.v1.GameItem
+	115, // 273: muster.v1.Game.players:type_name -> muster.v1.GamePlayer
+	112, // 274: muster.v1.Game.proposal:type_name -> muster.v1.GameResult
+	112, // 275: muster.v1.Game.result:type_name -> muster.v1.GameResult
+	111, // 276: muster.v1.Game.hand:type_name -> muster.v1.GameItem
+	116, // 277: muster.v1.Game.sealed:type_name -> muster.v1.GameMove
+	110, // 278: muster.v1.GameMove.draw:type_name -> muster.v1.Draw
+	111, // 279: muster.v1.GameMove.drawn:type_name -> muster.v1.GameItem
+	111, // 280: muster.v1.GameMove.show:type_name -> muster.v1.GameItem
+	112, // 281: muster.v1.GameMove.result:type_name -> muster.v1.GameResult
+	119, // 282: muster.v1.LobbyTurnsReply.games:type_name -> muster.v1.OwnGame
+	126, // 283: muster.v1.RoomListReply.rooms:type_name -> muster.v1.RoomSummary
+	61,  // 284: muster.v1.RoomSummary.settings:type_name -> muster.v1.RoomSettings
+	129, // 285: muster.v1.RoomMembersReply.members:type_name -> muster.v1.RoomMember
+	131, // 286: muster.v1.Send.only:type_name -> muster.v1.Recipients
+	132, // 287: muster.v1.Send.forward:type_name -> muster.v1.Forward
+	183, // 288: muster.v1.Send.done:type_name -> muster.v1.BotResult
+	134, // 289: muster.v1.UploadReply.file:type_name -> muster.v1.Attachment
+	137, // 290: muster.v1.UploadReply.headers:type_name -> muster.v1.UploadHeader
+	140, // 291: muster.v1.DownloadReply.files:type_name -> muster.v1.DownloadLink
+	134, // 292: muster.v1.DownloadLink.file:type_name -> muster.v1.Attachment
+	152, // 293: muster.v1.ReportListReply.reports:type_name -> muster.v1.OpenReport
+	209, // 294: muster.v1.OpenReport.message:type_name -> muster.v1.RoomMessage
+	154, // 295: muster.v1.OpenReport.content:type_name -> muster.v1.ReportedContent
+	153, // 296: muster.v1.OpenReport.additions:type_name -> muster.v1.ReportAddition
+	209, // 297: muster.v1.ReportAddition.message:type_name -> muster.v1.RoomMessage
+	154, // 298: muster.v1.ReportAddition.content:type_name -> muster.v1.ReportedContent
+	36,  // 299: muster.v1.ReportedContent.profile:type_name -> muster.v1.Profile
+	59,  // 300: muster.v1.ReportedContent.document:type_name -> muster.v1.RoomDocument
+	157, // 301: muster.v1.Reacted.reactions:type_name -> muster.v1.Reaction
+	160, // 302: muster.v1.ReactionsReply.reactors:type_name -> muster.v1.Reactor
+	167, // 303: muster.v1.ThreadsReply.threads:type_name -> muster.v1.RoomThread
+	167, // 304: muster.v1.UnreadThreadsReply.threads:type_name -> muster.v1.RoomThread
+	209, // 305: muster.v1.RoomThread.message:type_name -> muster.v1.RoomMessage
+	209, // 306: muster.v1.RoomThread.last:type_name -> muster.v1.RoomMessage
+	209, // 307: muster.v1.PinsReply.messages:type_name -> muster.v1.RoomMessage
+	183, // 308: muster.v1.Append.done:type_name -> muster.v1.BotResult
+	179, // 309: muster.v1.BotClaimReply.leases:type_name -> muster.v1.BotLease
+	209, // 310: muster.v1.BotLease.messages:type_name -> muster.v1.RoomMessage
+	188, // 311: muster.v1.ScheduledReply.messages:type_name -> muster.v1.ScheduledMessage
+	130, // 312: muster.v1.ScheduledMessage.send:type_name -> muster.v1.Send
+	131, // 313: muster.v1.Cast.only:type_name -> muster.v1.Recipients
+	131, // 314: muster.v1.CastPush.only:type_name -> muster.v1.Recipients
+	196, // 315: muster.v1.Histories.rooms:type_name -> muster.v1.RoomOffset
+	208, // 316: muster.v1.HistoriesReply.pages:type_name -> muster.v1.HistoryReply
+	209, // 317: muster.v1.SearchReply.messages:type_name -> muster.v1.RoomMessage
+	200, // 318: muster.v1.ConversationsReply.conversations:type_name -> muster.v1.Conversation
+	200, // 319: muster.v1.ConversationsReply.pinned:type_name -> muster.v1.Conversation
+	209, // 320: muster.v1.Conversation.last:type_name -> muster.v1.RoomMessage
+	201, // 321: muster.v1.Conversation.settings:type_name -> muster.v1.ConversationSettings
+	174, // 322: muster.v1.Conversation.ticks:type_name -> muster.v1.Ticks
+	206, // 323: muster.v1.NotificationsSet.quiet_hours:type_name -> muster.v1.QuietHours
+	206, // 324: muster.v1.NotificationSettings.quiet_hours:type_name -> muster.v1.QuietHours
+	207, // 325: muster.v1.QuietHours.monday:type_name -> muster.v1.QuietPeriod
+	207, // 326: muster.v1.QuietHours.tuesday:type_name -> muster.v1.QuietPeriod
+	207, // 327: muster.v1.QuietHours.wednesday:type_name -> muster.v1.QuietPeriod
+	207, // 328: muster.v1.QuietHours.thursday:type_name -> muster.v1.QuietPeriod
+	207, // 329: muster.v1.QuietHours.friday:type_name -> muster.v1.QuietPeriod
+	207, // 330: muster.v1.QuietHours.saturday:type_name -> muster.v1.QuietPeriod
+	207, // 331: muster.v1.QuietHours.sunday:type_name -> muster.v1.QuietPeriod
+	209, // 332: muster.v1.HistoryReply.messages:type_name -> muster.v1.RoomMessage
+	21,  // 333: muster.v1.HistoryReply.error:type_name -> muster.v1.Error
+	174, // 334: muster.v1.HistoryReply.ticks:type_name -> muster.v1.Ticks
+	167, // 335: muster.v1.HistoryReply.thread:type_name -> muster.v1.RoomThread
+	213, // 336: muster.v1.RoomMessage.members:type_name -> muster.v1.MemberChange
+	131, // 337: muster.v1.RoomMessage.only:type_name -> muster.v1.Recipients
+	134, // 338: muster.v1.RoomMessage.files:type_name -> muster.v1.Attachment
+	212, // 339: muster.v1.RoomMessage.room_change:type_name -> muster.v1.RoomChange
+	157, // 340: muster.v1.RoomMessage.reactions:type_name -> muster.v1.Reaction
+	156, // 341: muster.v1.RoomMessage.reacted:type_name -> muster.v1.Reacted
+	70,  // 342: muster.v1.RoomMessage.lobby:type_name -> muster.v1.Lobby
+	116, // 343: muster.v1.RoomMessage.move:type_name -> muster.v1.GameMove
+	114, // 344: muster.v1.RoomMessage.game:type_name -> muster.v1.Game
+	210, // 345: muster.v1.RoomMessage.reload:type_name -> muster.v1.Reload
+	61,  // 346: muster.v1.RoomChange.settings:type_name -> muster.v1.RoomSettings
+	59,  // 347: muster.v1.RoomChange.document:type_name -> muster.v1.RoomDocument
+	71,  // 348: muster.v1.MemberChange.seat:type_name -> muster.v1.Seat
+	218, // 349: muster.v1.ContactReply.contact:type_name -> muster.v1.ContactRow
+	218, // 350: muster.v1.ContactsReply.contacts:type_name -> muster.v1.ContactRow
+	223, // 351: muster.v1.Ack.rooms:type_name -> muster.v1.RoomAck
+	230, // 352: muster.v1.OutboxPush.entries:type_name -> muster.v1.OutboxEntry
+	229, // 353: muster.v1.OutboxPush.gap:type_name -> muster.v1.OutboxGap
+	0,   // 354: muster.v1.Occupant.state:type_name -> muster.v1.State
+	1,   // 355: muster.v1.DeviceState.class:type_name -> muster.v1.DeviceClass
+	0,   // 356: muster.v1.DeviceState.state:type_name -> muster.v1.State
+	0,   // 357: muster.v1.Presence.state:type_name -> muster.v1.State
+	3,   // 358: muster.v1.Presence.last_seen:type_name -> muster.v1.Bucket
+	232, // 359: muster.v1.Presence.devices:type_name -> muster.v1.DeviceState
+	2,   // 360: muster.v1.Presence.reason:type_name -> muster.v1.LeaveReason
+	233, // 361: muster.v1.Self.presence:type_name -> muster.v1.Presence
+	41,  // 362: muster.v1.Self.claims:type_name -> muster.v1.Claim
+	46,  // 363: muster.v1.Self.audience:type_name -> muster.v1.Audience
+	231, // 364: muster.v1.RoomPush.enter:type_name -> muster.v1.Occupant
+	231, // 365: muster.v1.RoomPush.update:type_name -> muster.v1.Occupant
+	237, // 366: muster.v1.RoomPush.leave:type_name -> muster.v1.RoomLeft
+	2,   // 367: muster.v1.RoomLeft.reason:type_name -> muster.v1.LeaveReason
+	233, // 368: muster.v1.Push.presence:type_name -> muster.v1.Presence
+	234, // 369: muster.v1.Push.self:type_name -> muster.v1.Self
+	235, // 370: muster.v1.Push.typing:type_name -> muster.v1.TypingPush
+	236, // 371: muster.v1.Push.room:type_name -> muster.v1.RoomPush
+	238, // 372: muster.v1.Push.reconnect:type_name -> muster.v1.ReconnectPush
+	239, // 373: muster.v1.Push.disconnect:type_name -> muster.v1.DisconnectPush
+	240, // 374: muster.v1.Push.session_revoked:type_name -> muster.v1.SessionRevokedPush
+	228, // 375: muster.v1.Push.outbox:type_name -> muster.v1.OutboxPush
+	218, // 376: muster.v1.Push.contact:type_name -> muster.v1.ContactRow
+	209, // 377: muster.v1.Push.messages:type_name -> muster.v1.RoomMessage
+	200, // 378: muster.v1.Push.conversations:type_name -> muster.v1.Conversation
+	190, // 379: muster.v1.Push.cast:type_name -> muster.v1.CastPush
+	36,  // 380: muster.v1.Push.profiles:type_name -> muster.v1.Profile
+	205, // 381: muster.v1.Push.notifications:type_name -> muster.v1.NotificationSettings
+	167, // 382: muster.v1.Push.threads:type_name -> muster.v1.RoomThread
+	174, // 383: muster.v1.Push.ticks:type_name -> muster.v1.Ticks
+	156, // 384: muster.v1.Push.reacted:type_name -> muster.v1.Reacted
+	185, // 385: muster.v1.Push.append:type_name -> muster.v1.AppendPush
+	98,  // 386: muster.v1.Push.lobbies:type_name -> muster.v1.LobbyPage
+	81,  // 387: muster.v1.Push.ticket:type_name -> muster.v1.Ticket
+	211, // 388: muster.v1.Push.trimmed:type_name -> muster.v1.Trimmed
+	241, // 389: muster.v1.Push.stale:type_name -> muster.v1.StaleQuery
+	12,  // 390: muster.v1.QueueRules.Undo.guard:type_name -> muster.v1.QueueRules.Undo.Guard
+	244, // 391: muster.v1.raw_json:extendee -> google.protobuf.FieldOptions
+	244, // 392: muster.v1.as_object:extendee -> google.protobuf.FieldOptions
+	244, // 393: muster.v1.spec:extendee -> google.protobuf.FieldOptions
+	244, // 394: muster.v1.http:extendee -> google.protobuf.FieldOptions
+	244, // 395: muster.v1.required:extendee -> google.protobuf.FieldOptions
+	244, // 396: muster.v1.values:extendee -> google.protobuf.FieldOptions
+	244, // 397: muster.v1.since:extendee -> google.protobuf.FieldOptions
+	244, // 398: muster.v1.shown:extendee -> google.protobuf.FieldOptions
+	244, // 399: muster.v1.ignored_with:extendee -> google.protobuf.FieldOptions
+	15,  // 400: muster.v1.spec:type_name -> muster.v1.CommandSpec
+	17,  // 401: muster.v1.http:type_name -> muster.v1.Route
+	4,   // 402: muster.v1.shown:type_name -> muster.v1.Content.Kind
+	403, // [403:403] is the sub-list for method output_type
+	403, // [403:403] is the sub-list for method input_type
+	400, // [400:403] is the sub-list for extension type_name
+	391, // [391:400] is the sub-list for extension extendee
+	0,   // [0:391] is the sub-list for field type_name
 }
 
 func init() { file_clients_wire_muster_proto_init() }
@@ -26490,9 +26622,9 @@ func file_clients_wire_muster_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clients_wire_muster_proto_rawDesc), len(file_clients_wire_muster_proto_rawDesc)),
-			NumEnums:      13,
+			NumEnums:      14,
 			NumMessages:   230,
-			NumExtensions: 8,
+			NumExtensions: 9,
 			NumServices:   0,
 		},
 		GoTypes:           file_clients_wire_muster_proto_goTypes,

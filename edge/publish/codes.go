@@ -40,4 +40,5 @@ var refusals = map[link.Code]wire.Code{
 	link.Code_NOT_MEMBER:      wire.CodeNotMember,
 	link.Code_ELSEWHERE:       wire.CodeElsewhere,
 	link.Code_WRONG_BUILD:     wire.CodeWrongBuild,
+	link.Code_IGNORED_FIELD:   wire.CodeIgnoredField,
 }

@@ -94,6 +94,7 @@ namespace Muster {
 		public const string NotMember = "NOT_MEMBER";
 		public const string Elsewhere = "ELSEWHERE";
 		public const string WrongBuild = "WRONG_BUILD";
+		public const string IgnoredField = "IGNORED_FIELD";
 
 		// The client's errors: see docs/reference/clients.md.
 		public const string NotConnected = "NOT_CONNECTED";

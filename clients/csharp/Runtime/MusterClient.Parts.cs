@@ -66,6 +66,7 @@ namespace Muster {
 			connect.DeviceId = Options.DeviceId;
 			connect.Class = Options.DeviceClass;
 			connect.GraceMs = Options.GraceMs;
+			connect.Strict = Options.Strict;
 			connect.Client = "muster.cs";
 			connect.Contacts = Options.Contacts;
 			connect.Conversations = Options.Conversations;

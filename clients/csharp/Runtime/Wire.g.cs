@@ -43,6 +43,10 @@ namespace Muster {
 		public bool Cancel;
 		/// <summary>For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset.</summary>
 		public string Epoch = "";
+		/// <summary>If true, the command fails with `IGNORED_FIELD` if it has a field that is unknown or would have no effect.</summary>
+		public bool Strict;
+		/// <summary>Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the command unless its target is already private.</summary>
+		public string Secrecy = "";
 		public Connect Connect;
 		public Refresh Refresh;
 		public Bye Bye;
@@ -141,6 +145,8 @@ namespace Muster {
 			Id = Codec.Uint64(json["id"]),
 			Cancel = Codec.Bool(json["cancel"]),
 			Epoch = Codec.String(json["epoch"]),
+			Strict = Codec.Bool(json["strict"]),
+			Secrecy = Codec.String(json["secrecy"]),
 			Connect = Muster.Connect.FromJson(json["connect"]),
 			Refresh = Muster.Refresh.FromJson(json["refresh"]),
 			Bye = Muster.Bye.FromJson(json["bye"]),
@@ -240,6 +246,8 @@ namespace Muster {
 			Codec.Put(json, "id", Id);
 			Codec.Put(json, "cancel", Cancel);
 			Codec.Put(json, "epoch", Epoch);
+			Codec.Put(json, "strict", Strict);
+			Codec.Put(json, "secrecy", Secrecy);
 			Codec.Put(json, "connect", Connect);
 			Codec.Put(json, "refresh", Refresh);
 			Codec.Put(json, "bye", Bye);
@@ -725,6 +733,8 @@ namespace Muster {
 		public bool Conversations;
 		/// <summary>Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.</summary>
 		public bool? Resends;
+		/// <summary>If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.</summary>
+		public bool Strict;
 
 		internal override string Method => "connect";
 		internal override Repeat Repeat => Repeat.Never;
@@ -746,6 +756,7 @@ namespace Muster {
 			Away = Codec.Bool(json["away"]),
 			Conversations = Codec.Bool(json["conversations"]),
 			Resends = json["resends"].IsNull ? (bool?)null : Codec.Bool(json["resends"]),
+			Strict = Codec.Bool(json["strict"]),
 		};
 		public override JsonValue ToJson() {
 			var json = new JsonValue();
@@ -765,6 +776,7 @@ namespace Muster {
 			Codec.Put(json, "away", Away);
 			Codec.Put(json, "conversations", Conversations);
 			Codec.Put(json, "resends", Resends);
+			Codec.Put(json, "strict", Strict);
 			return json;
 		}
 	}
@@ -2327,7 +2339,7 @@ namespace Muster {
 		public string Launch = "";
 		/// <summary>The address of the game server.</summary>
 		public string Address = "";
-		/// <summary>Custom data from the game server for the players.</summary>
+		/// <summary>Custom data from the game server for the players. Between games, the result that it sent with `end`.</summary>
 		public JsonValue Data = JsonValue.Null;
 		/// <summary>The number of additional players who may join the running game.</summary>
 		public uint Backfill;
@@ -3170,7 +3182,7 @@ namespace Muster {
 
 	/// <summary>NewLobby describes the lobby that a quick join creates when it finds no suitable one.</summary>
 	public sealed class NewLobby : Message {
-		/// <summary>The new lobby's room settings.</summary>
+		/// <summary>The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.</summary>
 		public RoomSettings Settings;
 		/// <summary>The new lobby's initial document.</summary>
 		public RoomDocument Document;
@@ -3585,7 +3597,7 @@ namespace Muster {
 		public JsonValue Data = JsonValue.Null;
 		/// <summary>The number of additional players who may join the game from now on.</summary>
 		public uint? Backfill;
-		/// <summary>If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.</summary>
+		/// <summary>If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next launch. `address` and `backfill` are ignored.</summary>
 		public bool End;
 
 		internal override string Method => "lobby.server";
@@ -4686,8 +4698,10 @@ namespace Muster {
 		public string User = "";
 		/// <summary>The new preview text for conversation lists. At most 256 characters. An edit does not change the message's mentions.</summary>
 		public string Preview = "";
-		/// <summary>If true, remove the `text` of a streamed message. Otherwise the edit keeps it.</summary>
+		/// <summary>If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is not by its author.</summary>
 		public bool ClearText;
+		/// <summary>If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its author. Not allowed with `clear_text`.</summary>
+		public bool KeepText;
 		/// <summary>For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended.</summary>
 		public ulong Term;
 
@@ -4702,6 +4716,7 @@ namespace Muster {
 			User = Codec.String(json["user"]),
 			Preview = Codec.String(json["preview"]),
 			ClearText = Codec.Bool(json["clear_text"]),
+			KeepText = Codec.Bool(json["keep_text"]),
 			Term = Codec.Uint64(json["term"]),
 		};
 		public override JsonValue ToJson() {
@@ -4713,6 +4728,7 @@ namespace Muster {
 			Codec.Put(json, "user", User);
 			Codec.Put(json, "preview", Preview);
 			Codec.Put(json, "clear_text", ClearText);
+			Codec.Put(json, "keep_text", KeepText);
 			Codec.Put(json, "term", Term);
 			return json;
 		}

@@ -39,6 +39,7 @@ var (
 	ErrNotMember             = &Error{Code: 133, Name: "NOT_MEMBER", Message: "the user has no seat in the lobby", Retryable: false}
 	ErrElsewhere             = &Error{Code: 134, Name: "ELSEWHERE", Message: "the user already has a seat or ticket in the same exclusive group", Retryable: false}
 	ErrWrongBuild            = &Error{Code: 135, Name: "WRONG_BUILD", Message: "the lobby requires a different build of the game", Retryable: false}
+	ErrIgnoredField          = &Error{Code: 136, Name: "IGNORED_FIELD", Message: "a strict request has a field that is unknown or has no effect", Retryable: false}
 )
 
 // Actions calls GET /v1/actions. List an app's action log. The action log is an audit trail. It records the
@@ -2086,11 +2087,15 @@ type Draw struct {
 type EditRequest struct {
 	// The new message content: any JSON value of at most 16 KiB.
 	Body any `json:"body"`
-	// If true, remove the `text` of a streamed message. Otherwise the edit keeps it.
+	// If true, remove the `text` of a streamed message. That is the default if the message is finished and the
+	// edit is not by its author.
 	ClearText bool `json:"clear_text,omitzero"`
 	// An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the edit.
 	// Repeating it does not apply the edit again.
 	ClientID string `json:"client_id,omitzero"`
+	// If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by
+	// its author. Not allowed with `clear_text`.
+	KeepText bool `json:"keep_text,omitzero"`
 	// The new preview text for conversation lists. At most 256 characters. An edit does not change the message's
 	// mentions.
 	Preview string `json:"preview,omitzero"`
@@ -2707,7 +2712,7 @@ type Lobby struct {
 	Cause string `json:"cause,omitzero"`
 	// The lobby's join code, 6 letters and digits. Present if the `code` setting is on.
 	Code string `json:"code,omitzero"`
-	// Custom data from the game server for the players.
+	// Custom data from the game server for the players. Between games, the result that it sent with `end`.
 	Data json.RawMessage `json:"data,omitzero"`
 	// The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook
 	// started has the user ID `$server/` followed by this ID.
@@ -2886,8 +2891,8 @@ type LobbyServerRequest struct {
 	ClientID string `json:"client_id,omitzero"`
 	// A JSON object for the players, which replaces the previous one. At most 4 KiB.
 	Data any `json:"data,omitzero"`
-	// If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
-	// `backfill`.
+	// If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until
+	// the next launch. `address` and `backfill` are ignored.
 	End bool `json:"end,omitzero"`
 	// If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
 	Launch string `json:"launch,omitzero"`
@@ -3122,7 +3127,7 @@ type MuteUserRequest struct {
 type NewLobby struct {
 	// The new lobby's initial document.
 	Document *RoomDocument `json:"document,omitzero"`
-	// The new lobby's room settings.
+	// The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.
 	Settings *RoomSettings `json:"settings,omitzero"`
 }
 

@@ -127,6 +127,9 @@ func (c *Client) sender(k call) (sender, error) {
 		if c.opts.App != "" {
 			r.Header.Set("X-Muster-App", c.opts.App)
 		}
+		if c.opts.Strict {
+			r.Header.Set("X-Muster-Strict", "true")
+		}
 		if body != nil {
 			r.Header.Set("Content-Type", "application/json")
 		}

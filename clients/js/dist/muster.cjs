@@ -5892,7 +5892,7 @@ var Client = class {
 	}
 	declare(conn, plain) {
 		const { watch, rooms } = this.subscriptions.declare(conn, plain);
-		const { deviceClass = "web", client = "muster.js", graceMs, contacts } = this.#options;
+		const { deviceClass = "web", client = "muster.js", graceMs, contacts, strict } = this.#options;
 		const fields = {
 			...this.device.declare(),
 			...this.input.declare(conn),
@@ -5902,7 +5902,8 @@ var Client = class {
 			rooms,
 			grace_ms: graceMs,
 			client,
-			resends: false
+			resends: false,
+			strict
 		};
 		let mark;
 		const apply = (part) => {

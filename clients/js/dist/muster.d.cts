@@ -1429,6 +1429,8 @@ interface MusterOptions {
     deviceClass?: wire.DeviceClass;
     /** The grace period: how long the user stays online after losing the connection, in milliseconds. */
     graceMs?: number;
+    /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
+    strict?: boolean;
     /** A name for this client, shown by `muster explain`. */
     client?: string;
     /**
@@ -1711,6 +1713,10 @@ export interface Command {
     cancel?: boolean;
     /** For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset. */
     epoch?: string;
+    /** If true, the command fails with `IGNORED_FIELD` if it has a field that is unknown or would have no effect. */
+    strict?: boolean;
+    /** Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the command unless its target is already private. */
+    secrecy?: string;
     connect?: Connect;
     refresh?: Refresh;
     bye?: Bye;
@@ -1960,6 +1966,8 @@ export interface Connect {
     conversations?: boolean;
     /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK. */
     resends?: boolean;
+    /** If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect. */
+    strict?: boolean;
 }
 /** OutboxPosition records how far a device has read the user's outbox. */
 export interface OutboxPosition {
@@ -2594,7 +2602,7 @@ export interface Lobby {
     launch?: string;
     /** The address of the game server. */
     address?: string;
-    /** Custom data from the game server for the players. */
+    /** Custom data from the game server for the players. Between games, the result that it sent with `end`. */
     data?: unknown;
     /** The number of additional players who may join the running game. */
     backfill?: number;
@@ -2930,7 +2938,7 @@ export interface QuickJoin {
 }
 /** NewLobby describes the lobby that a quick join creates when it finds no suitable one. */
 export interface NewLobby {
-    /** The new lobby's room settings. */
+    /** The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false. */
     settings?: RoomSettings;
     /** The new lobby's initial document. */
     document?: RoomDocument;
@@ -3104,7 +3112,7 @@ export interface LobbyServer {
     data?: unknown;
     /** The number of additional players who may join the game from now on. */
     backfill?: number;
-    /** If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`. */
+    /** If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next launch. `address` and `backfill` are ignored. */
     end?: boolean;
 }
 /** Pile is a set of items from which the server draws at random, such as a deck of cards or the faces of a die. Everyone knows which items it starts with, but not who has drawn which. */
@@ -3552,8 +3560,10 @@ export interface Edit {
     user?: string;
     /** The new preview text for conversation lists. At most 256 characters. An edit does not change the message's mentions. */
     preview?: string;
-    /** If true, remove the `text` of a streamed message. Otherwise the edit keeps it. */
+    /** If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is not by its author. */
     clear_text?: boolean;
+    /** If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its author. Not allowed with `clear_text`. */
+    keep_text?: boolean;
     /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. */
     term?: number;
 }
@@ -4887,7 +4897,7 @@ interface Socket {
     close(code?: number, reason?: string): void;
 }
 /** The name of a protocol command. */
-type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch">;
+type Method = Exclude<keyof wire.Command, "id" | "cancel" | "epoch" | "strict" | "secrecy">;
 type Params<M extends Method> = NonNullable<wire.Command[M]>;
 type Answer<M extends Method> = NonNullable<wire.Reply[M]>;
 /** The commands that are safe to retry, either by their `client_id` or because they are idempotent. */

@@ -1339,6 +1339,7 @@ var Caller = class extends Operations {
 			"content-type": "application/json"
 		});
 		if (options.app) this.#headers.set("x-muster-app", options.app);
+		if (options.strict) this.#headers.set("x-muster-strict", "true");
 	}
 	as(user) {
 		return this.#with({ as: { user } });

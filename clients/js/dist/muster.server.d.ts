@@ -45,7 +45,7 @@ export interface Refusal {
     lobbies?: ListedLobby[];
 }
 /** The names of the errors that the server can return. */
-export type ErrorName = "INTERNAL" | "UNAUTHORIZED" | "UNKNOWN_TARGET" | "PERMISSION_DENIED" | "METHOD_NOT_FOUND" | "ALREADY" | "LIMIT_EXCEEDED" | "BAD_REQUEST" | "NOT_AVAILABLE" | "TOKEN_EXPIRED" | "EXPIRED" | "RATE_LIMITED" | "UNRECOVERABLE_POSITION" | "CONFLICT" | "ID_REUSED" | "CUT_OFF" | "MOVING" | "NOT_READY" | "TOO_LARGE" | "ID_EXPIRED" | "OUTBOX_FULL" | "BUSY" | "BLOCKED" | "FULL" | "LOCKED" | "BANNED" | "NOT_MEMBER" | "ELSEWHERE" | "WRONG_BUILD";
+export type ErrorName = "INTERNAL" | "UNAUTHORIZED" | "UNKNOWN_TARGET" | "PERMISSION_DENIED" | "METHOD_NOT_FOUND" | "ALREADY" | "LIMIT_EXCEEDED" | "BAD_REQUEST" | "NOT_AVAILABLE" | "TOKEN_EXPIRED" | "EXPIRED" | "RATE_LIMITED" | "UNRECOVERABLE_POSITION" | "CONFLICT" | "ID_REUSED" | "CUT_OFF" | "MOVING" | "NOT_READY" | "TOO_LARGE" | "ID_EXPIRED" | "OUTBOX_FULL" | "BUSY" | "BLOCKED" | "FULL" | "LOCKED" | "BANNED" | "NOT_MEMBER" | "ELSEWHERE" | "WRONG_BUILD" | "IGNORED_FIELD";
 /** One method for each operation of the HTTP API. */
 declare abstract class Operations {
     protected abstract call<T>(call: Call, request: object | undefined, options: CallOptions | undefined): Promise<T>;
@@ -1330,13 +1330,21 @@ export interface Draw {
 export interface EditRequest {
     /** The new message content: any JSON value of at most 16 KiB. */
     body: unknown;
-    /** If true, remove the `text` of a streamed message. Otherwise the edit keeps it. */
+    /**
+     * If true, remove the `text` of a streamed message. That is the default if the message is finished and the
+     * edit is not by its author.
+     */
     clear_text?: boolean;
     /**
      * An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the edit.
      * Repeating it does not apply the edit again.
      */
     client_id?: string;
+    /**
+     * If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by
+     * its author. Not allowed with `clear_text`.
+     */
+    keep_text?: boolean;
     /**
      * The new preview text for conversation lists. At most 256 characters. An edit does not change the message's
      * mentions.
@@ -2032,7 +2040,7 @@ export interface Lobby {
     cause?: string;
     /** The lobby's join code, 6 letters and digits. Present if the `code` setting is on. */
     code?: string;
-    /** Custom data from the game server for the players. */
+    /** Custom data from the game server for the players. Between games, the result that it sent with `end`. */
     data?: unknown;
     /**
      * The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook
@@ -2236,8 +2244,8 @@ export interface LobbyServerRequest {
     /** A JSON object for the players, which replaces the previous one. At most 4 KiB. */
     data?: unknown;
     /**
-     * If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
-     * `backfill`.
+     * If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until
+     * the next launch. `address` and `backfill` are ignored.
      */
     end?: boolean;
     /** If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID. */
@@ -2521,7 +2529,7 @@ export interface MuteUserRequest {
 export interface NewLobby {
     /** The new lobby's initial document. */
     document?: RoomDocument;
-    /** The new lobby's room settings. */
+    /** The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false. */
     settings?: RoomSettings;
 }
 export interface NodeDoc {
@@ -4728,6 +4736,8 @@ interface BackendOptions {
     timeoutMs?: number;
     /** Disables retries. */
     noRetry?: boolean;
+    /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
+    strict?: boolean;
     fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 /** Runs API operations. It retries temporary failures on the next address, with the same `client_id`. */

@@ -1689,6 +1689,7 @@ var Caller = class extends Operations {
 			"content-type": "application/json"
 		});
 		if (options.app) this.#headers.set("x-muster-app", options.app);
+		if (options.strict) this.#headers.set("x-muster-strict", "true");
 	}
 	/**
 	* Returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail. If the user ID is

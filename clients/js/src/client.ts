@@ -189,7 +189,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
 
   declare(conn: Conn, plain: boolean): Declaration {
     const { watch, rooms } = this.subscriptions.declare(conn, plain);
-    const { deviceClass = "web", client = "muster.js", graceMs, contacts } = this.#options;
+    const { deviceClass = "web", client = "muster.js", graceMs, contacts, strict } = this.#options;
     const fields = {
       ...this.device.declare(),
       ...this.input.declare(conn),
@@ -200,6 +200,7 @@ export class Client implements Owner, SubscriptionHost, WriteHost {
       grace_ms: graceMs,
       client,
       resends: false,
+      strict,
     };
     let mark: number | undefined;
     const apply = (part: wire.ConnectReply) => {

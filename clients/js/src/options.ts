@@ -24,6 +24,8 @@ export interface MusterOptions {
   deviceClass?: wire.DeviceClass;
   /** The grace period: how long the user stays online after losing the connection, in milliseconds. */
   graceMs?: number;
+  /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
+  strict?: boolean;
   /** A name for this client, shown by `muster explain`. */
   client?: string;
   /**

@@ -2704,7 +2704,7 @@ components:
           description: The lobby's join code, 6 letters and digits. Present if the `code` setting is on.
           type: string
         data:
-          description: Custom data from the game server for the players.
+          description: Custom data from the game server for the players. Between games, the result that it sent with `end`.
         launch:
           description: The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID.
           type: string
@@ -5456,7 +5456,7 @@ paths:
                           type: object
                         settings:
                           additionalProperties: false
-                          description: The new lobby's room settings.
+                          description: The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.
                           properties:
                             closed:
                               description: If true, nobody can write to the room and it is left out of conversation lists. Its history stays readable.
@@ -6237,7 +6237,7 @@ paths:
                 data:
                   description: A JSON object for the players, which replaces the previous one. At most 4 KiB.
                 end:
-                  description: If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.
+                  description: If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next launch. `address` and `backfill` are ignored.
                   type: boolean
                 launch:
                   description: If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID.
@@ -9560,7 +9560,7 @@ paths:
                           type: object
                         settings:
                           additionalProperties: false
-                          description: The new lobby's room settings.
+                          description: The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.
                           properties:
                             closed:
                               description: If true, nobody can write to the room and it is left out of conversation lists. Its history stays readable.
@@ -10947,11 +10947,14 @@ paths:
                 body:
                   description: "The new message content: any JSON value of at most 16 KiB."
                 clear_text:
-                  description: If true, remove the `text` of a streamed message. Otherwise the edit keeps it.
+                  description: If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is not by its author.
                   type: boolean
                 client_id:
                   description: "An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the edit. Repeating it does not apply the edit again."
                   type: string
+                keep_text:
+                  description: If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its author. Not allowed with `clear_text`.
+                  type: boolean
                 preview:
                   description: The new preview text for conversation lists. At most 256 characters. An edit does not change the message's mentions.
                   type: string

@@ -17,6 +17,7 @@ final class MusterOptions {
     this.onOutbox,
     this.outboxPosition,
     this.grace,
+    this.strict = false,
     this.maxBackoff = const Duration(seconds: 20),
     this.uploadStall = const Duration(seconds: 60),
     this.transport,
@@ -48,6 +49,9 @@ final class MusterOptions {
 
   /// How long the user stays online after the connection is lost. The server's limits apply.
   final Duration? grace;
+
+  /// Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields.
+  final bool strict;
 
   /// The longest wait before a retry, unless the server asks for more.
   final Duration maxBackoff;

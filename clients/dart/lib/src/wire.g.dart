@@ -298,6 +298,7 @@ final class Connect extends Request<ConnectReply> {
     this.away = false,
     this.conversations = false,
     this.resends,
+    this.strict = false,
   });
 
   factory Connect.fromJson(Json json) => Connect(
@@ -317,6 +318,7 @@ final class Connect extends Request<ConnectReply> {
     away: readBool(json['away']),
     conversations: readBool(json['conversations']),
     resends: json['resends'] == null ? null : readBool(json['resends']),
+    strict: readBool(json['strict']),
   );
 
   /// A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant).
@@ -367,6 +369,9 @@ final class Connect extends Request<ConnectReply> {
   /// Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK.
   final bool? resends;
 
+  /// If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect.
+  final bool strict;
+
   @override
   RequestSpec<ConnectReply> get spec => const RequestSpec('connect', ConnectReply.fromJson, Retry.never, callable: false, skipsBackoff: true);
 
@@ -388,6 +393,7 @@ final class Connect extends Request<ConnectReply> {
     bool? away,
     bool? conversations,
     bool? resends,
+    bool? strict,
   }) => Connect(
     token: token ?? this.token,
     deviceId: deviceId ?? this.deviceId,
@@ -405,6 +411,7 @@ final class Connect extends Request<ConnectReply> {
     away: away ?? this.away,
     conversations: conversations ?? this.conversations,
     resends: resends ?? this.resends,
+    strict: strict ?? this.strict,
   );
 
   @override
@@ -425,6 +432,7 @@ final class Connect extends Request<ConnectReply> {
     if (away != false) 'away': away,
     if (conversations != false) 'conversations': conversations,
     'resends': ?resends,
+    if (strict != false) 'strict': strict,
   };
 }
 
@@ -3297,7 +3305,7 @@ final class LobbyStatus extends Message {
   /// The address of the game server.
   final String address;
 
-  /// Custom data from the game server for the players.
+  /// Custom data from the game server for the players. Between games, the result that it sent with `end`.
   final Object? data;
 
   /// The number of additional players who may join the running game.
@@ -4827,7 +4835,7 @@ final class NewLobby extends Message {
     document: json['document'] == null ? null : RoomDocument.fromJson(readObject(json['document'])),
   );
 
-  /// The new lobby's room settings.
+  /// The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false.
   final RoomSettings? settings;
 
   /// The new lobby's initial document.
@@ -5593,7 +5601,7 @@ final class LobbyServer extends Request<RoomState> {
   /// The number of additional players who may join the game from now on.
   final int? backfill;
 
-  /// If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or `backfill`.
+  /// If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next launch. `address` and `backfill` are ignored.
   final bool end;
 
   @override
@@ -7595,6 +7603,7 @@ final class Edit extends Request<SendReply> {
     this.user = '',
     this.preview = '',
     this.clearText = false,
+    this.keepText = false,
     this.term = 0,
   });
 
@@ -7606,6 +7615,7 @@ final class Edit extends Request<SendReply> {
     user: readString(json['user']),
     preview: readString(json['preview']),
     clearText: readBool(json['clear_text']),
+    keepText: readBool(json['keep_text']),
     term: readInt(json['term']),
   );
 
@@ -7627,8 +7637,11 @@ final class Edit extends Request<SendReply> {
   /// The new preview text for conversation lists. At most 256 characters. An edit does not change the message's mentions.
   final String preview;
 
-  /// If true, remove the `text` of a streamed message. Otherwise the edit keeps it.
+  /// If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is not by its author.
   final bool clearText;
+
+  /// If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its author. Not allowed with `clear_text`.
+  final bool keepText;
 
   /// For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended.
   final int term;
@@ -7645,6 +7658,7 @@ final class Edit extends Request<SendReply> {
     String? user,
     String? preview,
     bool? clearText,
+    bool? keepText,
     int? term,
   }) => Edit(
     room: room ?? this.room,
@@ -7654,6 +7668,7 @@ final class Edit extends Request<SendReply> {
     user: user ?? this.user,
     preview: preview ?? this.preview,
     clearText: clearText ?? this.clearText,
+    keepText: keepText ?? this.keepText,
     term: term ?? this.term,
   );
 
@@ -7666,6 +7681,7 @@ final class Edit extends Request<SendReply> {
     if (user != '') 'user': user,
     if (preview != '') 'preview': preview,
     if (clearText != false) 'clear_text': clearText,
+    if (keepText != false) 'keep_text': keepText,
     if (term != 0) 'term': term,
   };
 }

@@ -43,7 +43,8 @@ export type ErrorName =
   | "BANNED"
   | "NOT_MEMBER"
   | "ELSEWHERE"
-  | "WRONG_BUILD";
+  | "WRONG_BUILD"
+  | "IGNORED_FIELD";
 
 /** One method for each operation of the HTTP API. */
 export abstract class Operations {
@@ -1753,13 +1754,21 @@ export interface Draw {
 export interface EditRequest {
   /** The new message content: any JSON value of at most 16 KiB. */
   body: unknown;
-  /** If true, remove the `text` of a streamed message. Otherwise the edit keeps it. */
+  /**
+   * If true, remove the `text` of a streamed message. That is the default if the message is finished and the
+   * edit is not by its author.
+   */
   clear_text?: boolean;
   /**
    * An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the edit.
    * Repeating it does not apply the edit again.
    */
   client_id?: string;
+  /**
+   * If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by
+   * its author. Not allowed with `clear_text`.
+   */
+  keep_text?: boolean;
   /**
    * The new preview text for conversation lists. At most 256 characters. An edit does not change the message's
    * mentions.
@@ -2492,7 +2501,7 @@ export interface Lobby {
   cause?: string;
   /** The lobby's join code, 6 letters and digits. Present if the `code` setting is on. */
   code?: string;
-  /** Custom data from the game server for the players. */
+  /** Custom data from the game server for the players. Between games, the result that it sent with `end`. */
   data?: unknown;
   /**
    * The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook
@@ -2706,8 +2715,8 @@ export interface LobbyServerRequest {
   /** A JSON object for the players, which replaces the previous one. At most 4 KiB. */
   data?: unknown;
   /**
-   * If true, end the game. The lobby returns to the phase `open`. Not allowed with `address`, `data` or
-   * `backfill`.
+   * If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until
+   * the next launch. `address` and `backfill` are ignored.
    */
   end?: boolean;
   /** If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID. */
@@ -3004,7 +3013,7 @@ export interface MuteUserRequest {
 export interface NewLobby {
   /** The new lobby's initial document. */
   document?: RoomDocument;
-  /** The new lobby's room settings. */
+  /** The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false. */
   settings?: RoomSettings;
 }
 

@@ -14,6 +14,8 @@ export interface BackendOptions {
   timeoutMs?: number;
   /** Disables retries. */
   noRetry?: boolean;
+  /** Makes a request fail with IGNORED_FIELD if the server would ignore one of its fields. */
+  strict?: boolean;
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
 }
 
@@ -54,6 +56,7 @@ export class Caller extends Operations {
     this.#options = { ...options, urls: options.urls.map((url) => url.replace(/\/$/, "")) };
     this.#headers = new Headers({ authorization: `Bearer ${options.key.trim()}`, "content-type": "application/json" });
     if (options.app) this.#headers.set("x-muster-app", options.app);
+    if (options.strict) this.#headers.set("x-muster-strict", "true");
   }
 
   /**

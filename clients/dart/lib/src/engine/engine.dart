@@ -197,6 +197,7 @@ final class Engine {
       deviceId: deviceId,
       deviceClass: options.deviceClass ?? defaultDeviceClass(),
       graceMs: options.grace?.inMilliseconds,
+      strict: options.strict,
       client: 'muster.dart',
       conversations: options.conversations,
       outbox: outbox?.position,
