@@ -142,6 +142,7 @@ test-services:
 
 test-js:
 	cd clients/js && npm test
+	cd clients/js && npm run test:package
 	cd edge/console && npm test
 
 test-cluster:

@@ -21,7 +21,8 @@ export function sourceFiles(manual) {
   for (const script of scripts) for (const file of importsOf(script)) scripts.add(file);
   /** @type {[string, Buffer][]} */
   const copies = [...new Set([...raw, ...scripts])].map((file) => [file, readFileSync(path.join(root, file))]);
-  copies.push(["package.json", Buffer.from('{ "type": "module" }\n')]); // for the .js files that examples import
+  const { type, dependencies } = JSON.parse(read("package.json")); // for the SDK's files, which examples import
+  copies.push(["package.json", Buffer.from(`${JSON.stringify({ type, dependencies }, null, 2)}\n`)]);
   const shown = project.repository ? [] : linked.filter((file) => !isImage(file));
   return { copies, pages: shown.map((file) => parsePage(file, `# \`${file}\`\n\n${describe(file)}`)) };
 }

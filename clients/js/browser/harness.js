@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
@@ -12,6 +12,7 @@ import { fileURLToPath } from "node:url";
 import { chromium } from "playwright-core";
 import { build } from "vite";
 import { Signer } from "../dist/muster.server.js";
+import { copyDependencies } from "../package/install.js";
 
 const TIMEOUT_MS = Number(process.env.TEST_TIMEOUT_MS ?? 120_000);
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml" };
@@ -111,9 +112,10 @@ export class Site {
     const npm = (...args) =>
       execFileSync("npm", [...args, "--silent", "--cache", join(folder, "cache")], { cwd: folder, encoding: "utf8" });
     writeFileSync(join(folder, "package.json"), '{"type": "module"}');
+    copyDependencies(folder);
     npm("install", "--offline", "--no-audit", "--no-fund", `./${npm("pack", here).trim()}`);
-    for (const name of ["react", "react-dom"])
-      symlinkSync(join(here, "node_modules", name), join(folder, "node_modules", name));
+    for (const name of ["react-dom", "scheduler"])
+      cpSync(join(here, "node_modules", name), join(folder, "node_modules", name), { recursive: true });
     [this.example] = /(?<=```tsx\n).*?(?=```)/s.exec(reference);
     writeFileSync(join(folder, "index.tsx"), this.example.replace("127.0.0.1:8000", this.address));
     cpSync(join(here, "browser/fixtures.jsx"), join(folder, "fixtures.jsx"));

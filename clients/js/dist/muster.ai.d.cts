@@ -1,45 +1,30 @@
-import type { Muster, wire } from "./muster.cjs";
-export { type AnswerWriter, writeAnswer };
-export { type AnswerBody, type ChatEntry, type ChatMessage, type QuestionBody, toUIMessages };
-export { MusterChatTransport };
-/** What {@link writeAnswer} needs of the answer that `runBot` passes to its handler. */
-interface AnswerWriter {
-    write(text: string): void;
-    body: unknown;
-}
-/**
- * Writes the result of `streamText` into an answer. Text goes to `text`, and tool calls and sources to `body.parts`.
- * Reasoning and generated files are left out. It throws if the model fails.
- */
-declare function writeAnswer(answer: AnswerWriter, result: {
-    stream: AsyncIterable<UIValue>;
-}): Promise<void>;
+import { Muster, wire } from "./muster.cjs";
 /** A part or chunk of the package `ai`. Its types are not imported, so that this package does not depend on it. */
 type UIValue = any;
 /** A part of a message: `text`, a tool call, a source and so on. */
 interface Part {
-    type: string;
-    [field: string]: unknown;
+  type: string;
+  [field: string]: unknown;
 }
 /** The body of an answer. Each part has `at`, its position in the message's `text` in UTF-16 units. */
 interface AnswerBody {
-    /** The offsets of the questions that it answers. The worker loops set it. */
-    answers_to?: number[];
-    parts?: (Part & {
-        at: number;
-    })[];
+  /** The offsets of the questions that it answers. The worker loops set it. */
+  answers_to?: number[];
+  parts?: (Part & {
+    at: number;
+  })[];
 }
 /** The body of a question. A later question with the same `id` replaces it, and its author's later ones. */
 interface QuestionBody {
-    text?: string;
-    id?: string;
+  text?: string;
+  id?: string;
 }
 /** A `UIMessage` of the package `ai`. Its metadata describes the Muster message. */
 interface ChatMessage {
-    id: string;
-    role: "user" | "assistant";
-    parts: UIValue[];
-    metadata: Pick<wire.RoomMessage, "offset" | "from" | "open" | "outcome">;
+  id: string;
+  role: "user" | "assistant";
+  parts: UIValue[];
+  metadata: Pick<wire.RoomMessage, "offset" | "from" | "open" | "outcome">;
 }
 /** The fields of a log entry that {@link toUIMessages} reads. */
 type ChatEntry = Partial<Pick<wire.RoomMessage, "offset" | "from" | "body" | "text" | "open" | "outcome" | "edits">>;
@@ -49,36 +34,49 @@ type ChatEntry = Partial<Pick<wire.RoomMessage, "offset" | "from" | "body" | "te
  * replaced. For a prompt, set `finished`, which leaves out all failed answers, and set `until` to the job's `last`,
  * which ends the list with that question.
  */
-declare function toUIMessages(entries: readonly ChatEntry[], bot: string, { finished, until }?: {
-    finished?: boolean;
-    until?: number | undefined;
+export declare function toUIMessages(entries: readonly ChatEntry[], bot: string, { finished, until }?: {
+  finished?: boolean;
+  until?: number | undefined;
 }): ChatMessage[];
+/** What {@link writeAnswer} needs of the answer that `runBot` passes to its handler. */
+interface AnswerWriter {
+  write(text: string): void;
+  body: unknown;
+}
+/**
+ * Writes the result of `streamText` into an answer. Text goes to `text`, and tool calls and sources to `body.parts`.
+ * Reasoning and generated files are left out. It throws if the model fails.
+ */
+export declare function writeAnswer(answer: AnswerWriter, result: {
+  stream: AsyncIterable<UIValue>;
+}): Promise<void>;
 /** What `useChat` passes to its transport. The chat's ID is the room's. */
 interface ChatRequest {
-    chatId: string;
-    abortSignal?: AbortSignal | undefined;
-    body?: object | undefined;
+  chatId: string;
+  abortSignal?: AbortSignal | undefined;
+  body?: object | undefined;
 }
 /** A `ChatTransport` with which a bot answers in `useChat`. Pass the room as the chat's `id`. */
-declare class MusterChatTransport {
-    #private;
-    /** A resumed answer starts from its beginning. */
-    readonly resumeStreamIsReplay = true;
-    constructor(muster: Muster<UIValue>, { bot }: {
-        bot: string;
-    });
-    /** Returns a room's latest messages, for the option `messages` of `useChat`. */
-    loadMessages(room: string): Promise<ChatMessage[]>;
-    /** Sends the last message as a question, and follows its answer. The request's `body` is added to the question's. */
-    sendMessages(request: ChatRequest & {
-        messages: readonly {
-            id: string;
-            role: string;
-            parts: UIValue[];
-        }[];
-    }): Promise<ReadableStream<UIValue>>;
-    /** Follows the answer that is being written, or returns null if there is none. */
-    reconnectToStream(request: ChatRequest): Promise<ReadableStream<UIValue> | null>;
-    /** Leaves the rooms that the transport has entered and no longer follows. */
-    close(except?: string): void;
+export declare class MusterChatTransport {
+  #private;
+  /** A resumed answer starts from its beginning. */
+  readonly resumeStreamIsReplay = true;
+  constructor(muster: Muster<UIValue>, { bot }: {
+    bot: string;
+  });
+  /** Returns a room's latest messages, for the option `messages` of `useChat`. */
+  loadMessages(room: string): Promise<ChatMessage[]>;
+  /** Sends the last message as a question, and follows its answer. The request's `body` is added to the question's. */
+  sendMessages(request: ChatRequest & {
+    messages: readonly {
+      id: string;
+      role: string;
+      parts: UIValue[];
+    }[];
+  }): Promise<ReadableStream<UIValue>>;
+  /** Follows the answer that is being written, or returns null if there is none. */
+  reconnectToStream(request: ChatRequest): Promise<ReadableStream<UIValue> | null>;
+  /** Leaves the rooms that the transport has entered and no longer follows. */
+  close(except?: string): void;
 }
+export type { AnswerBody, AnswerWriter, ChatEntry, ChatMessage, QuestionBody };

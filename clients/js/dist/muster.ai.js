@@ -1,9 +1,5 @@
 // src/ai/answer.ts
 const MAX_PARTS_BYTES = 14e3;
-/**
-* Writes the result of `streamText` into an answer. Text goes to `text`, and tool calls and sources to `body.parts`.
-* Reasoning and generated files are left out. It throws if the model fails.
-*/
 async function writeAnswer(answer, result) {
 	const parts = [];
 	let at = 0;
@@ -28,7 +24,6 @@ async function writeAnswer(answer, result) {
 		};
 	}
 }
-/** Returns the part of a `UIMessage` that an event of the model's stream adds or updates. */
 function toPart(event) {
 	const { toolCallId, toolName, input, output, id: sourceId, url, title, mediaType, filename } = event;
 	const tool = {
@@ -66,7 +61,6 @@ function toPart(event) {
 	}
 }
 const sizeOf = (value) => new TextEncoder().encode(JSON.stringify(value)).length;
-/** Returns parts that fit into a body. It replaces the largest inputs and outputs first, and then drops parts. */
 function shorten(all) {
 	const [parts, omitted] = [all.map((part) => ({ ...part })), { omitted: true }];
 	const values = parts.flatMap((part) => ["input", "output"].map((key) => ({
@@ -89,19 +83,11 @@ function shorten(all) {
 	});
 }
 // src/ai/parts.ts
-/** @internal Returns whether a message is an attempt to answer that another one may follow. */
 const isFailure = ({ metadata }) => metadata.outcome === "failed" || metadata.outcome === "abandoned";
-/** @internal Returns the offsets of the questions that an answer names, or undefined if it does not say. */
 function questionsOf({ body }) {
 	const offsets = body?.answers_to;
 	return Array.isArray(offsets) ? offsets : void 0;
 }
-/**
-* Converts a room's entries, oldest first, for `useChat` or `convertToModelMessages`. Each answer follows its
-* questions. It leaves out failed answers that were attempted again, and what a regenerated or edited question has
-* replaced. For a prompt, set `finished`, which leaves out all failed answers, and set `until` to the job's `last`,
-* which ends the list with that question.
-*/
 function toUIMessages(entries, bot, { finished = false, until = 1e400 } = {}) {
 	let list = [];
 	const replaced = /* @__PURE__ */ new Set();
@@ -163,7 +149,6 @@ function textOf({ text, body }) {
 	const inBody = typeof body === "string" ? body : body?.text;
 	return text ?? (typeof inBody === "string" ? inBody : "");
 }
-/** Returns the parts of an answer's body, with the pieces of its text between them. */
 function partsOf(entry) {
 	const [text, parts, stored] = [
 		textOf(entry),
@@ -187,14 +172,12 @@ function partsOf(entry) {
 	return parts;
 }
 // src/ai/chunks.ts
-/** @internal Turns the successive states of an answer into the chunks with which `useChat` rebuilds it. */
 var ChunkEncoder = class {
 	#shown;
 	#send;
 	constructor(send) {
 		this.#send = send;
 	}
-	/** Sends what is new. If anything else has changed, for example after a takeover, it starts the answer over. */
 	update(answer) {
 		const parts = answer.parts.filter((part) => part.type !== "step-start");
 		if (!this.#shown) this.#send({
@@ -222,7 +205,6 @@ var ChunkEncoder = class {
 		}
 		this.#shown = parts;
 	}
-	/** Sends the end of the answer that was last passed to update. */
 	finish({ metadata }) {
 		this.#endText();
 		this.#send({
@@ -279,25 +261,18 @@ function toChunks(part) {
 // src/ai/transport.ts
 const MAX_PREVIEW = 256;
 const MEMBERS_PAGE = 1e3;
-/** Returns whether an answer has ended, and no other attempt can follow it. */
 const isFinal = (answer) => !!answer && !answer.metadata.open && !isFailure(answer);
-/** A `ChatTransport` with which a bot answers in `useChat`. Pass the room as the chat's `id`. */
 var MusterChatTransport = class {
-	/** A resumed answer starts from its beginning. */
 	resumeStreamIsReplay = true;
 	#muster;
 	#bot;
-	/** The rooms that this transport has entered. */
 	#entered = /* @__PURE__ */ new Set();
-	/** By room: the signal that ends the latest request's listeners. */
 	#following = /* @__PURE__ */ new Map();
-	/** The rooms for which loadMessages has returned a conversation without its last answer. */
 	#unfinished = /* @__PURE__ */ new Set();
 	constructor(muster, { bot }) {
 		this.#muster = muster;
 		this.#bot = bot;
 	}
-	/** Returns a room's latest messages, for the option `messages` of `useChat`. */
 	async loadMessages(room) {
 		await this.#enter(room);
 		const messages = toUIMessages(this.#muster.messages(room), this.#bot);
@@ -305,7 +280,6 @@ var MusterChatTransport = class {
 		if (last && (last.role === "user" || !isFinal(last))) this.#unfinished.add(room);
 		return messages.filter((m) => m === last || !m.metadata.open);
 	}
-	/** Sends the last message as a question, and follows its answer. The request's `body` is added to the question's. */
 	async sendMessages(request) {
 		const question = request.messages.at(-1);
 		if (question?.role !== "user" || question.parts.some((part) => part.type !== "text")) throw new TypeError("MusterChatTransport sends only a user's text, not files or the results of tools");
@@ -321,7 +295,6 @@ var MusterChatTransport = class {
 		}, how);
 		return this.#follow(request, sending.then((sent) => sent.offset ?? 0));
 	}
-	/** Follows the answer that is being written, or returns null if there is none. */
 	async reconnectToStream(request) {
 		const room = request.chatId;
 		this.#following.delete(room);
@@ -334,7 +307,6 @@ var MusterChatTransport = class {
 		const question = mention && !isFinal(this.#findAnswer(room, mention)) ? mention : others.at(-1)?.offset;
 		return this.#follow(request, Promise.resolve(question ?? 0));
 	}
-	/** Leaves the rooms that the transport has entered and no longer follows. */
 	close(except) {
 		for (const room of this.#entered) {
 			if (room === except || this.#following.get(room)?.aborted === false) continue;
@@ -342,7 +314,6 @@ var MusterChatTransport = class {
 			this.#muster.leave(room);
 		}
 	}
-	/** Enters a room unless the app has, and waits for its messages. */
 	async #enter(room) {
 		const muster = this.#muster;
 		this.close(room);
@@ -354,7 +325,6 @@ var MusterChatTransport = class {
 			await new Promise((resolve) => muster.addEventListener("status", resolve, { once: true }));
 		}
 	}
-	/** Returns the chunks of the answer to the question at an offset. Aborting the request stops the bot. */
 	#follow({ chatId: room, abortSignal }, asked) {
 		const listening = new AbortController();
 		const { signal } = listening;
@@ -389,14 +359,12 @@ var MusterChatTransport = class {
 			cancel: () => listening.abort()
 		});
 	}
-	/** Returns the latest attempt to answer a question. An answer that names no questions counts for any before it. */
 	#findAnswer(room, question) {
 		return toUIMessages(this.#muster.messages(room).filter((m) => {
 			if (m.from !== this.#bot) return m.offset === question;
 			return (m.offset ?? 0) > question && (questionsOf(m)?.includes(question) ?? true);
 		}), this.#bot).find((m) => m.role === "assistant");
 	}
-	/** Returns whether the bot is known to be muted in a room, or not to be a member. */
 	async #isBotShutOut(room) {
 		const request = {
 			room,
@@ -409,13 +377,11 @@ var MusterChatTransport = class {
 		const bot = members.find((member) => member.user === this.#bot);
 		return bot ? (bot.muted_until ?? 0) > Date.now() : members.length < MEMBERS_PAGE;
 	}
-	/** Returns the error with which a request ends, if any. Neither a stop nor a silent bot is one. */
 	async #explainEnd(room, answer, deleted) {
 		if (deleted) return "the answer was deleted";
 		if (answer && isFailure(answer)) return "the assistant could not answer";
 		return (!answer || answer.metadata.outcome === "stopped") && await this.#isBotShutOut(room) ? "the assistant cannot write in this room" : void 0;
 	}
-	/** Sends the chunks of an answer until it has ended and no other attempt follows, or until the signal aborts. */
 	async #relayAnswer(room, question, send, signal) {
 		const [muster, encoder] = [this.#muster, new ChunkEncoder(send)];
 		let [stateChanged, wake] = [true, () => {}];

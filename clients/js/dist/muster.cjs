@@ -358,6 +358,54 @@ const LAST_WINS = [
 	"profiles",
 	"lobby.list"
 ];
+const QUEUED = [
+	"status",
+	"claim",
+	"claim.end",
+	"audience",
+	"contact",
+	"block",
+	"publish",
+	"notify_when",
+	"device",
+	"room.create",
+	"send",
+	"delete_all",
+	"report",
+	"room.join",
+	"room.quit",
+	"room.add",
+	"room.remove",
+	"read",
+	"conversation",
+	"profile.set",
+	"notifications.set",
+	"room.clear",
+	"thread.follow",
+	"thread.read",
+	"room.set",
+	"room.end",
+	"upload",
+	"edit",
+	"delete",
+	"react",
+	"room.stop",
+	"append",
+	"scheduled",
+	"room.mute",
+	"lobby.ready",
+	"lobby.start",
+	"lobby.owner",
+	"lobby.server",
+	"lobby.move",
+	"lobby.seat",
+	"lobby.reserve",
+	"lobby.invite",
+	"queue.join",
+	"queue.leave",
+	"pin",
+	"unpin"
+];
 const REMOVES_IF = {
 	"claim.end": "id",
 	"scheduled": "cancel"
@@ -4357,7 +4405,7 @@ function subjectOf(method, params) {
 const isOwed = ({ sent, method }) => !!sent && method !== "connect" && method !== "ping";
 function isRepeatable({ method, text, wanted, unpaced }) {
 	if (wanted || unpaced) return true;
-	return !(method in QUEUE_RULES || method === "cast") || !!JSON.parse(text)[method]?.client_id;
+	return !(QUEUED.includes(method) || method === "cast") || !!JSON.parse(text)[method]?.client_id;
 }
 var HeldBack = class extends MusterError {};
 var Conn = class {

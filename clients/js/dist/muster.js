@@ -413,6 +413,55 @@ const LAST_WINS = [
 	"profiles",
 	"lobby.list"
 ];
+/** The commands that go through the write queue. */
+const QUEUED = [
+	"status",
+	"claim",
+	"claim.end",
+	"audience",
+	"contact",
+	"block",
+	"publish",
+	"notify_when",
+	"device",
+	"room.create",
+	"send",
+	"delete_all",
+	"report",
+	"room.join",
+	"room.quit",
+	"room.add",
+	"room.remove",
+	"read",
+	"conversation",
+	"profile.set",
+	"notifications.set",
+	"room.clear",
+	"thread.follow",
+	"thread.read",
+	"room.set",
+	"room.end",
+	"upload",
+	"edit",
+	"delete",
+	"react",
+	"room.stop",
+	"append",
+	"scheduled",
+	"room.mute",
+	"lobby.ready",
+	"lobby.start",
+	"lobby.owner",
+	"lobby.server",
+	"lobby.move",
+	"lobby.seat",
+	"lobby.reserve",
+	"lobby.invite",
+	"queue.join",
+	"queue.leave",
+	"pin",
+	"unpin"
+];
 /** For the writes that can remove their target, the field that is set if they do. */
 const REMOVES_IF = {
 	"claim.end": "id",
@@ -4799,7 +4848,7 @@ const isOwed = ({ sent, method }) => !!sent && method !== "connect" && method !=
 /** Returns whether a call that the server may have processed can be handed over to the next socket. */
 function isRepeatable({ method, text, wanted, unpaced }) {
 	if (wanted || unpaced) return true;
-	return !(method in QUEUE_RULES || method === "cast") || !!JSON.parse(text)[method]?.client_id;
+	return !(QUEUED.includes(method) || method === "cast") || !!JSON.parse(text)[method]?.client_id;
 }
 /**
 * @internal The error of a command that the rate limit had delayed when its socket closed, or that the client has taken

@@ -1,3 +1,2 @@
-export { MusterError, PresenceClient, PresenceClient as Muster } from "./muster.cjs";
-export type { Connection, MusterEvent, Presence, PresenceChange, PresenceEvents, PresenceOptions } from "./muster.cjs";
-export type { Room, RoomEvent, RoomOptions, wire } from "./muster.cjs";
+import { Connection, MusterError, MusterEvent, Presence, PresenceChange, PresenceClient, PresenceClient as Muster, PresenceEvents, PresenceOptions, Room, RoomEvent, RoomOptions, wire } from "./muster.cjs";
+export { type Connection, Muster, MusterError, type MusterEvent, type Presence, type PresenceChange, PresenceClient, type PresenceEvents, type PresenceOptions, type Room, type RoomEvent, type RoomOptions, type wire };

@@ -1,3 +1,1 @@
-export { MusterError, PresenceClient, PresenceClient as Muster } from "./muster.js";
-export type { Connection, MusterEvent, Presence, PresenceChange, PresenceEvents, PresenceOptions } from "./muster.js";
-export type { Room, RoomEvent, RoomOptions, wire } from "./muster.js";
+export * from "./muster.presence.cjs";

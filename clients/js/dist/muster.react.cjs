@@ -103,7 +103,7 @@ var PagedList = class {
 		this.#report();
 	}
 };
-// src/react/hub.ts
+// src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
 const userKey = (user) => `user ${user}`;
 var Hub = class Hub {
@@ -189,7 +189,7 @@ function part(events, empty, read) {
 		}
 	};
 }
-// src/react/sources.ts
+// src/stores/sources.ts
 const NONE = Object.freeze([]);
 const nothing = () => {};
 const all = (...ends) => ({ end: () => ends.forEach((end) => end()) });
@@ -535,7 +535,7 @@ function lobbies(query) {
 		}
 	};
 }
-// src/react/fetched.ts
+// src/stores/fetched.ts
 const DEBOUNCE_MS = 300;
 const IDLE = {
 	status: "ready",

@@ -2,7 +2,6 @@
 import { createContext, createElement, useContext, useEffect, useMemo, useRef, useSyncExternalStore } from "react";
 // src/pages.ts
 const RELOAD_MS = 250;
-/** @internal A list that is fetched page by page, one at a time. A reload keeps the old items until it has ended. */
 var PagedList = class {
 	#fetchPage;
 	#show;
@@ -19,21 +18,17 @@ var PagedList = class {
 		this.#fetchPage = fetchPage;
 		this.#show = show;
 	}
-	/** Returns whether an item passes a test, or one that is being fetched might. */
 	mayHave(test) {
 		return !!this.#running || this.#list.items.some(test);
 	}
-	/** Fetches the first page, unless it is loaded or loading. */
 	start() {
 		if (!this.#loaded && !this.#running) this.reload();
 	}
-	/** Fetches all loaded pages again. */
 	reload() {
 		this.#stale = this.#reloading = true;
 		if (this.#loaded) this.#report(this.#error);
 		this.#run();
 	}
-	/** Marks the items as stale while there is no connection. `ended` fails a list that has none. */
 	setOffline(offline, ended) {
 		[this.#offline, this.#ended] = [offline, ended];
 		this.#report(this.#error);
@@ -44,7 +39,6 @@ var PagedList = class {
 		this.#report();
 		this.#run();
 	};
-	/** Discards the items, and ignores the request in flight. */
 	reset(error) {
 		this.stop();
 		[this.#list, this.#loaded, this.#wanted, this.#stale] = [
@@ -108,12 +102,9 @@ var PagedList = class {
 		this.#report();
 	}
 };
-// src/react/hub.ts
+// src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
 const userKey = (user) => `user ${user}`;
-/**
-* Shares one client's subscriptions among components. A source starts with its first holder and ends after its last.
-*/
 var Hub = class Hub {
 	#topics = /* @__PURE__ */ new Map();
 	muster;
@@ -131,7 +122,6 @@ var Hub = class Hub {
 	value(source) {
 		return this.#topics.get(source.key)?.value ?? source.empty;
 	}
-	/** Subscribes to a source, and returns a function that unsubscribes. */
 	hold(source, changed = () => {}) {
 		const { key, wish = {} } = source;
 		const topic = this.#topics.get(key) ?? {
@@ -164,7 +154,6 @@ var Hub = class Hub {
 		for (const { changed } of [...topic.holders]) changed();
 	}
 };
-/** Compares arrays and plain objects deeply. It is fast for unchanged data, which keeps its identity. */
 function deepEqual(a, b) {
 	if (a === b) return true;
 	if (!plain(a) || !plain(b) || Array.isArray(a) !== Array.isArray(b)) return false;
@@ -172,13 +161,11 @@ function deepEqual(a, b) {
 	return keys.length === Object.keys(b).length && keys.every((key) => key in b && deepEqual(a[key], b[key]));
 }
 const plain = (value) => Array.isArray(value) || !!value && Object.getPrototypeOf(value) === Object.prototype;
-/** Calls a function with the `detail` of each event, and returns a function that removes the listener. */
 function listen(target, types, take) {
 	const listener = (event) => take(event.detail);
 	for (const type of types) target.addEventListener(type, listener);
 	return () => types.forEach((type) => target.removeEventListener(type, listener));
 }
-/** Returns a source for one part of another source's value, which changes only when that part does. */
 function select(source, name, pick) {
 	return {
 		key: `${name} of ${source.key}`,
@@ -191,7 +178,6 @@ function select(source, name, pick) {
 		}
 	};
 }
-/** Returns a source for state that the client always keeps. It reads the state again after each of the events. */
 function part(events, empty, read) {
 	return {
 		key: events[0],
@@ -202,11 +188,10 @@ function part(events, empty, read) {
 		}
 	};
 }
-// src/react/sources.ts
+// src/stores/sources.ts
 const NONE = Object.freeze([]);
 const nothing = () => {};
 const all = (...ends) => ({ end: () => ends.forEach((end) => end()) });
-/** Returns a constant source, for a hook whose argument is undefined. */
 const unset = (empty) => ({
 	key: void 0,
 	empty,
@@ -221,7 +206,6 @@ const READY = {
 	error: void 0
 };
 const endings = /* @__PURE__ */ new WeakMap();
-/** Returns why the client is closed, if it is. The hooks import no code, so it only has the shape of a MusterError. */
 function endedError({ connection }) {
 	const { state, code = 0, reason } = connection;
 	if (state !== "closed") return void 0;
@@ -246,14 +230,12 @@ const connected = {
 const connection = part(["state"], { state: "idle" }, (muster) => muster.connection);
 const self = part(["self", "state"], void 0, (muster) => muster.me ?? void 0);
 const conversations = part(["conversations"], NONE, (muster) => muster.conversations);
-/** Returns the status of a view that does not belong to a room. */
 function viewState(view) {
 	return {
 		...part(["status"], LOADING$1, (muster) => muster.viewState(view)),
 		key: `status ${view}`
 	};
 }
-/** Watches a user. The hub's shared listener delivers the changes. */
 function presence(user) {
 	return {
 		key: userKey(user),
@@ -470,7 +452,6 @@ const unreadThreads = {
 	},
 	begin: ({ muster }, show) => all(muster.watchUnreadThreads(show))
 };
-/** Returns whether the argument of `useLobby` is a joined lobby, rather than an ID or join options. */
 const isLobby = (to) => to instanceof EventTarget;
 function lobby(to) {
 	const empty = {
@@ -553,7 +534,7 @@ function lobbies(query) {
 		}
 	};
 }
-// src/react/fetched.ts
+// src/stores/fetched.ts
 const DEBOUNCE_MS = 300;
 const IDLE = {
 	status: "ready",
@@ -567,7 +548,6 @@ const LOADING = {
 	status: "loading",
 	loading: true
 };
-/** Calls `connected` now and after each connect, and resets a list when its user signs out or is replaced. */
 function followUser(muster, list, connected = () => {}) {
 	let user = muster.user;
 	const check = () => {
@@ -622,7 +602,6 @@ function fileUrls(message) {
 		}
 	};
 }
-/** Reports that a message has been edited or deleted, or without an offset, that any of a room's may have been. */
 function followChanges(muster, changed) {
 	const headsNow = () => new Map(muster.conversations.map(({ room, head }) => [room, head]));
 	let heads = headsNow();
@@ -735,90 +714,55 @@ const notificationSettings = {
 	}
 };
 // src/react/index.ts
-/**
-* React hooks for Muster. See docs/reference/react.md. Hooks read state. To perform an action, call the client that
-* {@link useMuster} returns. Arguments are compared by value, so you don't need `useMemo`.
-*/
 const Context = createContext(void 0);
-/**
-* Provides a client to the hooks below it, and keeps the client connected while mounted. With the client of
-* `muster-client/presence`, you can use the hooks for the connection, presence, occupants and typing.
-*/
 function MusterProvider({ client, children }) {
 	return createElement(Context.Provider, { value: client }, createElement(Connect), children);
 }
-/**
-* Connects the client. It is the first child, so that its effect runs before those of components that call the client.
-* An effect in the provider would run after them.
-*/
 function Connect() {
 	useSource(connected);
 	return null;
 }
-/** Returns the client of the nearest {@link MusterProvider}. */
 function useMuster() {
 	const muster = useContext(Context);
 	if (!muster) throw new Error("Muster hooks need a <MusterProvider> above them in the component tree");
 	return muster;
 }
-/** Returns the connection state. */
 function useConnection() {
 	return useSource(connection);
 }
-/** Returns the user's own presence, or undefined until connected. */
 function useSelf() {
 	return useSource(self);
 }
-/** Watches a user and returns their presence. The state is `unknown` until the server replies. */
 function usePresence(user) {
 	return useSource(presence(user));
 }
-/** Watches several users and returns their presence in the same order. */
 function usePresences(users) {
 	return useSources(users.map(presence));
 }
-/** Returns a user's name and picture, or undefined until loaded. If they have no profile, only `user` is set. */
 function useProfile(user) {
 	return useSource(profile(user));
 }
-/** Returns the profiles of several users in the same order. */
 function useProfiles(users) {
 	return useSources(users.map(profile));
 }
-/**
-* Enters a room and returns its occupants. With `subscribe_only`, the user is not an occupant unless another component
-* enters the room.
-*/
 function useRoom(id, how) {
 	return useSource(room(id, how));
 }
-/** Returns the users who are typing in a room. For a `user`, the list contains them while they type to this user. */
 function useTyping(where) {
 	return useSource(typing(where));
 }
-/**
-* Enters a persistent room and returns its messages. Passing a `user` requires the `conversations` option. With `at`,
-* the room opens at that offset or at the first unread message. It moves when `at` changes. With `top_level`, it leaves
-* out the replies that stay in their threads.
-*/
 function useConversation(of, { at, top_level } = {}) {
 	return useSource(conversation(of, {
 		at,
 		top_level
 	}));
 }
-/** Subscribes to a room, and returns one of its messages with the replies. With `at`, it opens at that reply. */
 function useThread(parent, { at } = {}) {
 	return useSource(thread(parent, at));
 }
-/** Returns the threads that the user follows and that have unread replies, from all conversations. */
 function useUnreadThreads() {
 	return useSource(unreadThreads);
 }
-/**
-* Marks the messages of {@link useConversation}, or of the `thread` of {@link useThread}, as read while the page is
-* visible and the user is active.
-*/
 function useReadWhileVisible(of, options = {}) {
 	const muster = useMuster();
 	const latest = useRef(options.when);
@@ -842,44 +786,30 @@ function useReadWhileVisible(of, options = {}) {
 		conditional
 	]);
 }
-/** Returns the user's conversations, pinned and recently active first. Requires the `conversations` option. */
 function useConversations() {
 	return useSource(conversations);
 }
-/** Returns the status of a view whose hook returns only its data: the conversations, a lobby list, and so on. */
 function useViewState(view) {
 	return useSource(select(typeof view !== "string" ? lobbies(view.lobbies) : view === "notifications" ? notificationSettings : viewState(view), "status", ({ status, error }) => ({
 		status,
 		error
 	})));
 }
-/** Returns download URLs for a message's files. It renews them before they expire, without restarting a player. */
 function useFileUrls(message) {
 	return useSource(fileUrls(message));
 }
-/**
-* Searches one room or all conversations, once the query has not changed for 300 ms. A blank query without a filter has
-* no results.
-*/
 function useSearch(query, scope = {}) {
 	return useSource(search(query, scope));
 }
-/** Subscribes to a room, and returns its threads with the user's unread counts. */
 function useThreads(room) {
 	return useSource(threads(room));
 }
-/** Returns the user's default notification level and quiet hours, or undefined until loaded. */
 function useNotificationSettings() {
 	return useSource(select(notificationSettings, "settings", ({ settings }) => settings));
 }
-/**
-* Returns a lobby's state. Given an ID or join options, it joins first. Unmounting keeps the seat: call `lobby.quit()`
-* to leave. A place on the waitlist ends when the last component unmounts.
-*/
 function useLobby(to) {
 	return useSource(lobby(to));
 }
-/** Returns the first page of a lobby list and keeps it up to date. It is undefined until loaded. */
 function useLobbies(query) {
 	return useSource(select(lobbies(query), "page", ({ page }) => page));
 }
@@ -903,7 +833,6 @@ function useSources(wanted) {
 	]);
 	return useSyncExternalStore(subscribe, now, initial);
 }
-/** Adapts sources to `useSyncExternalStore`. `now` returns the same array until a source changes. */
 function store(hub, wanted) {
 	const empty = wanted.map((source) => source.empty);
 	let last = empty;

@@ -1,152 +1,18 @@
-/*! jose/LICENSE.md
-
-The MIT License (MIT)
-
-Copyright (c) 2018 Filip Skokan
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the "Software"), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in all
-copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
-SOFTWARE.
-*/
-/*! standardwebhooks/LICENSE
-
-The MIT License
-
-Copyright (c) 2023 Standard Webhooks
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the "Software"), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in
-all copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
-THE SOFTWARE.
-*/
-/*! standardwebhooks/dist/THIRD_PARTY_LICENSES
-
-The standardwebhooks package bundles the following packages. Their licenses follow.
-
---------------------------------------------------------------------------------
-
-@noble/ed25519@3.2.0 (MIT)
-
-The MIT License (MIT)
-
-Copyright (c) 2019 Paul Miller (https://paulmillr.com)
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the “Software”), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in
-all copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
-THE SOFTWARE.
-
---------------------------------------------------------------------------------
-
-@noble/hashes@2.4.0 (MIT)
-
-The MIT License (MIT)
-
-Copyright (c) 2022 Paul Miller (https://paulmillr.com)
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the “Software”), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in
-all copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
-THE SOFTWARE.
-
---------------------------------------------------------------------------------
-
-@scure/base@2.4.0 (MIT)
-
-The MIT License (MIT)
-
-Copyright (c) 2022 Paul Miller (https://paulmillr.com)
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the “Software”), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in
-all copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
-THE SOFTWARE.
-*/
+import { SignJWT } from "jose/jwt/sign";
+import { importPKCS8 } from "jose/key/import";
+import { Webhook as Webhook$1 } from "standardwebhooks";
 // src/tab.ts
-/** @internal Returns 128 random bits in hex. crypto.randomUUID would need a secure context. */
 function newId() {
 	const bytes = /* @__PURE__ */ new Uint8Array(16);
 	const random = globalThis.crypto?.getRandomValues(bytes) ?? bytes.map(() => Math.random() * 256);
 	return Array.from(random, (b) => b.toString(16).padStart(2, "0")).join("");
 }
-/** Returns a new UUIDv7 for a time in Unix milliseconds. */
 function messageId(ms) {
 	return (Math.floor(ms).toString(16).padStart(12, "0") + newId()).replace(/(.{8})(.{4})(.{3})(.{3})(.{12}).*/, "$1-$2-7$3-8$4-$5");
 }
 // src/server/call.ts
-/**
-* The error of a failed call. See docs/reference/errors.md. Two errors have the code 0: UNREACHABLE means that Muster
-* did not respond, and UPLOAD_FAILED that the file store did not accept a file.
-*/
 var ApiError = class extends Error {
 	code;
-	/** Whether the same request may succeed later. If so, this attempt may also have been applied. */
 	retryable;
 	retryAfterMs;
 	constructor(e, options) {
@@ -159,17 +25,14 @@ var ApiError = class extends Error {
 		if (e.lobbies) this.lobbies = e.lobbies;
 	}
 };
-/** @internal */
 const newClientId = () => messageId(Date.now());
 const bad = (message) => new ApiError({
 	code: 107,
 	name: "BAD_REQUEST",
 	message
 });
-/** @internal Returns whether a value is a non-empty string or a safe integer, which the server will read unchanged. */
 const isId = (id) => typeof id === "string" ? id !== "" : Number.isSafeInteger(id);
-/** @internal Builds the request that every attempt of a call sends. `as` is the user on whose behalf it runs. */
-function encode$2(call, request, { as, userRights }, queryId) {
+function encode(call, request, { as, userRights }, queryId) {
 	const args = [...call.args ?? []];
 	const path = call.path.replaceAll(/\{\w+\}/g, (name) => {
 		const arg = args.shift();
@@ -202,10 +65,8 @@ function encode$2(call, request, { as, userRights }, queryId) {
 		generated
 	};
 }
-/** @internal Whether a server of an earlier release has rejected a request because it takes no `client_id`. */
 const rejectsId = (e) => e instanceof ApiError && e.name === "BAD_REQUEST" && /^(query: "client_id"|body\.client_id: unexpected)/.test(e.message);
-/** @internal Returns the JSON of a response, or throws its error. */
-async function decode$1(response) {
+async function decode(response) {
 	const text = await response.text();
 	let parsed;
 	try {
@@ -221,17 +82,10 @@ async function decode$1(response) {
 		retry_after_ms: Number(response.headers.get("retry-after")) * 1e3 || 0
 	});
 }
-/** @internal Returns whether an error is likely to end soon. OUTBOX_FULL is not: it lasts until the user connects. */
 const isTransient = (e) => !!e?.retryable && e.name !== "OUTBOX_FULL";
-/** @internal Returns whether a failed request certainly had no effect. */
 const hadNoEffect = (e) => e.name === "RATE_LIMITED" || e.cause?.cause?.code === "ECONNREFUSED";
 // src/server/api.ts
-/** One method for each operation of the HTTP API. */
 var Operations = class {
-	/**
-	* List an app's action log. The action log is an audit trail. It records the calls that moderate, erase, or
-	* move data in bulk. Their operations have x-action in this document.
-	*/
 	actions(request, options) {
 		return this.call({
 			method: "GET",
@@ -239,11 +93,6 @@ var Operations = class {
 			query: ["before", "limit"]
 		}, request, options);
 	}
-	/**
-	* Download a backup. Returns all shards of the cluster, each as a point-in-time snapshot, and the node's local
-	* attachments unless you add ?no_files=true. Restore it with muster restore. If the backup fails partway, the
-	* server aborts the connection.
-	*/
 	backup(options) {
 		return this.call({
 			method: "GET",
@@ -251,10 +100,6 @@ var Operations = class {
 			stream: true
 		}, void 0, options);
 	}
-	/**
-	* Lease rooms in which a bot has messages to answer. Waits until there is such a room, or until wait_ms has
-	* passed. Any number of workers can wait at the same time, and only one gets each lease.
-	*/
 	claimBotWork(bot, request, options) {
 		return this.call({
 			method: "POST",
@@ -263,7 +108,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** Get the cluster's nodes and shards. */
 	cluster(request, options) {
 		return this.call({
 			method: "GET",
@@ -271,10 +115,6 @@ var Operations = class {
 			query: ["counters"]
 		}, request, options);
 	}
-	/**
-	* List the cluster's action log. The action log is an audit trail. It records who administered the cluster or
-	* took a backup.
-	*/
 	clusterActions(request, options) {
 		return this.call({
 			method: "GET",
@@ -282,10 +122,6 @@ var Operations = class {
 			query: ["before", "limit"]
 		}, request, options);
 	}
-	/**
-	* List this node's replicas with hashes of their data. Replicas of one group must have the same hash at the
-	* same generation and applied index. The request reads every row of the selected groups.
-	*/
 	replicas(request, options) {
 		return this.call({
 			method: "GET",
@@ -293,11 +129,6 @@ var Operations = class {
 			query: ["shard"]
 		}, request, options);
 	}
-	/**
-	* Import contacts in bulk. Applies up to 1,000 rows in order, each for both users and without a contact
-	* request. A row adds its direction to any existing relationship, so you can import followers in any order and
-	* over any number of requests. The operation is idempotent.
-	*/
 	importContacts(request, options) {
 		return this.call({
 			method: "POST",
@@ -305,21 +136,12 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** Count users by state and by node. */
 	counts(options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/counts"
 		}, void 0, options);
 	}
-	/**
-	* List or stream events. Returns the events after a cursor. These are the same events that webhooks deliver.
-	* Reading does not consume them, so any number of readers can each keep their own cursor. Send Accept:
-	* text/event-stream to receive events as they happen, as server-sent events. In a stream, the id of the last
-	* event of each batch is the cursor. So is the id of an event named cursor, which has no other content and is
-	* sent at the start and after a period without events. Resume with the Last-Event-ID header. An event named
-	* missed has the same meaning as the missed field.
-	*/
 	events(request, options) {
 		return this.call({
 			method: "GET",
@@ -331,7 +153,6 @@ var Operations = class {
 			]
 		}, request, options);
 	}
-	/** List events that webhook delivery gave up on. */
 	deadEvents(request, options) {
 		return this.call({
 			method: "GET",
@@ -339,11 +160,6 @@ var Operations = class {
 			query: ["cursor", "limit"]
 		}, request, options);
 	}
-	/**
-	* Replay events to the webhook. Delivers all events after a cursor again, with their original event_id. A
-	* shard whose deliveries have not reached the cursor is not affected. The replay covers all apps, so it
-	* requires a key that is not bound to an app.
-	*/
 	replayEvents(request, options) {
 		return this.call({
 			method: "POST",
@@ -351,11 +167,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Explain a user's presence. Returns the node and term that serve the user, their devices, timers and claims,
-	* and their recent state changes with the cause of each. With watcher, it also reports which privacy rules
-	* hide which fields. The response is for debugging, and its fields can change.
-	*/
 	explain(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -364,10 +175,6 @@ var Operations = class {
 			query: ["watcher"]
 		}, request, options);
 	}
-	/**
-	* Probe this node's file store. Stores, signs, downloads and deletes a small object, and names the cause of
-	* each failure. The request succeeds even if there are problems. It takes at most 40 seconds.
-	*/
 	checkFileStore(request, options) {
 		return this.call({
 			method: "POST",
@@ -375,27 +182,18 @@ var Operations = class {
 			query: ["origin"]
 		}, request, options);
 	}
-	/**
-	* Audit online users against open sockets. Compares the users who are shown as online with the sockets that
-	* exist, across all shards and edge nodes. The audit changes nothing and takes at most 25 seconds.
-	*/
 	ghosts(options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/ghosts"
 		}, void 0, options);
 	}
-	/** Get the name, app and permissions of the API key. Every key may call this operation. */
 	key(options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/key"
 		}, void 0, options);
 	}
-	/**
-	* Find a lobby and join it as a user. Joins by code, by friend or by quick join, with the permissions of that
-	* user. Set client_id to make the request idempotent.
-	*/
 	findLobby(request, options) {
 		return this.call({
 			method: "POST",
@@ -405,10 +203,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* List lobbies. Returns the listed lobbies of one kind. While the list is still being assembled, the request
-	* fails with NOT_READY instead of returning a partial list.
-	*/
 	listLobbies(request, options) {
 		return this.call({
 			method: "POST",
@@ -416,10 +210,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Make a move in a game with turns, or decide its result. With user, it moves for that player. Without, it
-	* requires result and ends the game with it.
-	*/
 	lobbyMove(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -430,7 +220,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Transfer a lobby's ownership, or name successors. */
 	lobbyOwner(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -441,7 +230,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Mark a member as ready or not ready. */
 	lobbyReady(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -452,10 +240,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Attach a game server, open backfill seats, or end the game. Like every request made with the game server's
-	* credential, this renews the server's lease.
-	*/
 	lobbyServer(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -466,10 +250,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Start a lobby's game, or cancel the start. The countdown begins if enough players are ready. Otherwise the
-	* ready check begins.
-	*/
 	lobbyStart(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -480,7 +260,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Get a member's join token for the game server. The token is valid for one minute. */
 	lobbyToken(room, options) {
 		return this.call({
 			method: "POST",
@@ -489,7 +268,6 @@ var Operations = class {
 			asUser: true
 		}, void 0, options);
 	}
-	/** Drain a core node by moving its shards to other nodes. */
 	drainNode(name, request, options) {
 		return this.call({
 			method: "POST",
@@ -498,7 +276,6 @@ var Operations = class {
 			query: ["reduce"]
 		}, request, options);
 	}
-	/** Permanently remove a core node that is down. */
 	removeNode(name, options) {
 		return this.call({
 			method: "POST",
@@ -506,11 +283,6 @@ var Operations = class {
 			args: [name]
 		}, void 0, options);
 	}
-	/**
-	* Check whether it is safe to stop a node. Succeeds if every shard keeps a majority of live voters without the
-	* node. You can then stop the node and even erase its disk. The answer reserves nothing, so stop one node at a
-	* time.
-	*/
 	safeToStop(name, request, options) {
 		return this.call({
 			method: "GET",
@@ -519,7 +291,6 @@ var Operations = class {
 			query: ["wait_ms"]
 		}, request, options);
 	}
-	/** Cancel a node's drain. */
 	undrainNode(name, options) {
 		return this.call({
 			method: "POST",
@@ -527,10 +298,6 @@ var Operations = class {
 			args: [name]
 		}, void 0, options);
 	}
-	/**
-	* List online users. A user who stays online while you page through the list appears on exactly one page. A
-	* user who connects or disconnects in the meantime can be missing.
-	*/
 	online(request, options) {
 		return this.call({
 			method: "GET",
@@ -542,14 +309,12 @@ var Operations = class {
 			]
 		}, request, options);
 	}
-	/** List the matchmaking pools. */
 	listPools(options) {
 		return this.call({
 			method: "GET",
 			path: "/v1/pools"
 		}, void 0, options);
 	}
-	/** Get a pool's length and expected wait. */
 	poolStatus(pool, options) {
 		return this.call({
 			method: "GET",
@@ -558,10 +323,6 @@ var Operations = class {
 			asUser: true
 		}, void 0, options);
 	}
-	/**
-	* Lease tickets to your own matchmaker. Returns the pool's oldest tickets. No other caller receives them for
-	* 60 seconds.
-	*/
 	claimTickets(pool, request, options) {
 		return this.call({
 			method: "POST",
@@ -571,10 +332,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Create a match from leased tickets. Repeating the request while the players are still joining returns the
-	* same lobby.
-	*/
 	commitMatch(pool, request, options) {
 		return this.call({
 			method: "POST",
@@ -583,7 +340,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** Release the unmatched tickets of a lease. */
 	releaseTickets(pool, request, options) {
 		return this.call({
 			method: "POST",
@@ -592,10 +348,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Cancel a user's matchmaking ticket. If the ticket is already matched, this declines the match. The operation
-	* is idempotent.
-	*/
 	leaveQueue(pool, options) {
 		return this.call({
 			method: "DELETE",
@@ -606,10 +358,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/**
-	* Create a matchmaking ticket for a user or party. Unlike a client, your backend can set any attribute. The
-	* operation is idempotent.
-	*/
 	joinQueue(pool, request, options) {
 		return this.call({
 			method: "POST",
@@ -620,10 +368,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Get the presence of up to 1,000 users. Returns one item for each user. A user that Muster has never seen is
-	* offline. A user whose shard cannot respond is unknown. An invalid ID gets an item with an error.
-	*/
 	presence(request, options) {
 		return this.call({
 			method: "POST",
@@ -633,7 +377,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Get the profiles of up to 200 users. Users without a profile are left out. */
 	profiles(request, options) {
 		return this.call({
 			method: "POST",
@@ -642,13 +385,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Publish an entry to the outboxes of up to 1,000 users. A result without an error means that the entry is
-	* durably stored. If you publish faster than the cluster can store, some results have the error BUSY within
-	* half a second. Nothing is stored for those users yet, so name them again in a later request. While a shard
-	* is moving, the server retries for a few seconds. After MOVING or NOT_READY the outcome is unknown, so retry
-	* with the same client_id.
-	*/
 	publish(request, options) {
 		return this.call({
 			method: "POST",
@@ -657,19 +393,12 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Remove erased and deleted data from all disks. Finishes earlier erasures, and removes everything that has
-	* been erased or deleted from the files of all core nodes. Responds when that is done, which can take minutes
-	* with much data. Each node also does this by itself every 12 hours. Attachments are included unless you add
-	* ?no_files=true.
-	*/
 	purge(options) {
 		return this.call({
 			method: "POST",
 			path: "/v1/purge"
 		}, void 0, options);
 	}
-	/** List open reports. Returns the app's review queue, oldest report first. */
 	listReports(request, options) {
 		return this.call({
 			method: "GET",
@@ -682,7 +411,6 @@ var Operations = class {
 			]
 		}, request, options);
 	}
-	/** Report abuse. The query parameter user names the reporter. Without it, the report comes from your backend. */
 	report(request, options) {
 		return this.call({
 			method: "POST",
@@ -692,7 +420,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Get an open report. */
 	getReport(report, options) {
 		return this.call({
 			method: "GET",
@@ -700,7 +427,6 @@ var Operations = class {
 			args: [report]
 		}, void 0, options);
 	}
-	/** Get download URLs for a report's files. */
 	reportFiles(report, options) {
 		return this.call({
 			method: "GET",
@@ -708,10 +434,6 @@ var Operations = class {
 			args: [report]
 		}, void 0, options);
 	}
-	/**
-	* Resolve reports. Deletes the reports with their copies of messages. It does nothing to the messages or their
-	* authors.
-	*/
 	resolveReports(request, options) {
 		return this.call({
 			method: "POST",
@@ -720,11 +442,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* List persistent rooms. Returns all rooms of the app, sorted by ID, or those of one kind, member or creator.
-	* With user, it returns the open rooms that this user can list. A page can be short or empty, so continue
-	* until next is absent.
-	*/
 	listRooms(request, options) {
 		return this.call({
 			method: "GET",
@@ -740,10 +457,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Create a persistent room. A persistent room keeps its members and messages. If the room already exists, it
-	* is left unchanged.
-	*/
 	createRoom(request, options) {
 		return this.call({
 			method: "POST",
@@ -753,10 +466,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* List a room's occupants. Returns the users who are in the room now, except invisible users. The room does
-	* not have to be created first; an unused room ID returns an empty list.
-	*/
 	occupants(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -766,10 +475,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Delete a room permanently. Removes the room's members and history. For the next 25 hours, requests for the
-	* room ID fail with EXPIRED. The operation is idempotent.
-	*/
 	endRoom(room, options) {
 		return this.call({
 			method: "DELETE",
@@ -779,7 +484,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/** Get a persistent room. */
 	room(room, options) {
 		return this.call({
 			method: "GET",
@@ -788,10 +492,6 @@ var Operations = class {
 			asUser: true
 		}, void 0, options);
 	}
-	/**
-	* Update a room's settings and document. With if_ver, the update applies only if the room has not changed
-	* since that version. Otherwise it fails with CONFLICT, and the error has the current state.
-	*/
 	setRoom(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -802,7 +502,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Complete a bot's work, or give it back. */
 	endBotLease(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -812,10 +511,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Renew a bot's lease, and wait for it to end. Call it in a loop while you work. It fails with EXPIRED as soon
-	* as the lease ends, for example because a member has stopped the answer.
-	*/
 	renewBotLease(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -825,7 +520,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Send transient data to a room's occupants. A cast is not stored. Each occupant receives it at most once. */
 	cast(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -836,7 +530,6 @@ var Operations = class {
 			once: true
 		}, request, options);
 	}
-	/** Clear a room's history for one user. The other members keep their history. */
 	clearRoom(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -847,10 +540,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Explain a lobby's state. Returns the lobby's node, seats, invites and waitlist, and its last 500 changes
-	* with the cause of each. The response is for debugging, and its fields can change.
-	*/
 	explainLobby(room, options) {
 		return this.call({
 			method: "GET",
@@ -858,7 +547,6 @@ var Operations = class {
 			args: [room]
 		}, void 0, options);
 	}
-	/** Invite users or revoke invites. Muster notifies the users through their outboxes. */
 	invite(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -869,7 +557,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Join a room as a user. The room's log records that the user joined, not that they were added. */
 	joinRoom(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -880,7 +567,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** List a room's members. */
 	members(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -895,7 +581,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Add members or change their roles. */
 	addMembers(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -906,7 +591,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Mute or unmute members. */
 	muteMembers(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -917,7 +601,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Remove or ban members. The users leave the room immediately and can no longer read it. */
 	removeMembers(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -928,7 +611,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** List a room's message history. */
 	history(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -948,10 +630,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Send a message to a room. A successful response means that the message is durably stored. After MOVING or
-	* NOT_READY the outcome is unknown, so retry with the same client_id.
-	*/
 	send(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -962,10 +640,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Delete all messages of a user in a room. If the response has pending, the deletion continues in the
-	* background. Repeat the request to find out when it has finished.
-	*/
 	deleteAll(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -976,7 +650,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Delete a message. The message stays in the log as an entry without a body. The operation is idempotent. */
 	delete(room, offset, options) {
 		return this.call({
 			method: "DELETE",
@@ -986,10 +659,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/**
-	* Edit a message. Replaces the message's body and notifies the members. History returns the new body from then
-	* on.
-	*/
 	edit(room, offset, request, options) {
 		return this.call({
 			method: "PUT",
@@ -1000,7 +669,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Append text to a streamed message. */
 	append(room, offset, request, options) {
 		return this.call({
 			method: "POST",
@@ -1010,7 +678,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Get download URLs for a message's files. */
 	messageFiles(room, offset, options) {
 		return this.call({
 			method: "GET",
@@ -1019,7 +686,6 @@ var Operations = class {
 			asUser: true
 		}, void 0, options);
 	}
-	/** Unpin a message. Unpinning a message that is not pinned changes nothing. */
 	unpinMessage(room, offset, options) {
 		return this.call({
 			method: "DELETE",
@@ -1030,7 +696,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/** Pin a message. Pinning a message that is already pinned changes nothing. */
 	pinMessage(room, offset, request, options) {
 		return this.call({
 			method: "POST",
@@ -1041,7 +706,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** List who reacted to a message. */
 	reactions(room, offset, request, options) {
 		return this.call({
 			method: "GET",
@@ -1051,7 +715,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Add or remove a reaction. */
 	react(room, offset, request, options) {
 		return this.call({
 			method: "POST",
@@ -1062,7 +725,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** List a message's receipts. */
 	receipts(room, offset, options) {
 		return this.call({
 			method: "GET",
@@ -1071,7 +733,6 @@ var Operations = class {
 			asUser: true
 		}, void 0, options);
 	}
-	/** List a room's pinned messages. Returns the messages with their current content, most recently pinned first. */
 	pins(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -1081,7 +742,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Quit a room as a user. The room's log records that the user left, not that they were removed. */
 	quitRoom(room, options) {
 		return this.call({
 			method: "POST",
@@ -1092,7 +752,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/** Mark a room as read for a user. */
 	read(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1102,7 +761,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Reserve seats or cancel reservations. Reserves seats for all of the users, or fails with FULL. */
 	reserve(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1113,10 +771,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Search a room's messages. Returns the messages that match the query and the filters, newest first. The
-	* server's setting search must list the room's kind.
-	*/
 	searchRoom(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -1135,7 +789,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Move members between teams or update member data. All changes are applied atomically. */
 	seat(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1146,7 +799,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Stop the bots that are answering in a room. */
 	stopBots(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1157,10 +809,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* List a room's threads. Returns the thread with the most recent reply first. With a user, each has its unread
-	* count.
-	*/
 	threads(room, request, options) {
 		return this.call({
 			method: "GET",
@@ -1170,7 +818,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Follow or unfollow a thread for a user. */
 	followThread(room, reply_to, request, options) {
 		return this.call({
 			method: "POST",
@@ -1181,7 +828,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/** Mark a thread as read for a user. */
 	readThread(room, reply_to, request, options) {
 		return this.call({
 			method: "POST",
@@ -1191,10 +837,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Get a URL to upload a file to. Upload the file with PUT, and then send its ID in the files of a message, as
-	* the same user.
-	*/
 	createUpload(room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1205,11 +847,6 @@ var Operations = class {
 			asUser: true
 		}, request, options);
 	}
-	/**
-	* Get disk usage by node, shard, app and room. Covers the whole cluster, and counts one replica of each shard.
-	* Check missing_shards: the request succeeds even if some shards could not be measured. It takes at most 25
-	* seconds.
-	*/
 	usage(request, options) {
 		return this.call({
 			method: "GET",
@@ -1217,12 +854,6 @@ var Operations = class {
 			query: ["only_app", "limit"]
 		}, request, options);
 	}
-	/**
-	* Erase a user's data. Ends the user's sessions, deletes their outbox, devices, relationships, privacy rules
-	* and claims, and removes them from other users' contacts. Token revocations are kept, so that revoked tokens
-	* cannot bring the user back. Their messages in persistent rooms and in other users' outboxes are either kept
-	* without an author or erased. The operation is idempotent.
-	*/
 	eraseUser(user, request, options) {
 		return this.call({
 			method: "DELETE",
@@ -1231,7 +862,6 @@ var Operations = class {
 			query: ["messages"]
 		}, request, options);
 	}
-	/** Get a user's presence and sessions. */
 	user(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1240,10 +870,6 @@ var Operations = class {
 			query: ["linearizable"]
 		}, request, options);
 	}
-	/**
-	* Set a user's privacy rules. Sets who may see each part of the user's presence. Omitted fields keep their
-	* rules.
-	*/
 	setAudience(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1253,7 +879,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/** Lift a user's ban from the app. */
 	unbanUser(user, options) {
 		return this.call({
 			method: "DELETE",
@@ -1261,10 +886,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/**
-	* Ban a user from the app. Ends the user's sessions. Until the ban ends, they cannot connect with any token,
-	* and receive no push notifications. It replaces an earlier ban, and outlasts an erasure.
-	*/
 	banUser(user, request, options) {
 		return this.call({
 			method: "PUT",
@@ -1273,7 +894,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** Block or unblock users. A block hides both users from each other and overrides all privacy rules. */
 	setBlocks(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1283,11 +903,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Set a status claim. A claim is a user's status from one source, such as a calendar. A user can have up to 8.
-	* The state, the text with its emoji, and the activity each come from the highest-priority claim that sets
-	* them. Ties go to the newest claim. The claim belongs to the user and outlives their sessions.
-	*/
 	setClaim(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1297,7 +912,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/** Remove a status claim. */
 	endClaim(user, claim, options) {
 		return this.call({
 			method: "DELETE",
@@ -1307,7 +921,6 @@ var Operations = class {
 			queryId: true
 		}, void 0, options);
 	}
-	/** List a user's contacts, contact requests and blocks. */
 	contacts(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1320,10 +933,6 @@ var Operations = class {
 			]
 		}, request, options);
 	}
-	/**
-	* Set a user's contacts. Sets each relationship for both users without a contact request, and notifies both.
-	* Contacts are the users that the privacy rule contacts refers to. A user can have up to 5,000.
-	*/
 	setContacts(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1332,10 +941,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Remove a contact. Ends the relationship for both users and cancels any contact requests between them. Blocks
-	* are not affected.
-	*/
 	removeContact(user, contact, options) {
 		return this.call({
 			method: "DELETE",
@@ -1343,10 +948,6 @@ var Operations = class {
 			args: [user, contact]
 		}, void 0, options);
 	}
-	/**
-	* Send or answer a contact request as a user. Uses the same handshake as clients, so the other user has to
-	* approve a request.
-	*/
 	contact(user, contact, request, options) {
 		return this.call({
 			method: "POST",
@@ -1356,12 +957,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Remove everything that a user has shown to others. Removes the user's messages, files, reactions, scheduled
-	* messages, player data and values in room documents, and unlists the rooms that only they use. Without room,
-	* it also removes their profile, status text and publishes. The account, its memberships and reports stay. The
-	* response waits for a few seconds, and has pending set if that was not enough. The operation is idempotent.
-	*/
 	removeContent(user, request, options) {
 		return this.call({
 			method: "DELETE",
@@ -1370,7 +965,6 @@ var Operations = class {
 			query: ["room"]
 		}, request, options);
 	}
-	/** Check whether a user's content is still being removed. */
 	contentRemoval(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1379,10 +973,6 @@ var Operations = class {
 			query: ["room"]
 		}, request, options);
 	}
-	/**
-	* List a user's conversations. Returns the persistent rooms that the user is a member of, with unread counts,
-	* most recently active first.
-	*/
 	conversations(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1395,7 +985,6 @@ var Operations = class {
 			]
 		}, request, options);
 	}
-	/** Change a user's settings for a conversation. */
 	conversation(user, room, request, options) {
 		return this.call({
 			method: "POST",
@@ -1405,7 +994,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/** Register or unregister a device for push notifications. */
 	device(user, device, request, options) {
 		return this.call({
 			method: "POST",
@@ -1415,10 +1003,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Open a direct conversation between two users. Creates the direct room without a message, and adds it to both
-	* conversation lists. If the room exists, it is returned.
-	*/
 	openDirectRoom(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1428,11 +1012,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Disconnect a user. Ends all of the user's sessions, those of one device, or one session. There is no grace
-	* period, so watchers see the change immediately. The user can connect again unless you also revoke their
-	* token.
-	*/
 	disconnect(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1441,10 +1020,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Invalidate a user's cached contacts. Use this if your backend stores contacts and the user's contacts have
-	* changed. Muster calls the audience webhook again immediately instead of within 60 seconds.
-	*/
 	invalidateGraph(user, options) {
 		return this.call({
 			method: "POST",
@@ -1452,7 +1027,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/** Lift a user's mute in the whole app. */
 	unmuteUser(user, options) {
 		return this.call({
 			method: "DELETE",
@@ -1460,10 +1034,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/**
-	* Mute a user in the whole app. Until the mute ends, the user can read, block and report, but cannot show
-	* anything to others. It replaces an earlier mute, and outlasts an erasure.
-	*/
 	muteUser(user, request, options) {
 		return this.call({
 			method: "PUT",
@@ -1472,7 +1042,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** Get a user's notification level and quiet hours. */
 	notificationSettings(user, options) {
 		return this.call({
 			method: "GET",
@@ -1480,7 +1049,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/** Set a user's notification level and quiet hours. */
 	setNotificationSettings(user, request, options) {
 		return this.call({
 			method: "PUT",
@@ -1490,10 +1058,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Notify a user when another user comes online. Adds one entry of the type notify_when to the user's outbox,
-	* if they may see the other user at that time.
-	*/
 	notifyWhen(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1503,10 +1067,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Inspect a user's outbox. Returns the epoch, the newest and oldest offsets, the waiting entries and the
-	* position of each registered device. The response is for debugging, and its fields can change.
-	*/
 	outbox(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1515,10 +1075,6 @@ var Operations = class {
 			query: ["linearizable"]
 		}, request, options);
 	}
-	/**
-	* Purge a user's outbox. Deletes all entries and starts a new epoch. The user's devices receive a reset, which
-	* tells them that their position is invalid.
-	*/
 	purgeOutbox(user, options) {
 		return this.call({
 			method: "POST",
@@ -1526,7 +1082,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/** Set a user's profile. Replaces the whole profile. An empty object removes it. */
 	setProfile(user, request, options) {
 		return this.call({
 			method: "PUT",
@@ -1536,11 +1091,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* Send a test push notification. Sends one notification to each of the user's registered devices, regardless
-	* of their presence and settings, and returns each provider's answer. It creates no event. The response is for
-	* debugging, and its fields can change.
-	*/
 	testPush(user, options) {
 		return this.call({
 			method: "POST",
@@ -1548,7 +1098,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/** Get a user's ban and mute in the whole app. */
 	restrictions(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1557,10 +1106,6 @@ var Operations = class {
 			query: ["linearizable"]
 		}, request, options);
 	}
-	/**
-	* Revoke a user's tokens. Revokes the tokens issued before a time, or one token by its jti. By default it
-	* revokes all tokens issued until now. Sessions that use a revoked token end.
-	*/
 	revoke(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1569,7 +1114,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/** List a user's scheduled messages. */
 	listScheduled(user, options) {
 		return this.call({
 			method: "GET",
@@ -1577,7 +1121,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/** Update or cancel a scheduled message. */
 	scheduled(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1586,10 +1129,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* Search a user's conversations. Returns the messages that match the query and the filters and that the user
-	* can read, newest first.
-	*/
 	searchConversations(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1598,10 +1137,6 @@ var Operations = class {
 			body: true
 		}, request, options);
 	}
-	/**
-	* List a user's seats and tickets. Returns the user's matchmaking tickets and their seats in lobbies that have
-	* an exclusive group.
-	*/
 	userSeats(user, options) {
 		return this.call({
 			method: "GET",
@@ -1609,10 +1144,6 @@ var Operations = class {
 			args: [user]
 		}, void 0, options);
 	}
-	/**
-	* Set or clear a user's status. Sets the claim with the source manual. Any state other than invisible makes an
-	* invisible user visible again.
-	*/
 	setStatus(user, request, options) {
 		return this.call({
 			method: "POST",
@@ -1622,10 +1153,6 @@ var Operations = class {
 			id: true
 		}, request, options);
 	}
-	/**
-	* List a user's followed threads with unread replies. Returns them from all of the user's conversations, the
-	* latest unread reply first.
-	*/
 	unreadThreads(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1634,7 +1161,6 @@ var Operations = class {
 			query: ["after"]
 		}, request, options);
 	}
-	/** List the games in which it is a user's turn. */
 	userTurns(user, request, options) {
 		return this.call({
 			method: "GET",
@@ -1643,7 +1169,6 @@ var Operations = class {
 			query: ["all"]
 		}, request, options);
 	}
-	/** Get the public VAPID key for Web Push subscriptions. */
 	webpushKey(options) {
 		return this.call({
 			method: "GET",
@@ -1655,9 +1180,7 @@ var Operations = class {
 const firstPause = 50;
 const lastPause = 2e3;
 const callTimeout = 3e4;
-/** The timeout of one attempt. It is just above the server's own, so that a frozen node leaves time to try the next. */
 const tryTimeout = 12e3;
-/** @internal Waits for a time. Rejects with the signal's reason if it aborts. */
 function sleep(ms, signal) {
 	return new Promise((resolve, reject) => {
 		const end = () => {
@@ -1669,7 +1192,6 @@ function sleep(ms, signal) {
 		signal?.addEventListener("abort", end);
 	});
 }
-/** Runs API operations. It retries temporary failures on the next address, with the same `client_id`. */
 var Caller = class extends Operations {
 	#options;
 	#headers;
@@ -1691,26 +1213,15 @@ var Caller = class extends Operations {
 		if (options.app) this.#headers.set("x-muster-app", options.app);
 		if (options.strict) this.#headers.set("x-muster-strict", "true");
 	}
-	/**
-	* Returns a client that acts on behalf of a user in rooms, lobbies and pools. Its other calls fail. If the user ID is
-	* empty, all calls fail, so that a bug cannot act with your backend's permissions.
-	*/
 	as(user) {
 		return this.#with({ as: { user } });
 	}
-	/**
-	* Returns a client whose calls have the rights, quotas and moderation hook of the user that they act for, who is
-	* named with {@link as} or as an argument. Use it to relay a user's request. Calls that only your backend can make
-	* fail.
-	*/
 	withUserRights() {
 		return this.#with({ userRights: true });
 	}
-	/** @internal Undoes {@link withUserRights}. */
 	withoutUserRights() {
 		return this.#with({ userRights: false });
 	}
-	/** @internal Returns a client that retries each call for at least `callMs`, and ends an attempt after `tryMs`. */
 	withTimeouts(callMs, tryMs) {
 		const other = this.#with({});
 		other.#options.noRetry = false;
@@ -1728,7 +1239,7 @@ var Caller = class extends Operations {
 		return other;
 	}
 	async call(call, request, options) {
-		const { target, body, clientId, generated } = encode$2(call, request, this.#acting, options?.client_id);
+		const { target, body, clientId, generated } = encode(call, request, this.#acting, options?.client_id);
 		const { urls } = this.#options;
 		const attempt = async (left) => {
 			const at = this.#current.index;
@@ -1775,17 +1286,15 @@ var Caller = class extends Operations {
 				signal,
 				redirect: "manual"
 			});
-			return call.stream && response.ok ? response : await decode$1(response);
+			return call.stream && response.ok ? response : await decode(response);
 		} finally {
 			clearTimeout(timer);
 			outer?.removeEventListener("abort", abort);
 		}
 	}
-	/** @internal Makes a file's URL absolute. A single node returns only a path. */
 	resolveUrl(url) {
 		return new URL(url, this.#options.urls[this.#current.index]).href;
 	}
-	/** @internal Stores the bytes of a file. An attempt has no timeout, because a large file can take long. */
 	put({ url, headers = [] }, body, options) {
 		const { fetch: send = fetch } = this.#options;
 		const pairs = headers.map(({ name, value }) => [name, value]);
@@ -1816,10 +1325,6 @@ var Caller = class extends Operations {
 			].includes(status));
 		}, options);
 	}
-	/**
-	* @internal Retries an attempt until it succeeds, fails with an error that should not be retried, or the deadline
-	* passes.
-	*/
 	async persist(attempt, options, shouldRetry = isTransient) {
 		const end = Date.now() + (this.#options.timeoutMs ?? callTimeout);
 		for (let pause = firstPause;; pause = Math.min(2 * pause, lastPause)) try {
@@ -1833,13 +1338,10 @@ var Caller = class extends Operations {
 	}
 };
 // src/server/answer.ts
-/** The minimum time between two chunks. */
 const chunkMs = 50;
 const maxPreview = 256;
 const lastAttempt = 5;
-/** The pause after a RATE_LIMITED that names no delay. */
 const limitedMs = 1e3;
-/** @internal Sends an answer while its handler writes it. */
 var AnswerStream = class {
 	text = "";
 	body;
@@ -1849,13 +1351,10 @@ var AnswerStream = class {
 	#api;
 	#lease;
 	#signal;
-	/** The public fields at the first write. */
 	#opening;
 	#unsent = "";
-	/** Set once the handler has returned or thrown. */
 	#outcome;
 	#offset = 0;
-	/** The number of bytes that are stored. */
 	#length = 0;
 	#changed = () => {};
 	constructor(api, lease, signal) {
@@ -1876,15 +1375,10 @@ var AnswerStream = class {
 		this.#unsent += text;
 		this.#changed();
 	};
-	/** Reports that the handler has returned or thrown. */
 	end(outcome) {
 		this.#outcome = outcome;
 		this.#changed();
 	}
-	/**
-	* Sends what the handler writes, and ends the lease when it ends. Rejects if the handler's signal aborts first. The
-	* last request uses `worker` instead of that signal, which the request itself aborts.
-	*/
 	async stream(worker) {
 		for (;;) {
 			await this.#until(() => this.#offset ? this.#sendable() !== "" : !!this.#opening);
@@ -1894,10 +1388,6 @@ var AnswerStream = class {
 			await this.#until(() => false, Math.min(chunkMs, started + chunkMs - Date.now()));
 		}
 	}
-	/**
-	* Ends the lease with a failed answer if no attempt should follow the rejection of a write, or none will. Otherwise
-	* readers could not tell the failure from silence. Returns whether it has ended the lease.
-	*/
 	async giveUp(cause, signal) {
 		const name = cause instanceof ApiError ? cause.name : "";
 		const hopeless = name === "BAD_REQUEST" || name === "TOO_LARGE" || name === "LIMIT_EXCEEDED" && this.#offset > 0;
@@ -1909,7 +1399,6 @@ var AnswerStream = class {
 			done: { retry: !hopeless }
 		}).then(() => true, () => false);
 	}
-	/** Waits until a condition holds, the handler has ended, or a time has passed. Rejects if the signal aborts. */
 	async #until(holds, ms) {
 		let timer;
 		await new Promise((resolve) => {
@@ -1921,7 +1410,6 @@ var AnswerStream = class {
 		this.#changed = () => {};
 		this.#signal.throwIfAborted();
 	}
-	/** Returns the unsent text without the first half of a surrogate pair. */
 	#sendable() {
 		return this.#unsent.replace(/[\ud800-\udbff]$/, "");
 	}
@@ -1942,13 +1430,11 @@ var AnswerStream = class {
 			open: true
 		};
 	}
-	/** Returns a copy of a body, which names the lease's messages if it is an object. */
 	#withQuestions(body) {
 		const copy = JSON.parse(JSON.stringify(body ?? {}));
 		if (copy?.constructor === Object) copy.answers_to = (this.#lease.messages ?? []).map((m) => m.offset);
 		return copy;
 	}
-	/** Repeats a write for as long as it is rate limited and the lease lasts. Slow mode can outlast a call's timeout. */
 	async #outwait(write) {
 		for (;;) try {
 			return await write();
@@ -1957,7 +1443,6 @@ var AnswerStream = class {
 			await sleep(e.retryAfterMs || limitedMs, this.#signal);
 		}
 	}
-	/** Stores the rest of the answer and ends the lease, in one write. */
 	async #finish(signal) {
 		const { room, term, attempt } = this.#lease;
 		const [outcome, message] = [this.#outcome, this.#message()];
@@ -1983,7 +1468,6 @@ var AnswerStream = class {
 			...done
 		}, { signal });
 	}
-	/** Appends a prefix of the unsent text, and first opens the message if necessary. */
 	async #sendChunk(chunk, signal, last) {
 		const opening = this.#opening;
 		if (!opening) return;
@@ -2004,37 +1488,26 @@ var AnswerStream = class {
 // src/server/bot.ts
 const maxClaim = 100;
 const claimWaitMs = 1e4;
-/** The pause after a claim that has failed despite the client's retries. */
 const claimPauseMs = 1e3;
 const giveBackMs = 5e3;
-/**
-* How long a renewal may take to notice that its lease has ended. Aborting it at once would close a connection for
-* every answer.
-*/
 const lastRenewalMs = 1e3;
-/** The reason of a job's signal. Libraries recognize an abort by this name, and then don't retry. */
 var Abort = class extends Error {
 	name = "AbortError";
 };
-/** Returns why a lease has ended, if an error reports that. */
 const endReason = (e) => e instanceof ApiError && e.name === "EXPIRED" ? Object(e.data).reason : void 0;
-/** The reasons that are not errors: the worker or a member has ended the lease. */
 const ordinaryEnds = [
 	"done",
 	"returned",
 	"stopped"
 ];
-/** @internal One call of `runBot`. */
 var BotWorker = class {
 	#api;
 	#bot;
 	#handle;
 	#options;
-	/** What aborts each running job at the end of the grace period, and the job's end. */
 	#running = /* @__PURE__ */ new Map();
 	#shutdown = new Abort("the worker is shutting down");
 	#slotFreed = () => {};
-	/** Whether a claim has succeeded. A later rejection is likely to pass, such as a mute of the bot. */
 	#accepted = false;
 	constructor(api, bot, handle, options) {
 		const { concurrency = 16, leaseMs = 15e3, graceMs = 1e4, signal } = options;
@@ -2067,7 +1540,6 @@ var BotWorker = class {
 			clearTimeout(timer);
 		}
 	}
-	/** Claims leases for the free slots and starts their handlers, or waits for a free slot. */
 	async #claimLeases() {
 		const { concurrency, leaseMs, onError, signal } = this.#options;
 		const limit = Math.min(concurrency - this.#running.size, maxClaim);
@@ -2097,7 +1569,6 @@ var BotWorker = class {
 			await sleep(claimPauseMs, signal).catch(() => {});
 		}
 	}
-	/** Runs the handler for a lease, renews the lease meanwhile, and ends it. Resolves after the handler. */
 	async #answerLease(lease, worker) {
 		const { leaseMs, onError } = this.#options;
 		const { room, term } = lease;
@@ -2142,12 +1613,7 @@ var BotWorker = class {
 	}
 };
 // src/server/backend.ts
-/** How long `follow` waits before it polls again after it has caught up. */
 const pollMs = 200;
-/**
-* Iterates over the items of all pages. `next` returns a page's items, and the request fields for the following page or
-* false after the last.
-*/
 async function* pages(first, next) {
 	for (let request = first;;) {
 		const [items, more] = await next(request);
@@ -2159,12 +1625,7 @@ async function* pages(first, next) {
 		};
 	}
 }
-/** A client for Muster's HTTP API. See docs/guides/backend.md. */
 var Backend = class extends Caller {
-	/**
-	* Sends an entry to the outboxes of up to 1,000 users, and retries those who fail temporarily. Returns one result per
-	* user. A result without an error is stored durably.
-	*/
 	async publish(request, options) {
 		const rest = {
 			...request,
@@ -2184,10 +1645,6 @@ var Backend = class extends Caller {
 		}
 		return { results: results ?? [] };
 	}
-	/**
-	* Uploads a file to a room, and retries temporary failures. Pass the result's `id` in the `files` of {@link send}, as
-	* the same user. The name and type default to those of the `File`.
-	*/
 	async upload(room, data, request = {}, options) {
 		const { name = data.name || "file", type = data.type || void 0 } = request;
 		const upload = await this.createUpload(room, {
@@ -2199,7 +1656,6 @@ var Backend = class extends Caller {
 		await this.put(upload, data, options);
 		return upload.file;
 	}
-	/** Like {@link messageFiles}, but resolves a single node's paths against the API's address, so you can fetch them. */
 	async fileUrls(room, offset, options) {
 		const { files = [], expires_at } = await this.messageFiles(room, offset, options);
 		return {
@@ -2210,18 +1666,9 @@ var Backend = class extends Caller {
 			expires_at
 		};
 	}
-	/**
-	* Answers the messages that wake a bot, which must be listed in the server's `bots` setting. Run it in as many
-	* processes as you like: only one answers in a room at a time, and another takes over if that one dies.
-	*
-	* When the signal aborts, it claims no more work, lets running handlers finish within the grace period, gives the
-	* rest back to other workers and resolves. It outlasts outages of Muster, and rejects only if Muster rejects its
-	* first claim, for example because the API key is wrong. With `withUserRights`, answers pass the moderation hook.
-	*/
 	async runBot(bot, handle, options = {}) {
 		await new BotWorker(this, bot, handle, options).run();
 	}
-	/** Iterates over all pages of {@link online}. Incomplete pages are retried. */
 	allOnline(request = {}, options) {
 		return pages(request, (r) => this.persist(async () => {
 			const { presences, cursor, complete } = await this.online(r, options);
@@ -2234,28 +1681,24 @@ var Backend = class extends Caller {
 			});
 		}, options));
 	}
-	/** Iterates over all pages of {@link contacts}. */
 	allContacts(user, request = {}, options) {
 		return pages(request, async (r) => {
 			const { contacts, cursor } = await this.contacts(user, r, options);
 			return [contacts, !!cursor && { cursor }];
 		});
 	}
-	/** Iterates over all pages of {@link members}. */
 	allMembers(room, request = {}, options) {
 		return pages(request, async (r) => {
 			const { members, next } = await this.members(room, r, options);
 			return [members, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link occupants}. */
 	allOccupants(room, request = {}, options) {
 		return pages(request, async (r) => {
 			const { occupants, more } = await this.occupants(room, r, options);
 			return [occupants, !!more && { after: occupants.at(-1)?.user ?? r.after }];
 		});
 	}
-	/** Iterates over all pages of {@link history}: newest first, or oldest first with `after`, `at` or `oldest`. */
 	allHistory(room, request = {}, options) {
 		return pages(request, async (r) => {
 			const { messages, from, to, more } = await this.history(room, r, options);
@@ -2266,73 +1709,60 @@ var Backend = class extends Caller {
 			return [messages?.reverse(), !!more && { before: from }];
 		});
 	}
-	/** Iterates over all pages of {@link conversations}. */
 	allConversations(user, request = {}, options) {
 		return pages(request, async (r) => {
 			const { conversations, more } = await this.conversations(user, r, options);
 			return [conversations, !!more && { before: conversations?.at(-1)?.at }];
 		});
 	}
-	/** Iterates over all pages of {@link listLobbies}. */
 	allLobbies(request, options) {
 		return pages(request, async (r) => {
 			const { lobbies, next } = await this.listLobbies(r, options);
 			return [lobbies, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link listRooms}. */
 	allRooms(request = {}, options) {
 		return pages(request, async (r) => {
 			const { rooms, next } = await this.listRooms(r, options);
 			return [rooms, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link listReports}. */
 	allReports(request = {}, options) {
 		return pages(request, async (r) => {
 			const { reports, next } = await this.listReports(r, options);
 			return [reports, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link threads}. */
 	allThreads(room, request = {}, options) {
 		return pages(request, async (r) => {
 			const { threads, next } = await this.threads(room, r, options);
 			return [threads, !!next && { before: next }];
 		});
 	}
-	/** Iterates over all pages of {@link unreadThreads}. */
 	allUnreadThreads(user, request = {}, options) {
 		return pages(request, async (r) => {
 			const { threads, next } = await this.unreadThreads(user, r, options);
 			return [threads, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link reactions}. */
 	allReactions(room, offset, request = {}, options) {
 		return pages(request, async (r) => {
 			const { reactors, next } = await this.reactions(room, offset, r, options);
 			return [reactors, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link searchRoom}. */
 	allSearchRoom(room, request, options) {
 		return pages(request, async (r) => {
 			const { messages, next } = await this.searchRoom(room, r, options);
 			return [messages, !!next && { after: next }];
 		});
 	}
-	/** Iterates over all pages of {@link searchConversations}. */
 	allSearchConversations(user, request, options) {
 		return pages(request, async (r) => {
 			const { messages, next } = await this.searchConversations(user, r, options);
 			return [messages, !!next && { after: next }];
 		});
 	}
-	/**
-	* Polls {@link events} until the signal aborts or a call fails. Yields each response that contains events or reports
-	* missed ones. Save its cursor together with your results.
-	*/
 	follow(request = {}, options) {
 		return pages(request, async (r) => {
 			const page = await this.events(r, options);
@@ -2342,738 +1772,6 @@ var Backend = class extends Caller {
 		});
 	}
 };
-// node_modules/jose/dist/webapi/lib/buffer_utils.js
-const encoder = new TextEncoder();
-const decoder = new TextDecoder();
-new TextDecoder("utf-8", { fatal: !0 });
-function concat(...buffers) {
-	const size = buffers.reduce((acc, { length }) => acc + length, 0), buf = new Uint8Array(size);
-	let i = 0;
-	for (const buffer of buffers) buf.set(buffer, i), i += buffer.length;
-	return buf;
-}
-const NON_ASCII = /[^\x00-\x7f]/;
-function encode$1(string) {
-	if (typeof string == "string" && string.length >= 128) {
-		if (NON_ASCII.test(string)) throw new TypeError("non-ASCII string encountered in encode()");
-		return encoder.encode(string);
-	}
-	const bytes = new Uint8Array(string.length);
-	for (let i = 0; i < string.length; i++) {
-		const code = string.charCodeAt(i);
-		if (code > 127) throw new TypeError("non-ASCII string encountered in encode()");
-		bytes[i] = code;
-	}
-	return bytes;
-}
-function encodeBase64(input, url = !1) {
-	if (Uint8Array.prototype.toBase64) return input.toBase64({
-		alphabet: url ? "base64url" : "base64",
-		omitPadding: url
-	});
-	const CHUNK_SIZE = 32768, arr = [];
-	for (let i = 0; i < input.length; i += CHUNK_SIZE) arr.push(String.fromCharCode.apply(null, input.subarray(i, i + CHUNK_SIZE)));
-	const encoded = btoa(arr.join(""));
-	return url ? encoded.replace(/=/g, "").replace(/\+/g, "-").replace(/\//g, "_") : encoded;
-}
-function decodeBase64(encoded, url = !1) {
-	if (Uint8Array.fromBase64) return Uint8Array.fromBase64(encoded, { alphabet: url ? "base64url" : "base64" });
-	if (url) {
-		if (encoded.includes("+") || encoded.includes("/")) throw new TypeError("Invalid base64url");
-		encoded = encoded.replace(/-/g, "+").replace(/_/g, "/");
-	}
-	const binary = atob(encoded), bytes = new Uint8Array(binary.length);
-	for (let i = 0; i < binary.length; i++) bytes[i] = binary.charCodeAt(i);
-	return bytes;
-}
-// node_modules/jose/dist/webapi/util/base64url.js
-const invalid = "The input to be decoded is not correctly encoded.";
-function decode(input) {
-	try {
-		return decodeBase64(typeof input == "string" ? input : decoder.decode(input), !0);
-	} catch (cause) {
-		throw new TypeError(invalid, { cause });
-	}
-}
-function encode(input) {
-	return encodeBase64(typeof input == "string" ? encoder.encode(input) : input, !0);
-}
-// node_modules/jose/dist/webapi/util/errors.js
-var JOSEError = class extends Error {
-	static code = "ERR_JOSE_GENERIC";
-	code = "ERR_JOSE_GENERIC";
-	constructor(message, options) {
-		super(message, options), this.name = this.constructor.name, Error.captureStackTrace?.(this, this.constructor);
-	}
-};
-var JOSENotSupported = class extends JOSEError {
-	static code = "ERR_JOSE_NOT_SUPPORTED";
-	code = "ERR_JOSE_NOT_SUPPORTED";
-};
-var JWSInvalid = class extends JOSEError {
-	static code = "ERR_JWS_INVALID";
-	code = "ERR_JWS_INVALID";
-};
-var JWTInvalid = class extends JOSEError {
-	static code = "ERR_JWT_INVALID";
-	code = "ERR_JWT_INVALID";
-};
-// node_modules/jose/dist/webapi/lib/key_descriptor.js
-function table(entries) {
-	const out = { __proto__: null };
-	for (const alg in entries) out[alg] = {
-		...entries[alg],
-		alg
-	};
-	return out;
-}
-// node_modules/jose/dist/webapi/lib/jws_algorithms.js
-const sig = [["verify"], ["sign"]];
-function hmac$1(bits) {
-	const subtle = {
-		name: "HMAC",
-		hash: `SHA-${bits}`
-	};
-	return {
-		kty: ["oct"],
-		secret: !0,
-		subtle,
-		signing: subtle,
-		usages: sig
-	};
-}
-function rsa(bits, saltLength) {
-	const subtle = {
-		name: saltLength ? "RSA-PSS" : "RSASSA-PKCS1-v1_5",
-		hash: `SHA-${bits}`
-	};
-	return {
-		kty: ["RSA"],
-		subtle,
-		signing: saltLength ? {
-			...subtle,
-			saltLength
-		} : subtle,
-		usages: sig,
-		minRsaBits: 2048
-	};
-}
-function ecdsa(crv, bits) {
-	return {
-		kty: ["EC"],
-		crv,
-		rawKeyFormats: ["raw"],
-		subtle: {
-			name: "ECDSA",
-			namedCurve: crv
-		},
-		signing: {
-			name: "ECDSA",
-			hash: `SHA-${bits}`
-		},
-		usages: sig
-	};
-}
-function eddsa() {
-	const subtle = { name: "Ed25519" };
-	return {
-		kty: ["OKP"],
-		crv: "Ed25519",
-		rawKeyFormats: ["raw"],
-		subtle,
-		signing: subtle,
-		usages: sig
-	};
-}
-function mldsa(parameterSet) {
-	const subtle = { name: `ML-DSA-${parameterSet}` };
-	return {
-		kty: ["AKP"],
-		rawKeyFormats: ["raw-public", "raw-seed"],
-		subtle,
-		signing: subtle,
-		usages: sig
-	};
-}
-const JWS = table({
-	HS256: hmac$1(256),
-	HS384: hmac$1(384),
-	HS512: hmac$1(512),
-	RS256: rsa(256),
-	RS384: rsa(384),
-	RS512: rsa(512),
-	PS256: rsa(256, 32),
-	PS384: rsa(384, 48),
-	PS512: rsa(512, 64),
-	ES256: ecdsa("P-256", 256),
-	ES384: ecdsa("P-384", 384),
-	ES512: ecdsa("P-521", 512),
-	EdDSA: eddsa(),
-	Ed25519: eddsa(),
-	"ML-DSA-44": mldsa(44),
-	"ML-DSA-65": mldsa(65),
-	"ML-DSA-87": mldsa(87)
-});
-function jwsAlgorithm(alg) {
-	const entry = typeof alg == "string" ? JWS[alg] : void 0;
-	if (!entry) throw new JOSENotSupported(`alg ${alg} is not supported either by JOSE or your javascript runtime`);
-	return entry;
-}
-// node_modules/jose/dist/webapi/lib/validate.js
-function isObject(input) {
-	if (typeof input != "object" || input === null || Object.prototype.toString.call(input) !== "[object Object]") return !1;
-	const prototype = Object.getPrototypeOf(input);
-	return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
-function isDisjoint(...headers) {
-	const parameters = /* @__PURE__ */ new Set();
-	for (const header of headers) if (header) for (const parameter of Object.keys(header)) {
-		if (parameters.has(parameter)) return !1;
-		parameters.add(parameter);
-	}
-	return !0;
-}
-function assertNotSet(value, name) {
-	if (value !== void 0) throw new TypeError(`${name} can only be called once`);
-}
-const JWS_RECOGNIZED = {
-	__proto__: null,
-	b64: !0
-};
-function validateCritDuplicates(Err, protectedHeader) {
-	const { crit } = protectedHeader ?? {};
-	if (Array.isArray(crit) && new Set(crit).size !== crit.length) throw new Err("\"crit\" (Critical) Header Parameter MUST NOT contain duplicate values");
-}
-function validateCrit(Err, recognizedDefault, recognizedOption, protectedHeader, joseHeader) {
-	if (joseHeader.crit !== void 0 && protectedHeader?.crit === void 0) throw new Err("\"crit\" (Critical) Header Parameter MUST be integrity protected");
-	if (!protectedHeader || protectedHeader.crit === void 0) return [];
-	if (!Array.isArray(protectedHeader.crit) || protectedHeader.crit.length === 0 || protectedHeader.crit.some((input) => typeof input != "string" || input.length === 0)) throw new Err("\"crit\" (Critical) Header Parameter MUST be an array of non-empty strings when present");
-	const recognized = recognizedOption === void 0 ? recognizedDefault : {
-		__proto__: null,
-		...recognizedOption,
-		...recognizedDefault
-	};
-	for (const parameter of protectedHeader.crit) {
-		if (!(parameter in recognized)) throw new JOSENotSupported(`Extension Header Parameter "${parameter}" is not recognized`);
-		if (!Object.hasOwn(joseHeader, parameter) || joseHeader[parameter] === void 0) throw new Err(`Extension Header Parameter "${parameter}" is missing`);
-		if (recognized[parameter] && (!Object.hasOwn(protectedHeader, parameter) || protectedHeader[parameter] === void 0)) throw new Err(`Extension Header Parameter "${parameter}" MUST be integrity protected`);
-	}
-	return protectedHeader.crit;
-}
-function validateB64(protectedHeader, extensions) {
-	if (extensions.includes("b64")) {
-		const b64 = protectedHeader.b64;
-		if (typeof b64 != "boolean") throw new JWSInvalid("The \"b64\" (base64url-encode payload) Header Parameter must be a boolean");
-		return b64;
-	}
-	return !0;
-}
-function serializeJoseHeader(Err, header) {
-	let serialized, parsed;
-	try {
-		serialized = JSON.stringify(header), parsed = JSON.parse(serialized);
-	} catch (cause) {
-		throw new Err("JOSE Header is not valid JSON", { cause });
-	}
-	if (!isObject(parsed)) throw new Err("JOSE Header is not a JSON object");
-	return [parsed, serialized];
-}
-// node_modules/jose/dist/webapi/lib/key.js
-const tag = (key) => key[Symbol.toStringTag];
-const jwkMatchesOp = (entry, key, usage) => {
-	const { alg } = entry;
-	if (key.use !== void 0) {
-		const expected = usage === "sign" || usage === "verify" ? "sig" : "enc";
-		if (key.use !== expected) throw new TypeError(`Invalid key for this operation, its "use" must be "${expected}" when present`);
-	}
-	if (key.kty === "AKP" && key.alg === void 0) throw new TypeError("missing \"alg\" (Algorithm) Parameter value");
-	if (key.alg !== void 0 && key.alg !== alg) throw new TypeError(`Invalid key for this operation, its "alg" must be "${alg}" when present`);
-	if (Array.isArray(key.key_ops)) {
-		const expectedKeyOp = usage === "encrypt" || usage === "decrypt" ? entry.ops?.[usage === "encrypt" ? 0 : 1] : usage;
-		if (expectedKeyOp && !key.key_ops.includes(expectedKeyOp)) throw new TypeError(`Invalid key for this operation, its "key_ops" must include "${expectedKeyOp}" when present`);
-	}
-};
-async function prepareKey(entry, key, usage) {
-	const { alg, secret } = entry, requiresPrivateKey = usage === "decrypt" || usage === "sign";
-	if (secret && key instanceof Uint8Array) return key;
-	let normalized, keyObject;
-	if (isObject(key)) {
-		if (normalized = normalizeJwk(key), typeof normalized.kty != "string") throw invalidKeyType(alg, key, secret);
-		if (!(secret ? normalized.kty === "oct" && typeof normalized.k == "string" : normalized.kty !== "oct" && (requiresPrivateKey ? normalized.kty === "AKP" && typeof normalized.priv == "string" || typeof normalized.d == "string" : normalized.d === void 0 && normalized.priv === void 0))) throw new TypeError(secret ? "JSON Web Key for symmetric algorithms must have JWK \"kty\" (Key Type) equal to \"oct\" and the JWK \"k\" (Key Value) present" : `JSON Web Key for this operation must be a ${requiresPrivateKey ? "private" : "public"} JWK`);
-		if (jwkMatchesOp(entry, normalized, usage), normalized.kty === "oct") return decode(normalized.k);
-		if (!Object.isFrozen(key)) {
-			const { key_ops } = key;
-			Array.isArray(key_ops) && Object.freeze(key_ops), Object.freeze(key);
-		}
-	} else {
-		if (!isKeyLike(key)) throw invalidKeyType(alg, key, secret);
-		const expectedType = secret ? "secret" : requiresPrivateKey ? "private" : "public";
-		if (key.type !== expectedType && (secret || [
-			"secret",
-			"public",
-			"private"
-		].includes(key.type))) throw new TypeError(`${tag(key)} instances must be of type "${expectedType}" for the ${alg} algorithm`);
-		if (isCryptoKey(key)) return key;
-		if (keyObject = key, keyObject.type === "secret") return keyObject.export();
-	}
-	cache ||= /* @__PURE__ */ new WeakMap();
-	const cacheKey = key;
-	let cached = cache.get(cacheKey);
-	if (cached?.[alg]) return cached[alg];
-	if (cached || cache.set(cacheKey, cached = {}), keyObject && typeof keyObject.toCryptoKey == "function") {
-		const isPublic = keyObject.type === "public", crv = nist[keyObject.asymmetricKeyDetails?.namedCurve], params = entry.resolve?.({
-			crv,
-			asymmetricKeyType: keyObject.asymmetricKeyType
-		}) ?? entry.subtle;
-		return cached[alg] = keyObject.toCryptoKey(params, isPublic, entry.usages[isPublic ? 0 : 1]);
-	}
-	return normalized ??= keyObject.export({ format: "jwk" }), normalized.alg = alg, cached[alg] = await jwkToKey(entry, normalized);
-}
-let cache;
-const nist = {
-	__proto__: null,
-	prime256v1: "P-256",
-	secp384r1: "P-384",
-	secp521r1: "P-521"
-};
-const isCryptoKey = (key) => {
-	if (key?.[Symbol.toStringTag] === "CryptoKey") return !0;
-	try {
-		return key instanceof CryptoKey;
-	} catch {
-		return !1;
-	}
-};
-const isKeyObject = (key) => key?.[Symbol.toStringTag] === "KeyObject";
-const isKeyLike = (key) => isCryptoKey(key) || isKeyObject(key);
-function message(msg, actual, ...types) {
-	if (types.length > 2) {
-		const last = types.pop();
-		msg += `one of type ${types.join(", ")}, or ${last}.`;
-	} else types.length === 2 ? msg += `one of type ${types[0]} or ${types[1]}.` : msg += `of type ${types[0]}.`;
-	return actual == null ? msg += ` Received ${actual}` : typeof actual == "function" && actual.name ? msg += ` Received function ${actual.name}` : typeof actual == "object" && actual != null && actual.constructor?.name && (msg += ` Received an instance of ${actual.constructor.name}`), msg;
-}
-function invalidKeyType(alg, actual, secret) {
-	const types = [
-		"CryptoKey",
-		"KeyObject",
-		"JSON Web Key"
-	];
-	return secret && types.push("Uint8Array"), new TypeError(message(`Key for the ${alg} algorithm must be `, actual, ...types));
-}
-const unusable = (name, prop = "algorithm.name") => /* @__PURE__ */ new TypeError(`CryptoKey does not support this operation, its ${prop} must be ${name}`);
-function checkUsage(key, usage) {
-	if (usage && !key.usages.includes(usage)) throw new TypeError(`CryptoKey does not support this operation, its usages must include ${usage}.`);
-}
-function checkModulusLength(alg, key) {
-	const { modulusLength } = key.algorithm;
-	if (typeof modulusLength != "number" || modulusLength < 2048) throw new TypeError(`${alg} requires key modulusLength to be 2048 bits or larger`);
-}
-function checkCryptoKey(key, expected, usage) {
-	const algorithm = key.algorithm;
-	if (algorithm.name !== expected.name) throw unusable(expected.name);
-	if (expected.hash && algorithm.hash?.name !== expected.hash) throw unusable(expected.hash, "algorithm.hash");
-	if (expected.namedCurve && algorithm.namedCurve !== expected.namedCurve) throw unusable(expected.namedCurve, "algorithm.namedCurve");
-	if (expected.length !== void 0 && algorithm.length !== expected.length) throw unusable(expected.length, "algorithm.length");
-	checkUsage(key, usage);
-}
-function snapshotJwk(jwk) {
-	return {
-		__proto__: null,
-		...jwk
-	};
-}
-function normalizeJwk(jwk) {
-	const normalized = snapshotJwk(jwk);
-	if (normalized.ext !== void 0 && typeof normalized.ext != "boolean") throw new TypeError("\"ext\" (Extractable) Parameter must be a boolean");
-	if (normalized.key_ops !== void 0) {
-		const value = normalized.key_ops, keyOps = Array.isArray(value) ? [...value] : void 0;
-		if (!keyOps || keyOps.some((operation) => typeof operation != "string") || new Set(keyOps).size !== keyOps.length) throw new TypeError("\"key_ops\" (Key Operations) Parameter must be an array of unique strings");
-		normalized.key_ops = keyOps;
-	}
-	return normalized;
-}
-function validateExtractableOption(extractable) {
-	if (extractable !== void 0 && typeof extractable != "boolean") throw new TypeError("\"extractable\" option must be a boolean");
-	return extractable;
-}
-async function jwkToKey(entry, jwk, extractable) {
-	if (!entry.kty.includes(jwk.kty)) throw new JOSENotSupported("Invalid or unsupported JWK \"alg\" (Algorithm) Parameter value");
-	const algorithm = entry.resolve?.({
-		kty: jwk.kty,
-		crv: jwk.crv
-	}) ?? entry.subtle, isPrivate = !!(jwk.d || jwk.priv), keyData = {
-		...jwk,
-		ext: extractable ?? jwk.ext
-	};
-	return keyData.kty !== "AKP" && delete keyData.alg, delete keyData.use, crypto.subtle.importKey("jwk", keyData, algorithm, keyData.ext ?? !isPrivate, jwk.key_ops ?? entry.usages[isPrivate ? 1 : 0]);
-}
-async function rawKey(key, expected, usage, extractable = !1) {
-	return key instanceof Uint8Array && (key = await crypto.subtle.importKey("raw", key, expected, extractable, [usage])), checkCryptoKey(key, expected, usage), key;
-}
-// node_modules/jose/dist/webapi/lib/jws_sign.js
-async function createSignature(input, key, rejectUnencoded) {
-	let [payload, protectedHeader, unprotectedHeader, crit] = input, encodedProtectedHeader = "";
-	if (protectedHeader !== void 0) {
-		const normalized = serializeJoseHeader(JWSInvalid, protectedHeader);
-		protectedHeader = normalized[0], encodedProtectedHeader = encode(normalized[1]);
-	}
-	if (unprotectedHeader !== void 0 && (unprotectedHeader = serializeJoseHeader(JWSInvalid, unprotectedHeader)[0]), !protectedHeader && !unprotectedHeader) throw new JWSInvalid("either setProtectedHeader or setUnprotectedHeader must be called before #sign()");
-	if (!isDisjoint(protectedHeader, unprotectedHeader)) throw new JWSInvalid("JWS Protected and JWS Unprotected Header Parameter names must be disjoint");
-	const joseHeader = {
-		...protectedHeader,
-		...unprotectedHeader
-	};
-	validateCritDuplicates(JWSInvalid, protectedHeader);
-	const b64 = validateB64(protectedHeader, validateCrit(JWSInvalid, JWS_RECOGNIZED, crit, protectedHeader, joseHeader));
-	b64 || rejectUnencoded?.();
-	const { alg } = joseHeader;
-	if (typeof alg != "string" || !alg) throw new JWSInvalid("JWS \"alg\" (Algorithm) Header Parameter missing or invalid");
-	const entry = jwsAlgorithm(alg);
-	let encodedPayload = "", signingPayload = payload, signingInput;
-	if (b64) {
-		const encodedPayloadCache = input[4];
-		encodedPayloadCache ? (encodedPayload = encodedPayloadCache[0] ??= encode(payload), signingPayload = encodedPayloadCache[1] ??= encode$1(encodedPayload)) : (encodedPayload = encode(payload), signingInput = encoder.encode(`${encodedProtectedHeader}.${encodedPayload}`));
-	}
-	signingInput ??= concat(encode$1(encodedProtectedHeader), encode$1("."), signingPayload);
-	const signingKey = await rawKey(await prepareKey(entry, key, "sign"), entry.subtle, "sign");
-	entry.minRsaBits && checkModulusLength(entry.alg, signingKey);
-	const jws = {
-		signature: encode(new Uint8Array(await crypto.subtle.sign(entry.signing, signingKey, signingInput))),
-		payload: encodedPayload
-	};
-	return protectedHeader && (jws.protected = encodedProtectedHeader), unprotectedHeader && (jws.header = unprotectedHeader), [jws, b64];
-}
-async function createCompactSignature(payload, protectedHeader, crit, key, rejectUnencoded) {
-	const [jws] = await createSignature([
-		payload,
-		protectedHeader,
-		void 0,
-		crit
-	], key, rejectUnencoded);
-	return `${jws.protected}.${jws.payload}.${jws.signature}`;
-}
-// node_modules/jose/dist/webapi/lib/jwt_claims_set.js
-const epoch = (date) => Math.floor(date.getTime() / 1e3);
-const multipliers = {
-	s: 1,
-	m: 60,
-	h: 3600,
-	d: 86400,
-	w: 604800,
-	y: 31557600
-};
-const REGEX = /^(\+|\-)? ?(\d+|\d+\.\d+) ?(seconds?|secs?|s|minutes?|mins?|m|hours?|hrs?|h|days?|d|weeks?|w|years?|yrs?|y)(?: (ago|from now))?$/i;
-function invalidDuration() {
-	throw new TypeError("Invalid time period format");
-}
-function secs(str) {
-	typeof str != "string" && invalidDuration();
-	const matched = REGEX.exec(str);
-	(!matched || matched[4] && matched[1]) && invalidDuration();
-	const value = parseFloat(matched[2]), durationSeconds = Math.round(value * multipliers[matched[3][0].toLowerCase()]);
-	return Number.isFinite(durationSeconds) || invalidDuration(), matched[1] === "-" || matched[4]?.toLowerCase() === "ago" ? -durationSeconds : durationSeconds;
-}
-function validateInput(label, input) {
-	if (!Number.isFinite(input)) throw new TypeError(`Invalid ${label} input`);
-	return input;
-}
-function validateStringClaim(claim, value) {
-	if (typeof value != "string") throw new TypeError(`"${claim}" claim must be a string`);
-}
-function validateAudienceClaim(value) {
-	if (typeof value != "string" && (!Array.isArray(value) || Array.from(value).some((member) => typeof member != "string"))) throw new TypeError("\"aud\" claim must be a string or an array of strings");
-}
-function numericDate(value, label) {
-	return typeof value == "number" ? validateInput(label, value) : value instanceof Date ? validateInput(label, epoch(value)) : epoch(/* @__PURE__ */ new Date()) + secs(value);
-}
-let producerClaimsSets;
-function producerClaimsSet(producer) {
-	return producerClaimsSets.get(producer);
-}
-function jwtClaimsSetBytes(producer) {
-	const claimsSet = producerClaimsSet(producer);
-	for (const claim of [
-		"iat",
-		"nbf",
-		"exp"
-	]) {
-		const value = claimsSet[claim];
-		if (typeof value == "number" && !Number.isFinite(value)) throw new TypeError(`"${claim}" claim must be a finite number`);
-	}
-	return encoder.encode(JSON.stringify(claimsSet));
-}
-var JWTClaimsBuilder = class {
-	constructor(claimsSet = {}) {
-		if (!isObject(claimsSet)) throw new TypeError("JWT Claims Set MUST be an object");
-		(producerClaimsSets ||= /* @__PURE__ */ new WeakMap()).set(this, structuredClone(claimsSet));
-	}
-	setIssuer(value) {
-		return validateStringClaim("iss", value), producerClaimsSet(this).iss = value, this;
-	}
-	setSubject(value) {
-		return validateStringClaim("sub", value), producerClaimsSet(this).sub = value, this;
-	}
-	setAudience(value) {
-		return validateAudienceClaim(value), producerClaimsSet(this).aud = value, this;
-	}
-	setJti(value) {
-		return validateStringClaim("jti", value), producerClaimsSet(this).jti = value, this;
-	}
-	setNotBefore(value) {
-		return producerClaimsSet(this).nbf = numericDate(value, "setNotBefore"), this;
-	}
-	setExpirationTime(value) {
-		return producerClaimsSet(this).exp = numericDate(value, "setExpirationTime"), this;
-	}
-	setIssuedAt(value) {
-		const claimsSet = producerClaimsSet(this);
-		return value === void 0 ? claimsSet.iat = epoch(/* @__PURE__ */ new Date()) : typeof value == "string" ? claimsSet.iat = validateInput("setIssuedAt", epoch(/* @__PURE__ */ new Date()) + secs(value)) : claimsSet.iat = numericDate(value, "setIssuedAt"), this;
-	}
-};
-// node_modules/jose/dist/webapi/jwt/sign.js
-const SignJWT_base = JWTClaimsBuilder;
-var SignJWT = class extends SignJWT_base {
-	#protectedHeader;
-	setProtectedHeader(protectedHeader) {
-		return assertNotSet(this.#protectedHeader, "setProtectedHeader"), this.#protectedHeader = protectedHeader, this;
-	}
-	async sign(key, options) {
-		return createCompactSignature(jwtClaimsSetBytes(this), this.#protectedHeader, options?.crit, key, () => {
-			throw new JWTInvalid("JWTs MUST NOT use unencoded payload");
-		});
-	}
-};
-// node_modules/jose/dist/webapi/lib/jwe_algorithms.js
-const wrap = [["encrypt", "wrapKey"], ["decrypt", "unwrapKey"]];
-const derive = [[], ["deriveBits"]];
-const none = [[], []];
-function rsaes(bits) {
-	return {
-		kty: ["RSA"],
-		mode: "key-encryption",
-		subtle: {
-			name: "RSA-OAEP",
-			hash: `SHA-${bits}`
-		},
-		usages: wrap,
-		ops: ["wrapKey", "unwrapKey"]
-	};
-}
-function ecdh(mode) {
-	return {
-		kty: ["EC", "OKP"],
-		rawKeyFormats: ["raw"],
-		mode,
-		subtle: { name: "ECDH" },
-		resolve: ({ kty, crv, asymmetricKeyType }) => {
-			if (crv === "X25519" || asymmetricKeyType === "x25519") return { name: "X25519" };
-			if (kty === "OKP") throw new JOSENotSupported("Invalid or unsupported JWK \"alg\" (Algorithm) Parameter value");
-			return {
-				name: "ECDH",
-				namedCurve: crv
-			};
-		},
-		usages: derive,
-		ops: [void 0, "deriveBits"]
-	};
-}
-function aeskw(bits, gcm = !1) {
-	return {
-		kty: ["oct"],
-		mode: "key-wrapping",
-		secret: !0,
-		subtle: {
-			name: gcm ? "AES-GCM" : "AES-KW",
-			length: bits
-		},
-		usages: none,
-		ops: gcm ? ["encrypt", "decrypt"] : ["wrapKey", "unwrapKey"]
-	};
-}
-function pbes2() {
-	return {
-		kty: ["oct"],
-		mode: "key-wrapping",
-		secret: !0,
-		subtle: { name: "PBKDF2" },
-		usages: none,
-		ops: ["deriveBits", "deriveBits"]
-	};
-}
-const JWE = table({
-	dir: {
-		kty: ["oct"],
-		mode: "direct-encryption",
-		secret: !0,
-		subtle: { name: "AES-GCM" },
-		usages: none,
-		ops: ["encrypt", "decrypt"]
-	},
-	"RSA-OAEP": rsaes(1),
-	"RSA-OAEP-256": rsaes(256),
-	"RSA-OAEP-384": rsaes(384),
-	"RSA-OAEP-512": rsaes(512),
-	"ECDH-ES": ecdh("direct-key-agreement"),
-	"ECDH-ES+A128KW": ecdh("key-agreement-with-key-wrapping"),
-	"ECDH-ES+A192KW": ecdh("key-agreement-with-key-wrapping"),
-	"ECDH-ES+A256KW": ecdh("key-agreement-with-key-wrapping"),
-	A128KW: aeskw(128),
-	A192KW: aeskw(192),
-	A256KW: aeskw(256),
-	A128GCMKW: aeskw(128, !0),
-	A192GCMKW: aeskw(192, !0),
-	A256GCMKW: aeskw(256, !0),
-	"PBES2-HS256+A128KW": pbes2(),
-	"PBES2-HS384+A192KW": pbes2(),
-	"PBES2-HS512+A256KW": pbes2()
-});
-const contentOps = ["encrypt", "decrypt"];
-function contentEncryption(bits, cbc = !1) {
-	return {
-		kty: ["oct"],
-		secret: !0,
-		subtle: {
-			name: cbc ? "AES-CBC" : "AES-GCM",
-			length: bits
-		},
-		usages: none,
-		ops: contentOps,
-		cekBits: bits,
-		ivBits: cbc ? 128 : 96,
-		cbc
-	};
-}
-table({
-	A128GCM: contentEncryption(128),
-	A192GCM: contentEncryption(192),
-	A256GCM: contentEncryption(256),
-	"A128CBC-HS256": contentEncryption(256, !0),
-	"A192CBC-HS384": contentEncryption(384, !0),
-	"A256CBC-HS512": contentEncryption(512, !0)
-});
-// node_modules/jose/dist/webapi/lib/key_algorithm.js
-const algArgument = "\"alg\" (Algorithm)";
-function unsupportedAlg(source = "JWK \"alg\" (Algorithm) Parameter") {
-	throw new JOSENotSupported(`Invalid or unsupported ${source} value`);
-}
-function keyAlgorithm(alg, source) {
-	return (typeof alg == "string" ? JWS[alg] ?? JWE[alg] : void 0) ?? unsupportedAlg(source);
-}
-// node_modules/jose/dist/webapi/lib/asn1.js
-const bytesEqual = (a, b) => {
-	if (a.byteLength !== b.length) return !1;
-	for (let i = 0; i < a.byteLength; i++) if (a[i] !== b[i]) return !1;
-	return !0;
-};
-const createASN1State = (data) => ({
-	data,
-	pos: 0
-});
-const readByte = (state) => {
-	const byte = state.data[state.pos++];
-	if (byte === void 0) throw new Error("Unexpected end of ASN.1 input");
-	return byte;
-};
-const parseLength = (state) => {
-	const first = readByte(state);
-	if (first & 128) {
-		const lengthOfLen = first & 127;
-		let length = 0;
-		for (let i = 0; i < lengthOfLen; i++) length = length << 8 | readByte(state);
-		return length;
-	}
-	return first;
-};
-const expectTag = (state, expectedTag, errorMessage) => {
-	if (readByte(state) !== expectedTag) throw new Error(errorMessage);
-};
-const getSubarray = (state, length) => {
-	if (length < 0 || state.pos + length > state.data.length) throw new Error("Unexpected end of ASN.1 input");
-	const result = state.data.subarray(state.pos, state.pos + length);
-	return state.pos += length, result;
-};
-const parseAlgorithmOID = (state) => {
-	expectTag(state, 6, "Expected algorithm OID");
-	const oidLen = parseLength(state);
-	return getSubarray(state, oidLen);
-};
-function parseKeyHeader(state, keyFormat) {
-	if (expectTag(state, 48, `Invalid ${keyFormat === "spki" ? "SPKI" : "PKCS#8"} structure`), parseLength(state), keyFormat === "pkcs8") {
-		expectTag(state, 2, "Expected version field");
-		const length = parseLength(state);
-		state.pos += length;
-	}
-	expectTag(state, 48, "Expected algorithm identifier"), parseLength(state);
-}
-const parseECAlgorithmIdentifier = (state) => {
-	const algOid = parseAlgorithmOID(state);
-	if (bytesEqual(algOid, [
-		43,
-		101,
-		110
-	])) return "X25519";
-	if (!bytesEqual(algOid, [
-		42,
-		134,
-		72,
-		206,
-		61,
-		2,
-		1
-	])) throw new Error("Unsupported key algorithm");
-	expectTag(state, 6, "Expected curve OID");
-	const curveOidLen = parseLength(state), curveOid = getSubarray(state, curveOidLen);
-	if (bytesEqual(curveOid, [
-		42,
-		134,
-		72,
-		206,
-		61,
-		3,
-		1,
-		7
-	])) return "P-256";
-	if (bytesEqual(curveOid, [
-		43,
-		129,
-		4,
-		0,
-		34
-	])) return "P-384";
-	if (bytesEqual(curveOid, [
-		43,
-		129,
-		4,
-		0,
-		35
-	])) return "P-521";
-	throw new Error("Unsupported named curve");
-};
-const genericImport = async (keyFormat, keyData, alg, options) => {
-	const extractable = validateExtractableOption(options?.extractable), entry = keyAlgorithm(alg, algArgument);
-	entry.secret && unsupportedAlg("\"alg\" (Algorithm)");
-	const isPublic = keyFormat === "spki";
-	let algorithm;
-	if (entry.resolve) try {
-		const state = createASN1State(keyData);
-		parseKeyHeader(state, keyFormat), algorithm = entry.resolve({ crv: parseECAlgorithmIdentifier(state) });
-	} catch (cause) {
-		throw new JOSENotSupported("Invalid or unsupported key format", { cause });
-	}
-	else algorithm = entry.subtle;
-	return crypto.subtle.importKey(keyFormat, keyData, algorithm, extractable ?? isPublic, entry.usages[isPublic ? 0 : 1]);
-};
-const processPEMData = (pem, pattern) => decodeBase64(pem.replace(pattern, ""));
-const fromPKCS8 = (pem, alg, options) => {
-	const keyData = processPEMData(pem, /(?:-----(?:BEGIN|END) PRIVATE KEY-----|\s)/g);
-	return genericImport("pkcs8", keyData, alg, options);
-};
-// node_modules/jose/dist/webapi/key/import.js
-async function importPKCS8(pkcs8, alg, options) {
-	if (typeof pkcs8 != "string" || pkcs8.indexOf("-----BEGIN PRIVATE KEY-----") !== 0) throw new TypeError("\"pkcs8\" must be PKCS#8 formatted string");
-	return fromPKCS8(pkcs8, alg, options);
-}
 // src/server/token.ts
 async function readKey(text) {
 	if (!text.includes("-----BEGIN ")) return ["HS256", new TextEncoder().encode(text)];
@@ -3083,18 +1781,15 @@ async function readKey(text) {
 		"EdDSA"
 	].map(async (alg) => [alg, await importPKCS8(text, alg)])).catch(() => Promise.reject(/* @__PURE__ */ new TypeError("key must be a secret or a PEM \"PRIVATE KEY\": RSA, P-256 or Ed25519")));
 }
-/** Signs the tokens that clients connect with. */
 var Signer = class {
 	#text;
 	#options;
 	#key;
-	/** `key` is the secret from the `jwt-key` setting, or a PKCS #8 PEM private key (RSA, P-256 or Ed25519). */
 	constructor(key, options = {}) {
 		if (!key?.trim()) throw new TypeError("key is required");
 		this.#text = key.trim();
 		this.#options = options;
 	}
-	/** Returns a signed token for a user. */
 	async sign(user, { ttl_ms = 36e5, ...claims } = {}) {
 		if (!isId(user)) throw new TypeError("a token needs a user ID");
 		const [alg, key] = await (this.#key ??= readKey(this.#text));
@@ -3114,1034 +1809,7 @@ var Signer = class {
 		}).sign(key);
 	}
 };
-// node_modules/standardwebhooks/dist/index.mjs
-/**
-* Checks if something is Uint8Array. Be careful: nodejs Buffer will return true.
-* @param a - value to test
-* @returns `true` when the value is a Uint8Array-compatible view.
-* @example
-* Check whether a value is a Uint8Array-compatible view.
-* ```ts
-* isBytes(new Uint8Array([1, 2, 3]));
-* ```
-*/
-function isBytes$1(a) {
-	return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
-}
-const atitle = (title) => title ? `"${title}" ` : "";
-/**
-* Asserts something is a non-negative integer.
-* @param n - number to validate
-* @param title - label included in thrown errors
-* @returns The validated number.
-* @throws On wrong argument types. {@link TypeError}
-* @throws On wrong argument ranges or values. {@link RangeError}
-* @example
-* Validate a non-negative integer option.
-* ```ts
-* anumber(32, 'length');
-* ```
-*/
-function anumber$1(n, title = "") {
-	if (typeof n !== "number") throw new TypeError(atitle(title) + "expected number, got " + typeof n);
-	if (!Number.isSafeInteger(n) || n < 0) throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
-	return n;
-}
-/**
-* Asserts something is Uint8Array.
-* @param value - value to validate
-* @param length - optional exact length constraint
-* @param title - label included in thrown errors
-* @returns The validated byte array.
-* @throws On wrong argument types. {@link TypeError}
-* @throws On wrong argument ranges or values. {@link RangeError}
-* @example
-* Validate that a value is a byte array.
-* ```ts
-* abytes(new Uint8Array([1, 2, 3]));
-* ```
-*/
-function abytes$1(value, length, title = "") {
-	if (isBytes$1(value) && (length === void 0 || value.length === length)) return value;
-	if (length !== void 0) anumber$1(length, "length");
-	const bytes = isBytes$1(value);
-	const ofLen = length !== void 0 ? ` of length ${length}` : "";
-	const got = bytes ? `length=${value.length}` : `type=${typeof value}`;
-	const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
-	if (!bytes) throw new TypeError(message);
-	throw new RangeError(message);
-}
-/**
-* Asserts something is a wrapped hash constructor.
-* @param h - hash constructor to validate
-* @throws On wrong argument types or invalid hash wrapper shape. {@link TypeError}
-* @throws On invalid hash metadata ranges or values. {@link RangeError}
-* @throws If the hash metadata allows empty outputs or block sizes. {@link Error}
-* @example
-* Validate a callable hash wrapper.
-* ```ts
-* import { ahash } from '@noble/hashes/utils.js';
-* import { sha256 } from '@noble/hashes/sha2.js';
-* ahash(sha256);
-* ```
-*/
-function ahash(h) {
-	if (typeof h !== "function" || typeof h.create !== "function") throw new TypeError("expected hash wrapped by utils.createHasher");
-	anumber$1(h.outputLen);
-	anumber$1(h.blockLen);
-	if (h.outputLen < 1 || h.blockLen < 1) throw new Error("hash blockLen / outputLen must be >= 1");
-}
-const aobject = (value, label) => {
-	if (value === null || typeof value !== "object" || Array.isArray(value)) throw new TypeError((label === "object" ? "" : `"${label}" `) + "expected object, got type=" + typeof value);
-};
-const aopts = (value, label) => {
-	aobject(value, label);
-	const proto = Object.getPrototypeOf(value);
-	if (proto !== Object.prototype && proto !== null) throw new TypeError(`"${label}" expected plain object`);
-	if (Object.hasOwn(value, "__proto__")) throw new TypeError(`"${label}.__proto__" is not allowed`);
-};
-/**
-* Asserts a hash instance has not been destroyed or finished.
-* @param instance - hash instance to validate
-* @param checkFinished - whether to reject finalized instances
-* @throws If the hash instance has already been destroyed or finalized. {@link Error}
-* @example
-* Validate that a hash instance is still usable.
-* ```ts
-* import { aexists } from '@noble/hashes/utils.js';
-* import { sha256 } from '@noble/hashes/sha2.js';
-* const hash = sha256.create();
-* aexists(hash);
-* ```
-*/
-function aexists(instance, checkFinished = true) {
-	if (instance.destroyed) throw new Error("hash was destroyed");
-	if (checkFinished && instance.finished) throw new Error("digest() was already called");
-}
-/**
-* Asserts output is a sufficiently-sized byte array.
-* @param out - destination buffer
-* @param instance - hash instance providing output length
-* Oversized buffers are allowed; downstream code only promises to fill the first `outputLen` bytes.
-* @throws On wrong argument types. {@link TypeError}
-* @throws On wrong argument ranges or values. {@link RangeError}
-* @example
-* Validate a caller-provided digest buffer.
-* ```ts
-* import { aoutput } from '@noble/hashes/utils.js';
-* import { sha256 } from '@noble/hashes/sha2.js';
-* const hash = sha256.create();
-* aoutput(new Uint8Array(hash.outputLen), hash);
-* ```
-*/
-function aoutput(out, instance) {
-	abytes$1(out, void 0, "output");
-	const min = instance.outputLen;
-	if (!(out.length >= min)) throw new RangeError("\"output\" expected length >= " + min);
-}
-/**
-* Zeroizes typed arrays in place. Warning: JS provides no guarantees.
-* @param arrays - arrays to overwrite with zeros
-* @example
-* Zeroize sensitive buffers in place.
-* ```ts
-* clean(new Uint8Array([1, 2, 3]));
-* ```
-*/
-function clean(...arrays) {
-	for (let i = 0; i < arrays.length; i++) arrays[i].fill(0);
-}
-/**
-* Creates a DataView for byte-level manipulation.
-* @param arr - source typed array
-* @returns DataView over the same buffer region.
-* @example
-* Create a DataView over an existing buffer.
-* ```ts
-* createView(new Uint8Array(4));
-* ```
-*/
-function createView(arr) {
-	return new DataView(arr.buffer, arr.byteOffset, arr.byteLength);
-}
-/**
-* Rotate-right operation for uint32 values.
-* @param word - source word
-* @param shift - shift amount in bits
-* @returns Rotated word.
-* @example
-* Rotate a 32-bit word to the right.
-* ```ts
-* rotr(0x12345678, 8);
-* ```
-*/
-function rotr(word, shift) {
-	return word << 32 - shift | word >>> shift;
-}
-/**
-* Merges default options and passed options.
-* @param defaults - base option object
-* @param opts - user overrides
-* @param title - label included in thrown override errors
-* @returns Fresh merged option object with a null prototype.
-* @throws On wrong argument types. {@link TypeError}
-* @example
-* Merge user overrides onto default options.
-* ```ts
-* checkOpts({ dkLen: 32 }, { asyncTick: 10 });
-* ```
-*/
-function checkOpts(defaults, opts, title = "opts") {
-	aopts(defaults, "defaults");
-	if (opts !== void 0) aopts(opts, title);
-	return Object.assign(Object.create(null), defaults, opts);
-}
-/**
-* Creates a callable hash function from a stateful class constructor.
-* @param hashCons - hash constructor or factory
-* @param info - optional metadata such as DER OID
-* @returns Frozen callable hash wrapper with `.create()`.
-*   Wrapper construction eagerly calls `hashCons(undefined)` once to read
-*   `outputLen` / `blockLen`, so constructor side effects happen at module
-*   init time.
-* @throws On wrong argument types. {@link TypeError}
-* @example
-* Wrap a stateful hash constructor into a callable helper.
-* ```ts
-* import { createHasher } from '@noble/hashes/utils.js';
-* import { sha256 } from '@noble/hashes/sha2.js';
-* const wrapped = createHasher(sha256.create, { oid: sha256.oid });
-* wrapped(new Uint8Array([1]));
-* ```
-*/
-function createHasher(hashCons, info = {}) {
-	if (typeof hashCons !== "function") throw new TypeError("\"hashCons\" expected function, got type=" + typeof hashCons);
-	info = checkOpts({}, info, "info");
-	const hashC = (msg, opts) => hashCons(opts).update(msg).digest();
-	const tmp = hashCons(void 0);
-	hashC.outputLen = tmp.outputLen;
-	hashC.blockLen = tmp.blockLen;
-	hashC.canXOF = tmp.canXOF;
-	hashC.create = (opts) => hashCons(opts);
-	Object.assign(hashC, info);
-	return Object.freeze(hashC);
-}
-/**
-* Creates OID metadata for NIST hashes with prefix `06 09 60 86 48 01 65 03 04 02`.
-* @param suffix - final OID byte for the selected hash.
-*   The helper accepts any byte even though only the documented NIST hash
-*   suffixes are meaningful downstream.
-* @returns Object containing the DER-encoded OID.
-* @example
-* Build OID metadata for a NIST hash.
-* ```ts
-* oidNist(0x01);
-* ```
-*/
-const oidNist = (suffix) => ({ oid: Uint8Array.from([
-	6,
-	9,
-	96,
-	134,
-	72,
-	1,
-	101,
-	3,
-	4,
-	2,
-	suffix
-]) });
-/**
-* HMAC: RFC2104 message authentication code.
-* @module
-*/
-/**
-* Internal class for HMAC.
-* Accepts any byte key, although RFC 2104 §3 recommends keys at least
-* `HashLen` bytes long.
-*/
-var _HMAC = class {
-	oHash;
-	iHash;
-	blockLen;
-	outputLen;
-	canXOF = false;
-	finished = false;
-	destroyed = false;
-	constructor(hash, key) {
-		ahash(hash);
-		abytes$1(key, void 0, "key");
-		this.iHash = hash.create();
-		if (typeof this.iHash.update !== "function") throw new Error("expected Hash instance");
-		this.blockLen = this.iHash.blockLen;
-		this.outputLen = this.iHash.outputLen;
-		const blockLen = this.blockLen;
-		const pad = new Uint8Array(blockLen);
-		pad.set(key.length > blockLen ? hash.create().update(key).digest() : key);
-		for (let i = 0; i < pad.length; i++) pad[i] ^= 54;
-		this.iHash.update(pad);
-		this.oHash = hash.create();
-		for (let i = 0; i < pad.length; i++) pad[i] ^= 106;
-		this.oHash.update(pad);
-		clean(pad);
-	}
-	update(buf) {
-		aexists(this);
-		this.iHash.update(buf);
-		return this;
-	}
-	digestInto(out) {
-		aexists(this);
-		aoutput(out, this);
-		this.finished = true;
-		const buf = out.subarray(0, this.outputLen);
-		this.iHash.digestInto(buf);
-		this.oHash.update(buf);
-		this.oHash.digestInto(buf);
-		this.destroy();
-	}
-	digest() {
-		const out = new Uint8Array(this.oHash.outputLen);
-		this.digestInto(out);
-		return out;
-	}
-	_cloneInto(to) {
-		to ||= Object.create(Object.getPrototypeOf(this), {});
-		const { oHash, iHash, finished, destroyed, blockLen, outputLen, canXOF } = this;
-		to = to;
-		to.finished = finished;
-		to.destroyed = destroyed;
-		to.blockLen = blockLen;
-		to.outputLen = outputLen;
-		to.canXOF = canXOF;
-		to.oHash = oHash._cloneInto(to.oHash);
-		to.iHash = iHash._cloneInto(to.iHash);
-		return to;
-	}
-	clone() {
-		return this._cloneInto();
-	}
-	destroy() {
-		this.destroyed = true;
-		this.oHash.destroy();
-		this.iHash.destroy();
-	}
-};
-const hmac = /* @__PURE__ */ (() => {
-	const hmac_ = ((hash, key, message) => new _HMAC(hash, key).update(message).digest());
-	hmac_.create = (hash, key) => new _HMAC(hash, key);
-	return hmac_;
-})();
-const fromNumH = (n) => n / 2 ** 32 | 0;
-const fromNumL = (n) => n >>> 0;
-function setU64FromNum(view, byteOffset, n, isLE) {
-	const h = fromNumH(n);
-	const l = fromNumL(n);
-	view.setUint32(byteOffset, isLE ? l : h, isLE);
-	view.setUint32(byteOffset + 4, isLE ? h : l, isLE);
-}
-/**
-* Internal Merkle-Damgard hash utils.
-* @module
-*/
-/**
-* Shared 32-bit conditional boolean primitive reused by SHA-256, SHA-1, and MD5 `F`.
-* Returns bits from `b` when `a` is set, otherwise from `c`.
-* The XOR form is equivalent to MD5's `F(X,Y,Z) = XY v not(X)Z` because the masked terms never
-* set the same bit.
-* @param a - selector word
-* @param b - word chosen when selector bit is set
-* @param c - word chosen when selector bit is clear
-* @returns Mixed 32-bit word.
-* @example
-* Combine three words with the shared 32-bit choice primitive.
-* ```ts
-* Chi(0xffffffff, 0x12345678, 0x87654321);
-* ```
-*/
-function Chi(a, b, c) {
-	return a & b ^ ~a & c;
-}
-/**
-* Shared 32-bit majority primitive reused by SHA-256 and SHA-1.
-* Returns bits shared by at least two inputs.
-* @param a - first input word
-* @param b - second input word
-* @param c - third input word
-* @returns Mixed 32-bit word.
-* @example
-* Combine three words with the shared 32-bit majority primitive.
-* ```ts
-* Maj(0xffffffff, 0x12345678, 0x87654321);
-* ```
-*/
-function Maj(a, b, c) {
-	return a & b ^ a & c ^ b & c;
-}
-/**
-* Merkle-Damgard hash construction base class.
-* Could be used to create MD5, RIPEMD, SHA1, SHA2.
-* Accepts only byte-aligned `Uint8Array` input, even when the underlying spec describes bit
-* strings with partial-byte tails.
-* @param blockLen - internal block size in bytes
-* @param outputLen - digest size in bytes
-* @param padOffset - trailing length field size in bytes
-* @param isLE - whether length and state words are encoded in little-endian
-* @example
-* Use a concrete subclass to get the shared Merkle-Damgard update/digest flow.
-* ```ts
-* import { _SHA1 } from '@noble/hashes/legacy.js';
-* const hash = new _SHA1();
-* hash.update(new Uint8Array([97, 98, 99]));
-* hash.digest();
-* ```
-*/
-var HashMD = class {
-	blockLen;
-	outputLen;
-	canXOF = false;
-	padOffset;
-	isLE;
-	buffer;
-	view;
-	finished = false;
-	length = 0;
-	pos = 0;
-	destroyed = false;
-	constructor(blockLen, outputLen, padOffset, isLE) {
-		this.blockLen = blockLen;
-		this.outputLen = outputLen;
-		this.padOffset = padOffset;
-		this.isLE = isLE;
-		this.buffer = new Uint8Array(blockLen);
-		this.view = createView(this.buffer);
-	}
-	update(data) {
-		aexists(this);
-		abytes$1(data);
-		const { view, buffer, blockLen } = this;
-		const len = data.length;
-		let processed = false;
-		for (let pos = 0; pos < len;) {
-			const take = Math.min(blockLen - this.pos, len - pos);
-			if (take === blockLen) {
-				const dataView = createView(data);
-				for (; blockLen <= len - pos; pos += blockLen) this.process(dataView, pos);
-				processed = true;
-				continue;
-			}
-			buffer.set(pos === 0 && take === len ? data : data.subarray(pos, pos + take), this.pos);
-			this.pos += take;
-			pos += take;
-			if (this.pos === blockLen) {
-				this.process(view, 0);
-				this.pos = 0;
-				processed = true;
-			}
-		}
-		this.length += data.length;
-		if (processed) this.roundClean();
-		return this;
-	}
-	digestInto(out) {
-		aexists(this);
-		aoutput(out, this);
-		this.finished = true;
-		const { buffer, view, blockLen, isLE } = this;
-		let { pos } = this;
-		buffer[pos++] = 128;
-		buffer.fill(0, pos);
-		if (this.padOffset > blockLen - pos) {
-			this.process(view, 0);
-			buffer.fill(0);
-		}
-		setU64FromNum(view, blockLen - 8, this.length * 8, isLE);
-		this.process(view, 0);
-		this.roundClean();
-		const oview = out === buffer ? view : createView(out);
-		const len = this.outputLen;
-		const outLen = len / 4;
-		const state = this.get();
-		if (len % 4 || outLen > state.length) throw new Error("invalid outputLen");
-		for (let i = 0; i < outLen; i++) oview.setUint32(4 * i, state[i], isLE);
-	}
-	digest() {
-		const { buffer, outputLen } = this;
-		this.digestInto(buffer);
-		const res = buffer.slice(0, outputLen);
-		this.destroy();
-		return res;
-	}
-	_cloneIntoMeta(to) {
-		const { buffer, length, finished, destroyed, pos } = this;
-		to.destroyed = destroyed;
-		to.finished = finished;
-		to.length = length;
-		to.pos = pos;
-		if (pos) to.buffer.set(buffer);
-		return to;
-	}
-	clone() {
-		return this._cloneInto();
-	}
-};
-/**
-* Initial SHA-2 state: fractional parts of square roots of first 16 primes 2..53.
-* Check out `test/misc/sha2-gen-iv.js` for recomputation guide.
-*/
-/** Initial SHA256 state from RFC 6234 §6.1: the first 32 bits of the fractional parts of the
-* square roots of the first eight prime numbers. Exported as a shared table; callers must treat
-* it as read-only because constructors copy words from it by index. */
-const SHA256_IV = /* @__PURE__ */ Uint32Array.from([
-	0x6a09e667,
-	0xbb67ae85,
-	0x3c6ef372,
-	0xa54ff53a,
-	0x510e527f,
-	0x9b05688c,
-	528734635,
-	0x5be0cd19
-]);
-/**
-* SHA2 hash function. A.k.a. sha256, sha384, sha512, sha512_224, sha512_256.
-* SHA256 is the fastest hash implementable in JS, even faster than Blake3.
-* Check out {@link https://www.rfc-editor.org/rfc/rfc4634 | RFC 4634} and
-* {@link https://nvlpubs.nist.gov/nistpubs/FIPS/NIST.FIPS.180-4.pdf | FIPS 180-4}.
-* @module
-*/
-/**
-* SHA-224 / SHA-256 round constants from RFC 6234 §5.1: the first 32 bits
-* of the cube roots of the first 64 primes (2..311).
-*/
-const SHA256_K = /* @__PURE__ */ Uint32Array.from([
-	0x428a2f98,
-	0x71374491,
-	0xb5c0fbcf,
-	0xe9b5dba5,
-	961987163,
-	0x59f111f1,
-	0x923f82a4,
-	0xab1c5ed5,
-	0xd807aa98,
-	310598401,
-	607225278,
-	0x550c7dc3,
-	0x72be5d74,
-	0x80deb1fe,
-	0x9bdc06a7,
-	0xc19bf174,
-	0xe49b69c1,
-	0xefbe4786,
-	0xfc19dc6,
-	604807628,
-	770255983,
-	0x4a7484aa,
-	0x5cb0a9dc,
-	0x76f988da,
-	0x983e5152,
-	0xa831c66d,
-	0xb00327c8,
-	0xbf597fc7,
-	0xc6e00bf3,
-	0xd5a79147,
-	0x6ca6351,
-	338241895,
-	666307205,
-	773529912,
-	0x4d2c6dfc,
-	0x53380d13,
-	0x650a7354,
-	0x766a0abb,
-	0x81c2c92e,
-	0x92722c85,
-	0xa2bfe8a1,
-	0xa81a664b,
-	0xc24b8b70,
-	0xc76c51a3,
-	0xd192e819,
-	0xd6990624,
-	0xf40e3585,
-	275423344,
-	430227734,
-	506948616,
-	659060556,
-	883997877,
-	958139571,
-	0x4ed8aa4a,
-	0x5b9cca4f,
-	0x682e6ff3,
-	0x748f82ee,
-	0x78a5636f,
-	0x84c87814,
-	0x8cc70208,
-	0x90befffa,
-	0xa4506ceb,
-	0xbef9a3f7,
-	0xc67178f2
-]);
-/** Reusable SHA-224 / SHA-256 message schedule buffer `W_t` from RFC 6234 §6.2 step 1. */
-const SHA256_W = /* @__PURE__ */ new Uint32Array(64);
-/** Internal SHA-224 / SHA-256 compression engine from RFC 6234 §6.2. */
-var SHA2_32B = class extends HashMD {
-	A = 0;
-	B = 0;
-	C = 0;
-	D = 0;
-	E = 0;
-	F = 0;
-	G = 0;
-	H = 0;
-	constructor(outputLen, IV) {
-		super(64, outputLen, 8, false);
-		this.A = IV[0] | 0;
-		this.B = IV[1] | 0;
-		this.C = IV[2] | 0;
-		this.D = IV[3] | 0;
-		this.E = IV[4] | 0;
-		this.F = IV[5] | 0;
-		this.G = IV[6] | 0;
-		this.H = IV[7] | 0;
-	}
-	get() {
-		const { A, B, C, D, E, F, G, H } = this;
-		return [
-			A,
-			B,
-			C,
-			D,
-			E,
-			F,
-			G,
-			H
-		];
-	}
-	set(A, B, C, D, E, F, G, H) {
-		this.A = A | 0;
-		this.B = B | 0;
-		this.C = C | 0;
-		this.D = D | 0;
-		this.E = E | 0;
-		this.F = F | 0;
-		this.G = G | 0;
-		this.H = H | 0;
-	}
-	_cloneInto(to) {
-		(to ||= new this.constructor()).set(...this.get());
-		return this._cloneIntoMeta(to);
-	}
-	process(view, offset) {
-		for (let i = 0; i < 16; i++, offset += 4) SHA256_W[i] = view.getUint32(offset, false);
-		for (let i = 16; i < 64; i++) {
-			const W15 = SHA256_W[i - 15];
-			const W2 = SHA256_W[i - 2];
-			const s0 = rotr(W15, 7) ^ rotr(W15, 18) ^ W15 >>> 3;
-			const s1 = rotr(W2, 17) ^ rotr(W2, 19) ^ W2 >>> 10;
-			SHA256_W[i] = s1 + SHA256_W[i - 7] + s0 + SHA256_W[i - 16] | 0;
-		}
-		let { A, B, C, D, E, F, G, H } = this;
-		for (let i = 0; i < 64; i++) {
-			const sigma1 = rotr(E, 6) ^ rotr(E, 11) ^ rotr(E, 25);
-			const T1 = H + sigma1 + Chi(E, F, G) + SHA256_K[i] + SHA256_W[i] | 0;
-			const T2 = (rotr(A, 2) ^ rotr(A, 13) ^ rotr(A, 22)) + Maj(A, B, C) | 0;
-			H = G;
-			G = F;
-			F = E;
-			E = D + T1 | 0;
-			D = C;
-			C = B;
-			B = A;
-			A = T1 + T2 | 0;
-		}
-		A = A + this.A | 0;
-		B = B + this.B | 0;
-		C = C + this.C | 0;
-		D = D + this.D | 0;
-		E = E + this.E | 0;
-		F = F + this.F | 0;
-		G = G + this.G | 0;
-		H = H + this.H | 0;
-		this.set(A, B, C, D, E, F, G, H);
-	}
-	roundClean() {
-		clean(SHA256_W);
-	}
-	destroy() {
-		this.destroyed = true;
-		this.set(0, 0, 0, 0, 0, 0, 0, 0);
-		clean(this.buffer);
-	}
-};
-/** Internal SHA-256 hash class grounded in RFC 6234 §6.2. */
-var _SHA256 = class extends SHA2_32B {
-	constructor() {
-		super(32, SHA256_IV);
-	}
-};
-/**
-* SHA2-256 hash function from RFC 4634. In JS it's the fastest: even faster than Blake3. Some info:
-*
-* - Trying 2^128 hashes would get 50% chance of collision, using birthday attack.
-* - BTC network is doing 2^70 hashes/sec (2^95 hashes/year) as per 2025.
-* - Each sha256 hash is executing 2^18 bit operations.
-* - Good 2024 ASICs can do 200Th/sec with 3500 watts of power, corresponding to 2^36 hashes/joule.
-* @param msg - message bytes to hash
-* @param opts - Reserved hash options.
-* @returns Digest bytes.
-* @example
-* Hash a message with SHA2-256.
-* ```ts
-* sha256(new Uint8Array([97, 98, 99]));
-* ```
-*/
-const sha256 = /* @__PURE__ */ createHasher(() => new _SHA256(), /* @__PURE__ */ oidNist(1));
-/*! scure-base - MIT License (c) 2022 Paul Miller (paulmillr.com) */
-const freeze = (fn) => Object.freeze(fn());
-function isBytes(a) {
-	return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
-}
-/** Asserts something is Uint8Array. */
-function abytes(b) {
-	if (!isBytes(b)) throw new TypeError("Uint8Array expected");
-}
-function astr(label, input) {
-	if (typeof input !== "string") throw new TypeError(`${label}: string expected`);
-	return true;
-}
-function anumber(n, title = "number") {
-	if (typeof n !== "number") throw new TypeError(`${title}: expected number, got ${typeof n}`);
-	if (!Number.isSafeInteger(n)) throw new RangeError(`${title}: expected safe integer, got ${n}`);
-}
-function chain(...args) {
-	const id = (a) => a;
-	const wrap = (a, b) => (c) => a(b(c));
-	return {
-		encode: args.map((x) => x.encode).reduceRight(wrap, id),
-		decode: args.map((x) => x.decode).reduce(wrap, id)
-	};
-}
-const powers = /* @__PURE__ */ (() => {
-	let res = [];
-	for (let i = 0; i < 40; i++) res.push(2 ** i);
-	return res;
-})();
-const asciiDecoder = /* @__PURE__ */ (() => {
-	try {
-		const decoder = new TextDecoder();
-		return decoder.decode(Uint8Array.of(65, 48, 43, 127)) === "A0+" ? decoder : void 0;
-	} catch (e) {
-		return;
-	}
-})();
-const B2S_CHUNK = 8192;
-function charcodesToString(codes) {
-	const len = codes.length;
-	if (asciiDecoder !== void 0 && len >= 12) return asciiDecoder.decode(codes);
-	if (len <= B2S_CHUNK) return String.fromCharCode.apply(null, codes);
-	let res = "";
-	for (let i = 0; i < len; i += B2S_CHUNK) res += String.fromCharCode.apply(null, codes.subarray(i, i + B2S_CHUNK));
-	return res;
-}
-/**
-* Linear 8 <-> bits regrouping (radix2Slow semantics), with Uint8Array digits and
-* preallocated output.
-*/
-function radix2(bits) {
-	anumber(bits);
-	if (bits <= 0 || bits > 8) throw new RangeError("radix2: bits should be in (0..8]");
-	const mask = powers[bits] - 1;
-	return {
-		encode: (bytes) => {
-			abytes(bytes);
-			const len = bytes.length;
-			const res = new Uint8Array(Math.ceil(len * 8 / bits));
-			let carry = 0;
-			let pos = 0;
-			let j = 0;
-			for (let i = 0; i < len;) {
-				if (i + 2 < len) {
-					carry = carry << 24 | bytes[i] << 16 | bytes[i + 1] << 8 | bytes[i + 2];
-					pos += 24;
-					i += 3;
-				} else {
-					carry = (carry << 8 | bytes[i]) & 65535;
-					pos += 8;
-					i++;
-				}
-				for (;;) {
-					pos -= bits;
-					res[j++] = carry >> pos & mask;
-					if (pos < bits) break;
-				}
-			}
-			if (pos > 0) res[j] = carry << bits - pos & mask;
-			return res;
-		},
-		decode: (digits) => {
-			const len = digits.length;
-			const res = new Uint8Array(Math.floor(len * bits / 8));
-			let carry = 0;
-			let pos = 0;
-			let j = 0;
-			for (let i = 0; i < len; i++) {
-				carry = (carry << bits | digits[i]) & 65535;
-				pos += bits;
-				for (; pos >= 8; pos -= 8) res[j++] = carry >> pos - 8 & 255;
-			}
-			carry = carry << 8 - pos & 255;
-			if (pos >= bits) throw new Error("Excess padding");
-			if (carry > 0) throw new Error(`Non-zero padding: ${carry}`);
-			return res;
-		}
-	};
-}
-/**
-* Digit <-> letter mapping fused with string join (chain(alphabetSlow(letters), join(''))
-* semantics), via char-code lookup tables.
-*/
-function alphabet(letters, aliases) {
-	const len = letters.length;
-	if (len > 128) throw new Error("alphabet: max 128 letters");
-	const encTable = new Uint8Array(len);
-	const decTable = (/* @__PURE__ */ new Int8Array(128)).fill(-1);
-	for (let i = 0; i < len; i++) {
-		const code = letters.charCodeAt(i);
-		if (letters.codePointAt(i) !== code || code > 127) throw new Error("alphabet: single-char ASCII letters only");
-		encTable[i] = code;
-		decTable[code] = i;
-	}
-	if (aliases !== void 0) for (const alias of Object.keys(aliases)) {
-		const code = alias.charCodeAt(0);
-		const target = decTable[aliases[alias].charCodeAt(0)];
-		if (alias.length !== 1 || code > 127 || target === void 0 || target === -1) throw new Error(`alphabet: invalid alias ${alias}`);
-		decTable[code] = target;
-	}
-	return {
-		encode: (digits) => {
-			const codes = new Uint8Array(digits.length);
-			for (let i = 0; i < digits.length; i++) {
-				const d = digits[i];
-				const code = encTable[d];
-				if (code === void 0) throw new Error(`alphabet.encode: invalid digit ${d}`);
-				codes[i] = code;
-			}
-			return charcodesToString(codes);
-		},
-		decode: (input) => {
-			astr("decode", input);
-			const slen = input.length;
-			const digits = new Uint8Array(slen);
-			for (let i = 0; i < slen; i++) {
-				const code = input.charCodeAt(i);
-				const digit = code < 128 ? decTable[code] : -1;
-				if (digit === -1) throw new Error(`Unknown letter "${input[i]}". Allowed: ${letters}`);
-				digits[i] = digit;
-			}
-			return digits;
-		}
-	};
-}
-/**
-* Pad / unpad (paddingSlow semantics), on the joined string.
-*/
-function padding(bits, chr = "=") {
-	anumber(bits);
-	astr("padding", chr);
-	return {
-		encode(data) {
-			while (data.length * bits % 8) data += chr;
-			return data;
-		},
-		decode(input) {
-			astr("decode", input);
-			let end = input.length;
-			if (end * bits % 8) throw new Error("padding: invalid length");
-			for (; end > 0 && input[end - 1] === chr; end--) if ((end - 1) * bits % 8 === 0) throw new Error("padding: excess padding");
-			return input.slice(0, end);
-		}
-	};
-}
-const hasBase64Builtin = /* @__PURE__ */ (() => typeof Uint8Array.from([]).toBase64 === "function" && typeof Uint8Array.fromBase64 === "function")();
-const ASCII_WHITESPACE = /[\t\n\f\r ]/;
-const decodeBase64Builtin = (s, isUrl) => {
-	astr("base64", s);
-	const alphabet = isUrl ? "base64url" : "base64";
-	if (s.length > 0 && ASCII_WHITESPACE.test(s)) throw new Error("invalid base64");
-	return Uint8Array.fromBase64(s, {
-		alphabet,
-		lastChunkHandling: "strict"
-	});
-};
-/** base64 from RFC 4648. Padded. Pure JS version */
-const base64Fallback = /* @__PURE__ */ freeze(() => chain(radix2(6), alphabet("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"), padding(6)));
-/**
-* base64 from RFC 4648. Padded.
-* Alternative variants: `base64nopad`, `base64url`, `base64urlnopad`.
-* Utilizes native `Uint8Array.fromBase64` builtin, otherwise falls back to `base64fallback` when it's unavailable.
-* @example
-* ```js
-* base64.encode(Uint8Array.from([0x12, 0xab]));
-* // => 'Eqs='
-* base64.decode('Eqs=');
-* // => Uint8Array.from([0x12, 0xab])
-* ```
-*/
-const base64 = /* @__PURE__ */ freeze(() => hasBase64Builtin ? {
-	encode(b) {
-		abytes(b);
-		return b.toBase64();
-	},
-	decode(s) {
-		return decodeBase64Builtin(s, false);
-	}
-} : base64Fallback);
-/** Make an assertion, if not `true`, then throw. */
-function assert(expr, msg = "") {
-	if (!expr) throw new Error(msg);
-}
-/** Compare two array buffers or data views in a way that timing based attacks
-* cannot gain information about the platform. */
-function timingSafeEqual(a, b) {
-	if (a.byteLength !== b.byteLength) return false;
-	if (!(a instanceof DataView)) a = new DataView(ArrayBuffer.isView(a) ? a.buffer : a);
-	if (!(b instanceof DataView)) b = new DataView(ArrayBuffer.isView(b) ? b.buffer : b);
-	assert(a instanceof DataView);
-	assert(b instanceof DataView);
-	const length = a.byteLength;
-	let out = 0;
-	let i = -1;
-	while (++i < length) out |= a.getUint8(i) ^ b.getUint8(i);
-	return out === 0;
-}
-const WEBHOOK_TOLERANCE_IN_SECONDS = 300;
-var ExtendableError = class ExtendableError extends Error {
-	constructor(message) {
-		super(message);
-		Object.setPrototypeOf(this, ExtendableError.prototype);
-		this.name = "ExtendableError";
-		this.stack = new Error(message).stack;
-	}
-};
-var WebhookVerificationError = class WebhookVerificationError extends ExtendableError {
-	constructor(message) {
-		super(message);
-		Object.setPrototypeOf(this, WebhookVerificationError.prototype);
-		this.name = "WebhookVerificationError";
-	}
-};
-/** The payload as signed: the body bytes exactly as received. A string is encoded as UTF-8. */
-function payloadBytes(payload) {
-	if (typeof payload === "string") return new TextEncoder().encode(payload);
-	if (ArrayBuffer.isView(payload) && payload.BYTES_PER_ELEMENT === 1) return new Uint8Array(payload.buffer, payload.byteOffset, payload.byteLength);
-	throw new Error("Expected payload to be of type string, Buffer or Uint8Array.");
-}
-/** Normalize the headers (case-insensitive names), and check the timestamp is in tolerance. */
-function parseHeaders(headers) {
-	const normalizedHeaders = {};
-	for (const key of Object.keys(headers)) normalizedHeaders[key.toLowerCase()] = headers[key];
-	const msgId = normalizedHeaders["webhook-id"];
-	const msgSignature = normalizedHeaders["webhook-signature"];
-	const msgTimestamp = normalizedHeaders["webhook-timestamp"];
-	if (!msgSignature || !msgId || !msgTimestamp) throw new WebhookVerificationError("Missing required headers");
-	return {
-		msgId,
-		msgSignature,
-		timestamp: verifyTimestamp(msgTimestamp)
-	};
-}
-function verifyTimestamp(timestampHeader) {
-	const now = Math.floor(Date.now() / 1e3);
-	const timestamp = parseInt(timestampHeader, 10);
-	if (Number.isNaN(timestamp)) throw new WebhookVerificationError("Invalid Signature Headers");
-	if (now - timestamp > WEBHOOK_TOLERANCE_IN_SECONDS) throw new WebhookVerificationError("Message timestamp too old");
-	if (timestamp > now + WEBHOOK_TOLERANCE_IN_SECONDS) throw new WebhookVerificationError("Message timestamp too new");
-	return /* @__PURE__ */ new Date(timestamp * 1e3);
-}
-/** The return value of `verify` after successful verification. */
-function parsePayload(payload, bytes, options) {
-	const jsonParse = options?.jsonParse ?? true;
-	if (bytes.length === 0) return;
-	if (jsonParse) return JSON.parse(typeof payload === "string" ? payload : new TextDecoder().decode(bytes));
-	else return;
-}
-function concatBytes(a, b) {
-	const ret = new Uint8Array(a.length + b.length);
-	ret.set(a);
-	ret.set(b, a.length);
-	return ret;
-}
-/** The response to an endpoint verification challenge, for the given endpoint key. */
-function challengeResponse(endpointKey, challenge, identifier) {
-	const encoder = new TextEncoder();
-	const verificationKey = hmac(sha256, endpointKey, encoder.encode("wev-v1"));
-	return `${identifier},${base64.encode(hmac(sha256, verificationKey, encoder.encode(challenge)))}`;
-}
-var Webhook$1 = class Webhook {
-	static prefix = "whsec_";
-	key;
-	constructor(secret, options) {
-		if (options?.format === "raw") {
-			if (secret instanceof Uint8Array) this.key = secret;
-			else this.key = Uint8Array.from(secret, (c) => c.charCodeAt(0));
-		} else {
-			if (typeof secret !== "string") throw new Error("Expected secret to be of type string");
-			secret = secret.trim();
-			if (secret.startsWith(Webhook.prefix)) secret = secret.substring(Webhook.prefix.length);
-			this.key = base64.decode(secret);
-		}
-		if (this.key.length === 0) throw new Error("Secret can't be empty.");
-	}
-	/** Verify the given webhook headers against the body bytes (payload).
-	*
-	* Pass the raw request body exactly as received: a `Buffer` or `Uint8Array` is signed byte
-	* for byte, so binary (non-UTF-8) bodies verify. A string is signed as its UTF-8 encoding.
-	*
-	* @returns After successful verification: if `options.jsonParse` is `true`, returns the
-	*     JSON-parsed input data; if `options.jsonParse` is `false`, returns `undefined`
-	* @throws `WebhookVerificationError` if one of the required headers is missing,
-	*     invalid, too old or too new; or no matching signatures is found
-	*/
-	verify(payload, headers, options) {
-		const { msgId, msgSignature, timestamp } = parseHeaders(headers);
-		const bytes = payloadBytes(payload);
-		const encoder = new globalThis.TextEncoder();
-		const expectedSignature = encoder.encode(this.sign(msgId, timestamp, bytes));
-		if (!msgSignature.split(" ").some((versionedSignature) => timingSafeEqual(encoder.encode(versionedSignature), expectedSignature))) throw new WebhookVerificationError("No matching signature found");
-		return parsePayload(payload, bytes, options);
-	}
-	/** Sign `payload` for the given message id and timestamp.
-	*
-	* A `Buffer` or `Uint8Array` payload is signed byte for byte, so binary (non-UTF-8) bodies
-	* are signed as sent. A string is signed as its UTF-8 encoding.
-	*/
-	sign(msgId, timestamp, payload) {
-		const bytes = payloadBytes(payload);
-		const timestampNumber = Math.floor(timestamp.getTime() / 1e3);
-		const toSign = concatBytes(new TextEncoder().encode(`${msgId}.${timestampNumber}.`), bytes);
-		return `v1,${base64.encode(hmac(sha256, this.key, toSign))}`;
-	}
-	/** Calculate the response to an endpoint verification challenge.
-	*
-	* @param challenge The value of the `webhook-challenge` request header
-	* @returns The value for the `webhook-challenge-response` response header
-	*/
-	endpointVerificationResponse(challenge) {
-		return challengeResponse(this.key, challenge, "v1");
-	}
-	/** Verify the response to an endpoint verification challenge.
-	*
-	* @param challenge The challenge sent in the `webhook-challenge` request header
-	* @param header The value of the `webhook-challenge-response` response header
-	* @throws `WebhookVerificationError` if no matching signature is found
-	*/
-	verifyEndpointVerificationResponse(challenge, header) {
-		if (!header) throw new WebhookVerificationError("Missing challenge response");
-		const encoder = new globalThis.TextEncoder();
-		const expectedSignature = encoder.encode(this.endpointVerificationResponse(challenge));
-		if (!timingSafeEqual(encoder.encode(header), expectedSignature)) throw new WebhookVerificationError("No matching signature found");
-	}
-};
 // src/server/webhook.ts
-/** Returns an in-memory {@link Seen} that holds the last `most` IDs. */
 function recent(most) {
 	const ids = /* @__PURE__ */ new Set();
 	const oldest = ids.values();
@@ -4163,28 +1831,20 @@ async function rawBody(request) {
 	if (body && !size) throw new Error("the body was already parsed; put this route before express.json()");
 	return new Uint8Array(await new Blob(chunks).arrayBuffer());
 }
-/** Verifies and deduplicates Muster's webhook requests. */
 var Webhook = class {
 	#key;
 	#options;
 	#seen;
-	/** The shards that have a batch in progress. */
 	#busy = /* @__PURE__ */ new Set();
-	/** `secret` is a value from the `webhook-secret` setting. */
 	constructor(secret, options = {}) {
 		this.#key = new Webhook$1(secret?.trim());
 		this.#options = options;
 		this.#seen = options.seen ?? recent(1e5);
 	}
-	/** Verifies a raw body's signature and timestamp, and returns its JSON or throws. Works for all of Muster's hooks. */
 	verify(body, headers) {
 		const plain = typeof headers.get === "function" ? Object.fromEntries(headers) : headers;
 		return this.#key.verify(body, plain);
 	}
-	/**
-	* Handles a request to the `webhook` URL and returns the HTTP status to respond with. If `handle` throws, Muster
-	* redelivers that event, and later events wait.
-	*/
 	async receive(body, headers, handle) {
 		let batch;
 		try {
@@ -4208,7 +1868,6 @@ var Webhook = class {
 			this.#busy.delete(batch.shard);
 		}
 	}
-	/** Wraps {@link receive} as a node:http listener or an Express route. */
 	events(handle) {
 		return async (request, response) => {
 			response.statusCode = await rawBody(request).then((body) => this.receive(body, request.headers, handle), (e) => this.#failed(e));

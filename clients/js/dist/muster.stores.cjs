@@ -519,7 +519,7 @@ var PagedList = class {
 		this.#report();
 	}
 };
-// src/react/hub.ts
+// src/stores/hub.ts
 const HUB = Symbol.for("muster.hub");
 const userKey = (user) => `user ${user}`;
 var Hub = class Hub {
@@ -593,7 +593,7 @@ function part(events, empty, read) {
 		}
 	};
 }
-// src/react/sources.ts
+// src/stores/sources.ts
 var sources_exports = /* @__PURE__ */ __exportAll({
 	NONE: () => NONE$1,
 	all: () => all$1,

@@ -1,27 +1,4 @@
 "use client";
-/*! frimousse
-
-MIT License
-
-Copyright (c) 2025 Liveblocks
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the "Software"), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in all
-copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
-SOFTWARE.*/
 /*! marked
 
 # License information
@@ -69,36 +46,13 @@ Redistribution and use in source and binary forms, with or without modification,
 
 This software is provided by the copyright holders and contributors “as is” and any express or implied warranties, including, but not limited to, the implied warranties of merchantability and fitness for a particular purpose are disclaimed. In no event shall the copyright owner or contributors be liable for any direct, indirect, incidental, special, exemplary, or consequential damages (including, but not limited to, procurement of substitute goods or services; loss of use, data, or profits; or business interruption) however caused and on any theory of liability, whether in contract, strict liability, or tort (including negligence or otherwise) arising in any way out of the use of this software, even if advised of the possibility of such damage.
 */
-/*! virtua
-
-MIT License
-
-Copyright (c) 2022 inokawa
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the "Software"), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in all
-copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED "AS IS", WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN THE
-SOFTWARE.
-*/
 Object.defineProperty(exports, Symbol.toStringTag, { value: "Module" });
 let react = require("react");
 let __muster_react_cjs = require("./muster.react.cjs");
 let __muster_stores_cjs = require("./muster.stores.cjs");
 let react_jsx_runtime = require("react/jsx-runtime");
-let react_dom = require("react-dom");
+let frimousse = require("frimousse");
+let virtua = require("virtua");
 // src/ui/format.ts
 const DAY_MS = 864e5;
 const DISGUISES = /[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu;
@@ -472,7 +426,7 @@ function Panel({ title, onClose, actions, children }) {
 	});
 }
 // node_modules/marked/lib/marked.esm.js
-function fe$2() {
+function fe() {
 	return {
 		async: !1,
 		breaks: !1,
@@ -486,37 +440,40 @@ function fe$2() {
 		walkTokens: null
 	};
 }
-var j$2 = fe$2();
+var j = fe();
+function Ue(a) {
+	j = a;
+}
 var ge = { exec: () => null };
-function le$2(a) {
+function le(a) {
 	let e = [];
 	return (n) => {
 		let t = Math.max(0, Math.min(3, n - 1)), s = e[t];
 		return s || (s = a(t), e[t] = s), s;
 	};
 }
-var Ot$1 = /(^|[^\[])\^/g;
-function g$1(a, e = "") {
+var Ot = /(^|[^\[])\^/g;
+function g(a, e = "") {
 	let n = typeof a == "string" ? a : a.source, t = {
 		replace: (s, r) => {
 			let i = typeof r == "string" ? r : r.source;
-			return i = i.replace(Ot$1, "$1"), n = n.replace(s, i), t;
+			return i = i.replace(Ot, "$1"), n = n.replace(s, i), t;
 		},
 		getRegex: () => new RegExp(n, e)
 	};
 	return t;
 }
-var Ke$1 = ((a = "") => {
+var Ke = ((a = "") => {
 	try {
 		return !!new RegExp("(?<=1)(?<!1)" + a);
 	} catch {
 		return !1;
 	}
 })();
-var Tt$1 = /(?!-[ \t])(?:\|[ \t]*)?:?-+:?[ \t]*(?:\|[ \t]*:?-+:?[ \t]*)*(?:\|[ \t]*)?/;
-var wt$1 = g$1(/^ *([^\n ].*)\n {0,3}(delimiter)/).replace("delimiter", Tt$1).getRegex();
-var Qe$1 = /\[[\t\fxX\p{Z}]\]/u;
-var Pt$1 = {
+var Tt = /(?!-[ \t])(?:\|[ \t]*)?:?-+:?[ \t]*(?:\|[ \t]*:?-+:?[ \t]*)*(?:\|[ \t]*)?/;
+var wt = g(/^ *([^\n ].*)\n {0,3}(delimiter)/).replace("delimiter", Tt).getRegex();
+var Qe = /\[[\t\fxX\p{Z}]\]/u;
+var Pt = {
 	codeRemoveIndent: /^(?: {0,3}\t| {1,4})/gm,
 	listInterruptsParagraph: /^ {0,3}(?:[*+-]|0{0,8}1[.)])[ \t]+[^ \t\n]/,
 	indentCodeCompensation: /^( {1,3})(?:`{3}|~{3})/,
@@ -546,14 +503,14 @@ var Pt$1 = {
 	listSetextUnderline: /^ {0,3}(?:=+|-+)[ \t]*$/,
 	setextContinuationIndent: /\n[ \t]+/g,
 	listReplaceNesting: /^ {1,4}(?=( {4})*[^ ])/g,
-	listIsTask: g$1(/^marker[ \t]+\S/, "u").replace("marker", Qe$1).getRegex(),
-	listReplaceTask: g$1(/^marker[ \t]+/, "u").replace("marker", Qe$1).getRegex(),
-	listTaskCheckbox: Qe$1,
+	listIsTask: g(/^marker[ \t]+\S/, "u").replace("marker", Qe).getRegex(),
+	listReplaceTask: g(/^marker[ \t]+/, "u").replace("marker", Qe).getRegex(),
+	listTaskCheckbox: Qe,
 	anyLine: /\n.*\n/,
 	hrefBrackets: /^<(.*)>$/,
-	tableHeader: g$1(/^header(?:\n|$)/).replace("header", wt$1).getRegex(),
+	tableHeader: g(/^header(?:\n|$)/).replace("header", wt).getRegex(),
 	tableDelimiter: /[:|]/,
-	tableDelimiterRow: g$1(/^(?=[- \t]*[:|])[ \t]*delimiter$/).replace("delimiter", Tt$1).getRegex(),
+	tableDelimiterRow: g(/^(?=[- \t]*[:|])[ \t]*delimiter$/).replace("delimiter", Tt).getRegex(),
 	tableContent: /[^ \t\r\n]/,
 	tableRowBlankLine: /\n[ \t]*$/,
 	tableAlignChars: /^\||\|[ \t]*$/g,
@@ -574,7 +531,7 @@ var Pt$1 = {
 	escapeReplace: /[&<>"']/g,
 	escapeTestNoEncode: /[<>"']|&(?!(#\d{1,7}|#[Xx][a-fA-F0-9]{1,6}|\w+);)/,
 	escapeReplaceNoEncode: /[<>"']|&(?!(#\d{1,7}|#[Xx][a-fA-F0-9]{1,6}|\w+);)/g,
-	caret: Ot$1,
+	caret: Ot,
 	percentDecode: /%25/g,
 	findPipe: /\|/g,
 	splitPipe: / \|/,
@@ -584,142 +541,142 @@ var Pt$1 = {
 	notSpaceStart: /^\S*/,
 	endingNewline: /\n$/,
 	listItemRegex: (a) => new RegExp(`^( {0,3}${a})((?:[	 ][^\\n]*)?(?:\\n|$))`),
-	nextBulletRegex: le$2((a) => new RegExp(`^ {0,${a}}(?:[*+-]|\\d{1,9}[.)])((?:[ 	][^\\n]*)?(?:\\n|$))`)),
-	hrRegex: le$2((a) => new RegExp(`^ {0,${a}}((?:-[ 	]*){3,}|(?:_[ 	]*){3,}|(?:\\*[ 	]*){3,})(?:\\n+|$)`)),
-	fencesBeginRegex: le$2((a) => new RegExp(`^ {0,${a}}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~~~)`)),
-	headingBeginRegex: le$2((a) => new RegExp(`^ {0,${a}}#{1,6}(?:[ \\t\\n]|$)`)),
-	pedanticHeadingBeginRegex: le$2((a) => new RegExp(`^ {0,${a}}#`)),
-	htmlBeginRegex: le$2((a) => new RegExp(`^ {0,${a}}(?:</?(?:${Ve$1})(?:[ \\t]+|\\n|$|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)`, "i")),
-	blockquoteBeginRegex: le$2((a) => new RegExp(`^ {0,${a}}>`)),
+	nextBulletRegex: le((a) => new RegExp(`^ {0,${a}}(?:[*+-]|\\d{1,9}[.)])((?:[ 	][^\\n]*)?(?:\\n|$))`)),
+	hrRegex: le((a) => new RegExp(`^ {0,${a}}((?:-[ 	]*){3,}|(?:_[ 	]*){3,}|(?:\\*[ 	]*){3,})(?:\\n+|$)`)),
+	fencesBeginRegex: le((a) => new RegExp(`^ {0,${a}}(?:\`{3,}(?=[^\`\\n]*(?:\\n|$))|~~~)`)),
+	headingBeginRegex: le((a) => new RegExp(`^ {0,${a}}#{1,6}(?:[ \\t\\n]|$)`)),
+	pedanticHeadingBeginRegex: le((a) => new RegExp(`^ {0,${a}}#`)),
+	htmlBeginRegex: le((a) => new RegExp(`^ {0,${a}}(?:</?(?:${Ve})(?:[ \\t]+|\\n|$|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)`, "i")),
+	blockquoteBeginRegex: le((a) => new RegExp(`^ {0,${a}}>`)),
 	nestedContainerMarkers: /^(?: {0,3}(?:(?:[*+-]|\d{1,9}[.)])[ \t]+|>[ \t]?))+/,
 	listTextInterrupt: /^(?:[><]|#{1,6}(?:[ \t]|$)|```|~~~|(?:[*+-]|\d{1,9}[.)])(?:[ \t]|$)|(?:=+|-+)[ \t]*$|(?:[-*_][ \t]*){3,}$)|\|/
 };
 var on = /^(?:[ \t]*(?:\n|$))+/;
 var an = /^((?: {4}| {0,3}\t)[^\n]+(?:\n(?:[ \t]*(?:\n|$))*)?)+/;
 var ln = /^ {0,3}(`{3,}(?=[^`\n]*(?:\n|$))|~{3,})([^\n]*)(?:\n|$)(?:|([\s\S]*?)(?:\n|$))(?: {0,3}(?:(?=`)\1`*|(?=~)\1~*)[ \t]*(?=\n|$)|$)/;
-var Le$1 = /^ {0,3}((?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/;
+var Le = /^ {0,3}((?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/;
 var un = /^ {0,3}(#{1,6})(?=[ \t\n]|$)(.*)(?:\n+|$)/;
-var ue$2 = / {0,3}#{1,6}(?:[ \t\n]|$)/;
-var yt$1 = / {0,3}(?:[*+-]|\d{1,9}[.)])/;
-var Ve$1 = "address|article|aside|base|basefont|blockquote|body|caption|center|col|colgroup|dd|details|dialog|dir|div|dl|dt|fieldset|figcaption|figure|footer|form|frame|frameset|h[1-6]|head|header|hr|html|iframe|legend|li|link|main|menu|menuitem|meta|nav|noframes|ol|optgroup|option|p|param|search|section|summary|table|tbody|td|tfoot|th|thead|title|tr|track|ul";
-var Je$1 = g$1(" {0,3}(?:</?(?:tag)(?:[ \\t]+|\\n|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)").replace("tag", Ve$1).getRegex();
-var St$1 = /^(?!bull |blockCode|fences|blockquote|heading|html)((?:.|\n(?![ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html))+?)\n {0,3}(=+|-+)[ \t]*(?:\n+|$)/;
-var Re = (a, e, n = Pt$1.listInterruptsParagraph) => g$1(a).replace("listInterrupt", n).replace(/bull/g, yt$1).replace(/blockCode/g, /(?: {4}| {0,3}\t)/).replace(/fences/g, / {0,3}(?:`{3,}(?=[^`\n]*(?:\n|$))|~{3,})/).replace(/blockquote/g, / {0,3}>/).replace(/heading/g, e).replace(/hr/g, / {0,3}(?:(?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/).replace(/html/g, Je$1).getRegex();
-var xt = Re(St$1, ue$2);
+var ue = / {0,3}#{1,6}(?:[ \t\n]|$)/;
+var yt = / {0,3}(?:[*+-]|\d{1,9}[.)])/;
+var Ve = "address|article|aside|base|basefont|blockquote|body|caption|center|col|colgroup|dd|details|dialog|dir|div|dl|dt|fieldset|figcaption|figure|footer|form|frame|frameset|h[1-6]|head|header|hr|html|iframe|legend|li|link|main|menu|menuitem|meta|nav|noframes|ol|optgroup|option|p|param|search|section|summary|table|tbody|td|tfoot|th|thead|title|tr|track|ul";
+var Je = g(" {0,3}(?:</?(?:tag)(?:[ \\t]+|\\n|/?>)|<(?:(?:script|pre|style|textarea)(?:[\\s>]|$)|!--)|<\\?|<![A-Za-z]|<!\\[CDATA\\[)").replace("tag", Ve).getRegex();
+var St = /^(?!bull |blockCode|fences|blockquote|heading|html)((?:.|\n(?![ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html))+?)\n {0,3}(=+|-+)[ \t]*(?:\n+|$)/;
+var Re = (a, e, n = Pt.listInterruptsParagraph) => g(a).replace("listInterrupt", n).replace(/bull/g, yt).replace(/blockCode/g, /(?: {4}| {0,3}\t)/).replace(/fences/g, / {0,3}(?:`{3,}(?=[^`\n]*(?:\n|$))|~{3,})/).replace(/blockquote/g, / {0,3}>/).replace(/heading/g, e).replace(/hr/g, / {0,3}(?:(?:-[\t ]*){3,}|(?:_[ \t]*){3,}|(?:\*[ \t]*){3,})(?:\n+|$)/).replace(/html/g, Je).getRegex();
+var xt = Re(St, ue);
 var cn = /^(?:bull |blockCode)/;
 var pn = /^(?:[ \t]*(?:\n|$)|listInterrupt|fences|blockquote|heading|hr|html)/;
 var hn = /\n(?:[ \t]*\n|listInterrupt|fences|blockquote|heading|hr|html)/;
-var O$2 = {
-	...Pt$1,
-	lheadingStartBlocker: Re(cn, ue$2),
-	lheadingLineInterrupt: Re(pn, ue$2),
-	lheadingContInterrupt: Re(hn, ue$2)
+var O = {
+	...Pt,
+	lheadingStartBlocker: Re(cn, ue),
+	lheadingLineInterrupt: Re(pn, ue),
+	lheadingContInterrupt: Re(hn, ue)
 };
-var Ct$1 = /^([^\n]+(?:\n(?!hr|heading|lheading|blockquote|fences|list|html|table|[ \t]+\n)[^\n]+)*)/;
+var Ct = /^([^\n]+(?:\n(?!hr|heading|lheading|blockquote|fences|list|html|table|[ \t]+\n)[^\n]+)*)/;
 var dn = /^[^\n]+/;
-var Ye$1 = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\\n]|\n(?![ \t]*\n))+/;
-var fn = g$1(/^ {0,3}\[(label)\]: *(?:\n[ \t]*)?([^<\s][^\s]*|<(?:\\.|[^\n<>\\])*>)(?:(?: +(?:\n[ \t]*)?| *\n[ \t]*)(title))? *(?:\n+|$)/).replace("label", Ye$1).replace("title", /(?:"(?:\\[^\n]|\\(?=\n)|[^"\\\n]|\n(?![ \t]*\n))*"|'(?:\\[^\n]|\\(?=\n)|[^'\\\n]|\n(?![ \t]*\n))*'|\((?:\\[^\n]|\\(?=\n)|[^()\\\n]|\n(?![ \t]*\n))*\))/).getRegex();
-var gn = g$1(/^(bull)([ \t][^\n]*?)?(?:\n|$)/).replace(/bull/g, yt$1).getRegex();
-var et$1 = /<!--(?:-?>|[\s\S]*?(?:-->|$))/;
-var kn = g$1("^ {0,3}(?:<(script|pre|style|textarea)(?:[\\s>]|$)[\\s\\S]*?(?:</(?:script|pre|style|textarea)>[^\\n]*\\n*|$)|comment[^\\n]*(\\n+|$)|<(?=\\?)[\\s\\S]*?(?:\\?>[^\\n]*\\n*|$)|<![A-Z][\\s\\S]*?(?:>[^\\n]*\\n*|$)|<!\\[CDATA\\[[\\s\\S]*?(?:\\]\\]>[^\\n]*\\n*|$)|</?(tag)(?:[ \\t]+|\\n|/?>|$)[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|<(?!(?:script|pre|style|textarea)(?![a-z0-9-]))([a-z][a-z0-9-]*)(?:attribute)*?[ \\t]*/?>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|</[a-z][a-z0-9-]*[ \\t]*>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$))", "i").replace("comment", et$1).replace("tag", Ve$1).replace("attribute", /[ \t]+[a-zA-Z:_][\w.:-]*(?:[ \t]*=[ \t]*"[^"\n]*"|[ \t]*=[ \t]*'[^'\n]*'|[ \t]*=[ \t]*[^\s"'=<>`]+)?/).getRegex();
-var Ee$1 = (a, e = ue$2, n = !1) => g$1(Ct$1).replace("hr", Le$1).replace("heading", e).replace("|lheading", "").replace(n ? "table" : "|table", n ? O$2.tableHeader : "").replace("blockquote", " {0,3}>").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", a).replace("html", Je$1).getRegex();
-var It$1 = Ee$1(O$2.listInterruptsParagraph);
-var _t$1 = Ee$1(O$2.listInterruptsParagraph, ue$2, !0);
-function Lt$1(a) {
-	return a === _t$1 ? It$1 : a;
+var Ye = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\\n]|\n(?![ \t]*\n))+/;
+var fn = g(/^ {0,3}\[(label)\]: *(?:\n[ \t]*)?([^<\s][^\s]*|<(?:\\.|[^\n<>\\])*>)(?:(?: +(?:\n[ \t]*)?| *\n[ \t]*)(title))? *(?:\n+|$)/).replace("label", Ye).replace("title", /(?:"(?:\\[^\n]|\\(?=\n)|[^"\\\n]|\n(?![ \t]*\n))*"|'(?:\\[^\n]|\\(?=\n)|[^'\\\n]|\n(?![ \t]*\n))*'|\((?:\\[^\n]|\\(?=\n)|[^()\\\n]|\n(?![ \t]*\n))*\))/).getRegex();
+var gn = g(/^(bull)([ \t][^\n]*?)?(?:\n|$)/).replace(/bull/g, yt).getRegex();
+var et = /<!--(?:-?>|[\s\S]*?(?:-->|$))/;
+var kn = g("^ {0,3}(?:<(script|pre|style|textarea)(?:[\\s>]|$)[\\s\\S]*?(?:</(?:script|pre|style|textarea)>[^\\n]*\\n*|$)|comment[^\\n]*(\\n+|$)|<(?=\\?)[\\s\\S]*?(?:\\?>[^\\n]*\\n*|$)|<![A-Z][\\s\\S]*?(?:>[^\\n]*\\n*|$)|<!\\[CDATA\\[[\\s\\S]*?(?:\\]\\]>[^\\n]*\\n*|$)|</?(tag)(?:[ \\t]+|\\n|/?>|$)[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|<(?!(?:script|pre|style|textarea)(?![a-z0-9-]))([a-z][a-z0-9-]*)(?:attribute)*?[ \\t]*/?>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$)|</[a-z][a-z0-9-]*[ \\t]*>(?=[ \\t]*(?:\\n|$))[\\s\\S]*?(?:(?:\\n[ 	]*)+\\n|$))", "i").replace("comment", et).replace("tag", Ve).replace("attribute", /[ \t]+[a-zA-Z:_][\w.:-]*(?:[ \t]*=[ \t]*"[^"\n]*"|[ \t]*=[ \t]*'[^'\n]*'|[ \t]*=[ \t]*[^\s"'=<>`]+)?/).getRegex();
+var Ee = (a, e = ue, n = !1) => g(Ct).replace("hr", Le).replace("heading", e).replace("|lheading", "").replace(n ? "table" : "|table", n ? O.tableHeader : "").replace("blockquote", " {0,3}>").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", a).replace("html", Je).getRegex();
+var It = Ee(O.listInterruptsParagraph);
+var _t = Ee(O.listInterruptsParagraph, ue, !0);
+function Lt(a) {
+	return a === _t ? It : a;
 }
-var tt$1 = / {0,3}(?:[*+-]|\d{1,9}[.)])(?:[ \t]|\n|$)/;
-var mn = Ee$1(tt$1);
-var bt$1 = / {0,3}> ?(?:(?!blank)(paragraph)|[^\n]*)(?:\n|$)/;
-var Et$1 = (a) => g$1(/^(first)(?:next)*/).replace("first", g$1(bt$1).replace("blank", /[ \t]*(?:\n|$)| {4}/).getRegex()).replace("next", g$1(bt$1).replace("blank", /[ \t]*(?:\n|$)/).getRegex()).replace(/paragraph/g, a).getRegex();
-var nt$1 = {
-	blockquote: Et$1(mn),
+var tt = / {0,3}(?:[*+-]|\d{1,9}[.)])(?:[ \t]|\n|$)/;
+var mn = Ee(tt);
+var bt = / {0,3}> ?(?:(?!blank)(paragraph)|[^\n]*)(?:\n|$)/;
+var Et = (a) => g(/^(first)(?:next)*/).replace("first", g(bt).replace("blank", /[ \t]*(?:\n|$)| {4}/).getRegex()).replace("next", g(bt).replace("blank", /[ \t]*(?:\n|$)/).getRegex()).replace(/paragraph/g, a).getRegex();
+var nt = {
+	blockquote: Et(mn),
 	code: an,
 	def: fn,
 	fences: ln,
 	heading: un,
-	hr: Le$1,
+	hr: Le,
 	html: kn,
 	lheading: xt,
-	lheadingAfterDef: g$1(xt).replace("(?: {4}| {0,3}\\t)|", "").getRegex(),
+	lheadingAfterDef: g(xt).replace("(?: {4}| {0,3}\\t)|", "").getRegex(),
 	list: gn,
 	newline: on,
-	paragraph: It$1,
+	paragraph: It,
 	table: ge,
 	text: dn
 };
-var bn = g$1(/^header(?:\n((?:(?! *\n|hr|heading|blockquote|code|fences|list|html).*(?:\n|$))*)\n*|$)/).replace("header", wt$1).replace("hr", Le$1).replace("heading", ue$2).replace("blockquote", " {0,3}>").replace("code", "(?: {4}| {0,3}	)[^\\n]").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", tt$1).replace("html", Je$1).getRegex();
+var bn = g(/^header(?:\n((?:(?! *\n|hr|heading|blockquote|code|fences|list|html).*(?:\n|$))*)\n*|$)/).replace("header", wt).replace("hr", Le).replace("heading", ue).replace("blockquote", " {0,3}>").replace("code", "(?: {4}| {0,3}	)[^\\n]").replace("fences", " {0,3}(?:`{3,}(?=[^`\\n]*(?:\\n|$))|~~~)[^\\n]*(?:\\n|$)").replace("list", tt).replace("html", Je).getRegex();
 var Rn = {
-	...nt$1,
+	...nt,
 	table: bn,
-	paragraph: _t$1
+	paragraph: _t
 };
-var At$1 = / {0,3}#{1,6}(?:\s|$)/;
-var On = Re(St$1, At$1, /bull /);
+var At = / {0,3}#{1,6}(?:\s|$)/;
+var On = Re(St, At, /bull /);
 var Tn = {
-	...nt$1,
-	blockquote: Et$1(Ee$1(tt$1, At$1)),
-	html: g$1(`^ *(?:comment(?: *\\n|\\s*$)|<(tag)[\\s\\S]+?</\\1>(?: *\\n{2,}|\\s*$)|<tag(?:"[^"]*"|'[^']*'|\\s[^'"/>\\s]*)*?/?>(?: *\\n{2,}|\\s*$))`).replace("comment", et$1).replace(/tag/g, "(?!(?:a|em|strong|small|s|cite|q|dfn|abbr|data|time|code|var|samp|kbd|sub|sup|i|b|u|mark|ruby|rt|rp|bdi|bdo|span|br|wbr|ins|del|img)\\b)\\w+(?!:|[^\\w\\s@]*@)\\b").getRegex(),
+	...nt,
+	blockquote: Et(Ee(tt, At)),
+	html: g(`^ *(?:comment(?: *\\n|\\s*$)|<(tag)[\\s\\S]+?</\\1>(?: *\\n{2,}|\\s*$)|<tag(?:"[^"]*"|'[^']*'|\\s[^'"/>\\s]*)*?/?>(?: *\\n{2,}|\\s*$))`).replace("comment", et).replace(/tag/g, "(?!(?:a|em|strong|small|s|cite|q|dfn|abbr|data|time|code|var|samp|kbd|sub|sup|i|b|u|mark|ruby|rt|rp|bdi|bdo|span|br|wbr|ins|del|img)\\b)\\w+(?!:|[^\\w\\s@]*@)\\b").getRegex(),
 	def: /^ *\[([^\]]+)\]: *<?([^\s>]+)>?(?: +(["(][^\n]+[")]))? *(?:\n+|$)/,
 	heading: /^(#{1,6})(.*)(?:\n+|$)/,
 	fences: ge,
 	lheading: /^(.+?)\n {0,3}(=+|-+) *(?:\n+|$)/,
-	paragraph: g$1(Ct$1).replace("hr", Le$1).replace("heading", ` *#{1,6} *[^
+	paragraph: g(Ct).replace("hr", Le).replace("heading", ` *#{1,6} *[^
 ]`).replace("|table", "").replace("blockquote", " {0,3}>").replace("|fences", "").replace("|list", "").replace("|html", "").replace("lheading", On).getRegex()
 };
 var wn = /^\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/;
 var Pn = /^(`+)([^`]|[^`][\s\S]*?[^`])\1(?!`)/;
-var $t$1 = /^( {2,}|\\)\n(?!\s*$)[ \t]*/;
+var $t = /^( {2,}|\\)\n(?!\s*$)[ \t]*/;
 var yn = /^(`+|[^`])(?:(?= {2,}\n)|[\s\S]*?(?:(?=[\\<!\[`*_]|\b_|$)|[^ ](?= {2,}\n)))/;
-var V$2 = /[\p{P}\p{S}]/u;
-var ke$1 = /[\s\p{P}\p{S}]/u;
-var me$1 = /[^\s\p{P}\p{S}]/u;
-var Sn = g$1(/^((?![*_])punctSpace)/, "u").replace(/punctSpace/g, ke$1).getRegex();
+var V = /[\p{P}\p{S}]/u;
+var ke = /[\s\p{P}\p{S}]/u;
+var me = /[^\s\p{P}\p{S}]/u;
+var Sn = g(/^((?![*_])punctSpace)/, "u").replace(/punctSpace/g, ke).getRegex();
 var Cn = /[\p{Pi}\p{Ps}"']/u;
-var zt$1 = /(?!~)[\p{P}\p{S}]/u;
+var zt = /(?!~)[\p{P}\p{S}]/u;
 var In = /(?!~)[\s\p{P}\p{S}]/u;
 var _n = /(?:[^\s\p{P}\p{S}]|~)/u;
-var Ln = g$1(/link|precode-code|html/, "g").replace("link", /\[(?:[^\[\]`]|(?<a>`+)[^`]+\k<a>(?!`))*?\]\((?:\\[\s\S]|[^\\\(\)]|\((?:\\[\s\S]|[^\\\(\)])*\))*\)/).replace("precode-", Ke$1 ? "(?<!`)()" : "(^^|[^`])").replace("code", /(?<b>`+)[^`]+\k<b>(?!`)/).replace("html", /<(?! )(?:[^<>]*?>|(?=[^<>]*<))/).getRegex();
-var Mt$1 = /^(?:\*+(?:((?!\*)punct)|([^\s*]))?)|^_+(?:((?!_)punct)|([^\s_]))?/;
-var En = g$1(Mt$1, "u").replace(/punct/g, V$2).getRegex();
-var An = g$1(Mt$1, "u").replace(/punct/g, zt$1).getRegex();
-var zn = g$1(/^(?:\*+(?:((?!\*)(?!openQuote)punct)|([^\s*]))?)|^_+(?:((?!_)(?!openQuote)punct)|([^\s_]))?/, "u").replace(/openQuote/g, Cn).replace(/punct/g, V$2).getRegex();
-var Bt$1 = "^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)punctSpace(\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|notPunctSpace(\\*+)(?=notPunctSpace)";
-var Mn = g$1(Bt$1, "gu").replace(/notPunctSpace/g, me$1).replace(/punctSpace/g, ke$1).replace(/punct/g, V$2).getRegex();
-var Bn = g$1(Bt$1, "gu").replace(/\(\?=\[\\s\]\|\$\)/g, "(?=~*(?:[\\s]|$))").replace(/\(\?=punctSpace\|\$\)/g, "(?=~*(?:punctSpace|$))").replace(/\(\?=notPunctSpace\)/g, `(?=~*${me$1.source})`).replace(/\(\?=punct\)/g, "(?=~*punct)").replace(/notPunctSpace/g, _n).replace(/punctSpace/g, In).replace(/punct/g, zt$1).getRegex();
-var qn = g$1("^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)[\\s](\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|(?:(?!\\*)punct|notPunctSpace)(\\*+)(?!\\*)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me$1).replace(/punctSpace/g, ke$1).replace(/punct/g, V$2).getRegex();
-var Hn = g$1("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)punctSpace(_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)", "gu").replace(/notPunctSpace/g, me$1).replace(/punctSpace/g, ke$1).replace(/punct/g, V$2).getRegex();
-var Fn = g$1("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)[\\s](_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)|(?:(?!_)punct|notPunctSpace)(_+)(?!_)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me$1).replace(/punctSpace/g, ke$1).replace(/punct/g, V$2).getRegex();
-var Nn = g$1(/^~~?(?:((?!~)punct)|[^\s~])/, "u").replace(/punct/g, V$2).getRegex();
-var Zn = g$1("^[^~]+(?=[^~])|(?!~)punct(~~?)(?=[\\s]|$)|notPunctSpace(~~?)(?!~)(?=punctSpace|$)|(?!~)punctSpace(~~?)(?=notPunctSpace)|[\\s](~~?)(?!~)(?=punct)|(?!~)punct(~~?)(?!~)(?=punct)|notPunctSpace(~~?)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me$1).replace(/punctSpace/g, ke$1).replace(/punct/g, V$2).getRegex();
+var Ln = g(/link|precode-code|html/, "g").replace("link", /\[(?:[^\[\]`]|(?<a>`+)[^`]+\k<a>(?!`))*?\]\((?:\\[\s\S]|[^\\\(\)]|\((?:\\[\s\S]|[^\\\(\)])*\))*\)/).replace("precode-", Ke ? "(?<!`)()" : "(^^|[^`])").replace("code", /(?<b>`+)[^`]+\k<b>(?!`)/).replace("html", /<(?! )(?:[^<>]*?>|(?=[^<>]*<))/).getRegex();
+var Mt = /^(?:\*+(?:((?!\*)punct)|([^\s*]))?)|^_+(?:((?!_)punct)|([^\s_]))?/;
+var En = g(Mt, "u").replace(/punct/g, V).getRegex();
+var An = g(Mt, "u").replace(/punct/g, zt).getRegex();
+var zn = g(/^(?:\*+(?:((?!\*)(?!openQuote)punct)|([^\s*]))?)|^_+(?:((?!_)(?!openQuote)punct)|([^\s_]))?/, "u").replace(/openQuote/g, Cn).replace(/punct/g, V).getRegex();
+var Bt = "^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)punctSpace(\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|notPunctSpace(\\*+)(?=notPunctSpace)";
+var Mn = g(Bt, "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
+var Bn = g(Bt, "gu").replace(/\(\?=\[\\s\]\|\$\)/g, "(?=~*(?:[\\s]|$))").replace(/\(\?=punctSpace\|\$\)/g, "(?=~*(?:punctSpace|$))").replace(/\(\?=notPunctSpace\)/g, `(?=~*${me.source})`).replace(/\(\?=punct\)/g, "(?=~*punct)").replace(/notPunctSpace/g, _n).replace(/punctSpace/g, In).replace(/punct/g, zt).getRegex();
+var qn = g("^[^_*]*?__[^_*]*?\\*[^_*]*?(?=__)|[^*]+(?=[^*])|(?!\\*)punct(\\*+)(?=[\\s]|$)|notPunctSpace(\\*+)(?!\\*)(?=punctSpace|$)|(?!\\*)[\\s](\\*+)(?=notPunctSpace)|[\\s](\\*+)(?!\\*)(?=punct)|(?!\\*)punct(\\*+)(?!\\*)(?=punct)|(?:(?!\\*)punct|notPunctSpace)(\\*+)(?!\\*)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
+var Hn = g("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)punctSpace(_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
+var Fn = g("^[^_*]*?\\*\\*[^_*]*?_[^_*]*?(?=\\*\\*)|[^_]+(?=[^_])|(?!_)punct(_+)(?=[\\s]|$)|notPunctSpace(_+)(?!_)(?=punctSpace|$)|(?!_)[\\s](_+)(?=notPunctSpace)|[\\s](_+)(?!_)(?=punct)|(?!_)punct(_+)(?!_)(?=punct)|(?:(?!_)punct|notPunctSpace)(_+)(?!_)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
+var Nn = g(/^~~?(?:((?!~)punct)|[^\s~])/, "u").replace(/punct/g, V).getRegex();
+var Zn = g("^[^~]+(?=[^~])|(?!~)punct(~~?)(?=[\\s]|$)|notPunctSpace(~~?)(?!~)(?=punctSpace|$)|(?!~)punctSpace(~~?)(?=notPunctSpace)|[\\s](~~?)(?!~)(?=punct)|(?!~)punct(~~?)(?!~)(?=punct)|notPunctSpace(~~?)(?=notPunctSpace)", "gu").replace(/notPunctSpace/g, me).replace(/punctSpace/g, ke).replace(/punct/g, V).getRegex();
 var Gn = /\\([!"#$%&'()*+,\-./:;<=>?@\[\]\\^_`{|}~])/g;
-var Wn = g$1(/(`+)(?:[^`]|[^`][\s\S]*?[^`])\1(?!`)|`+|\\(punct)/, "gu").replace(/punct/g, V$2).getRegex();
-var Un = g$1(/^<(scheme:[^ \x00-\x1f<>]*|email)>/).replace("scheme", /[a-zA-Z][a-zA-Z0-9+.-]{1,31}/).replace("email", /[a-zA-Z0-9.!#$%&'*+/=?^_`{|}~-]+(@)[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)+(?![-_])/).getRegex();
-var Qn = g$1(et$1).replace("(?:-->|$)", "-->").getRegex();
-var Kn = g$1("^comment|^</[a-zA-Z][a-zA-Z0-9-]*\\s*>|^<[a-zA-Z][a-zA-Z0-9-]*(?:attribute)*?\\s*/?>|^<\\?[\\s\\S]*?\\?>|^<![a-zA-Z]+\\s[\\s\\S]*?>|^<!\\[CDATA\\[[\\s\\S]*?\\]\\]>").replace("comment", Qn).replace("attribute", /\s+[a-zA-Z:_][\w.:-]*(?:\s*=\s*"[^"]*"|\s*=\s*'[^']*'|\s*=\s*[^\s"'=<>`]+)?/).getRegex();
-var Dt$1 = /\[(?:\\[\s\S]|[^\[\]\\])*\]/;
-var _e$1 = g$1(/(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\])|[^\[\]\\`])*?/).replace("brackets", Dt$1).getRegex();
-var Ae$1 = /\\[^ \t\n\x00-\x1f]|\\(?=[ \t\n])|[^ \t\n\x00-\x1f\\()]/;
-var Xn = g$1(/\((?:char)*\)/).replace("char", Ae$1).getRegex();
-var Vn = g$1(/\((?:char|p1)*\)/).replace("char", Ae$1).replace("p1", Xn).getRegex();
-var Jn = g$1(/\((?:char|p2)*\)/).replace("char", Ae$1).replace("p2", Vn).getRegex();
-var Yn = g$1(/(?!<)(?:char|p3)+/).replace("char", Ae$1).replace("p3", Jn).getRegex();
-var er = g$1(/^!?\[(label)\]\([ \t\n]*(href)(?:(?:[ \t]+(?:\n[ \t]*)?|\n[ \t]*)(title))?[ \t\n]*\)/).replace("label", _e$1).replace("href", g$1(/<(?:\\.|[^\n<>\\])*>|bareHref|(?=\))/).replace("bareHref", Yn).getRegex()).replace("title", /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\)/).getRegex();
-var tr = g$1(/^!?\[(label)\]\[(ref)\]/).replace("label", _e$1).replace("ref", Ye$1).getRegex();
-var nr = g$1(/^!?\[(ref)\](?:\[\])?/).replace("ref", Ye$1).getRegex();
-var Rt$1 = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\]){1,999}/;
-var rr = g$1(/(?:[^\[\]\\`]*(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\]))){0,999}?[^\[\]\\`]*?/).replace("brackets", Dt$1).getRegex();
-var sr = g$1("reflink|nolink(?!\\()", "g").replace("reflink", g$1(/^!?\[(label)\]\[(ref)\]/).replace("label", rr).replace("ref", Rt$1).getRegex()).replace("nolink", g$1(/^!?\[(ref)\](?:\[\])?/).replace("ref", Rt$1).getRegex()).getRegex();
-var rt$1 = /[hH][tT][tT][pP][sS]?|[fF][tT][pP]/;
-var qt$1 = /[a-zA-Z0-9-_]+(?:\.[a-zA-Z0-9-_]*[a-zA-Z0-9])+(?![\w-])/;
-var Ht$1 = g$1(/[A-Za-z0-9._+-]+@domain/).replace("domain", qt$1).getRegex();
-var ir = g$1(/(?:mailto:email|xmpp:email(?:\/[A-Za-z0-9@.]+)?)/).replace(/email/g, Ht$1).getRegex();
-var st$1 = {
+var Wn = g(/(`+)(?:[^`]|[^`][\s\S]*?[^`])\1(?!`)|`+|\\(punct)/, "gu").replace(/punct/g, V).getRegex();
+var Un = g(/^<(scheme:[^ \x00-\x1f<>]*|email)>/).replace("scheme", /[a-zA-Z][a-zA-Z0-9+.-]{1,31}/).replace("email", /[a-zA-Z0-9.!#$%&'*+/=?^_`{|}~-]+(@)[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)+(?![-_])/).getRegex();
+var Qn = g(et).replace("(?:-->|$)", "-->").getRegex();
+var Kn = g("^comment|^</[a-zA-Z][a-zA-Z0-9-]*\\s*>|^<[a-zA-Z][a-zA-Z0-9-]*(?:attribute)*?\\s*/?>|^<\\?[\\s\\S]*?\\?>|^<![a-zA-Z]+\\s[\\s\\S]*?>|^<!\\[CDATA\\[[\\s\\S]*?\\]\\]>").replace("comment", Qn).replace("attribute", /\s+[a-zA-Z:_][\w.:-]*(?:\s*=\s*"[^"]*"|\s*=\s*'[^']*'|\s*=\s*[^\s"'=<>`]+)?/).getRegex();
+var Dt = /\[(?:\\[\s\S]|[^\[\]\\])*\]/;
+var _e = g(/(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\])|[^\[\]\\`])*?/).replace("brackets", Dt).getRegex();
+var Ae = /\\[^ \t\n\x00-\x1f]|\\(?=[ \t\n])|[^ \t\n\x00-\x1f\\()]/;
+var Xn = g(/\((?:char)*\)/).replace("char", Ae).getRegex();
+var Vn = g(/\((?:char|p1)*\)/).replace("char", Ae).replace("p1", Xn).getRegex();
+var Jn = g(/\((?:char|p2)*\)/).replace("char", Ae).replace("p2", Vn).getRegex();
+var Yn = g(/(?!<)(?:char|p3)+/).replace("char", Ae).replace("p3", Jn).getRegex();
+var er = g(/^!?\[(label)\]\([ \t\n]*(href)(?:(?:[ \t]+(?:\n[ \t]*)?|\n[ \t]*)(title))?[ \t\n]*\)/).replace("label", _e).replace("href", g(/<(?:\\.|[^\n<>\\])*>|bareHref|(?=\))/).replace("bareHref", Yn).getRegex()).replace("title", /"(?:\\[\s\S]|[^"\\])*"|'(?:\\[\s\S]|[^'\\])*'|\((?:\\[\s\S]|[^()\\])*\)/).getRegex();
+var tr = g(/^!?\[(label)\]\[(ref)\]/).replace("label", _e).replace("ref", Ye).getRegex();
+var nr = g(/^!?\[(ref)\](?:\[\])?/).replace("ref", Ye).getRegex();
+var Rt = /(?!\s*\])(?:\\[\s\S]|[^\[\]\\]){1,999}/;
+var rr = g(/(?:[^\[\]\\`]*(?:\[(?:brackets|\\[\s\S]|[^\[\]\\])*\]|\\[\s\S]|`+(?!`)[^`]*?`+(?!`)|``+(?=\]))){0,999}?[^\[\]\\`]*?/).replace("brackets", Dt).getRegex();
+var sr = g("reflink|nolink(?!\\()", "g").replace("reflink", g(/^!?\[(label)\]\[(ref)\]/).replace("label", rr).replace("ref", Rt).getRegex()).replace("nolink", g(/^!?\[(ref)\](?:\[\])?/).replace("ref", Rt).getRegex()).getRegex();
+var rt = /[hH][tT][tT][pP][sS]?|[fF][tT][pP]/;
+var qt = /[a-zA-Z0-9-_]+(?:\.[a-zA-Z0-9-_]*[a-zA-Z0-9])+(?![\w-])/;
+var Ht = g(/[A-Za-z0-9._+-]+@domain/).replace("domain", qt).getRegex();
+var ir = g(/(?:mailto:email|xmpp:email(?:\/[A-Za-z0-9@.]+)?)/).replace(/email/g, Ht).getRegex();
+var st = {
 	anyPunctuation: Gn,
 	anyPunctuationOutsideCode: Wn,
 	autolink: Un,
 	blockSkip: Ln,
-	br: $t$1,
+	br: $t,
 	code: Pn,
 	del: ge,
 	delLDelim: ge,
@@ -738,92 +695,114 @@ var st$1 = {
 	url: ge
 };
 var or = {
-	...st$1,
+	...st,
 	emStrongLDelim: zn,
 	emStrongRDelimAst: qn,
 	emStrongRDelimUnd: Fn,
-	link: g$1(/^!?\[(label)\]\((.*?)\)/).replace("label", _e$1).getRegex(),
-	reflink: g$1(/^!?\[(label)\]\s*\[([^\]]*)\]/).replace("label", _e$1).getRegex()
+	link: g(/^!?\[(label)\]\((.*?)\)/).replace("label", _e).getRegex(),
+	reflink: g(/^!?\[(label)\]\s*\[([^\]]*)\]/).replace("label", _e).getRegex()
 };
-function jt$1(a) {
-	return g$1(/^(?:emailHead[^a-zA-Z0-9](?=emailProtocol)|(`+|~+|[^`~])(?:(?=[`~])|(?= {2,}\n)|emailAhead[\s\S]*?(?:(?=[\\<!\[`*~_]|\b_|protocolStart(?:protocol):\/\/|wwwStart|$)|[^ ](?= {2,}\n)|[^a-zA-Z0-9](?=emailProtocol)emailTail)))/).replace("emailHead", a ? /[A-Za-z0-9.+-]+(?=@)|/ : "").replace("emailAhead", a ? /(?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)|/ : "").replace("emailTail", a ? /|[^a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-](?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)/ : "").replace("protocolStart", Ke$1 ? "(?<![a-zA-Z])" : "").replace("protocol", rt$1).replace(/emailProtocol/g, /(?:mailto|xmpp):/).replace("wwwStart", Ke$1 ? "(?<![^\\s*_~(])www\\." : "www\\.").getRegex();
+function jt(a) {
+	return g(/^(?:emailHead[^a-zA-Z0-9](?=emailProtocol)|(`+|~+|[^`~])(?:(?=[`~])|(?= {2,}\n)|emailAhead[\s\S]*?(?:(?=[\\<!\[`*~_]|\b_|protocolStart(?:protocol):\/\/|wwwStart|$)|[^ ](?= {2,}\n)|[^a-zA-Z0-9](?=emailProtocol)emailTail)))/).replace("emailHead", a ? /[A-Za-z0-9.+-]+(?=@)|/ : "").replace("emailAhead", a ? /(?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)|/ : "").replace("emailTail", a ? /|[^a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-](?=[a-zA-Z0-9.!#$%&'*+\/=?_`{\|}~-]+@)/ : "").replace("protocolStart", Ke ? "(?<![a-zA-Z])" : "").replace("protocol", rt).replace(/emailProtocol/g, /(?:mailto|xmpp):/).replace("wwwStart", Ke ? "(?<![^\\s*_~(])www\\." : "www\\.").getRegex();
 }
-function Ft$1(a) {
-	return g$1(a).replace("\\b_", "\\b_| {2,}\\n").replace(/\{2,\}/g, "*").getRegex();
+function Ft(a) {
+	return g(a).replace("\\b_", "\\b_| {2,}\\n").replace(/\{2,\}/g, "*").getRegex();
 }
-var Oe$1 = {
-	...st$1,
+var Oe = {
+	...st,
 	emStrongRDelimAst: Bn,
 	emStrongLDelim: An,
 	delLDelim: Nn,
 	delRDelim: Zn,
-	url: g$1(/^emailProtocol|^((?:protocol):\/\/|www\.)(?:[a-zA-Z0-9\-]+\.?)+[^\s<]*|^email/).replace("emailProtocol", ir).replace("protocol", rt$1).replace("email", g$1(Ht$1).replace("@", "(@)").getRegex()).getRegex(),
+	url: g(/^emailProtocol|^((?:protocol):\/\/|www\.)(?:[a-zA-Z0-9\-]+\.?)+[^\s<]*|^email/).replace("emailProtocol", ir).replace("protocol", rt).replace("email", g(Ht).replace("@", "(@)").getRegex()).getRegex(),
 	del: /^(~~?)(?=[^\s~])((?:\\[\s\S]|[^\\])*?(?:\\[\s\S]|[^\s~\\]))\1(?=[^~]|$)/,
-	text: jt$1(!0)
+	text: jt(!0)
 };
-var Nt$1 = {
-	...Oe$1,
-	br: g$1($t$1).replace("{2,}", "*").getRegex(),
-	text: Ft$1(Oe$1.text)
+var Nt = {
+	...Oe,
+	br: g($t).replace("{2,}", "*").getRegex(),
+	text: Ft(Oe.text)
 };
-var Xe$1 = {
-	bare: g$1(/(^|[^A-Za-z0-9._+-])[A-Za-z0-9._+-]+(?=@domain)/, "g").replace("domain", qt$1).getRegex(),
-	urlStart: g$1(/^(?:(?:protocol):\/\/|www\.[a-zA-Z0-9-]|(?:mailto|xmpp):)/).replace("protocol", rt$1).getRegex(),
-	text: jt$1(!1)
+var Xe = {
+	bare: g(/(^|[^A-Za-z0-9._+-])[A-Za-z0-9._+-]+(?=@domain)/, "g").replace("domain", qt).getRegex(),
+	urlStart: g(/^(?:(?:protocol):\/\/|www\.[a-zA-Z0-9-]|(?:mailto|xmpp):)/).replace("protocol", rt).getRegex(),
+	text: jt(!1)
 };
 var ar = {
-	...Xe$1,
-	text: Ft$1(Xe$1.text)
+	...Xe,
+	text: Ft(Xe.text)
 };
-function vt$1(a) {
-	if (a.url === Oe$1.url) {
-		if (a.text === Oe$1.text) return Xe$1;
-		if (a.text === Nt$1.text) return ar;
+function vt(a) {
+	if (a.url === Oe.url) {
+		if (a.text === Oe.text) return Xe;
+		if (a.text === Nt.text) return ar;
 	}
 }
-var Te$1 = {
-	normal: nt$1,
+var Te = {
+	normal: nt,
 	gfm: Rn,
 	pedantic: Tn
 };
-var J$2 = {
-	normal: st$1,
-	gfm: Oe$1,
-	breaks: Nt$1,
+var J = {
+	normal: st,
+	gfm: Oe,
+	breaks: Nt,
 	pedantic: or
 };
-function Wt$1(a) {
-	return O$2.numericCharacterReference.test(a) ? a.replace(O$2.numericCharacterReferenceOrAmpersand, (e, n, t) => {
+var lr = {
+	"&": "&amp;",
+	"<": "&lt;",
+	">": "&gt;",
+	"\"": "&quot;",
+	"'": "&#39;"
+};
+var Zt = (a) => lr[a];
+function D(a, e) {
+	if (e) {
+		if (O.escapeTest.test(a)) return a.replace(O.escapeReplace, Zt);
+	} else if (O.escapeTestNoEncode.test(a)) return a.replace(O.escapeReplaceNoEncode, Zt);
+	return a;
+}
+function Wt(a) {
+	return O.numericCharacterReference.test(a) ? a.replace(O.numericCharacterReferenceOrAmpersand, (e, n, t) => {
 		if (n === void 0 && t === void 0) return "&amp;";
 		let s = n === void 0 ? Number.parseInt(t, 16) : Number.parseInt(n, 10);
 		return s === 0 || s > 1114111 || s >= 55296 && s <= 57343 ? "�" : s === 38 ? "&amp;" : String.fromCodePoint(s);
 	}) : a;
 }
-function $e$1(a, e) {
-	let t = a.replace(O$2.findPipe, (s, r, i) => {
+function it(a) {
+	try {
+		a = encodeURI(a).replace(O.percentDecode, "%");
+	} catch {
+		return null;
+	}
+	return a;
+}
+function $e(a, e) {
+	let t = a.replace(O.findPipe, (s, r, i) => {
 		let o = r;
 		for (; i[o - 1] === "\\";) o--;
 		return (r - o) % 2 ? "|" : " |";
-	}).split(O$2.splitPipe);
-	if (O$2.tableContent.test(t[0]) || t.shift(), t.length > 0 && !O$2.tableContent.test(t[t.length - 1]) && t.pop(), e) for (t.length > e && (t.length = e); t.length < e;) t.push("");
+	}).split(O.splitPipe);
+	if (O.tableContent.test(t[0]) || t.shift(), t.length > 0 && !O.tableContent.test(t[t.length - 1]) && t.pop(), e) for (t.length > e && (t.length = e); t.length < e;) t.push("");
 	for (let s = 0; s < t.length; s++) {
-		let r = t[s], i = r.search(O$2.tableContent);
+		let r = t[s], i = r.search(O.tableContent);
 		if (i === -1) {
 			t[s] = "";
 			continue;
 		}
 		let o = r.length;
-		for (; !O$2.tableContent.test(r[o - 1]);) o--;
-		t[s] = r.slice(i, o).replace(O$2.slashPipe, "|");
+		for (; !O.tableContent.test(r[o - 1]);) o--;
+		t[s] = r.slice(i, o).replace(O.slashPipe, "|");
 	}
 	return t;
 }
-function Q$2(a, e) {
+function Q(a, e) {
 	let n = a.length;
 	for (; n > 0 && a[n - 1] === e;) n--;
 	return a.slice(0, n);
 }
-function ze$1(a) {
+function ze(a) {
 	let e = a.length;
 	for (; e > 0;) {
 		let n = a.charCodeAt(e - 1);
@@ -832,18 +811,18 @@ function ze$1(a) {
 	}
 	return a.slice(0, e);
 }
-function ot$1(a) {
+function ot(a) {
 	let e = a.split(`
 `), n = e.length - 1;
-	for (; n >= 0 && O$2.blankLine.test(e[n]);) n--;
+	for (; n >= 0 && O.blankLine.test(e[n]);) n--;
 	return e.length - n <= 2 ? a : e.slice(0, n + 1).join(`
 `);
 }
 function xe(a, e = !1) {
-	let n = e ? O$2.multipleSpaceGlobal : O$2.multipleSpaceTabGlobal, t = a.trim().replace(n, " ").toLowerCase();
+	let n = e ? O.multipleSpaceGlobal : O.multipleSpaceTabGlobal, t = a.trim().replace(n, " ").toLowerCase();
 	return t.includes("ı") ? t.split("ı").map((s) => s.toUpperCase().toLowerCase()).join("ı") : t.toUpperCase().toLowerCase();
 }
-function at$1(a, e) {
+function at(a, e) {
 	if (a.indexOf(e[0]) === -1 && a.indexOf(e[1]) === -1) return -1;
 	let n = 0;
 	for (let t = 0; t < a.length; t++) if (a[t] === "\\") t++;
@@ -855,7 +834,7 @@ var ur = `?!.,:*_'"~`;
 function cr(a) {
 	return a >= 48 && a <= 57 || a >= 65 && a <= 90 || a >= 97 && a <= 122;
 }
-function Ut$1(a) {
+function Ut(a) {
 	let e = a.length, n;
 	for (; e > 0;) {
 		let t = a[e - 1];
@@ -875,8 +854,8 @@ function Ut$1(a) {
 	}
 	return e;
 }
-var te$1 = /* @__PURE__ */ new WeakMap();
-function lt$1(a) {
+var te = /* @__PURE__ */ new WeakMap();
+function lt(a) {
 	let e = {
 		"*": -1,
 		_: -1
@@ -896,7 +875,7 @@ function lt$1(a) {
 		lastPossibleDelCloserIndex: n
 	};
 }
-function Gt$1(a) {
+function Gt(a) {
 	let e = {
 		"*": [],
 		_: []
@@ -927,23 +906,23 @@ function Gt$1(a) {
 		closerCharSuffix: s
 	};
 }
-function Qt$1(a, e, n) {
-	let t = e === void 0 ? {} : lt$1(e);
+function Qt(a, e, n) {
+	let t = e === void 0 ? {} : lt(e);
 	n && (t.tag = n);
-	let s = te$1.get(a);
-	s ? s.push(t) : te$1.set(a, [t]);
+	let s = te.get(a);
+	s ? s.push(t) : te.set(a, [t]);
 }
-function Kt$1(a) {
-	let e = te$1.get(a);
-	e && (e.pop(), e.length === 0 && te$1.delete(a));
+function Kt(a) {
+	let e = te.get(a);
+	e && (e.pop(), e.length === 0 && te.delete(a));
 }
-function Me$1(a, e, n) {
-	let t = te$1.get(a)?.at(-1);
-	return t?.maskedSrc === e ? t.lastPossibleEmStrongCloserIndex[n] : lt$1(e).lastPossibleEmStrongCloserIndex[n];
+function Me(a, e, n) {
+	let t = te.get(a)?.at(-1);
+	return t?.maskedSrc === e ? t.lastPossibleEmStrongCloserIndex[n] : lt(e).lastPossibleEmStrongCloserIndex[n];
 }
-function Xt$1(a, e, n, t) {
-	let s = te$1.get(a)?.at(-1), r;
-	s && s.maskedSrc === e ? (s.closerRunIndex || (s.closerRunIndex = Gt$1(e)), r = s.closerRunIndex) : r = Gt$1(e);
+function Xt(a, e, n, t) {
+	let s = te.get(a)?.at(-1), r;
+	s && s.maskedSrc === e ? (s.closerRunIndex || (s.closerRunIndex = Gt(e)), r = s.closerRunIndex) : r = Gt(e);
 	let i = r.closerRunStarts[n], o = 0, u = i.length;
 	for (; o < u;) {
 		let c = o + u >>> 1;
@@ -951,21 +930,21 @@ function Xt$1(a, e, n, t) {
 	}
 	return o < i.length ? r.closerCharSuffix[n][o] : 0;
 }
-function Be$1(a, e) {
-	let n = te$1.get(a)?.at(-1);
-	return n?.maskedSrc === e ? n.lastPossibleDelCloserIndex : lt$1(e).lastPossibleDelCloserIndex;
+function Be(a, e) {
+	let n = te.get(a)?.at(-1);
+	return n?.maskedSrc === e ? n.lastPossibleDelCloserIndex : lt(e).lastPossibleDelCloserIndex;
 }
-function ut$1(a, e) {
-	let n = te$1.get(a)?.at(-1)?.tag;
+function ut(a, e) {
+	let n = te.get(a)?.at(-1)?.tag;
 	return n && n.currentSrc === e ? n : void 0;
 }
-function we$1(a, e) {
+function we(a, e) {
 	let n = a.lastGt ??= a.src.lastIndexOf(">");
 	if (n <= e) return !1;
 	let t = a.src, s = t.charCodeAt(e + 1);
 	return s === 63 ? (a.lastPiEnd ??= t.lastIndexOf("?>")) >= e + 2 : s === 33 ? t.charCodeAt(e + 2) === 45 && t.charCodeAt(e + 3) === 45 ? (a.lastCommentEnd ??= t.lastIndexOf("-->")) >= e + 2 : t.startsWith("<![CDATA[", e) ? (a.lastCdataEnd ??= t.lastIndexOf("]]>")) >= e + 9 : n >= e + 3 : !0;
 }
-function De$1(a, e = 0) {
+function De(a, e = 0) {
 	let n = e, t = "";
 	for (let s of a) if (s === "	") {
 		let r = 4 - n % 4;
@@ -973,11 +952,11 @@ function De$1(a, e = 0) {
 	} else t += s, n++;
 	return t;
 }
-function ct$1(a, e, n) {
+function ct(a, e, n) {
 	let t = n.blockquoteFenceClose.exec(a)?.[1];
 	return t && t[0] === e[0] && t.length >= e.length;
 }
-function Vt$1(a, e) {
+function Vt(a, e) {
 	let n = 0, t = 0;
 	for (; a[t] === " " || a[t] === "	";) {
 		let s = a[t] === "	" ? 4 - n % 4 : 1;
@@ -986,7 +965,7 @@ function Vt$1(a, e) {
 	}
 	return a.slice(t);
 }
-function Jt$1(a) {
+function Jt(a) {
 	let e = "", n = 0;
 	for (let t = 0; t < a.length; t++) {
 		let s = a[t], r = "", i = 0, o = 0, u = 0, c = 0, l = 0;
@@ -996,20 +975,20 @@ function Jt$1(a) {
 		i !== n && (e = "");
 		let h = i ? r + " ".repeat(u - r.length) + s.slice(l) : s, p = h.slice(c);
 		if (e) {
-			if (!ct$1(p, e, O$2)) {
+			if (!ct(p, e, O)) {
 				s[o] === "	" && r.length % 4 !== 3 && (r += " ".repeat(4 - r.length % 4), o++), a[t] = r + s.slice(o);
 				continue;
 			}
 			e = "";
 		} else {
-			if (O$2.blockquoteListItemStart.test(p)) break;
-			e = O$2.blockquoteFenceOpen.exec(p)?.[1] ?? "", n = i;
+			if (O.blockquoteListItemStart.test(p)) break;
+			e = O.blockquoteFenceOpen.exec(p)?.[1] ?? "", n = i;
 		}
 		a[t] = h;
 	}
 }
-var Ne$1 = J$2.normal.tag;
-var ht$1 = J$2.normal.autolink;
+var Ne = J.normal.tag;
+var ht = J.normal.autolink;
 function pr(a, e) {
 	let n = "";
 	for (let t = 0; t < a.length; t++) {
@@ -1028,7 +1007,7 @@ function pr(a, e) {
 	}
 	return n;
 }
-function Yt$1(a, e, n, t, s) {
+function Yt(a, e, n, t, s) {
 	let r = e.href, i = e.title || null, o = pr(a[1], s), u = a[0].charAt(0) === "!", c = t.state.inLink, l = t.state.linkEmitted, h = t.state.inRawBlock;
 	t.state.inLink = !0, t.state.linkEmitted = !1;
 	let p = t.inlineTokens(a[1]), f = t.state.linkEmitted;
@@ -1065,8 +1044,8 @@ function hr(a, e, n, t) {
 	}).join(`
 `);
 }
-function qe$1(a, e, n) {
-	return a.includes("	") ? a.replace(n.leadingSpaceTab, (t) => De$1(t, e)) : a;
+function qe(a, e, n) {
+	return a.includes("	") ? a.replace(n.leadingSpaceTab, (t) => De(t, e)) : a;
 }
 function He(a) {
 	let e = a.indexOf(`
@@ -1079,7 +1058,7 @@ function en(a, e, n) {
 }
 function tn(a, e, { other: n }) {
 	if (a === "?") return a;
-	if (a) return ct$1(e, a, n) ? "" : a;
+	if (a) return ct(e, a, n) ? "" : a;
 	let t = 0;
 	for (; t < 3 && e[t] === " ";) t++;
 	return e[t] === "<" || e[t] === ">" || n.blockquoteListItemStart.test(e) ? "?" : e[t] !== "`" && e[t] !== "~" ? "" : n.blockquoteFenceOpen.exec(e)?.[1] ?? "";
@@ -1096,7 +1075,7 @@ function dr(a, e, n, t, s) {
 		if (!p) continue;
 		let d = s.indentCodeCompensation.exec(u.raw)?.[1].length ?? 0, P = r.slice(c + 1, c + h.length - (f?.[0] === p[0] && f.length >= p.length ? 1 : 0));
 		if (!P.some((L) => L.includes("	"))) continue;
-		let x = P.map((L) => Vt$1(L, t + d)).join(`
+		let x = P.map((L) => Vt(L, t + d)).join(`
 `);
 		u.text = !x || x.endsWith(`
 `) ? x + `
@@ -1110,7 +1089,7 @@ function nn(a, e, n) {
 }
 function rn(a, e, n, t, s) {
 	if (!e.includes("<")) return !1;
-	let r = t.inline.tag === Ne$1, i = t.inline.autolink === ht$1, o = r || i ? ut$1(s, a) ?? {
+	let r = t.inline.tag === Ne, i = t.inline.autolink === ht, o = r || i ? ut(s, a) ?? {
 		src: a,
 		currentSrc: a
 	} : void 0, u = o ? o.src.length - a.length : 0, c = o ? o.lastGt ??= o.src.lastIndexOf(">") : 0;
@@ -1130,7 +1109,7 @@ function rn(a, e, n, t, s) {
 		if (e[l] !== "<") continue;
 		let h = u + n + l;
 		if (r && i && c <= h) return !1;
-		let p = a.slice(n + l), f = (!r || we$1(o, h) ? t.inline.tag.exec(p) : null) || (!i || c > h ? t.inline.autolink.exec(p) : null);
+		let p = a.slice(n + l), f = (!r || we(o, h) ? t.inline.tag.exec(p) : null) || (!i || c > h ? t.inline.autolink.exec(p) : null);
 		if (f) {
 			if (f[0].length > e.length - l) return !0;
 			l += f[0].length - 1;
@@ -1138,7 +1117,7 @@ function rn(a, e, n, t, s) {
 	}
 	return !1;
 }
-function pt$1(a) {
+function pt(a) {
 	if (!a) return !1;
 	let e = a.length - 1;
 	for (; e >= 0 && a[e].type === "space";) {
@@ -1148,15 +1127,15 @@ function pt$1(a) {
 	}
 	let n = a[e];
 	return !n || n.raw.endsWith(`
-`) ? !1 : n.type === "paragraph" || n.type === "text" || n.type === "def" ? !0 : n.type === "list" ? pt$1(n.items.at(-1)?.tokens) : n.type === "blockquote" ? pt$1(n.tokens) : !1;
+`) ? !1 : n.type === "paragraph" || n.type === "text" || n.type === "def" ? !0 : n.type === "list" ? pt(n.items.at(-1)?.tokens) : n.type === "blockquote" ? pt(n.tokens) : !1;
 }
-function je$1(a, e) {
+function je(a, e) {
 	return e?.lineColumn?.(a.length - a.indexOf(`
 `) - 1) === -1;
 }
-function Fe$1(a, e) {
+function Fe(a, e) {
 	if (!a || !e.other.tableDelimiter.test(a[2])) return;
-	let n = $e$1(a[1]), t = $e$1(a[2]);
+	let n = $e(a[1]), t = $e(a[2]);
 	if (n.length === t.length) return [n, t];
 }
 var fr = /* @__PURE__ */ new Set([
@@ -1166,12 +1145,12 @@ var fr = /* @__PURE__ */ new Set([
 	"html",
 	"table"
 ]);
-var w$1 = class a {
+var w = class a {
 	options;
 	rules;
 	lexer;
 	constructor(e) {
-		this.options = e || j$2;
+		this.options = e || j;
 	}
 	space(e) {
 		let n = this.rules.block.newline.exec(e);
@@ -1185,7 +1164,7 @@ var w$1 = class a {
 		if (!this.options.pedantic && (n === "def" || this.options.gfm && (n === "paragraph" || n === "text"))) return;
 		let t = this.rules.block.code.exec(e);
 		if (t) {
-			let s = this.options.pedantic ? t[0] : ot$1(t[0]);
+			let s = this.options.pedantic ? t[0] : ot(t[0]);
 			return {
 				type: "code",
 				raw: s,
@@ -1221,12 +1200,12 @@ var w$1 = class a {
 		if (n) {
 			let t = n[2].trim();
 			if (this.rules.other.endingHash.test(t)) {
-				let s = Q$2(t, "#");
+				let s = Q(t, "#");
 				(this.options.pedantic || !s || this.rules.other.endingSpaceTabChar.test(s)) && (t = s.trim());
 			}
 			return {
 				type: "heading",
-				raw: Q$2(n[0], `
+				raw: Q(n[0], `
 `),
 				depth: n[1].length,
 				text: t,
@@ -1238,14 +1217,14 @@ var w$1 = class a {
 		let n = this.rules.block.hr.exec(e);
 		if (n) return {
 			type: "hr",
-			raw: Q$2(n[0], `
+			raw: Q(n[0], `
 `)
 		};
 	}
 	blockquote(e) {
 		let n = this.rules.block.blockquote.exec(e);
 		if (n) {
-			let t = Q$2(n[0], `
+			let t = Q(n[0], `
 `).split(`
 `), s = t.length, r = [], i = [], { pedantic: o, gfm: u } = this.options, c = u && !o, { state: l } = this.lexer, { other: h } = this.rules, { top: p, lineColumn: f, inBlockquote: d, lastToken: P } = l, x = n[0].includes("	"), L = f && x ? /* @__PURE__ */ new Map() : void 0, $ = 0, k = 0, E = 0, m, z = "";
 			l.inBlockquote = !0, l.lineColumn = L && ((b) => L.get($ - 1 - b) ?? 0);
@@ -1255,7 +1234,7 @@ var w$1 = class a {
 					for (; b < s && !h.blockquoteStart.test(t[b]) && !(b > k && c && h.tableDelimiterRow.test(t[b]));) b++;
 					for (; b < s && h.blockquoteStart.test(t[b]);) b++;
 					let R = t.slice(k, b);
-					x && !m && p && !d && Jt$1(R);
+					x && !m && p && !d && Jt(R);
 					let S = E;
 					for (let I = 0; I < R.length; I++) {
 						let y = R[I];
@@ -1265,7 +1244,7 @@ var w$1 = class a {
 							let F = y[0] === " " || y[0] === "	";
 							if (x) {
 								let A = (f?.(e.length - S) ?? 0) + T;
-								y[0] === "	" && m?.type !== "blockquote" && (y = qe$1(y, A, h)), L?.set($, A + Number(F));
+								y[0] === "	" && m?.type !== "blockquote" && (y = qe(y, A, h)), L?.set($, A + Number(F));
 							}
 							F && (y = y.slice(1));
 						} else !m && I && h.listSetextUnderline.test(y) ? y = "    " + y.trimStart() : m?.type === "list" && c && h.tableDelimiterRow.test(y) && (y = y.trimStart());
@@ -1298,7 +1277,7 @@ var w$1 = class a {
 					let C = i.length - 1;
 					if (z = "", !o) for (; i[C]?.type === "space";) z = i[C--].raw + z;
 					let G = i[C]?.type;
-					if (fr.has(G) || G === "list" && !o && !pt$1(i[C].items.at(-1)?.tokens)) break;
+					if (fr.has(G) || G === "list" && !o && !pt(i[C].items.at(-1)?.tokens)) break;
 					(G === "blockquote" || G === "list") && (m = i[C], i.length = C);
 				}
 			} finally {
@@ -1329,7 +1308,7 @@ var w$1 = class a {
 			for (; e && (s = d.exec(e)) && !n.hr.test(e);) {
 				let b = "", R, S = P?.(e.length) ?? 0, M = e;
 				e = e.slice(s[0].length);
-				let C = He(s[2]), G = s[1].length, I = o ? De$1(C, G) : qe$1(C, S + G, t), y = t.blankLine.test(I), T = y ? He(e) : "", F = y ? 1 : I.search(t.nonSpaceChar);
+				let C = He(s[2]), G = s[1].length, I = o ? De(C, G) : qe(C, S + G, t), y = t.blankLine.test(I), T = y ? He(e) : "", F = y ? 1 : I.search(t.nonSpaceChar);
 				F > 4 && (F = 1);
 				let A = o ? 2 : G + F;
 				if (o ? b = I.replace(t.leadingSpaceTab, "") : y || (I = I.slice(F), b = I), y && t.blankLine.test(T)) do
@@ -1340,7 +1319,7 @@ var w$1 = class a {
 					for (; e;) {
 						let ve = He(e);
 						if (T = o ? ve.replace(t.listReplaceNesting, "  ") : ve, he.test(T) || sn.test(T) || gt.test(T) || kt.test(T) || mt.test(T) || de.test(T)) break;
-						let se = o ? T : qe$1(T, 0, t);
+						let se = o ? T : qe(T, 0, t);
 						if (se.search(t.nonSpaceChar) >= A || t.blankLine.test(T)) b += `
 ` + se.slice(A), re = !1;
 						else {
@@ -1366,7 +1345,7 @@ var w$1 = class a {
 										if (oe >= B + 4 || en(U, t, ee) || ee && t.blockquoteListItemStart.test(U) && !t.listInterruptsParagraph.test(U)) continue;
 									}
 									B = -1;
-									let X = ee ? De$1(v, S + A) : v, ae = X.includes("	") ? X : nn(X, de, this.rules), Ce = ae.search(t.nonSpaceChar);
+									let X = ee ? De(v, S + A) : v, ae = X.includes("	") ? X : nn(X, de, this.rules), Ce = ae.search(t.nonSpaceChar);
 									if (Ce < 0) continue;
 									let Ie = ae.slice(Ce);
 									if (Ce < 4 && en(Ie, t, ee)) {
@@ -1400,7 +1379,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 							ee && ((R ??= /* @__PURE__ */ new Set()).add(b.length + 1), Ge = T.trimStart());
 							let We = !o && !re && se.startsWith("    ") ? n.list.exec(I) : null;
 							if (We?.[2]) {
-								let N = We[1].length, W = qe$1(We[2], N, t), v = W.search(t.nonSpaceChar);
+								let N = We[1].length, W = qe(We[2], N, t), v = W.search(t.nonSpaceChar);
 								v > 0 && v <= 4 && !t.nestedBlockMarker.test(W.slice(v)) && se.search(t.nonSpaceChar) >= N + v && t.listInterruptsParagraph.test(se.slice(N + v)) && (Ge = `    ${se}`);
 							}
 							b += `
@@ -1425,9 +1404,9 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 				}), k && E.push(A);
 			}
 			let m = f.items.at(-1);
-			if (m) m.raw = ze$1(m.raw), m.text = ze$1(m.text);
+			if (m) m.raw = ze(m.raw), m.text = ze(m.text);
 			else return;
-			f.raw = ze$1(l.slice(0, l.length - e.length));
+			f.raw = ze(l.slice(0, l.length - e.length));
 			let z = [];
 			for (let b = 0; b < f.items.length; b++) {
 				let R = f.items[b];
@@ -1480,7 +1459,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		if (n) {
 			let t = this.lexer.state.lastToken?.type;
 			if (!this.options.pedantic && (t === "paragraph" || t === "text") && !this.rules.other.htmlBeginRegex(4).test(e)) return;
-			let s = ot$1(n[0]);
+			let s = ot(n[0]);
 			return {
 				type: "html",
 				block: !0,
@@ -1493,12 +1472,12 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	def(e) {
 		let n = this.rules.block.def.exec(e);
 		if (n) {
-			if (!this.rules.other.startAngleBracket.test(n[2]) && at$1(n[2], "()") !== -1) return;
+			if (!this.rules.other.startAngleBracket.test(n[2]) && at(n[2], "()") !== -1) return;
 			let t = xe(n[1], this.options.pedantic), s = n[2] ? n[2].replace(this.rules.other.hrefBrackets, "$1").replace(this.rules.inline.anyPunctuation, "$1") : "", r = n[3] ? n[3].substring(1, n[3].length - 1).replace(this.rules.inline.anyPunctuation, "$1") : n[3];
 			return {
 				type: "def",
 				tag: t,
-				raw: Q$2(n[0], `
+				raw: Q(n[0], `
 `),
 				href: s,
 				title: r
@@ -1511,13 +1490,13 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 			let h = e.includes(`
 `) && t.tableHeader.exec(e);
 			if (!h) return;
-			if (s = Fe$1(h, this.rules), !s || je$1(e, this.lexer?.state)) {
+			if (s = Fe(h, this.rules), !s || je(e, this.lexer?.state)) {
 				this.lexer && (this.lexer.state.rejectedTable = h[0]);
 				return;
 			}
 		}
 		let r = n.table.exec(e);
-		if (!r || (s ??= Fe$1(r, this.rules), !s)) return;
+		if (!r || (s ??= Fe(r, this.rules), !s)) return;
 		let [i, o] = s, u = r[3] && t.tableContent.test(r[3]) ? r[3].replace(t.tableRowBlankLine, "").split(`
 `) : [], c = o.map((h) => t.tableAlignRight.test(h) ? "right" : t.tableAlignCenter.test(h) ? "center" : t.tableAlignLeft.test(h) ? "left" : null), l = (h, p) => h.map((f, d) => ({
 			text: f,
@@ -1527,11 +1506,11 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		}));
 		return {
 			type: "table",
-			raw: Q$2(r[0], `
+			raw: Q(r[0], `
 `),
 			header: l(i, !0),
 			align: c,
-			rows: u.map((h) => l($e$1(h, i.length), !1))
+			rows: u.map((h) => l($e(h, i.length), !1))
 		};
 	}
 	lheading(e) {
@@ -1540,8 +1519,8 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 			if (this.options.gfm && !this.options.pedantic && t.tableDelimiter.test(r[1])) for (let o = 0, u; (u = r[1].indexOf(`
 `, o)) >= 0; o = u + 1) {
 				let c = t.tableHeader.exec(r[1].slice(o));
-				if (c && !je$1(e.slice(o), this.lexer?.state)) {
-					if (Fe$1(c, this.rules)) {
+				if (c && !je(e.slice(o), this.lexer?.state)) {
+					if (Fe(c, this.rules)) {
 						this.lexer && (this.lexer.state.lheadingTableStop = e.length - o);
 						return;
 					}
@@ -1553,7 +1532,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 `) && (i = i.replace(t.setextContinuationIndent, `
 `)), {
 				type: "heading",
-				raw: Q$2(r[0], `
+				raw: Q(r[0], `
 `),
 				depth: r[2].charAt(0) === "=" ? 1 : 2,
 				text: i,
@@ -1562,7 +1541,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		}
 	}
 	paragraph(e) {
-		let { block: n, other: t } = this.rules, s = this.lexer.state.rejectedTable, i = (s && e.startsWith(s) ? Lt$1(n.paragraph) : n.paragraph).exec(e);
+		let { block: n, other: t } = this.rules, s = this.lexer.state.rejectedTable, i = (s && e.startsWith(s) ? Lt(n.paragraph) : n.paragraph).exec(e);
 		if (i) {
 			let o = i[1].endsWith(`
 `) ? i[1].slice(0, -1) : i[1], u = o.indexOf(`
@@ -1582,10 +1561,10 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 			if (o && i) {
 				let l = u.lastIndexOf(`
 `), h = e.slice(l + 1);
-				Fe$1(t.tableHeader.exec(h), this.rules) && !je$1(h, r) && (u = u.slice(0, l));
+				Fe(t.tableHeader.exec(h), this.rules) && !je(h, r) && (u = u.slice(0, l));
 			}
 			let c = u;
-			return i && (o || je$1(e, r) || r?.inBlockquote && r.lastToken?.type === "text") ? c = u.replace(t.leadingSpaceTabGlobal, "") : o && (c = s[0] + o.replace(t.codeRemoveIndent, "")), {
+			return i && (o || je(e, r) || r?.inBlockquote && r.lastToken?.type === "text") ? c = u.replace(t.leadingSpaceTabGlobal, "") : o && (c = s[0] + o.replace(t.codeRemoveIndent, "")), {
 				type: "text",
 				raw: u,
 				text: c,
@@ -1604,9 +1583,9 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	}
 	tag(e) {
 		if (e.charCodeAt(0) !== 60) return;
-		if (this.rules.inline.tag === Ne$1) {
-			let t = ut$1(this, e);
-			if (t && !we$1(t, t.src.length - e.length)) return;
+		if (this.rules.inline.tag === Ne) {
+			let t = ut(this, e);
+			if (t && !we(t, t.src.length - e.length)) return;
 		}
 		let n = this.rules.inline.tag.exec(e);
 		if (n) return !this.lexer.state.inLink && this.rules.other.startATag.test(n[0]) ? this.lexer.state.inLink = !0 : this.lexer.state.inLink && this.rules.other.endATag.test(n[0]) && (this.lexer.state.inLink = !1), !this.lexer.state.inRawBlock && this.rules.other.startPreScriptTag.test(n[0]) ? this.lexer.state.inRawBlock = !0 : this.lexer.state.inRawBlock && this.rules.other.endPreScriptTag.test(n[0]) && (this.lexer.state.inRawBlock = !1), {
@@ -1629,24 +1608,24 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 			let r = t[2].trim();
 			if (!this.options.pedantic && this.rules.other.startAngleBracket.test(r)) {
 				if (!this.rules.other.endAngleBracket.test(r)) return;
-				let c = Q$2(r.slice(0, -1), "\\");
+				let c = Q(r.slice(0, -1), "\\");
 				if ((r.length - c.length) % 2 === 0) return;
 			} else {
-				let c = at$1(t[2], "()");
+				let c = at(t[2], "()");
 				if (c === -2) return;
 				if (c > -1) {
 					let h = (t[0].charAt(0) === "!" ? 5 : 4) + t[1].length + c;
 					t[2] = t[2].substring(0, c), t[0] = t[0].substring(0, h).trim(), t[3] = "";
 				}
 			}
-			let i = Q$2(t[0].slice(0, -1), "\\");
+			let i = Q(t[0].slice(0, -1), "\\");
 			if ((t[0].length - i.length) % 2 === 0) return;
 			let o = t[2], u = "";
 			if (this.options.pedantic) {
 				let c = this.rules.other.pedanticHrefTitle.exec(o);
 				c && (o = c[1], u = c[3]);
 			} else u = t[3] ? t[3].slice(1, -1) : "";
-			return this.options.pedantic && (o = o.trim()), this.rules.other.startAngleBracket.test(o) && (this.options.pedantic && !this.rules.other.endAngleBracket.test(r) ? o = o.slice(1) : o = o.slice(1, -1)), Yt$1(t, {
+			return this.options.pedantic && (o = o.trim()), this.rules.other.startAngleBracket.test(o) && (this.options.pedantic && !this.rules.other.endAngleBracket.test(r) ? o = o.slice(1) : o = o.slice(1, -1)), Yt(t, {
 				href: o && o.replace(this.rules.inline.anyPunctuation, "$1"),
 				title: u && u.replace(this.rules.inline.anyPunctuation, "$1")
 			}, t[0], this.lexer, this.rules);
@@ -1668,13 +1647,13 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 					text: o
 				};
 			}
-			return Yt$1(s, i, s[0], this.lexer, this.rules);
+			return Yt(s, i, s[0], this.lexer, this.rules);
 		}
 	}
 	emStrong(e, n, t = "") {
 		let s = e[0];
 		if (s !== "*" && s !== "_") return;
-		let r = n.length - e.length, i = Me$1(this, n, s);
+		let r = n.length - e.length, i = Me(this, n, s);
 		if (i <= r) return;
 		let o = this.rules.inline.emStrongLDelim.exec(e);
 		if (!o || !o[1] && !o[2] && !o[3] && !o[4]) return;
@@ -1756,7 +1735,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 	}
 	del(e, n, t = "") {
 		if (e.charCodeAt(0) !== 126) return;
-		let s = n.length - e.length, r = Be$1(this, n);
+		let s = n.length - e.length, r = Be(this, n);
 		if (r <= s) return;
 		let i = this.rules.inline.delLDelim.exec(e);
 		if (!i) return;
@@ -1806,7 +1785,7 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		let n;
 		if (n = this.rules.inline.url.exec(e)) {
 			let t, s;
-			return n[2] === "@" ? (t = n[0], s = "mailto:" + t) : (t = n[0].slice(0, Ut$1(n[0])), n[1] === "www." ? s = "http://" + t : s = t), {
+			return n[2] === "@" ? (t = n[0], s = "mailto:" + t) : (t = n[0].slice(0, Ut(n[0])), n[1] === "www." ? s = "http://" + t : s = t), {
 				type: "link",
 				raw: t,
 				text: t,
@@ -1821,19 +1800,19 @@ ${T}`)) ? " ".repeat(Ze ? be : B >= 0 && !be ? 0 : 4) + T.trimStart() : T;
 		}
 	}
 	inlineText(e) {
-		return dt$1(e, this.rules.inline.text, this.lexer.state.inRawBlock);
+		return dt(e, this.rules.inline.text, this.lexer.state.inRawBlock);
 	}
 };
-function dt$1(a, e, n) {
+function dt(a, e, n) {
 	let t = e.exec(a);
 	if (t) return {
 		type: "text",
 		raw: t[0],
-		text: n ? t[0] : Wt$1(t[0]),
+		text: n ? t[0] : Wt(t[0]),
 		escaped: n
 	};
 }
-var q$2 = class a {
+var q = class a {
 	tokens;
 	options;
 	state;
@@ -1843,7 +1822,7 @@ var q$2 = class a {
 	#t;
 	#n = !1;
 	constructor(e) {
-		this.tokens = [], this.tokens.links = Object.create(null), this.options = e || j$2, this.options.tokenizer = this.options.tokenizer || new w$1(), this.tokenizer = this.options.tokenizer, this.tokenizer.options = this.options, this.tokenizer.lexer = this, this.inlineQueue = [], this.state = {
+		this.tokens = [], this.tokens.links = Object.create(null), this.options = e || j, this.options.tokenizer = this.options.tokenizer || new w(), this.tokenizer = this.options.tokenizer, this.tokenizer.options = this.options, this.tokenizer.lexer = this, this.inlineQueue = [], this.state = {
 			inLink: !1,
 			inRawBlock: !1,
 			linkEmitted: !1,
@@ -1852,11 +1831,11 @@ var q$2 = class a {
 			inBlockquote: !1
 		};
 		let n = {
-			other: O$2,
-			block: Te$1.normal,
-			inline: J$2.normal
+			other: O,
+			block: Te.normal,
+			inline: J.normal
 		};
-		this.options.pedantic ? (n.block = Te$1.pedantic, n.inline = J$2.pedantic) : this.options.gfm && (n.block = Te$1.gfm, this.options.breaks ? n.inline = J$2.breaks : n.inline = J$2.gfm), this.tokenizer.rules = n;
+		this.options.pedantic ? (n.block = Te.pedantic, n.inline = J.pedantic) : this.options.gfm && (n.block = Te.gfm, this.options.breaks ? n.inline = J.breaks : n.inline = J.gfm), this.tokenizer.rules = n;
 	}
 	#r(e, n) {
 		let t = e === this.#t ? this.#n : e.raw.endsWith(`
@@ -1867,8 +1846,8 @@ var q$2 = class a {
 	}
 	static get rules() {
 		return {
-			block: Te$1,
-			inline: J$2
+			block: Te,
+			inline: J
 		};
 	}
 	static lex(e, n) {
@@ -1876,11 +1855,11 @@ var q$2 = class a {
 	}
 	static lexInline(e, n) {
 		let t = new a(n);
-		return e.includes("\r") && (e = e.replace(O$2.carriageReturn, `
+		return e.includes("\r") && (e = e.replace(O.carriageReturn, `
 `)), t.inlineTokens(e);
 	}
 	lex(e) {
-		e = e.replace(O$2.carriageReturn, `
+		e = e.replace(O.carriageReturn, `
 `), this.blockTokens(e, this.tokens);
 		for (let n = 0; n < this.inlineQueue.length; n++) {
 			let t = this.inlineQueue[n];
@@ -1891,8 +1870,8 @@ var q$2 = class a {
 	blockTokens(e, n = [], t = !1) {
 		this.tokenizer.lexer = this;
 		let s = this.state.lastToken;
-		this.options.pedantic && (e = e.replace(O$2.tabCharGlobal, "    ").replace(O$2.spaceLine, ""));
-		let r = !1, i = 0, o = 1 / 0, u, c = this.options.gfm && !this.options.pedantic && this.tokenizer.paragraph === w$1.prototype.paragraph;
+		this.options.pedantic && (e = e.replace(O.tabCharGlobal, "    ").replace(O.spaceLine, ""));
+		let r = !1, i = 0, o = 1 / 0, u, c = this.options.gfm && !this.options.pedantic && this.tokenizer.paragraph === w.prototype.paragraph;
 		for (; e;) {
 			if (e.length < o) o = e.length;
 			else {
@@ -1914,7 +1893,7 @@ var q$2 = class a {
 				let p = n.at(-1);
 				p?.type === "paragraph" || p?.type === "text" ? (this.#r(p, l.raw), p.text += `
 ` + l.text, this.inlineQueue.at(-1).src = p.text, r && l.raw.includes(`
-`) && O$2.lheadingContInterrupt.test(l.raw) && (r = !1)) : (n.push(l), r = !1);
+`) && O.lheadingContInterrupt.test(l.raw) && (r = !1)) : (n.push(l), r = !1);
 				continue;
 			}
 			if (l = this.tokenizer.fences(e)) {
@@ -1946,7 +1925,7 @@ var q$2 = class a {
 				let p = n.at(-1);
 				p?.type === "paragraph" || p?.type === "text" ? (this.#r(p, l.raw), p.text += `
 ` + l.raw, this.inlineQueue.at(-1).src = p.text, r && l.raw.includes(`
-`) && O$2.lheadingContInterrupt.test(l.raw) && (r = !1)) : (this.tokens.links[l.tag] || (this.tokens.links[l.tag] = {
+`) && O.lheadingContInterrupt.test(l.raw) && (r = !1)) : (this.tokens.links[l.tag] || (this.tokens.links[l.tag] = {
 					href: l.href,
 					title: l.title
 				}), n.push(l), r = !1);
@@ -1978,7 +1957,7 @@ var q$2 = class a {
 			}
 			if (l = this.tokenizer.text(e)) {
 				e = e.substring(l.raw.length), e.indexOf(`
-`, 1) !== -1 && (this.#e ??= !this.options.pedantic && this.tokenizer.lheading === w$1.prototype.lheading && this.tokenizer.space === w$1.prototype.space && this.tokenizer.code === w$1.prototype.code && this.tokenizer.hr === w$1.prototype.hr && this.tokenizer.list === w$1.prototype.list && this.tokenizer.html === w$1.prototype.html && this.tokenizer.def === w$1.prototype.def && this.tokenizer.table === w$1.prototype.table && this.tokenizer.text === w$1.prototype.text, this.#e && (r ? O$2.lheadingLineInterrupt.test(l.raw) && (r = !1) : !O$2.lheadingStartBlocker.test(l.raw) && !O$2.lheadingLineInterrupt.test(l.raw) && (r = !0)));
+`, 1) !== -1 && (this.#e ??= !this.options.pedantic && this.tokenizer.lheading === w.prototype.lheading && this.tokenizer.space === w.prototype.space && this.tokenizer.code === w.prototype.code && this.tokenizer.hr === w.prototype.hr && this.tokenizer.list === w.prototype.list && this.tokenizer.html === w.prototype.html && this.tokenizer.def === w.prototype.def && this.tokenizer.table === w.prototype.table && this.tokenizer.text === w.prototype.text, this.#e && (r ? O.lheadingLineInterrupt.test(l.raw) && (r = !1) : !O.lheadingStartBlocker.test(l.raw) && !O.lheadingLineInterrupt.test(l.raw) && (r = !0)));
 				let p = n.at(-1);
 				p?.type === "text" ? (this.#r(p, l.raw), p.text += `
 ` + l.text, this.inlineQueue.pop(), this.inlineQueue.at(-1).src = p.text) : n.push(l);
@@ -2021,14 +2000,14 @@ var q$2 = class a {
 		let t = e.includes("*") || e.includes("_") || e.includes("~"), s = e.indexOf("<"), r = s !== -1 && e.indexOf("<", s + 1) !== -1 ? {
 			src: e,
 			currentSrc: e
-		} : void 0, i = this.tokenizer.emStrong === w$1.prototype.emStrong && this.tokenizer.del === w$1.prototype.del, o = t || this.options.hooks?.emStrongMask || !i ? this.#c(e, r) : e;
+		} : void 0, i = this.tokenizer.emStrong === w.prototype.emStrong && this.tokenizer.del === w.prototype.del, o = t || this.options.hooks?.emStrongMask || !i ? this.#c(e, r) : e;
 		if (!t && !r) return this.#a(e, o, n, !1);
-		let u = t && i && !this.options.extensions?.inline?.length && this.tokenizer.escape === w$1.prototype.escape && this.tokenizer.tag === w$1.prototype.tag && this.tokenizer.link === w$1.prototype.link && this.tokenizer.reflink === w$1.prototype.reflink && this.tokenizer.codespan === w$1.prototype.codespan && this.tokenizer.br === w$1.prototype.br && this.tokenizer.autolink === w$1.prototype.autolink && this.tokenizer.url === w$1.prototype.url && this.tokenizer.inlineText === w$1.prototype.inlineText, c = this.tokenizer;
-		Qt$1(c, t ? o : void 0, r);
+		let u = t && i && !this.options.extensions?.inline?.length && this.tokenizer.escape === w.prototype.escape && this.tokenizer.tag === w.prototype.tag && this.tokenizer.link === w.prototype.link && this.tokenizer.reflink === w.prototype.reflink && this.tokenizer.codespan === w.prototype.codespan && this.tokenizer.br === w.prototype.br && this.tokenizer.autolink === w.prototype.autolink && this.tokenizer.url === w.prototype.url && this.tokenizer.inlineText === w.prototype.inlineText, c = this.tokenizer;
+		Qt(c, t ? o : void 0, r);
 		try {
 			return this.#a(e, o, n, u, r);
 		} finally {
-			Kt$1(c);
+			Kt(c);
 		}
 	}
 	#i(e, n) {
@@ -2041,7 +2020,7 @@ var q$2 = class a {
 		});
 	}
 	#a(e, n, t, s, r) {
-		let i = this.tokenizer.url === w$1.prototype.url && this.tokenizer.inlineText === w$1.prototype.inlineText && vt$1(this.tokenizer.rules.inline), o = e.length, u = i && e.includes("@") ? e.matchAll(i.bare) : void 0, c = u?.next().value, l = !1, h = "", p = 1 / 0, f = -1;
+		let i = this.tokenizer.url === w.prototype.url && this.tokenizer.inlineText === w.prototype.inlineText && vt(this.tokenizer.rules.inline), o = e.length, u = i && e.includes("@") ? e.matchAll(i.bare) : void 0, c = u?.next().value, l = !1, h = "", p = 1 / 0, f = -1;
 		for (; e;) {
 			if (r && (r.currentSrc = e), e.length < p) p = e.length;
 			else {
@@ -2072,7 +2051,7 @@ var q$2 = class a {
 			let P = s ? e[0] : "";
 			if (P === "*" || P === "_") {
 				let k = n.length - e.length;
-				if (Me$1(this.tokenizer, n, P) <= k) {
+				if (Me(this.tokenizer, n, P) <= k) {
 					let m = 1;
 					for (; m < e.length && e.charCodeAt(m) === P.charCodeAt(0);) m++;
 					this.#i(t, e.substring(0, m)), e = e.substring(m), h = P, l = !0;
@@ -2087,7 +2066,7 @@ var q$2 = class a {
 						let z = 1;
 						for (; z < e.length && e.charCodeAt(z) === P.charCodeAt(0);) z++;
 						if (f = k + z, z > 2) {
-							let b = Xt$1(this.tokenizer, n, P, k + z), R = z - b;
+							let b = Xt(this.tokenizer, n, P, k + z), R = z - b;
 							if (R > 0) {
 								this.#i(t, e.slice(0, R)), e = e.slice(R), P !== "_" && (h = P), l = !0;
 								continue;
@@ -2097,7 +2076,7 @@ var q$2 = class a {
 				}
 			} else if (P === "~") {
 				let k = n.length - e.length;
-				if (Be$1(this.tokenizer, n) <= k) {
+				if (Be(this.tokenizer, n) <= k) {
 					let m = 1;
 					for (; m < e.length && e.charCodeAt(m) === 126;) m++;
 					this.#i(t, e.substring(0, m)), e = e.substring(m), h = P, l = !0;
@@ -2141,7 +2120,7 @@ var q$2 = class a {
 					m = z.call({ lexer: this }, E), typeof m == "number" && m >= 0 && (k = Math.min(k, m));
 				}), k < 1 / 0 && k >= 0 && ($ = e.substring(0, k + 1));
 			}
-			if (x > 0 && L < $.length && ($ = $.slice(0, x)), d = i ? dt$1($, i.text, this.state.inRawBlock) : this.tokenizer.inlineText($), d) {
+			if (x > 0 && L < $.length && ($ = $.slice(0, x)), d = i ? dt($, i.text, this.state.inRawBlock) : this.tokenizer.inlineText($), d) {
 				if (e = e.substring(d.raw.length), d.raw.slice(-1) !== "_") {
 					let E = d.raw, m = E.charCodeAt(E.length - 1);
 					h = m >= 56320 && m <= 57343 && E.length >= 2 && E.charCodeAt(E.length - 2) >= 55296 && E.charCodeAt(E.length - 2) <= 56319 ? E.slice(-2) : E.slice(-1);
@@ -2159,11 +2138,11 @@ var q$2 = class a {
 		return t;
 	}
 	#u(e, n, t) {
-		let { blockSkip: s, tag: r, autolink: i } = this.tokenizer.rules.inline, o = r === Ne$1, u = i === ht$1, c = t && e !== n, l = "", h = 0, p;
+		let { blockSkip: s, tag: r, autolink: i } = this.tokenizer.rules.inline, o = r === Ne, u = i === ht, c = t && e !== n, l = "", h = 0, p;
 		for (s.lastIndex = 0; p = s.exec(e);) {
 			let f = p.index + (p[2] ? p[2].length : 0), d = p.index + p[0].length;
 			if (e.charAt(f) === "<") {
-				let P = !o || !t || we$1(t, f), x = !u || !t || p[0] !== "<" || c && (t.lastGt ??= n.lastIndexOf(">")) > f;
+				let P = !o || !t || we(t, f), x = !u || !t || p[0] !== "<" || c && (t.lastGt ??= n.lastIndexOf(">")) > f;
 				if (!P && !x) {
 					s.lastIndex = f + 1;
 					continue;
@@ -2201,12 +2180,631 @@ var q$2 = class a {
 		else throw new Error(n);
 	}
 };
+function ft(a, e = !1) {
+	let n;
+	for (let t = 0; t < a.length; t++) {
+		let s = a[t], r = s;
+		if (s.type === "codespan" || s.type === "escape" || e && s.type === "text") {
+			let i = D(s.text, !0);
+			i !== s.text && (r = {
+				...s,
+				text: i
+			});
+		} else if (s.type === "link" && s.autolink) {
+			let i = D(s.text, !0), o = s.tokens, u = o && (o.length === 1 && o[0].type === "text" && o[0].text === s.text ? i !== s.text ? [{
+				...o[0],
+				text: i
+			}] : o : ft(o, !0));
+			(i !== s.text || u !== o) && (r = u !== o ? {
+				...s,
+				text: i,
+				tokens: u
+			} : {
+				...s,
+				text: i
+			});
+		} else if ("tokens" in s && s.tokens) {
+			let i = ft(s.tokens, e);
+			i !== s.tokens && (r = {
+				...s,
+				tokens: i
+			});
+		}
+		r !== s ? (n || (n = a.slice(0, t)), n.push(r)) : n && n.push(s);
+	}
+	return n || a;
+}
+var K = class {
+	options;
+	parser;
+	constructor(e) {
+		this.options = e || j;
+	}
+	space(e) {
+		return "";
+	}
+	code({ text: e, lang: n, escaped: t }) {
+		let s = (n || "").trim().match(O.notSpaceStart)?.[0], r = e ? e.replace(O.endingNewline, "") + `
+` : "";
+		return s ? "<pre><code class=\"language-" + D(s) + "\">" + (t ? r : D(r, !0)) + `</code></pre>
+` : "<pre><code>" + (t ? r : D(r, !0)) + `</code></pre>
+`;
+	}
+	blockquote({ tokens: e }) {
+		return `<blockquote>
+${this.parser.parse(e)}</blockquote>
+`;
+	}
+	html({ text: e }) {
+		return e;
+	}
+	def(e) {
+		return "";
+	}
+	heading({ tokens: e, depth: n }) {
+		return `<h${n}>${this.parser.parseInline(e)}</h${n}>
+`;
+	}
+	hr(e) {
+		return `<hr>
+`;
+	}
+	list(e) {
+		let n = e.ordered, t = e.start, s = "";
+		for (let o = 0; o < e.items.length; o++) {
+			let u = e.items[o];
+			s += this.listitem(u);
+		}
+		let r = n ? "ol" : "ul", i = n && t !== 1 ? " start=\"" + t + "\"" : "";
+		return "<" + r + i + `>
+` + s + "</" + r + `>
+`;
+	}
+	listitem(e) {
+		return `<li>${this.parser.parse(e.tokens)}</li>
+`;
+	}
+	checkbox({ checked: e }) {
+		return "<input " + (e ? "checked=\"\" " : "") + "disabled=\"\" type=\"checkbox\"> ";
+	}
+	paragraph({ tokens: e }) {
+		return `<p>${this.parser.parseInline(e)}</p>
+`;
+	}
+	table(e) {
+		let n = "", t = "";
+		for (let r = 0; r < e.header.length; r++) t += this.tablecell(e.header[r]);
+		n += this.tablerow({ text: t });
+		let s = "";
+		for (let r = 0; r < e.rows.length; r++) {
+			let i = e.rows[r];
+			t = "";
+			for (let o = 0; o < i.length; o++) t += this.tablecell(i[o]);
+			s += this.tablerow({ text: t });
+		}
+		return s && (s = `<tbody>${s}</tbody>`), `<table>
+<thead>
+` + n + `</thead>
+` + s + `</table>
+`;
+	}
+	tablerow({ text: e }) {
+		return `<tr>
+${e}</tr>
+`;
+	}
+	tablecell(e) {
+		let n = this.parser.parseInline(e.tokens), t = e.header ? "th" : "td";
+		return (e.align ? `<${t} align="${e.align}">` : `<${t}>`) + n + `</${t}>
+`;
+	}
+	strong({ tokens: e }) {
+		return `<strong>${this.parser.parseInline(e)}</strong>`;
+	}
+	em({ tokens: e }) {
+		return `<em>${this.parser.parseInline(e)}</em>`;
+	}
+	codespan({ text: e }) {
+		return `<code>${D(e, !0)}</code>`;
+	}
+	br(e) {
+		return "<br>";
+	}
+	del({ tokens: e }) {
+		return `<del>${this.parser.parseInline(e)}</del>`;
+	}
+	link({ href: e, title: n, text: t, tokens: s, autolink: r }) {
+		let i = r ? D(t, !0) : this.parser.parseInline(s), o = it(e);
+		if (o === null) return i;
+		e = D(o, r);
+		let u = "<a href=\"" + e + "\"";
+		return n && (u += " title=\"" + D(n) + "\""), u += ">" + i + "</a>", u;
+	}
+	image({ href: e, title: n, text: t, tokens: s }) {
+		s && (t = this.parser.parseInline(ft(s), this.parser.textRenderer));
+		let r = it(e);
+		if (r === null) return D(t);
+		e = r;
+		let i = `<img src="${D(e)}" alt="${D(t)}"`;
+		return n && (i += ` title="${D(n)}"`), i += ">", i;
+	}
+	text(e) {
+		return "tokens" in e && e.tokens ? this.parser.parseInline(e.tokens) : "escaped" in e && e.escaped ? e.text : D(e.text);
+	}
+};
+var Y = class {
+	parser;
+	strong({ text: e, tokens: n }) {
+		return n ? this.parser.parseInline(n, this) : e;
+	}
+	em({ text: e, tokens: n }) {
+		return n ? this.parser.parseInline(n, this) : e;
+	}
+	codespan({ text: e }) {
+		return e;
+	}
+	del({ text: e, tokens: n }) {
+		return n ? this.parser.parseInline(n, this) : e;
+	}
+	html({ text: e }) {
+		return e;
+	}
+	text({ text: e }) {
+		return e;
+	}
+	link({ text: e, tokens: n }) {
+		return n ? this.parser.parseInline(n, this) : e;
+	}
+	image({ text: e, tokens: n }) {
+		return n ? this.parser.parseInline(n, this) : e;
+	}
+	br() {
+		return `
+`;
+	}
+	checkbox({ raw: e }) {
+		return e;
+	}
+};
+var H = class a {
+	options;
+	renderer;
+	textRenderer;
+	constructor(e) {
+		this.options = e || j, this.options.renderer = this.options.renderer || new K(), this.renderer = this.options.renderer, this.renderer.options = this.options, this.renderer.parser = this, this.textRenderer = new Y(), this.textRenderer.parser = this;
+	}
+	static parse(e, n) {
+		return new a(n).parse(e);
+	}
+	static parseInline(e, n) {
+		return new a(n).parseInline(e);
+	}
+	parse(e) {
+		this.renderer.parser = this;
+		let n = "";
+		for (let t = 0; t < e.length; t++) {
+			let s = e[t], r = this.options.extensions?.renderers;
+			if (r && Object.hasOwn(r, s.type) && r[s.type]) {
+				let o = s, u = r[o.type].call({ parser: this }, o);
+				if (u !== !1 || ![
+					"space",
+					"hr",
+					"heading",
+					"code",
+					"table",
+					"blockquote",
+					"list",
+					"checkbox",
+					"html",
+					"def",
+					"paragraph",
+					"text"
+				].includes(o.type)) {
+					n += u === !1 ? "" : u ?? "";
+					continue;
+				}
+			}
+			let i = s;
+			switch (i.type) {
+				case "space":
+					n += this.renderer.space(i);
+					break;
+				case "hr":
+					n += this.renderer.hr(i);
+					break;
+				case "heading":
+					n += this.renderer.heading(i);
+					break;
+				case "code":
+					n += this.renderer.code(i);
+					break;
+				case "table":
+					n += this.renderer.table(i);
+					break;
+				case "blockquote":
+					n += this.renderer.blockquote(i);
+					break;
+				case "list":
+					n += this.renderer.list(i);
+					break;
+				case "checkbox":
+					n += this.renderer.checkbox(i);
+					break;
+				case "html":
+					n += this.renderer.html(i);
+					break;
+				case "def":
+					n += this.renderer.def(i);
+					break;
+				case "paragraph":
+					n += this.renderer.paragraph(i);
+					break;
+				case "text":
+					n += this.renderer.text(i);
+					break;
+				default: {
+					let o = "Token with \"" + i.type + "\" type was not found.";
+					if (this.options.silent) return console.error(o), "";
+					throw new Error(o);
+				}
+			}
+		}
+		return n;
+	}
+	parseInline(e, n = this.renderer) {
+		n.parser = this;
+		let t = "";
+		for (let s = 0; s < e.length; s++) {
+			let r = e[s], i = this.options.extensions?.renderers;
+			if (i && Object.hasOwn(i, r.type) && i[r.type]) {
+				let u = i[r.type].call({ parser: this }, r);
+				if (u !== !1 || ![
+					"escape",
+					"html",
+					"link",
+					"image",
+					"checkbox",
+					"strong",
+					"em",
+					"codespan",
+					"br",
+					"del",
+					"text"
+				].includes(r.type)) {
+					t += u === !1 ? "" : u ?? "";
+					continue;
+				}
+			}
+			let o = r;
+			switch (o.type) {
+				case "escape":
+					t += n.text(o);
+					break;
+				case "html":
+					t += n.html(o);
+					break;
+				case "link":
+					t += n.link(o);
+					break;
+				case "image":
+					t += n.image(o);
+					break;
+				case "checkbox":
+					t += n.checkbox(o);
+					break;
+				case "strong":
+					t += n.strong(o);
+					break;
+				case "em":
+					t += n.em(o);
+					break;
+				case "codespan":
+					t += n.codespan(o);
+					break;
+				case "br":
+					t += n.br(o);
+					break;
+				case "del":
+					t += n.del(o);
+					break;
+				case "text":
+					t += n.text(o);
+					break;
+				default: {
+					let u = "Token with \"" + o.type + "\" type was not found.";
+					if (this.options.silent) return console.error(u), "";
+					throw new Error(u);
+				}
+			}
+		}
+		return t;
+	}
+};
+var Z = class {
+	options;
+	block;
+	constructor(e) {
+		this.options = e || j;
+	}
+	static passThroughHooks = /* @__PURE__ */ new Set([
+		"preprocess",
+		"postprocess",
+		"processAllTokens",
+		"emStrongMask"
+	]);
+	static passThroughHooksRespectAsync = /* @__PURE__ */ new Set([
+		"preprocess",
+		"postprocess",
+		"processAllTokens"
+	]);
+	preprocess(e) {
+		return e;
+	}
+	postprocess(e) {
+		return e;
+	}
+	processAllTokens(e) {
+		return e;
+	}
+	emStrongMask(e) {
+		return e;
+	}
+	provideLexer(e = this.block) {
+		return e ? q.lex : q.lexInline;
+	}
+	provideParser(e = this.block) {
+		return e ? H.parse : H.parseInline;
+	}
+};
+var gr = /* @__PURE__ */ new Set(["options", "parser"]);
+var kr = /* @__PURE__ */ new Set([
+	"options",
+	"rules",
+	"lexer"
+]);
+var mr = /* @__PURE__ */ new Set(["options", "block"]);
+function ne(a, e) {
+	if (Array.isArray(e)) for (let n = 0; n < e.length; n++) a.push(e[n]);
+	else a.push(e);
+}
+var Pe = class {
+	#e = 0;
+	defaults = fe();
+	options = this.setOptions;
+	parse = this.#t(!0);
+	parseInline = this.#t(!1);
+	Parser = H;
+	Renderer = K;
+	TextRenderer = Y;
+	Lexer = q;
+	Tokenizer = w;
+	Hooks = Z;
+	constructor(...e) {
+		this.use(...e);
+	}
+	walkTokens(e, n) {
+		return this.walkTokensWithExtensions(e, n, this.defaults.extensions);
+	}
+	walkTokensWithExtensions(e, n, t) {
+		let s = [];
+		for (let r of e) switch (ne(s, n.call(this, r)), r.type) {
+			case "table": {
+				let i = r;
+				for (let o of i.header) ne(s, this.walkTokensWithExtensions(o.tokens, n, t));
+				for (let o of i.rows) for (let u of o) ne(s, this.walkTokensWithExtensions(u.tokens, n, t));
+				break;
+			}
+			case "list": {
+				let i = r;
+				ne(s, this.walkTokensWithExtensions(i.items, n, t));
+				break;
+			}
+			default: {
+				let i = r, o = t?.childTokens && Object.hasOwn(t.childTokens, i.type) ? t.childTokens[i.type] : void 0;
+				o ? o.forEach((u) => {
+					if (i[u]) {
+						let c = i[u].flat(1 / 0);
+						ne(s, this.walkTokensWithExtensions(c, n, t));
+					}
+				}) : i.tokens && ne(s, this.walkTokensWithExtensions(i.tokens, n, t));
+			}
+		}
+		return s;
+	}
+	use(...e) {
+		let n = this.defaults.extensions || {
+			renderers: Object.create(null),
+			childTokens: Object.create(null)
+		};
+		return e.forEach((t) => {
+			let s = { ...t };
+			if (s.async = this.defaults.async || s.async || !1, t.extensions && (t.extensions.forEach((r) => {
+				if (!r.name) throw new Error("extension name required");
+				if ("renderer" in r && r.renderer) {
+					let i = r.renderer, o = n.renderers[r.name];
+					o ? n.renderers[r.name] = function(...u) {
+						let c = i.apply(this, u);
+						return c === !1 && (c = o.apply(this, u)), c;
+					} : n.renderers[r.name] = i;
+				}
+				if ("tokenizer" in r && r.tokenizer) {
+					if (!r.level || r.level !== "block" && r.level !== "inline") throw new Error("extension level must be 'block' or 'inline'");
+					let i = n[r.level];
+					i ? i.unshift(r.tokenizer) : n[r.level] = [r.tokenizer], r.start && (r.level === "block" ? n.startBlock ? n.startBlock.push(r.start) : n.startBlock = [r.start] : r.level === "inline" && (n.startInline ? n.startInline.push(r.start) : n.startInline = [r.start]));
+				}
+				"childTokens" in r && r.childTokens && (n.childTokens[r.name] = r.childTokens);
+			}), s.extensions = n), t.renderer) {
+				let r = this.defaults.renderer || new K(this.defaults);
+				for (let i in t.renderer) {
+					if (!(i in r) || i in Object.prototype) throw new Error(`renderer '${i}' does not exist`);
+					if (gr.has(i)) continue;
+					let o = i, u = t.renderer[o];
+					if (u === void 0) continue;
+					let c = r[o];
+					r[o] = (...l) => {
+						let h = u.apply(r, l);
+						return h === !1 && (h = c.apply(r, l)), h === !1 ? "" : h ?? "";
+					};
+				}
+				s.renderer = r;
+			}
+			if (t.tokenizer) {
+				let r = this.defaults.tokenizer || new w(this.defaults);
+				for (let i in t.tokenizer) {
+					if (!(i in r) || i in Object.prototype) throw new Error(`tokenizer '${i}' does not exist`);
+					if (kr.has(i)) continue;
+					let o = i, u = t.tokenizer[o];
+					if (u === void 0) continue;
+					let c = r[o];
+					r[o] = (...l) => {
+						let h = u.apply(r, l);
+						return h === !1 && (h = c.apply(r, l)), h;
+					};
+				}
+				s.tokenizer = r;
+			}
+			if (t.hooks) {
+				let r = this.defaults.hooks || new Z();
+				for (let i in t.hooks) {
+					if (!(i in r) || i in Object.prototype) throw new Error(`hook '${i}' does not exist`);
+					if (mr.has(i)) continue;
+					let o = i, u = t.hooks[o];
+					if (u === void 0) continue;
+					let c = r[o];
+					if (Z.passThroughHooks.has(i)) {
+						let l = Z.passThroughHooksRespectAsync.has(i);
+						r[o] = function(h) {
+							let p = (this && typeof this == "object" ? "options" in this && this.options ? this : "lexer" in this ? this.lexer?.options?.hooks : void 0 : void 0) ?? r;
+							if (l && p.options.async) return (async () => {
+								let d = await u.call(p, h);
+								return c.call(p, d);
+							})();
+							let f = u.call(p, h);
+							return c.call(p, f);
+						};
+					} else r[o] = function(...l) {
+						let h = this && typeof this == "object" && this.options ? this : r;
+						if (h.options.async) return (async () => {
+							let f = await u.apply(h, l);
+							return f === !1 && (f = await c.apply(h, l)), f;
+						})();
+						let p = u.apply(h, l);
+						return p === !1 && (p = c.apply(h, l)), p;
+					};
+				}
+				s.hooks = r;
+			}
+			if (t.walkTokens) {
+				let r = this.defaults.walkTokens, i = t.walkTokens;
+				s.walkTokens = function(o) {
+					let u = [];
+					return ne(u, i.call(this, o)), r && ne(u, r.call(this, o)), u;
+				};
+			}
+			this.defaults = {
+				...this.defaults,
+				...s
+			};
+		}), this;
+	}
+	setOptions(e) {
+		return this.defaults = {
+			...this.defaults,
+			...e
+		}, this;
+	}
+	lexer(e, n) {
+		return q.lex(e, n ?? this.defaults);
+	}
+	parser(e, n) {
+		return H.parse(e, n ?? this.defaults);
+	}
+	#t(e) {
+		return (t, s) => {
+			let r = { ...s }, i = {
+				...this.defaults,
+				...r
+			}, o = this.#n(!!i.silent, !!i.async);
+			if (this.defaults.async === !0 && r.async === !1) return o(/* @__PURE__ */ new Error("marked(): The async option was set to true by an extension. Remove async: false from the parse options object to return a Promise."));
+			if (typeof t > "u" || t === null) return o(/* @__PURE__ */ new Error("marked(): input parameter is undefined or null"));
+			if (typeof t != "string") return o(/* @__PURE__ */ new Error("marked(): input parameter is of type " + Object.prototype.toString.call(t) + ", string expected"));
+			if (i.hooks && ((i.async || this.#e || i.hooks !== this.defaults.hooks) && Object.getPrototypeOf(i.hooks) === Z.prototype && (i.hooks = Object.assign(Object.create(Z.prototype), i.hooks)), i.hooks.options = i, i.hooks.block = e), i.async) return (async () => {
+				let c = i.hooks ? await i.hooks.preprocess(t) : t, h = await (i.hooks ? await i.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(c, i), p = i.hooks ? await i.hooks.processAllTokens(h) : h;
+				i.walkTokens && await Promise.all(this.walkTokensWithExtensions(p, i.walkTokens, i.extensions));
+				let d = await (i.hooks ? await i.hooks.provideParser(e) : e ? H.parse : H.parseInline)(p, i);
+				return i.hooks ? await i.hooks.postprocess(d) : d;
+			})().catch(o);
+			let u = i.hooks;
+			try {
+				u && (this.#e++, t = u.preprocess(t));
+				let l = (i.hooks ? i.hooks.provideLexer(e) : e ? q.lex : q.lexInline)(t, i);
+				i.hooks && (l = i.hooks.processAllTokens(l)), i.walkTokens && this.walkTokensWithExtensions(l, i.walkTokens, i.extensions);
+				let p = (i.hooks ? i.hooks.provideParser(e) : e ? H.parse : H.parseInline)(l, i);
+				return i.hooks && (p = i.hooks.postprocess(p)), p;
+			} catch (c) {
+				return o(c);
+			} finally {
+				u && this.#e--;
+			}
+		};
+	}
+	#n(e, n) {
+		return (t) => {
+			let s = t instanceof Error ? t : new Error(String(t)), r = s.message + `
+Please report this to https://github.com/markedjs/marked.`;
+			if (e) {
+				let i = "<p>An error occurred:</p><pre>" + D(r, !0) + "</pre>";
+				return n ? Promise.resolve(i) : i;
+			}
+			try {
+				s.message = r;
+			} catch {}
+			if (n) return Promise.reject(s);
+			throw s;
+		};
+	}
+};
+var ce = new Pe();
+function _(a, e) {
+	return ce.parse(a, e);
+}
+function xr(a, e) {
+	return ce.parseInline(a, e);
+}
+_.options = _.setOptions = function(a) {
+	return ce.setOptions(a), _.defaults = ce.defaults, Ue(_.defaults), _;
+};
+_.getDefaults = fe;
+_.defaults = j;
+function br(...a) {
+	return ce.use(...a), _.defaults = ce.defaults, Ue(_.defaults), _;
+}
+_.use = br;
+_.walkTokens = function(a, e) {
+	return ce.walkTokens(a, e);
+};
+_.parseInline = xr;
+_.Parser = H;
+_.parser = H.parse;
+_.Renderer = K;
+_.TextRenderer = Y;
+_.Lexer = q;
+_.lexer = q.lex;
+_.Tokenizer = w;
+_.Hooks = Z;
+_.parse = _;
+_.options;
+_.setOptions;
+_.walkTokens;
+_.parseInline;
+H.parse;
+q.lex;
 // src/ui/markdown.tsx
 const MAX_MARKS = 600;
 const MAX_CELLS = 5e3;
 const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*] |\d+[.)] )){20}/m;
 const FEW_EMOJI = /^(\p{Extended_Pictographic}\p{Emoji_Modifier}?\ufe0f?\u200d?){1,4}$/u;
-var ChatTokenizer = class extends w$1 {
+var ChatTokenizer = class extends w {
 	html = () => void 0;
 	tag = () => void 0;
 	def = () => void 0;
@@ -2224,7 +2822,7 @@ function parse(text) {
 	const hasTooManyMarks = (paragraph) => paragraph.split(/[*_~`[\]<]/).length > MAX_MARKS;
 	if (TOO_DEEP.test(text) || paragraphs.some(hasTooManyMarks) || countCells(text) > MAX_CELLS) return void 0;
 	try {
-		return new q$2({
+		return new q({
 			gfm: true,
 			breaks: true,
 			tokenizer: new ChatTokenizer()
@@ -2440,1180 +3038,6 @@ const Attachments = /* @__PURE__ */ replaceable("Attachments", ({ message }) => 
 		}, url))]
 	});
 });
-// node_modules/frimousse/dist/index.js
-var Ct = Object.defineProperty;
-var Rt = (e, t) => {
-	for (var o in t) Ct(e, o, {
-		get: t[o],
-		enumerable: !0
-	});
-};
-var Dt = {};
-Rt(Dt, {
-	ActiveEmoji: () => Pt,
-	Empty: () => bt,
-	List: () => wt,
-	Loading: () => St,
-	Root: () => pt,
-	Search: () => Et,
-	SkinTone: () => Tt,
-	SkinToneSelector: () => vt,
-	Viewport: () => gt
-});
-var ie$1 = "'Apple Color Emoji', 'Noto Color Emoji', 'Twemoji Mozilla', 'Android Emoji', 'Segoe UI Emoji', 'Segoe UI Symbol', EmojiSymbols, sans-serif";
-var J$1 = [
-	"none",
-	"light",
-	"medium-light",
-	"medium",
-	"medium-dark",
-	"dark"
-];
-function ne$1(e) {
-	return e.charAt(0).toUpperCase() + e.slice(1);
-}
-var O$1 = 2;
-var T$1 = null;
-function je(e) {
-	try {
-		T$1 ??= document.createElement("canvas").getContext("2d", { willReadFrequently: !0 });
-	} catch {}
-	if (!T$1 || (queueMicrotask(() => {
-		T$1 && (T$1 = null);
-	}), T$1.canvas.width = O$1, T$1.canvas.height = O$1, T$1.font = `2px ${ie$1}`, T$1.textBaseline = "middle", T$1.measureText(e).width >= O$1 * 2)) return !1;
-	T$1.fillStyle = "#00f", T$1.fillText(e, 0, 0);
-	let t = T$1.getImageData(0, 0, O$1, O$1).data;
-	T$1.clearRect(0, 0, O$1, O$1), T$1.fillStyle = "#f00", T$1.fillText(e, 0, 0);
-	let o = T$1.getImageData(0, 0, O$1, O$1).data;
-	for (let r = 0; r < O$1 * O$1 * 4; r += 4) if (t[r] !== o[r] || t[r + 1] !== o[r + 1] || t[r + 2] !== o[r + 2]) return !1;
-	return !0;
-}
-function ae$1(e, t, o) {
-	try {
-		let r = e.getItem(t);
-		if (!r) throw new Error(`No value found for "${t}".`);
-		return o(JSON.parse(r));
-	} catch {
-		return null;
-	}
-}
-function se$1(e, t, o) {
-	e.setItem(t, JSON.stringify(o));
-}
-function W$1(e) {
-	return (t) => t === void 0 ? void 0 : e(t);
-}
-function S$1(e) {
-	if (typeof e != "string") throw new Error();
-	return e;
-}
-function z$1(e) {
-	if (typeof e != "number") throw new Error();
-	return e;
-}
-function ce$1(e) {
-	if (typeof e != "boolean") throw new Error();
-	return e;
-}
-function V$1(e) {
-	return (t) => {
-		if (typeof t != "object" || t === null) throw new Error();
-		let o = {};
-		for (let r in e) {
-			let i = t[r];
-			i === void 0 && e[r](void 0), o[r] = e[r](i);
-		}
-		return o;
-	};
-}
-function B$1(e) {
-	return (t) => {
-		if (!Array.isArray(t)) throw new Error();
-		return t.length > 0 && e(t[0]), t;
-	};
-}
-var Lt = "frimousse/data";
-var It = V$1({
-	locale: S$1,
-	emojis: B$1(V$1({
-		emoji: S$1,
-		category: z$1,
-		label: S$1,
-		version: z$1,
-		tags: B$1(S$1),
-		aliases: W$1(B$1(S$1)),
-		countryFlag: W$1(ce$1),
-		skins: W$1(V$1({
-			light: S$1,
-			"medium-light": S$1,
-			medium: S$1,
-			"medium-dark": S$1,
-			dark: S$1
-		}))
-	})),
-	categories: B$1(V$1({
-		index: z$1,
-		label: S$1
-	})),
-	skinTones: V$1({
-		light: S$1,
-		"medium-light": S$1,
-		medium: S$1,
-		"medium-dark": S$1,
-		dark: S$1
-	})
-});
-function he$1({ name: e = Lt } = {}) {
-	let t = `${e}/`, o = V$1({
-		data: It,
-		metadata: (r) => r
-	});
-	return {
-		get(r) {
-			try {
-				return ae$1(localStorage, `${t}${r}`, o);
-			} catch {
-				return null;
-			}
-		},
-		set(r, i, ...[n]) {
-			try {
-				se$1(localStorage, `${t}${r}`, {
-					data: i,
-					metadata: n
-				});
-			} catch {}
-		},
-		delete(r) {
-			try {
-				localStorage.removeItem(`${t}${r}`);
-			} catch {}
-		},
-		clear() {
-			try {
-				for (let r of Object.keys(localStorage)) r.startsWith(t) && localStorage.removeItem(r);
-			} catch {}
-		}
-	};
-}
-var Le = /* @__PURE__ */ new Map();
-var ye = /* @__PURE__ */ new WeakMap();
-var ke = /* @__PURE__ */ new Set();
-function Y$1({ emojiVersion: e, emojibaseUrl: t }) {
-	return t ?? (typeof e == "number" ? `https://cdn.jsdelivr.net/npm/emojibase-data@${Math.floor(e)}` : "https://cdn.jsdelivr.net/npm/emojibase-data@latest");
-}
-function K$1(e, t) {
-	return (t.resolveEmojiData ? ye.get(t.resolveEmojiData) : Le)?.get(Me(e, t))?.data;
-}
-function me(e, t, o) {
-	let r = $e(e, t), i = r.load?.status === "pending" ? r.load : void 0;
-	r.data = o, r.load = void 0, i?.complete();
-	for (let n of ke) n();
-}
-async function Ae(e, t, o) {
-	o.signal?.throwIfAborted();
-	let r = await e(t, o);
-	return o.signal?.throwIfAborted(), me(t, {
-		...o,
-		resolveEmojiData: e
-	}, r), r;
-}
-function Me(e, t) {
-	return t.resolveEmojiData ? JSON.stringify([
-		e,
-		t.emojibaseUrl,
-		t.emojiVersion
-	]) : JSON.stringify([e, Y$1(t)]);
-}
-function $e(e, t) {
-	let o = Le;
-	if (t.resolveEmojiData) {
-		let n = ye.get(t.resolveEmojiData);
-		o = n ?? /* @__PURE__ */ new Map(), n || ye.set(t.resolveEmojiData, o);
-	}
-	let r = Me(e, t), i = o.get(r);
-	return i || (i = {}, o.set(r, i)), i;
-}
-var ve = (e, t) => `${e}/${t}/data.json`;
-var _e = (e, t) => `${e}/${t}/messages.json`;
-var Ht = [
-	"bn",
-	"da",
-	"de",
-	"en-gb",
-	"en",
-	"es-mx",
-	"es",
-	"et",
-	"fi",
-	"fr",
-	"hi",
-	"hu",
-	"it",
-	"ja",
-	"ko",
-	"lt",
-	"ms",
-	"nb",
-	"nl",
-	"pl",
-	"pt",
-	"ru",
-	"sv",
-	"th",
-	"uk",
-	"vi",
-	"zh-hant",
-	"zh"
-];
-var Oe = "en";
-var Ne = (e) => `frimousse/metadata/${e}`;
-var q$1 = /* @__PURE__ */ new Map();
-function We(e) {
-	return he$1({ name: `frimousse/data/${e}` });
-}
-async function Fe(e, t) {
-	try {
-		return (await fetch(e, {
-			method: "HEAD",
-			signal: t
-		})).headers.get("etag");
-	} catch {
-		return null;
-	}
-}
-async function At(e, t, o) {
-	let [{ emojis: r, emojisEtag: i }, { messages: n, messagesEtag: a }] = await Promise.all([fetch(ve(e, t), { signal: o }).then(async (m) => ({
-		emojis: await m.json(),
-		emojisEtag: m.headers.get("etag")
-	})), fetch(_e(e, t), { signal: o }).then(async (m) => ({
-		messages: await m.json(),
-		messagesEtag: m.headers.get("etag")
-	}))]);
-	return {
-		emojis: r,
-		messages: n,
-		emojisEtag: i,
-		messagesEtag: a
-	};
-}
-async function Mt(e, t, o) {
-	let [r, i] = await Promise.all([Fe(ve(e, t), o), Fe(_e(e, t), o)]);
-	return {
-		emojisEtag: r,
-		messagesEtag: i
-	};
-}
-function $t(e) {
-	return e.skins ? e.skins.filter((o) => typeof o.tone == "number").reduce((o, r) => {
-		let i = J$1[r.tone];
-		return o[i] = r.emoji, o;
-	}, {}) : void 0;
-}
-async function Ve(e, t, o) {
-	let { emojis: r, emojisEtag: i, messages: n, messagesEtag: a } = await At(e, t, o);
-	o?.throwIfAborted();
-	let m = n.subgroups.find((l) => l.key === "country-flag" || l.key === "subdivision-flag"), s = n.groups.filter((l) => l.key !== "component"), c = r.filter((l) => "group" in l), d = s.map((l) => ({
-		index: l.order,
-		label: ne$1(l.message)
-	})), u = n.skinTones.reduce((l, f) => (l[f.key] = ne$1(f.message), l), {}), E = {
-		locale: t,
-		emojis: c.map((l) => {
-			let f = l.skins?.filter((g) => Array.isArray(g.tone)).map((g) => g.emoji);
-			return {
-				emoji: l.emoji,
-				category: l.group,
-				version: l.version,
-				label: ne$1(l.label),
-				tags: l.tags ?? [],
-				countryFlag: m && l.subgroup === m.order || void 0,
-				skins: $t(l),
-				aliases: f?.length ? f : void 0
-			};
-		}),
-		categories: d,
-		skinTones: u
-	};
-	return We(e).set(t, E, {
-		emojisEtag: i,
-		messagesEtag: a
-	}), E;
-}
-function Ot(e) {
-	let t = /* @__PURE__ */ new Map();
-	for (let n of e) t.has(n.version) || t.set(n.version, n.emoji);
-	let o = [...t.keys()].sort((n, a) => a - n), r = o[0] ?? 0, i = je("🇪🇺");
-	for (let n of o) if (je(t.get(n))) return {
-		emojiVersion: n,
-		countryFlags: i
-	};
-	return {
-		emojiVersion: r,
-		countryFlags: i
-	};
-}
-var Ft = V$1({
-	emojiVersion: W$1(z$1),
-	countryFlags: W$1(ce$1),
-	revalidated: B$1(S$1)
-});
-function we(e) {
-	try {
-		return ae$1(sessionStorage, Ne(e), Ft);
-	} catch {
-		return null;
-	}
-}
-function Be(e, t) {
-	try {
-		se$1(sessionStorage, Ne(e), t);
-	} catch {}
-}
-function Se(e, t, o) {
-	if (o?.aborted) return Promise.reject(o.reason);
-	let r = ve(e, t), i = K$1(t, { emojibaseUrl: e });
-	if (i) return Promise.resolve(i);
-	let n = q$1.get(r);
-	if (!n || n.controller.signal.aborted) {
-		let s = new AbortController(), c = Vt(e, t, s.signal).then((d) => (s.signal.throwIfAborted(), me(t, { emojibaseUrl: e }, d), d)).finally(() => {
-			q$1.get(r)?.promise === c && q$1.delete(r);
-		});
-		n = {
-			promise: c,
-			controller: s,
-			callers: 0
-		}, q$1.set(r, n);
-	}
-	let a = n;
-	a.callers++;
-	let m;
-	return new Promise((s, c) => {
-		m = () => c(o?.reason), o?.addEventListener("abort", m, { once: !0 }), a.promise.then(s, c);
-	}).finally(() => {
-		o?.removeEventListener("abort", m), a.callers--, a.callers === 0 && q$1.get(r) === a && a.controller.abort();
-	});
-}
-async function Vt(e, t, o) {
-	let r = we(e), i = We(e).get(t), n;
-	if (!i) n = await Ve(e, t, o);
-	else if (r?.revalidated.includes(t)) n = i.data;
-	else try {
-		let { emojisEtag: s, messagesEtag: c } = await Mt(e, t, o);
-		o.throwIfAborted(), n = !s || !c || s !== i.metadata?.emojisEtag || c !== i.metadata?.messagesEtag ? await Ve(e, t, o) : i.data;
-	} catch {
-		o.throwIfAborted(), n = i.data;
-	}
-	o.throwIfAborted();
-	let a = we(e), m = a?.revalidated ?? [];
-	return Be(e, {
-		...a,
-		revalidated: m.includes(t) ? m : [...m, t]
-	}), n;
-}
-var _$1 = async (e, { emojiVersion: t, emojibaseUrl: o, signal: r } = {}) => {
-	let i = U$1(e), n = Y$1({
-		emojiVersion: t,
-		emojibaseUrl: o
-	}), a = await Se(n, i, r);
-	r?.throwIfAborted();
-	let m = we(n), s = m?.emojiVersion !== void 0 && m.countryFlags !== void 0 ? {
-		emojiVersion: m.emojiVersion,
-		countryFlags: m.countryFlags
-	} : Ot(a.emojis);
-	Be(n, {
-		...s,
-		revalidated: m?.revalidated ?? [i]
-	});
-	return {
-		locale: i,
-		emojis: a.emojis.filter((d) => {
-			let u = d.version <= (t ?? s.emojiVersion);
-			return d.countryFlag ? u && s.countryFlags : u;
-		}),
-		categories: a.categories,
-		skinTones: a.skinTones
-	};
-};
-function U$1(e) {
-	return Ht.find((o) => o === e) || (console.warn(`Locale "${e}" is not supported, using "${Oe}" instead.`), Oe);
-}
-function be(e) {
-	return J$1.includes(e) ? e : (console.warn(`Skin tone "${e}" is not valid, using "none" instead.`), "none");
-}
-function ze(e, t) {
-	let o = [];
-	if (t <= 0) return o;
-	for (let r = 0, i = e.length; r < i; r += t) o.push(e.slice(r, r + t));
-	return o;
-}
-function _t(e, t) {
-	if (!t) return e;
-	let o = t.toLowerCase().trim(), r = /* @__PURE__ */ new WeakMap();
-	return e.filter((i) => {
-		let n = 0;
-		i.label.toLowerCase().includes(o) && (n += 10);
-		for (let a of i.tags) a.toLowerCase().includes(o) && (n += 1);
-		return n > 0 ? (r.set(i, n), !0) : !1;
-	}).sort((i, n) => (r.get(n) ?? 0) - (r.get(i) ?? 0));
-}
-function Ke(e, t, o, r) {
-	let i = _t(e.emojis, r), n = [], a = [], m = [], s = {}, c = 0, d = 0;
-	for (let u of i) s[u.category] || (s[u.category] = []), s[u.category].push({
-		emoji: o && o !== "none" && u.skins ? u.skins[o] : u.emoji,
-		label: u.label
-	});
-	for (let u of e.categories) {
-		let p = s[u.index];
-		if (!p || p.length === 0) continue;
-		let E = ze(Array.from(p), t).map((l) => ({
-			categoryIndex: c,
-			emojis: l
-		}));
-		n.push(...E), a.push({
-			label: u.label,
-			rowsCount: E.length,
-			startRowIndex: d
-		}), m.push(d), c++, d += E.length;
-	}
-	return {
-		count: i.length,
-		categories: a,
-		categoriesStartRowIndices: m,
-		rows: n,
-		skinTones: e.skinTones
-	};
-}
-function Je(e) {
-	let t = {}, o = null, r = null, i = /* @__PURE__ */ new Set(), n = () => {
-		if (o) {
-			t = o, o = null;
-			for (let c of i) c(t);
-		}
-		r = null;
-	}, a = () => o ?? t, m = (c) => {
-		o ??= t, Object.assign(o, typeof c == "function" ? c(a()) : c), r || (r = requestAnimationFrame(n));
-	}, s = (c) => (i.add(c), () => i.delete(c));
-	return t = e(m, a), {
-		get: a,
-		set: m,
-		subscribe: s
-	};
-}
-function Ye(e) {
-	let [t] = (0, react.useState)(e);
-	return t;
-}
-function qe(e) {
-	let t = (0, react.createContext)(null);
-	return {
-		useStore: () => {
-			let i = (0, react.useContext)(t);
-			if (!i) throw new Error(e);
-			return i;
-		},
-		Provider: ({ store: i, children: n }) => (0, react_jsx_runtime.jsx)(t.Provider, {
-			value: i,
-			children: n
-		})
-	};
-}
-function x$1(e, t, o = Object.is) {
-	let [r, i] = (0, react.useState)(() => t(e.get()));
-	return (0, react.useEffect)(() => e.subscribe(() => {
-		let n = t(e.get());
-		i((a) => o(a, n) ? a : n);
-	}), [
-		e,
-		t,
-		o
-	]), (0, react.useDebugValue)(r), r;
-}
-function H$1(e, t, o) {
-	return x$1(e, (0, react.useCallback)((i) => i[t], [t]), o);
-}
-var Ge = 2;
-function Ze(e, t, o, r, i) {
-	let n = 0;
-	return Je((a, m) => ({
-		locale: t,
-		columns: o,
-		sticky: r,
-		skinTone: i,
-		onEmojiSelect: e,
-		data: null,
-		search: "",
-		interaction: "none",
-		activeColumnIndex: 0,
-		activeRowIndex: 0,
-		rowHeight: null,
-		categoryHeaderHeight: null,
-		viewportWidth: null,
-		viewportHeight: null,
-		viewportCurrentCategoryIndex: null,
-		viewportStartCategoryIndex: 0,
-		viewportStartRowIndex: 0,
-		viewportEndRowIndex: 0,
-		rootRef: null,
-		searchRef: null,
-		viewportRef: null,
-		listRef: null,
-		updateViewportState: (s) => {
-			let c = m(), d = s?.data ?? c.data, u = s?.categoryHeaderHeight ?? c.categoryHeaderHeight, p = s?.rowHeight ?? c.rowHeight, E = s?.viewportHeight ?? c.viewportHeight;
-			if (!d || d.rows.length === 0 || !u || !p || !E) return a({
-				...s,
-				viewportStartCategoryIndex: 0,
-				viewportStartRowIndex: 0,
-				viewportEndRowIndex: 0
-			});
-			let l = 0, f = 0;
-			for (let b of d.categories) if (f++ * u + b.startRowIndex * p < n) l += u;
-			else break;
-			let g = d.categories.length * u + d.rows.length * p, w = Math.floor(Ge * p / 2), h = Math.ceil(Ge * p / 2), R = Math.min(n - l - w, g - E), M = R + E + h, $ = Math.max(0, Math.floor(R / p)), y = Math.min(d.rows.length - 1, Math.ceil(M / p)), v = d.rows[$]?.categoryIndex;
-			return a(v === void 0 && s ? s : {
-				...s,
-				viewportStartCategoryIndex: v,
-				viewportStartRowIndex: $,
-				viewportEndRowIndex: y
-			});
-		},
-		onDataChange: (s) => {
-			m().updateViewportState({
-				data: s,
-				activeColumnIndex: 0,
-				activeRowIndex: 0
-			});
-		},
-		onSearchChange: (s) => {
-			a({
-				search: s,
-				interaction: s ? "keyboard" : "none"
-			});
-		},
-		onActiveEmojiChange: (s, c, d) => {
-			if (a({
-				interaction: s,
-				activeColumnIndex: c,
-				activeRowIndex: d
-			}), s !== "keyboard") return;
-			let { listRef: u, viewportRef: p, sticky: E, rowHeight: l, viewportHeight: f, categoryHeaderHeight: g } = m(), w = u?.current, h = p?.current;
-			if (!w || !h || !l || !g || !f) return;
-			let R = d;
-			R === 0 && h.scrollTo({
-				top: 0,
-				behavior: "instant"
-			});
-			let M = w.querySelector(`[aria-rowindex="${R}"]`);
-			if (!(M instanceof HTMLElement)) return;
-			let $ = M.offsetTop, y = getComputedStyle(M), v = Number.parseFloat(y.scrollMarginTop), b = Number.parseFloat(y.scrollMarginBottom), C = n + v;
-			E && $ < n + f / 2 && (C += g);
-			let F = C + f - b;
-			($ < C || $ + l > F) && h.scrollTo({
-				top: Math.max($ < C + g ? $ - Math.max(E ? g : 0, v) : $ - f + l + b, 0),
-				behavior: "instant"
-			});
-		},
-		onActiveEmojiReset: () => {
-			a({
-				interaction: "none",
-				activeColumnIndex: 0,
-				activeRowIndex: 0
-			});
-		},
-		onRowHeightChange: (s) => {
-			m().updateViewportState({ rowHeight: s });
-		},
-		onCategoryHeaderHeightChange: (s) => {
-			m().updateViewportState({ categoryHeaderHeight: s });
-		},
-		onViewportSizeChange: (s, c) => {
-			m().updateViewportState({
-				viewportWidth: s,
-				viewportHeight: c
-			});
-		},
-		onViewportScroll: (s) => {
-			n = s, m().updateViewportState();
-		}
-	}));
-}
-var { useStore: D$1, Provider: Xe } = qe("EmojiPicker.Root is missing.");
-function Qe(e) {
-	return e.search;
-}
-function G$1(e) {
-	return e.interaction === "none" ? void 0 : e.data?.rows[e.activeRowIndex]?.emojis[e.activeColumnIndex];
-}
-function et(e) {
-	return e.data === void 0 || typeof e.data?.count == "number" && e.data.count === 0;
-}
-function tt(e) {
-	return e.data === null || e.viewportHeight === null || e.rowHeight === null || e.categoryHeaderHeight === null;
-}
-function Pe(e) {
-	return e.data?.rows.length;
-}
-function ot(e) {
-	return e.data?.categories.length;
-}
-function rt(e) {
-	return e.data?.categoriesStartRowIndices;
-}
-function it(e) {
-	return e.data?.skinTones;
-}
-function Te(e, t) {
-	return e?.emoji === t?.emoji;
-}
-function nt(e, t) {
-	return e?.categoryIndex !== t?.categoryIndex || e?.emojis.length !== t?.emojis.length ? !1 : !!e?.emojis.every((o, r) => Te(o, t?.emojis[r]));
-}
-var Z$1 = "‍";
-var at = /\p{Emoji_Modifier_Base}/u;
-var Jt = /\uFE0F$/;
-var Yt = /\u{1F3FB}|\u{1F3FC}|\u{1F3FD}|\u{1F3FE}|\u{1F3FF}/gu;
-var qt = {
-	light: "🏻",
-	"medium-light": "🏼",
-	medium: "🏽",
-	"medium-dark": "🏾",
-	dark: "🏿"
-};
-function Gt(e, t) {
-	if (!e.split(Z$1).some((r) => at.test(r))) return e;
-	let o = e.split(Z$1).map((r) => r.replace(Yt, "")).join(Z$1);
-	return t === "none" ? o : o.split(Z$1).map((r, i, n) => {
-		let a = n.length > 1;
-		return !at.test(r) || a && r === "🤝" ? r : r.replace(Jt, "") + qt[t];
-	}).join(Z$1);
-}
-function st(e) {
-	return J$1.map((t) => ({
-		skinTone: t,
-		emoji: Gt(e, t)
-	}));
-}
-function ue$1() {
-	let t = x$1(D$1(), G$1, Te);
-	return (0, react.useDeferredValue)(t);
-}
-function le$1(e = "✋") {
-	let t = D$1(), o = H$1(t, "skinTone"), r = (0, react.useMemo)(() => st(e), [e]);
-	return [
-		o,
-		(0, react.useCallback)((n) => {
-			t.set({ skinTone: n });
-		}, []),
-		r
-	];
-}
-function de$1(e, t) {
-	if (Object.is(e, t)) return !0;
-	if (typeof e != "object" || typeof t != "object" || e === null || t === null || Array.isArray(e) !== Array.isArray(t)) return !1;
-	let o = Object.keys(e), r = Object.keys(t);
-	return o.length !== r.length ? !1 : o.every((i) => i in t && e[i] === t[i]);
-}
-function ct(...e) {}
-function mt(e, t) {
-	let o = null;
-	if (typeof window.requestIdleCallback == "function") o = window.requestIdleCallback(e, t);
-	else {
-		let r = Date.now();
-		o = window.setTimeout(() => {
-			e({
-				didTimeout: !1,
-				timeRemaining: () => Math.max(0, (t?.timeout ?? 50) - (Date.now() - r))
-			});
-		}, 10);
-	}
-	return () => {
-		typeof window.cancelIdleCallback == "function" ? window.cancelIdleCallback(o) : window.clearTimeout(o);
-	};
-}
-var I$1 = typeof window < "u" ? react.useLayoutEffect : react.useEffect;
-function De(e) {
-	let t = (0, react.useRef)(e);
-	return I$1(() => {
-		t.current = e;
-	}), (0, react.useCallback)((...o) => t.current(...o), []);
-}
-function no({ emojiVersion: e, emojibaseUrl: t, resolveEmojiData: o = _$1 }) {
-	let [r, i] = (0, react.useState)(void 0), n = D$1(), a = H$1(n, "locale"), m = H$1(n, "columns"), s = H$1(n, "skinTone"), c = H$1(n, "search"), d = De((u, p) => o === _$1 ? _$1(u, p) : Ae(o, u, p));
-	return (0, react.useEffect)(() => {
-		let u = new AbortController(), p = u.signal;
-		return Promise.resolve().then(() => d(a, {
-			emojiVersion: e,
-			emojibaseUrl: t,
-			signal: p
-		})).then((E) => {
-			p.aborted || i(E);
-		}).catch((E) => {
-			p.aborted || console.error(E);
-		}), () => {
-			u.abort();
-		};
-	}, [
-		e,
-		t,
-		a,
-		d
-	]), (0, react.useEffect)(() => {
-		if (r) return mt(() => {
-			n.get().onDataChange(Ke(r, m, s, c));
-		}, { timeout: 100 });
-	}, [
-		r,
-		m,
-		s,
-		c
-	]), null;
-}
-var pt = (0, react.forwardRef)(({ locale: e = "en", columns: t = 9, skinTone: o = "none", onEmojiSelect: r = ct, emojiVersion: i, emojibaseUrl: n, resolveEmojiData: a, onFocusCapture: m, onBlurCapture: s, children: c, style: d, sticky: u = !0, ...p }, E) => {
-	let l = De(r), f = Ye(() => Ze(l, e, t, u, be(o))), [g, w] = (0, react.useState)(!1), h = (0, react.useRef)(null), R = (0, react.useCallback)((y) => {
-		y && (h.current = y, f.set({ rootRef: h }));
-	}, []);
-	I$1(() => {
-		f.set({ locale: e });
-	}, [e]), I$1(() => {
-		f.set({ columns: t });
-	}, [t]), I$1(() => {
-		f.set({ sticky: u });
-	}, [u]), I$1(() => {
-		f.set({ skinTone: be(o) });
-	}, [o]);
-	let M = (0, react.useCallback)((y) => {
-		m?.(y);
-		let { searchRef: v, viewportRef: b } = f.get(), C = y.target === v?.current || y.target.hasAttribute("frimousse-search"), F = y.target === b?.current || y.target.hasAttribute("frimousse-viewport");
-		y.isDefaultPrevented() || (w(C || F), y.isDefaultPrevented() || (w(C || F), F ? f.get().onActiveEmojiChange("keyboard", 0, 0) : C && f.get().search === "" && f.set({ interaction: "none" })));
-	}, [m]), $ = (0, react.useCallback)((y) => {
-		s?.(y), !y.isDefaultPrevented() && !y.currentTarget.contains(y.relatedTarget) && w(!1);
-	}, [s]);
-	return I$1(() => {
-		g || f.get().onActiveEmojiReset();
-	}, [g]), (0, react.useImperativeHandle)(E, () => h.current), (0, react.useEffect)(() => {
-		if (!g) return;
-		function y(v) {
-			if (v.defaultPrevented || !v.key.startsWith("Arrow") && v.key !== "Enter") return;
-			let { data: b, onEmojiSelect: C, onActiveEmojiChange: F, interaction: te, activeColumnIndex: oe, activeRowIndex: re } = f.get();
-			if (v.key === "Enter") {
-				let P = G$1(f.get());
-				P && (v.preventDefault(), C(P));
-			}
-			if (v.key.startsWith("Arrow")) {
-				let P = oe, k = re;
-				if (v.preventDefault(), te !== "none") {
-					if (b?.rows && b.rows.length > 0) switch (v.key) {
-						case "ArrowLeft":
-							if (P === 0) {
-								let L = k - 1, ge = b.rows[L];
-								ge && (k = L, P = ge.emojis.length - 1);
-							} else P -= 1;
-							break;
-						case "ArrowRight":
-							if (P === b.rows[k].emojis.length - 1) {
-								let L = k + 1;
-								b.rows[L] && (k = L, P = 0);
-							} else P += 1;
-							break;
-						case "ArrowUp": {
-							let L = b.rows[k - 1];
-							L && (k -= 1, L.emojis[P] || (P = L.emojis.length - 1));
-							break;
-						}
-						case "ArrowDown": {
-							let L = b.rows[k + 1];
-							L && (k += 1, L.emojis[P] || (P = L.emojis.length - 1));
-							break;
-						}
-					}
-					F("keyboard", P, k);
-				} else F("keyboard", 0, 0);
-			}
-		}
-		return document.addEventListener("keydown", y), () => {
-			document.removeEventListener("keydown", y);
-		};
-	}, [g]), I$1(() => {
-		let y = null, v = null, b = null, C = null, F = f.subscribe((k) => {
-			h.current && (y !== k.viewportWidth && (y = k.viewportWidth, h.current.style.setProperty("--frimousse-viewport-width", `${k.viewportWidth}px`)), v !== k.viewportHeight && (v = k.viewportHeight, h.current.style.setProperty("--frimousse-viewport-height", `${k.viewportHeight}px`)), b !== k.rowHeight && (b = k.rowHeight, h.current.style.setProperty("--frimousse-row-height", `${k.rowHeight}px`)), C !== k.categoryHeaderHeight && (C = k.categoryHeaderHeight, h.current.style.setProperty("--frimousse-category-header-height", `${k.categoryHeaderHeight}px`)));
-		}), { viewportWidth: te, viewportHeight: oe, rowHeight: re, categoryHeaderHeight: P } = f.get();
-		return te && h.current.style.setProperty("--frimousse-viewport-width", `${te}px`), oe && h.current.style.setProperty("--frimousse-viewport-height", `${oe}px`), re && h.current.style.setProperty("--frimousse-row-height", `${re}px`), P && h.current.style.setProperty("--frimousse-category-header-height", `${P}px`), F;
-	}, []), (0, react_jsx_runtime.jsx)("div", {
-		"data-focused": g ? "" : void 0,
-		"frimousse-root": "",
-		onBlurCapture: $,
-		onFocusCapture: M,
-		...p,
-		ref: R,
-		style: {
-			"--frimousse-emoji-font": ie$1,
-			...d
-		},
-		children: (0, react_jsx_runtime.jsxs)(Xe, {
-			store: f,
-			children: [(0, react_jsx_runtime.jsx)(no, {
-				emojibaseUrl: n,
-				emojiVersion: i,
-				resolveEmojiData: a
-			}), c]
-		})
-	});
-});
-var Et = (0, react.forwardRef)(({ value: e, defaultValue: t, onChange: o, ...r }, i) => {
-	let n = D$1(), a = (0, react.useRef)(null), m = (0, react.useCallback)((u) => {
-		u && (a.current = u, n.set({ searchRef: a }));
-	}, []), s = typeof e == "string", c = (0, react.useRef)(s);
-	(0, react.useEffect)(() => {
-		c.current = s;
-	}, [s]), I$1(() => {
-		n.set({ search: typeof e == "string" ? e : typeof t == "string" ? t : "" });
-	}, []), I$1(() => {
-		typeof e == "string" && n.get().onSearchChange(e);
-	}, [e]);
-	let d = (0, react.useCallback)((u) => {
-		o?.(u), u.isDefaultPrevented() || n.get().onSearchChange(u.target.value);
-	}, [o]);
-	return (0, react.useImperativeHandle)(i, () => a.current), (0, react_jsx_runtime.jsx)("input", {
-		autoCapitalize: "off",
-		autoComplete: "off",
-		autoCorrect: "off",
-		enterKeyHint: "done",
-		"frimousse-search": "",
-		placeholder: "Search…",
-		spellCheck: !1,
-		type: "search",
-		...r,
-		defaultValue: t,
-		onChange: d,
-		ref: m,
-		value: e
-	});
-});
-var ao = (0, react.memo)(() => {
-	let e = ue$1();
-	return e ? (0, react_jsx_runtime.jsx)("div", {
-		"aria-live": "polite",
-		style: {
-			border: 0,
-			clip: "rect(0, 0, 0, 0)",
-			height: 1,
-			margin: -1,
-			overflow: "hidden",
-			padding: 0,
-			position: "absolute",
-			whiteSpace: "nowrap",
-			width: 1,
-			wordWrap: "normal"
-		},
-		children: e.label
-	}) : null;
-});
-var gt = (0, react.forwardRef)(({ children: e, onScroll: t, onKeyDown: o, style: r, ...i }, n) => {
-	let a = D$1(), m = (0, react.useRef)(null), s = (0, react.useCallback)((p) => {
-		p && (m.current = p, a.set({ viewportRef: m }));
-	}, []), c = x$1(a, Pe), d = x$1(a, ot), u = (0, react.useCallback)((p) => {
-		t?.(p), a.get().onViewportScroll(p.currentTarget.scrollTop);
-	}, [t]);
-	return I$1(() => {
-		if (!m.current) return;
-		let p = new ResizeObserver(([E]) => {
-			let l = E?.borderBoxSize[0]?.inlineSize ?? 0, f = E?.borderBoxSize[0]?.blockSize ?? 0, { onViewportSizeChange: g, viewportHeight: w, viewportWidth: h } = a.get();
-			(w !== f || h !== l) && g(l, f);
-		});
-		return p.observe(m.current), a.get().onViewportSizeChange(m.current.offsetWidth, m.current.clientHeight), () => {
-			p.disconnect();
-		};
-	}, []), (0, react.useImperativeHandle)(n, () => m.current), (0, react_jsx_runtime.jsxs)("div", {
-		"frimousse-viewport": "",
-		...i,
-		onScroll: u,
-		ref: s,
-		style: {
-			position: "relative",
-			boxSizing: "border-box",
-			contain: "layout paint",
-			containIntrinsicSize: typeof c == "number" && typeof d == "number" ? `var(--frimousse-viewport-width, auto) calc(${c} * var(--frimousse-row-height) + ${d} * var(--frimousse-category-header-height))` : void 0,
-			overflowY: "auto",
-			overscrollBehavior: "contain",
-			scrollbarGutter: "stable",
-			willChange: "scroll-position",
-			...r
-		},
-		children: [(0, react_jsx_runtime.jsx)(ao, {}), e]
-	});
-});
-function jt(e, t, o) {
-	return {
-		emoji: {
-			...e,
-			isActive: o
-		},
-		role: "gridcell",
-		"aria-colindex": t,
-		"aria-selected": o || void 0,
-		"aria-label": e.label,
-		"data-active": o ? "" : void 0,
-		"frimousse-emoji": "",
-		style: { fontFamily: "var(--frimousse-emoji-font)" },
-		tabIndex: -1
-	};
-}
-function ht(e, t = !1) {
-	return {
-		role: t ? void 0 : "row",
-		"aria-rowindex": t ? void 0 : e,
-		"frimousse-row": "",
-		style: {
-			contain: t ? void 0 : "content",
-			height: t ? void 0 : "var(--frimousse-row-height)",
-			display: "flex"
-		}
-	};
-}
-function yt(e, t) {
-	return {
-		"frimousse-category": "",
-		style: {
-			contain: "content",
-			top: t ? `calc(${e} * var(--frimousse-category-header-height) + ${t.startRowIndex} * var(--frimousse-row-height))` : void 0,
-			height: t ? `calc(var(--frimousse-category-header-height) + ${t.rowsCount} * var(--frimousse-row-height))` : void 0,
-			width: "100%",
-			pointerEvents: "none",
-			position: "absolute"
-		}
-	};
-}
-function kt(e, t = !1, o = !0) {
-	return {
-		category: e,
-		"frimousse-category-header": "",
-		style: {
-			contain: t ? void 0 : "layout paint",
-			height: t ? void 0 : "var(--frimousse-category-header-height)",
-			pointerEvents: "auto",
-			position: o ? "sticky" : void 0,
-			top: 0
-		}
-	};
-}
-function ut(e, t, o, r) {
-	return {
-		"frimousse-list-sizer": "",
-		style: {
-			position: "relative",
-			boxSizing: "border-box",
-			height: `calc(${e} * var(--frimousse-row-height) + ${t} * var(--frimousse-category-header-height))`,
-			paddingTop: `calc(${o} * var(--frimousse-row-height) + ${r} * var(--frimousse-category-header-height))`
-		}
-	};
-}
-function lt(e, t, o) {
-	return {
-		"aria-colcount": e,
-		"aria-rowcount": t,
-		"frimousse-list": "",
-		style: {
-			"--frimousse-list-columns": e,
-			...o
-		},
-		role: "grid"
-	};
-}
-function so(e) {
-	e.preventDefault();
-}
-var co = (0, react.memo)(({ Emoji: e, emoji: t, columnIndex: o, rowIndex: r }) => {
-	let i = D$1(), n = x$1(i, (c) => G$1(c)?.emoji === t.emoji), a = (0, react.useCallback)(() => {
-		i.get().onEmojiSelect(t);
-	}, [t]), m = (0, react.useCallback)(() => {
-		i.get().onActiveEmojiChange("pointer", o, r);
-	}, [o, r]), s = (0, react.useCallback)(() => {
-		i.get().onActiveEmojiReset();
-	}, []);
-	return (0, react_jsx_runtime.jsx)(e, {
-		...jt(t, o, n),
-		onClick: a,
-		onPointerDown: so,
-		onPointerEnter: m,
-		onPointerLeave: s
-	});
-});
-var mo = (0, react.memo)(({ Row: e, Emoji: t, rowIndex: o }) => {
-	let i = x$1(D$1(), (n) => n.data?.rows[o], nt);
-	return i ? (0, react_jsx_runtime.jsx)(e, {
-		...ht(o),
-		children: i.emojis.map((n, a) => (0, react_jsx_runtime.jsx)(co, {
-			columnIndex: a,
-			Emoji: t,
-			emoji: n,
-			rowIndex: o
-		}, n.label))
-	}) : null;
-});
-var uo = (0, react.memo)(({ CategoryHeader: e, categoryIndex: t }) => {
-	let o = D$1(), r = x$1(o, (n) => n.data?.categories[t], de$1), i = H$1(o, "sticky");
-	return r ? (0, react_jsx_runtime.jsx)("div", {
-		...yt(t, r),
-		children: (0, react_jsx_runtime.jsx)(e, { ...kt({ label: r.label }, !1, i) })
-	}) : null;
-});
-var dt = (0, react.memo)(({ CategoryHeader: e, Row: t, Emoji: o }) => {
-	let r = (0, react.useRef)(null), i = D$1(), n = H$1(i, "columns"), a = (0, react.useMemo)(() => Array(n).fill({
-		emoji: "🙂",
-		label: ""
-	}), [n]), m = (0, react.useMemo)(() => ({ label: "Category" }), []), s = (0, react.useRef)(null), c = (0, react.useRef)(null);
-	return I$1(() => {
-		let d = r.current?.parentElement?.parentElement;
-		if (!d || !s.current || !c.current) return;
-		let u = new ResizeObserver((l) => {
-			for (let f of l) {
-				let g = f.contentRect.height, { onRowHeightChange: w, onCategoryHeaderHeightChange: h, rowHeight: R, categoryHeaderHeight: M } = i.get();
-				f.target === s.current && R !== g && w(g), f.target === c.current && M !== g && h(g);
-			}
-		});
-		u.observe(d), u.observe(s.current), u.observe(c.current);
-		let { onRowHeightChange: p, onCategoryHeaderHeightChange: E } = i.get();
-		return p(s.current.clientHeight), E(c.current.clientHeight), () => {
-			u.disconnect();
-		};
-	}, []), (0, react_jsx_runtime.jsxs)("div", {
-		"aria-hidden": !0,
-		ref: r,
-		style: {
-			height: 0,
-			visibility: "hidden"
-		},
-		children: [(0, react_jsx_runtime.jsx)("div", {
-			"frimousse-row-sizer": "",
-			ref: s,
-			children: (0, react_jsx_runtime.jsx)(t, {
-				...ht(-1, !0),
-				children: a.map((d, u) => (0, react_jsx_runtime.jsx)(o, { ...jt(d, u, !1) }, u))
-			})
-		}), (0, react_jsx_runtime.jsx)("div", {
-			...yt(-1),
-			children: (0, react_jsx_runtime.jsx)("div", {
-				"frimousse-category-header-sizer": "",
-				ref: c,
-				children: (0, react_jsx_runtime.jsx)(e, { ...kt(m, !0) })
-			})
-		})]
-	});
-});
-function lo({ category: e, ...t }) {
-	return (0, react_jsx_runtime.jsx)("div", {
-		...t,
-		children: e.label
-	});
-}
-function fo({ emoji: e, ...t }) {
-	return (0, react_jsx_runtime.jsx)("button", {
-		type: "button",
-		...t,
-		children: e.emoji
-	});
-}
-function po({ ...e }) {
-	return (0, react_jsx_runtime.jsx)("div", { ...e });
-}
-var wt = (0, react.forwardRef)(({ style: e, components: t, ...o }, r) => {
-	let i = D$1(), n = (0, react.useRef)(null), a = (0, react.useCallback)((w) => {
-		w && (n.current = w, i.set({ listRef: n }));
-	}, []), m = t?.CategoryHeader ?? lo, s = t?.Emoji ?? fo, c = t?.Row ?? po, d = H$1(i, "columns"), u = H$1(i, "viewportStartRowIndex"), p = H$1(i, "viewportEndRowIndex"), E = x$1(i, Pe), l = x$1(i, rt, de$1), f = (0, react.useMemo)(() => l?.filter((w) => w < u).length ?? 0, [l, u]), g = l?.length ?? 0;
-	return (0, react.useImperativeHandle)(r, () => n.current), !E || !l || g === 0 ? (0, react_jsx_runtime.jsx)("div", {
-		...lt(d, 0, e),
-		...o,
-		children: (0, react_jsx_runtime.jsx)("div", {
-			...ut(0, 0, 0, 0),
-			children: (0, react_jsx_runtime.jsx)(dt, {
-				CategoryHeader: m,
-				Emoji: s,
-				Row: c
-			})
-		})
-	}) : (0, react_jsx_runtime.jsx)("div", {
-		...lt(d, E, e),
-		...o,
-		ref: a,
-		children: (0, react_jsx_runtime.jsxs)("div", {
-			...ut(E, g, u, f),
-			children: [
-				(0, react_jsx_runtime.jsx)(dt, {
-					CategoryHeader: m,
-					Emoji: s,
-					Row: c
-				}),
-				Array.from({ length: p - u + 1 }, (w, h) => {
-					let R = u + h, M = l.indexOf(R);
-					return (0, react_jsx_runtime.jsxs)(react.Fragment, { children: [M >= 0 && (0, react_jsx_runtime.jsx)("div", { style: { height: "var(--frimousse-category-header-height)" } }), (0, react_jsx_runtime.jsx)(mo, {
-						Emoji: s,
-						Row: c,
-						rowIndex: R
-					})] }, R);
-				}),
-				Array.from({ length: g }, (w, h) => (0, react_jsx_runtime.jsx)(uo, {
-					CategoryHeader: m,
-					categoryIndex: h
-				}, h))
-			]
-		})
-	});
-});
-var vt = (0, react.forwardRef)(({ emoji: e, onClick: t, "aria-label": o = "Change skin tone", ...r }, i) => {
-	let a = x$1(D$1(), it, de$1), [m, s, c] = le$1(e), d = (0, react.useMemo)(() => Math.max(0, c.findIndex((g) => g.skinTone === m)), [m, c]), u = c[d], E = c[(d + 1) % c.length].skinTone, l = E === "none" ? void 0 : a?.[E], f = (0, react.useCallback)((g) => {
-		t?.(g), g.isDefaultPrevented() || s(E);
-	}, [
-		t,
-		s,
-		E
-	]);
-	return (0, react_jsx_runtime.jsx)("button", {
-		type: "button",
-		...r,
-		"aria-label": o + (l ? ` (${l})` : ""),
-		"aria-live": "polite",
-		"frimousse-skin-tone-selector": "",
-		onClick: f,
-		ref: i,
-		children: u.emoji
-	});
-});
-function St({ children: e, ...t }) {
-	return x$1(D$1(), tt) ? (0, react_jsx_runtime.jsx)("span", {
-		"frimousse-loading": "",
-		...t,
-		children: e
-	}) : null;
-}
-function Eo({ children: e }) {
-	return e({ search: x$1(D$1(), Qe) });
-}
-function bt({ children: e, ...t }) {
-	return x$1(D$1(), et) ? (0, react_jsx_runtime.jsx)("span", {
-		"frimousse-empty": "",
-		...t,
-		children: typeof e == "function" ? (0, react_jsx_runtime.jsx)(Eo, { children: e }) : e
-	}) : null;
-}
-function Pt({ children: e }) {
-	return e({ emoji: ue$1() });
-}
-function Tt({ children: e, emoji: t }) {
-	let [o, r, i] = le$1(t);
-	return e({
-		skinTone: o,
-		setSkinTone: r,
-		skinToneVariations: i
-	});
-}
-pt.displayName = "EmojiPicker.Root";
-Et.displayName = "EmojiPicker.Search";
-gt.displayName = "EmojiPicker.Viewport";
-wt.displayName = "EmojiPicker.List";
-St.displayName = "EmojiPicker.Loading";
-bt.displayName = "EmojiPicker.Empty";
-vt.displayName = "EmojiPicker.SkinToneSelector";
-Pt.displayName = "EmojiPicker.ActiveEmoji";
-Tt.displayName = "EmojiPicker.SkinTone";
 // src/ui/emoji.tsx
 const FREQUENT = [
 	"👍",
@@ -3652,7 +3076,7 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 		emojibaseUrl: emoji.url,
 		locale: emoji.locale
 	} : { resolveEmojiData: loadEnglish };
-	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Dt.Root, {
+	return /* @__PURE__ */ (0, react_jsx_runtime.jsxs)(frimousse.EmojiPicker.Root, {
 		className: "mu-emoji",
 		columns: FREQUENT.length,
 		onEmojiSelect: (one) => onPick(one.emoji),
@@ -3661,12 +3085,12 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 		children: [
 			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)("div", {
 				className: "mu-line",
-				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dt.Search, {
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Search, {
 					className: "mu-input",
 					placeholder: strings.searchEmoji,
 					"aria-label": strings.searchEmoji,
 					onChange: (event) => setWanted(event.currentTarget.value.trim().toLowerCase())
-				}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dt.SkinToneSelector, {
+				}), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.SkinToneSelector, {
 					"aria-label": strings.skinTone,
 					title: strings.skinTone
 				})]
@@ -3679,23 +3103,23 @@ const EmojiPicker = /* @__PURE__ */ replaceable("EmojiPicker", ({ onPick }) => {
 					children: one
 				}, one))
 			}),
-			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(Dt.Viewport, {
+			/* @__PURE__ */ (0, react_jsx_runtime.jsxs)(frimousse.EmojiPicker.Viewport, {
 				tabIndex: 0,
 				role: "group",
 				"aria-label": strings.emoji,
 				onPointerMove: () => setWanted(""),
 				children: [
-					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dt.Loading, {
+					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Loading, {
 						className: "mu-placeholder",
 						children: strings.loading
 					}),
-					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dt.Empty, {
+					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.Empty, {
 						className: "mu-placeholder",
 						children: strings.noResults
 					}),
 					/* @__PURE__ */ (0, react_jsx_runtime.jsx)(WantedName.Provider, {
 						value: wanted,
-						children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(Dt.List, {
+						children: /* @__PURE__ */ (0, react_jsx_runtime.jsx)(frimousse.EmojiPicker.List, {
 							components: GRID,
 							"aria-label": strings.emoji
 						})
@@ -4798,421 +4222,6 @@ const ConnectionBanner = /* @__PURE__ */ replaceable("ConnectionBanner", () => {
 		children: text && /* @__PURE__ */ (0, react_jsx_runtime.jsx)("p", { children: text })
 	});
 });
-// node_modules/virtua/lib/index.js
-var a, { min: d, max: h, abs: g, floor: $ } = Math, p = (e, t, o) => h(t, d(o, e)), m = (e) => e.sort((e, t) => e - t), w = setTimeout, S = clearTimeout, _ = "function" == typeof queueMicrotask ? queueMicrotask : (e) => {
-	Promise.resolve().then(e);
-}, v = () => {
-	let e;
-	return [new Promise((t) => {
-		e = t;
-	}), e];
-}, z = "undefined" != typeof window, y = () => (a ??= /iP(hone|od|ad)/.test(navigator.userAgent) || "MacIntel" === navigator.platform && navigator.maxTouchPoints > 0, a), x = (e) => h(e.t(), e.o()), b = ({ $: e, p: t, i: o, m: n, S: r, t: s, _: l, v: i, I: c }, f = 0) => {
-	let a = !!f, u = 1, $ = 0, p = 0, m = 0, w = 0, S = 0, _ = 0, v = 0, z = 0, x = null, I = [0, a ? h(f - 1, 0) : -1], b = !1;
-	const R = /* @__PURE__ */ new Set(), O = () => m - p, k = () => O() + S + w, T = (e, t) => {
-		const r = o(e), s = n(e);
-		return 1 !== v && 0 === z ? r + s <= t : r < t && r + s < t + $;
-	}, C = (e) => {
-		e && (y() && 0 !== v || x && 1 === z ? S += e : w += e);
-	}, M = (e) => {
-		const o = l();
-		if (2 === z) return o;
-		if (e) return 0;
-		if (x && 1 === z) return d(x[0], o);
-		const n = k();
-		let r = t(n);
-		for (; r > 0 && !T(r - 1, n);) r--;
-		for (; r < o && T(r, n);) r++;
-		return r;
-	};
-	return {
-		R: () => {
-			R.clear();
-		},
-		O: () => u,
-		$: (t = 200) => {
-			let o, n;
-			if (!b || a || _) [o, n] = I;
-			else {
-				let r = k(), l = r + $;
-				c() || (t = h(0, t), 1 !== v && (r -= t), 2 !== v && (l += t)), [o, n] = I = !x && (l <= 0 || r >= s()) ? [0, -1] : e(h(0, r), h(0, l)), x && (o = d(o, x[0]), n = h(n, x[1]));
-			}
-			return [o, d(n, l() - 1)];
-		},
-		l: M,
-		i: (e) => o(e) - S,
-		k: () => m,
-		T: () => 0 !== v,
-		o: () => $,
-		C: () => p,
-		t: s,
-		M: () => (_ = w, w = 0, [_, 2 === z]),
-		L: (e, t) => {
-			const o = [e, t];
-			return R.add(o), () => {
-				R.delete(o);
-			};
-		},
-		h: (t, n, c) => {
-			let f, d = 0;
-			switch (t) {
-				case 1: {
-					if (null != c && (p = c), n === m && 0 === z) break;
-					const e = n - m, t = g(e), o = _ && t < g(_) + 1;
-					_ = 0, o || 0 !== z || (v = e < 0 ? 2 : 1), a = !1, m = n, d = 4;
-					const r = O();
-					r >= -$ - t && r <= s() + t && (d += 1, f = t > $);
-					break;
-				}
-				case 2:
-					d = 8, 0 !== v && (w += S, S = 0, d += 1), v = 0, z = 0, x = null;
-					break;
-				case 3:
-					if (n.length) {
-						const e = M(c), t = o(e);
-						r(n, $), C(o(e) - t), d = 3, f = !0;
-					}
-					break;
-				case 4:
-					$ !== n && ($ || (b = f = !0), $ = n, d = 3);
-					break;
-				case 5:
-					if (n !== l()) {
-						if (c) {
-							const e = s();
-							i(n, !0), C(s() - e), z = 2;
-						} else i(n);
-						d = 1;
-					}
-					break;
-				case 6:
-					C(n), d = 1;
-					break;
-				case 7:
-					n !== p && (p = n, d = 1);
-					break;
-				case 8:
-					z = 1;
-					break;
-				case 9: x = e(n, n + $), d = 1;
-			}
-			d && (u = 1 + (0x7fffffff & u), R.forEach(([e, t]) => {
-				d & e && t(f);
-			}));
-		}
-	};
-}, R = (e, t, o) => {
-	const n = o ? "unshift" : "push";
-	for (let o = 0; o < t; o++) e[n](-1);
-	return e;
-}, O = (e, t, o, n = 0, r = t - 1) => {
-	let s = n;
-	for (; n <= r;) {
-		const t = $((n + r) / 2);
-		e(t) <= o ? (s = t, n = t + 1) : r = t - 1;
-	}
-	return s;
-}, k = (e, t, o) => {
-	let n = o && o[1] || t || 40, r = -1, s = 0, l = !t, i = 0;
-	const c = o ? o[0].slice(0, e) : [];
-	R(c, e - c.length);
-	const f = R([], e + 1), a = (e) => {
-		const t = c[e];
-		return -1 === t ? n : t;
-	}, u = (t) => {
-		if (!e) return 0;
-		if (r >= t) return f[t];
-		r < 0 && (f[0] = 0, r = 0);
-		let o = r, n = f[o];
-		for (; o < t;) n += a(o), f[++o] = n;
-		return r = t, n;
-	};
-	return {
-		$: (t, o) => {
-			let n, r;
-			return i = p(i, 0, e - 1), u(i) <= t ? (r = O(u, e, o, i), n = O(u, e, t, i, r)) : (n = O(u, e, t, void 0, i), r = O(u, e, o, n)), i = n, [n, r];
-		},
-		p: (t) => O(u, e, t),
-		i: u,
-		m: a,
-		A: (e, t = -1) => c[e] === t,
-		S: (e, t) => {
-			for (const [t, o] of e) s += -1 === c[t] ? o : o - a(t), c[t] = o, r = d(t, r);
-			if (l && t && s > t) {
-				const e = m(c.filter((e) => -1 !== e && e));
-				r = -1;
-				const t = e.length, o = t / 2 | 0;
-				n = t % 2 == 0 ? (e[o - 1] + e[o]) / 2 : e[o], l = !1;
-			}
-		},
-		t: () => u(e),
-		_: () => e,
-		v: (t, o) => {
-			const n = t - e;
-			r = o ? -1 : d(t - 1, r), e = t, n >= 0 ? (R(f, n), R(c, n, o)) : (f.splice(n), c.splice(o ? 0 : n, -n));
-		},
-		I: () => l,
-		H: () => [c.slice(), n]
-	};
-}, J = (e) => {
-	let t, o, n = null;
-	return {
-		j(r) {
-			t || (o = r.ownerDocument.defaultView, t = new o.ResizeObserver((t) => {
-				n = t, e(t), n = null;
-			})), n && !n.some((e) => e.target.contains(r)) ? o.requestAnimationFrame(() => {
-				r.isConnected && t.observe(r);
-			}) : t.observe(r);
-		},
-		G(e) {
-			t.unobserve(e);
-		},
-		D() {
-			t && t.disconnect();
-		}
-	};
-}, j = (e, t, o, n, r, s, l, i) => {
-	let c, f, a = !1, u = !1, d = !1, h = !1;
-	const g = r ? "scrollLeft" : "scrollTop", $ = r ? "left" : "top", p = (e) => s ? -e : e, m = () => p(n[g]), v = (e, t) => {
-		n.scrollTo({
-			[$]: e,
-			behavior: t ? "smooth" : "instant"
-		});
-	}, z = () => {
-		a || u ? (a = !1, x()) : (d = !1, e.h(2));
-	}, x = () => {
-		S(f), f = w(z, 150);
-	}, I = () => {
-		a = !1, d && (h = !0), e.h(1, m(), i && i()), x();
-	}, b = (t) => {
-		e.T() && !t.ctrlKey && (r ? t.deltaX : t.deltaY) && (a = !0);
-	}, R = () => {
-		u = !0, d = h = !1;
-	}, O = () => {
-		u = !1, y() && (d = !0);
-	};
-	return o.addEventListener("scroll", I), o.addEventListener("wheel", b, { passive: !0 }), o.addEventListener("touchstart", R, { passive: !0 }), o.addEventListener("touchend", O, { passive: !0 }), o.addEventListener("touchcancel", O, { passive: !0 }), {
-		F: () => {
-			m() !== e.k() ? I() : i && e.h(7, i());
-		},
-		D: () => {
-			o.removeEventListener("scroll", I), o.removeEventListener("wheel", b), o.removeEventListener("touchstart", R), o.removeEventListener("touchend", O), o.removeEventListener("touchcancel", O), S(f);
-		},
-		K: () => {
-			const [t, o] = e.M();
-			if (t) {
-				h && l && l(), h = !1;
-				const r = e.k(), s = r + t, i = e.C() + e.t() - e.o();
-				s <= 0 || s >= i || r >= i ? v(p(s)) : n.scrollBy({
-					[$]: p(t),
-					behavior: "instant"
-				}), o && (c && c(), e.o() > e.t() && e.h(1, m()));
-			}
-			return o;
-		},
-		N: (o, n, r = v) => {
-			let s, l, i;
-			c && c();
-			const f = c = () => {
-				s = !0, S(l), i && i();
-			}, a = () => {
-				if (!s) {
-					if (e.o() && (S(l), l = w(f, 150)), n) {
-						for (let [o, n] = e.$(0); o <= n; o++) if (t.A(o)) return;
-						f();
-					}
-					e.h(8), r(p(o()), n);
-				}
-			};
-			if (n && e.h(9, o()), !s) {
-				let t;
-				i = e.L(2, () => {
-					t || (t = !0, _(() => {
-						t = !1, a();
-					}));
-				}), a();
-			}
-		}
-	};
-}, G = (e, t, o) => {
-	let n, r, s = v(), l = 0;
-	const i = /* @__PURE__ */ new Map(), c = /* @__PURE__ */ new WeakMap(), f = J((s) => {
-		const l = [], f = [];
-		for (const { target: a, contentRect: { width: u, height: d } } of s) if (a === n) (u || d) && (r.F(), e.h(4, o ? u : d));
-		else if (a.offsetParent) {
-			const e = i.get(a), n = c.get(a);
-			c.set(a, e);
-			const r = o ? u : d;
-			null == e || t.A(e, r) || (null != n && n !== e ? f : l).push([e, r]);
-		}
-		e.h(3, f, !0), e.h(3, l);
-	});
-	return {
-		U(l, i = l.parentElement) {
-			f.j(n = i), r = j(e, t, i, i, o, o && "rtl" === getComputedStyle(i).direction, () => {
-				const e = o ? "overflowX" : "overflowY", t = i.style, n = t[e];
-				t[e] = "hidden", w(() => {
-					t[e] = n;
-				});
-			}), s[1](!0);
-		},
-		R() {
-			f.D(), r && r.D(), s[1](!1), s = v();
-		},
-		Z: (e, t) => (i.set(e, t), f.j(e), () => {
-			i.delete(e), f.G(e);
-		}),
-		async ee(o, { align: n, smooth: l, offset: i = 0 } = {}) {
-			if (null != o && (o = p(o, 0, t._() - 1), "nearest" === n)) {
-				const r = e.i(o), s = e.k() - e.C();
-				if (r < s) n = "start";
-				else {
-					if (!(r + t.m(o) > s + e.o())) return;
-					n = "end";
-				}
-			}
-			await s[0] && r.N(() => null == o ? i : i + e.C() + e.i(o) + ("end" === n ? t.m(o) - e.o() : "center" === n ? (t.m(o) - e.o()) / 2 : 0), l);
-		},
-		te() {
-			const e = r && r.K();
-			l !== (l = t._()) && e && i.forEach((e, t) => {
-				f.G(t), f.j(t);
-			});
-		}
-	};
-}, K = z ? react.useLayoutEffect : react.useEffect, N = (e, t) => {
-	if (Array.isArray(e)) for (const o of e) N(o, t);
-	else null == e || "boolean" == typeof e || t.push(e);
-}, Q = (e, t) => {
-	const o = e.key;
-	return null != o ? o : "_" + t;
-}, U = (e) => {
-	const t = (0, react.useRef)(null);
-	return t.current || (t.current = e());
-}, Z = (e) => {
-	const t = (0, react.useRef)(e);
-	return K(() => {
-		t.current = e;
-	}, [e]), t;
-}, ee = /*#__PURE__*/ (0, react.memo)(({ oe: e, ne: t, re: o, se: n, le: r, ie: l, ce: f, fe: a }) => {
-	const u = (0, react.useRef)(null);
-	K(() => t(u.current, o), [o]);
-	const d = (0, react.useMemo)(() => {
-		const e = {
-			contain: "layout style",
-			position: r && a ? void 0 : "absolute",
-			[f ? "height" : "width"]: "100%",
-			[f ? "top" : "left"]: 0,
-			[f ? "insetInlineStart" : "top"]: n,
-			visibility: !r || a ? void 0 : "hidden"
-		};
-		return f && (e.display = "inline-flex"), e;
-	}, [
-		n,
-		r,
-		a,
-		f
-	]);
-	return (0, react_jsx_runtime.jsx)(l, "string" == typeof l ? {
-		ref: u,
-		style: d,
-		children: e
-	} : {
-		ref: u,
-		style: d,
-		index: o,
-		children: e
-	});
-}), te = (e, t) => (0, react.useMemo)(() => {
-	if ("function" == typeof e) return [(o) => e(t[o], o), t.length];
-	const o = ((e) => {
-		const t = [];
-		return N(e, t), t;
-	})(e);
-	return [(e) => o[e], o.length];
-}, [e, t]), oe = /*#__PURE__*/ (0, react.forwardRef)(({ children: e, data: t, bufferSize: o, itemSize: r, shift: s, horizontal: a, keepMounted: u, cache: d, startMargin: h = 0, ssrCount: g, as: $ = "div", item: p = "div", scrollRef: w, onScroll: S, onScrollEnd: v, onResize: z }, y) => {
-	"use no memo";
-	const [I, R] = te(e, t), O = (0, react.useRef)(null), T = (0, react.useRef)(!!g), C = Z(S), M = Z(v), E = Z(z), [L, A, H, W] = U(() => {
-		const e = !!a, t = k(R, r, d), o = b(t, g);
-		return [
-			o,
-			t,
-			G(o, t, e),
-			e
-		];
-	});
-	L.h(5, R, s), L.h(7, h);
-	const [q, P] = (0, react.useReducer)(L.O, void 0, L.O), Y = L.T(), B = L.t(), V = [];
-	K(() => {
-		T.current = !1, L.L(1, (e) => {
-			e ? (0, react_dom.flushSync)(P) : P();
-		}), L.L(4, () => {
-			C.current && C.current(L.k());
-		}), L.L(8, () => {
-			M.current && M.current();
-		}), L.L(2, () => {
-			E.current && E.current();
-		});
-		const e = O.current;
-		return w ? _(() => {
-			w.current && H.U(e, w.current);
-		}) : H.U(e), () => {
-			L.R(), H.R();
-		};
-	}, []), K(() => {
-		H.te();
-	}, [q]), (0, react.useImperativeHandle)(y, () => ({
-		get cache() {
-			return A.H();
-		},
-		get scrollOffset() {
-			return L.k();
-		},
-		get scrollSize() {
-			return x(L);
-		},
-		get viewportSize() {
-			return L.o();
-		},
-		findItemIndex: (e) => A.p(e - L.C()),
-		getItemOffset: L.i,
-		getItemSize: A.m,
-		scrollToIndex: H.ee,
-		scrollTo: (e) => H.ee(void 0, { offset: e }),
-		scrollBy: (e) => H.ee(void 0, { offset: e + L.k() })
-	}), []);
-	const X = [];
-	if (u) {
-		const e = new Set(u);
-		for (let [t, n] = L.$(o); t <= n; t++) e.add(t);
-		for (const t of m([...e])) t < R && X.push(t);
-	} else for (let [e, t] = L.$(o); e <= t; e++) X.push(e);
-	for (const e of X) {
-		const t = I(e);
-		V.push(/* @__PURE__ */ (0, react_jsx_runtime.jsx)(ee, {
-			ne: H.Z,
-			re: e,
-			se: L.i(e),
-			le: A.A(e),
-			ie: p,
-			oe: t,
-			ce: W,
-			fe: T.current
-		}, Q(t, e)));
-	}
-	return (0, react_jsx_runtime.jsx)($, {
-		ref: O,
-		style: {
-			contain: "size style",
-			overflowAnchor: "none",
-			flex: "none",
-			position: "relative",
-			width: W ? B : "100%",
-			height: W ? "100%" : B,
-			pointerEvents: Y ? "none" : void 0
-		},
-		children: V
-	});
-});
 // src/ui/scrolling.ts
 const END_PX = 24;
 const SETTLE_MS = 200;
@@ -5381,7 +4390,7 @@ function Timeline({ label, view, reads, target, quotes, toLatest, ...pages }) {
 				"aria-label": label,
 				tabIndex: 0,
 				...keyboard.handlers,
-				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { className: "mu-grow" }), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(oe, {
+				children: [/* @__PURE__ */ (0, react_jsx_runtime.jsx)("div", { className: "mu-grow" }), /* @__PURE__ */ (0, react_jsx_runtime.jsx)(virtua.Virtualizer, {
 					data: rows,
 					bufferSize: BUFFER_PX,
 					keepMounted: keyboard.focused,

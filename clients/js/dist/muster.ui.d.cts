@@ -1,4152 +1,598 @@
-import type { Message } from "./muster.cjs";
-import type { wire } from "./muster.cjs";
-import type { PictureSize } from "./muster.stores.cjs";
-import type { ReactNode } from "react";
-import type { Conversation as ConversationData } from "./muster.cjs";
-import type { Entry } from "./muster.cjs";
-import type { Place } from "./muster.stores.cjs";
-import type { Conversation } from "./muster.cjs";
-import type { JoinOptions } from "./muster.cjs";
-import type { Lobby } from "./muster.cjs";
-import type { Mention } from "./muster.stores.cjs";
-import type { Message as MessageData } from "./muster.cjs";
-import type { CSSProperties } from "react";
-import type { ComponentType } from "react";
-import type { Muster } from "./muster.cjs";
-import type { Store } from "./muster.stores.cjs";
-import type { ComponentProps } from "react";
-import type { ListView } from "./muster.cjs";
-import type { ViewState } from "./muster.cjs";
 /**
  * React components for a chat, built on the stores. See docs/reference/ui.md. They need a {@link ChatProvider} above
  * them, and the style sheet `muster-client/ui.css`.
  */
-import _Attachment = _ui_attachments.Attachment;
-export { _Attachment as Attachment };
-import _Attachments = _ui_attachments.Attachments;
-export { _Attachments as Attachments };
-import _Conversation = _ui_chat.Conversation;
-export { _Conversation as Conversation };
-import _Sidebar = _ui_chat.Sidebar;
-export { _Sidebar as Sidebar };
-import _BotStatus = _ui_composer.BotStatus;
-export { _BotStatus as BotStatus };
-import _Composer = _ui_composer.Composer;
-export { _Composer as Composer };
-import _ConversationItem = _ui_conversations.ConversationItem;
-export { _ConversationItem as ConversationItem };
-import _ConversationList = _ui_conversations.ConversationList;
-export { _ConversationList as ConversationList };
-import _EmojiPicker = _ui_emoji.EmojiPicker;
-export { _EmojiPicker as EmojiPicker };
-import _ConnectionBanner = _ui_header.ConnectionBanner;
-export { _ConnectionBanner as ConnectionBanner };
-import _Header = _ui_header.Header;
-export { _Header as Header };
-import _PinnedBar = _ui_header.PinnedBar;
-export { _PinnedBar as PinnedBar };
-import _JoinLobby = _ui_lobby.JoinLobby;
-export { _JoinLobby as JoinLobby };
-import _LobbyPanel = _ui_lobby.LobbyPanel;
-export { _LobbyPanel as LobbyPanel };
-import _Seat = _ui_lobby.Seat;
-export { _Seat as Seat };
-import _Markdown = _ui_markdown.Markdown;
-export { _Markdown as Markdown };
-import _Message = _ui_message.Message;
-export { _Message as Message };
-import _MessageActions = _ui_message.MessageActions;
-export { _MessageActions as MessageActions };
-import _MessageContent = _ui_message.MessageContent;
-export { _MessageContent as MessageContent };
-import _Reactions = _ui_message.Reactions;
-export { _Reactions as Reactions };
-import _MessageList = _ui_messagelist.MessageList;
-export { _MessageList as MessageList };
-import _ThreadPanel = _ui_messagelist.ThreadPanel;
-export { _ThreadPanel as ThreadPanel };
-import _ReportDialog = _ui_moderation.ReportDialog;
-export { _ReportDialog as ReportDialog };
-import _Notice = _ui_notices.Notice;
-export { _Notice as Notice };
-import _Member = _ui_people.Member;
-export { _Member as Member };
-import _MembersPanel = _ui_people.MembersPanel;
-export { _MembersPanel as MembersPanel };
-import _NewChatDialog = _ui_people.NewChatDialog;
-export { _NewChatDialog as NewChatDialog };
-import _Avatar = _ui_presence.Avatar;
-export { _Avatar as Avatar };
-import _LastSeen = _ui_presence.LastSeen;
-export { _LastSeen as LastSeen };
-import _Typing = _ui_presence.Typing;
-export { _Typing as Typing };
-import _WhoIsHere = _ui_presence.WhoIsHere;
-export { _WhoIsHere as WhoIsHere };
-import _Search = _ui_search.Search;
-export { _Search as Search };
-import _SearchResult = _ui_search.SearchResult;
-export { _SearchResult as SearchResult };
-import _SupportChat = _ui_support.SupportChat;
-export { _SupportChat as SupportChat };
-
-import _Chat = _ui_chat.Chat;
-export { _Chat as Chat };
-import _useRoomId = _ui_composer.useRoomId;
-export { _useRoomId as useRoomId };
-import _useKit = _ui_context.useKit;
-export { _useKit as useKit };
-import _useMe = _ui_context.useMe;
-export { _useMe as useMe };
-import _useName = _ui_context.useName;
-export { _useName as useName };
-import _useStore = _ui_context.useStore;
-export { _useStore as useStore };
-import _useStoreOf = _ui_context.useStoreOf;
-export { _useStoreOf as useStoreOf };
-import _Button = _ui_controls.Button;
-export { _Button as Button };
-import _Icon = _ui_controls.Icon;
-export { _Icon as Icon };
-import _IconButton = _ui_controls.IconButton;
-export { _IconButton as IconButton };
-import _Placeholder = _ui_controls.Placeholder;
-export { _Placeholder as Placeholder };
-import _ShowMore = _ui_controls.ShowMore;
-export { _ShowMore as ShowMore };
-import _placeOf = _ui_conversations.placeOf;
-export { _placeOf as placeOf };
-import _useTitle = _ui_conversations.useTitle;
-export { _useTitle as useTitle };
-import _Dialog = _ui_dialogs.Dialog;
-export { _Dialog as Dialog };
-import _FormDialog = _ui_dialogs.FormDialog;
-export { _FormDialog as FormDialog };
-import _Menu = _ui_dialogs.Menu;
-export { _Menu as Menu };
-import _Panel = _ui_dialogs.Panel;
-export { _Panel as Panel };
-import _displayText = _ui_format.displayText;
-export { _displayText as displayText };
-import _excerptOf = _ui_message.excerptOf;
-export { _excerptOf as excerptOf };
-import _ChatProvider = _ui_provider.ChatProvider;
-export { _ChatProvider as ChatProvider };
-import _english = _ui_strings.english;
-export { _english as english };
-import _AttachmentProps = _ui_attachments.AttachmentProps;
-export { _AttachmentProps as AttachmentProps };
-import _ChatProps = _ui_chat.ChatProps;
-export { _ChatProps as ChatProps };
-import _ConversationProps = _ui_chat.ConversationProps;
-export { _ConversationProps as ConversationProps };
-import _MessageRef = _ui_chat.MessageRef;
-export { _MessageRef as MessageRef };
-import _SidebarProps = _ui_chat.SidebarProps;
-export { _SidebarProps as SidebarProps };
-import _ComposerProps = _ui_composer.ComposerProps;
-export { _ComposerProps as ComposerProps };
-import _Kit = _ui_context.Kit;
-export { _Kit as Kit };
-import _ConversationItemProps = _ui_conversations.ConversationItemProps;
-export { _ConversationItemProps as ConversationItemProps };
-import _ConversationListProps = _ui_conversations.ConversationListProps;
-export { _ConversationListProps as ConversationListProps };
-import _MenuItem = _ui_dialogs.MenuItem;
-export { _MenuItem as MenuItem };
-import _HeaderProps = _ui_header.HeaderProps;
-export { _HeaderProps as HeaderProps };
-import _LobbyPanelProps = _ui_lobby.LobbyPanelProps;
-export { _LobbyPanelProps as LobbyPanelProps };
-import _MarkdownProps = _ui_markdown.MarkdownProps;
-export { _MarkdownProps as MarkdownProps };
-import _MessageActionsProps = _ui_message.MessageActionsProps;
-export { _MessageActionsProps as MessageActionsProps };
-import _MessageProps = _ui_message.MessageProps;
-export { _MessageProps as MessageProps };
-import _MessageListProps = _ui_messagelist.MessageListProps;
-export { _MessageListProps as MessageListProps };
-import _ThreadPanelProps = _ui_messagelist.ThreadPanelProps;
-export { _ThreadPanelProps as ThreadPanelProps };
-import _ReportDialogProps = _ui_moderation.ReportDialogProps;
-export { _ReportDialogProps as ReportDialogProps };
-import _MemberProps = _ui_people.MemberProps;
-export { _MemberProps as MemberProps };
-import _MembersPanelProps = _ui_people.MembersPanelProps;
-export { _MembersPanelProps as MembersPanelProps };
-import _NewChatDialogProps = _ui_people.NewChatDialogProps;
-export { _NewChatDialogProps as NewChatDialogProps };
-import _AvatarProps = _ui_presence.AvatarProps;
-export { _AvatarProps as AvatarProps };
-import _ChatProviderProps = _ui_provider.ChatProviderProps;
-export { _ChatProviderProps as ChatProviderProps };
-import _Components = _ui_provider.Components;
-export { _Components as Components };
-import _SearchProps = _ui_search.SearchProps;
-export { _SearchProps as SearchProps };
-import _SearchResultProps = _ui_search.SearchResultProps;
-export { _SearchResultProps as SearchResultProps };
-import _Strings = _ui_strings.Strings;
-export { _Strings as Strings };
-import _SupportChatProps = _ui_support.SupportChatProps;
-export { _SupportChatProps as SupportChatProps };
-declare namespace _ui_attachments {
-export interface AttachmentProps {
-    file: wire.Attachment;
-    /** The download URL. It is undefined while it loads, and until the message is stored. */
-    url: string | undefined;
-    size?: Pick<PictureSize, "width" | "height"> | undefined;
-    /** The file's message. The enlarged picture closes when it is deleted. */
-    message?: Message | undefined;
+import { Conversation as Conversation$1, Entry, JoinOptions, ListView, Lobby, Message as Message$1, Muster, ViewState, wire } from "./muster.cjs";
+import { Mention, PictureSize, Place, Store } from "./muster.stores.cjs";
+import { ComponentProps, ComponentType, ReactNode } from "react";
+interface AttachmentProps {
+  file: wire.Attachment;
+  /** The download URL. It is undefined while it loads, and until the message is stored. */
+  url: string | undefined;
+  size?: Pick<PictureSize, "width" | "height"> | undefined;
+  /** The file's message. The enlarged picture closes when it is deleted. */
+  message?: Message$1 | undefined;
 }
 /** One picture, player or download. A picture has its final size before it loads, so the list does not move. */
-export const Attachment: (props: AttachmentProps) => import("react").ReactNode;
+export declare const Attachment: (props: AttachmentProps) => import("react").ReactNode;
 /** All files of a message. */
-export const Attachments: (props: {
-    message: Message;
+export declare const Attachments: (props: {
+  message: Message$1;
 }) => import("react").ReactNode;
-}
-declare namespace _ui_chat {
 /** Enough of a message to find it in its room or its thread. */
-export type MessageRef = Pick<Entry, "offset" | "reply_to" | "thread_only">;
-export interface ConversationProps {
-    /** A room ID, or `{ user }` for a direct room. */
-    room: Place;
-    /** A message to scroll to. Pass a new object to scroll again. */
-    show?: MessageRef | undefined;
-    onBack?: (() => void) | undefined;
-    /** Called when the user wants to write to a member. */
-    onMessage?: ((user: string) => void) | undefined;
+type MessageRef = Pick<Entry, "offset" | "reply_to" | "thread_only">;
+interface ConversationProps {
+  /** A room ID, or `{ user }` for a direct room. */
+  room: Place;
+  /** A message to scroll to. Pass a new object to scroll again. */
+  show?: MessageRef | undefined;
+  onBack?: (() => void) | undefined;
+  /** Called when the user wants to write to a member. */
+  onMessage?: ((user: string) => void) | undefined;
 }
 /** One conversation: its header, messages and composer, and the panels for threads, search and members. */
-export const Conversation: (props: ConversationProps) => ReactNode;
-export interface SidebarProps extends Pick<ChatProps, "groupKind" | "filter" | "children"> {
-    selected: Place | undefined;
-    onSelect(room: Place, message?: MessageRef): void;
-    /** Replaces the user's picture and the title, for example with an account menu. */
-    header?: ReactNode;
+export declare const Conversation: (props: ConversationProps) => ReactNode;
+interface SidebarProps extends Pick<ChatProps, "groupKind" | "filter" | "children"> {
+  selected: Place | undefined;
+  onSelect(room: Place, message?: MessageRef): void;
+  /** Replaces the user's picture and the title, for example with an account menu. */
+  header?: ReactNode;
 }
 /** The conversation list, with search and a button for a new chat. */
-export const Sidebar: (props: SidebarProps) => ReactNode;
-export interface ChatProps {
-    /** The open conversation, or null for none. Set it and `onRoomChange` to keep it in your router. */
-    room?: Place | null | undefined;
-    onRoomChange?: ((room: Place | null) => void) | undefined;
-    /** The conversation to open first, if you don't set `room`. */
-    defaultRoom?: Place | undefined;
-    /** The kind of the groups that the user creates. Default: `group`. */
-    groupKind?: string | undefined;
-    /** Chooses the conversations to list. */
-    filter?: ((conversation: ConversationData) => boolean) | undefined;
-    /** Your own content, below the conversation list. */
-    children?: ReactNode;
+export declare const Sidebar: (props: SidebarProps) => ReactNode;
+interface ChatProps {
+  /** The open conversation, or null for none. Set it and `onRoomChange` to keep it in your router. */
+  room?: Place | null | undefined;
+  onRoomChange?: ((room: Place | null) => void) | undefined;
+  /** The conversation to open first, if you don't set `room`. */
+  defaultRoom?: Place | undefined;
+  /** The kind of the groups that the user creates. Default: `group`. */
+  groupKind?: string | undefined;
+  /** Chooses the conversations to list. */
+  filter?: ((conversation: Conversation$1) => boolean) | undefined;
+  /** Your own content, below the conversation list. */
+  children?: ReactNode;
 }
 /** A complete messenger. Where it is narrow, it shows the list and the conversation in turn. */
-export function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }: ChatProps): ReactNode;
-}
-declare namespace _ui_composer {
+export declare function Chat({ room: given, onRoomChange, defaultRoom, ...sidebar }: ChatProps): ReactNode;
 /** Returns the ID of a place's room. A direct room has none until its first message. */
-export function useRoomId(place: Place): string | undefined;
+export declare function useRoomId(place: Place): string | undefined;
 /** The bots that are answering in a room, and a button that stops them. */
-export const BotStatus: (props: {
-    room: string;
+export declare const BotStatus: (props: {
+  room: string;
 }) => ReactNode;
-export interface ComposerProps {
-    /** A room ID, or `{ user }` for a direct room. */
-    room: Place;
-    /** The offset of the message whose thread it writes to. */
-    thread?: number | undefined;
+interface ComposerProps {
+  /** A room ID, or `{ user }` for a direct room. */
+  room: Place;
+  /** The offset of the message whose thread it writes to. */
+  thread?: number | undefined;
 }
 /** The field in which the user writes, with mentions, emoji and files. If they may not write, it says why. */
-export const Composer: (props: ComposerProps) => ReactNode;
-}
-declare namespace _ui_conversations {
+export declare const Composer: (props: ComposerProps) => ReactNode;
 /** Returns how components refer to a conversation. A direct room goes by its user, even before it exists. */
-export const placeOf: ({ room, user }: Pick<Conversation, "room" | "user">) => Place;
+export declare const placeOf: ({ room, user }: Pick<Conversation$1, "room" | "user">) => Place;
 /** Returns the other user's name, a group's title, or else the name in the room's ID. */
-export function useTitle({ room, user, title }: {
-    room?: string;
-    user?: string;
-    title?: unknown;
+export declare function useTitle({ room, user, title }: {
+  room?: string;
+  user?: string;
+  title?: unknown;
 }): string;
-export interface ConversationItemProps {
-    conversation: Conversation;
-    selected: boolean;
-    onSelect(): void;
+interface ConversationItemProps {
+  conversation: Conversation$1;
+  selected: boolean;
+  onSelect(): void;
 }
 /** One row of the conversation list. */
-export const ConversationItem: (props: ConversationItemProps) => ReactNode;
-export interface ConversationListProps {
-    selected?: Place | undefined;
-    onSelect(room: Place): void;
-    /** Chooses the conversations to list. */
-    filter?: ((conversation: Conversation) => boolean) | undefined;
-    /** Lists only the conversations that have a word in their title that starts with this text. */
-    query?: string | undefined;
+export declare const ConversationItem: (props: ConversationItemProps) => ReactNode;
+interface ConversationListProps {
+  selected?: Place | undefined;
+  onSelect(room: Place): void;
+  /** Chooses the conversations to list. */
+  filter?: ((conversation: Conversation$1) => boolean) | undefined;
+  /** Lists only the conversations that have a word in their title that starts with this text. */
+  query?: string | undefined;
 }
 /** The user's conversations. Requires the client's `conversations` option. */
-export const ConversationList: (props: ConversationListProps) => ReactNode;
-}
-declare namespace _ui_emoji {
+export declare const ConversationList: (props: ConversationListProps) => ReactNode;
 /** A searchable grid of emoji. */
-export const EmojiPicker: (props: {
-    onPick(emoji: string): void;
+export declare const EmojiPicker: (props: {
+  onPick(emoji: string): void;
 }) => ReactNode;
-/** A button that opens the emoji picker. */
-export function EmojiButton({ label, onPick }: {
-    label: string;
-    onPick(emoji: string): unknown;
-}): ReactNode;
-}
-declare namespace _ui_header {
-import MenuItem = _ui_dialogs.MenuItem;
-export interface HeaderProps {
-    room: Place;
-    /** Each of these adds a button. `onBack` is also called after the user has left the room. */
-    onBack?: (() => void) | undefined;
-    onSearch?: (() => void) | undefined;
-    onMembers?: (() => void) | undefined;
-    /** Your own items for the menu. */
-    menu?: readonly (MenuItem | false | undefined)[] | undefined;
-    /** Your own buttons. */
-    children?: ReactNode;
-}
-/** A conversation's picture, title, presence and menu. */
-export const Header: (props: HeaderProps) => ReactNode;
-/** A room's pinned messages, one at a time. A click selects the shown one and moves on to the next. */
-export const PinnedBar: (props: {
-    room: string;
-    onSelect(message: Entry): void;
-}) => ReactNode;
-/** Tells the user while the client has no connection. */
-export const ConnectionBanner: (props: object) => ReactNode;
-}
-declare namespace _ui_lobby {
-/** One taken or reserved seat. The owner can remove its user. */
-export const Seat: (props: {
-    lobby: Lobby;
-    seat: wire.Seat;
-}) => ReactNode;
-export interface LobbyPanelProps {
-    /** A joined lobby, or the ID or options with which to join one. */
-    lobby: Lobby | string | Omit<JoinOptions, "signal" | "onPlace">;
-}
-/** A lobby's teams and seats, its join code, and the ready check. For its chat, add a list and a composer. */
-export const LobbyPanel: (props: LobbyPanelProps) => ReactNode;
-/** A field for a join code. */
-export const JoinLobby: (props: {
-    onJoin(lobby: Lobby): void;
-}) => ReactNode;
-}
-declare namespace _ui_markdown {
-/** A link that opens in a new tab. With an unsafe URL, it is only text. `children` are the formatted `text`. */
-export function Link({ url, text, children }: {
-    url: string;
-    text: string;
-    children?: ReactNode;
-}): ReactNode;
-export interface MarkdownProps {
-    text: string;
-    mentions?: readonly Mention[];
-}
-/** A user's text as Markdown, with its mentions highlighted. */
-export const Markdown: (props: MarkdownProps) => ReactNode;
-}
-declare namespace _ui_message {
-import MenuItem = _ui_dialogs.MenuItem;
-import Strings = _ui_strings.Strings;
-const TICKS: {
-    readonly sending: "clock";
-    readonly sent: "check";
-    readonly delivered: "checks";
-    readonly read: "checks";
-};
-/** What a message can ask of the list that shows it. */
-export interface ListActions {
-    reply?: ((message: MessageData) => void) | undefined;
-    edit?: ((message: MessageData) => void) | undefined;
-    openThread?: ((offset: number) => void) | undefined;
-    jump?: ((offset: number) => void) | undefined;
-}
-export const ListActionsContext: import("react").Context<ListActions>;
-/** Returns a message as one line of plain text. */
-export function excerptOf(message: Omit<MessageData, "state">, strings: Strings): string;
-/** A message's text and files. Replace it to show custom bodies. */
-export const MessageContent: (props: {
-    message: MessageData;
-}) => import("react").ReactNode;
-/** A message's reactions, each of which the user can toggle, and the number of its replies. */
-export const Reactions: (props: {
-    message: MessageData;
-}) => import("react").ReactNode;
-export interface MessageActionsProps {
-    message: MessageData;
-    /** Your own items for the menu. */
-    menu?: readonly (MenuItem | false | undefined)[] | undefined;
-}
-/** The buttons that appear on a message under the pointer or with the focus. */
-export const MessageActions: (props: MessageActionsProps) => import("react").ReactNode;
-/** Returns whether the composer can edit a message without destroying a custom body. */
-export const isEditable: ({ body, text, offset, open }: MessageData) => boolean;
-export interface MessageProps {
-    message: MessageData;
-    /** Whether it follows a recent message of the same author, so that it needs no name and picture. */
-    continued?: boolean;
-    /** How far one of the user's own messages has come. */
-    progress?: keyof typeof TICKS | undefined;
-    /** For a reply, whether to show what it answers, and that message if it is loaded. */
-    quote?: MessageData | boolean | undefined;
-}
-/** One message, with its author, time, ticks, reactions and actions. */
-export const Message: (props: MessageProps) => import("react").ReactNode;
-export {};
-}
-declare namespace _ui_messagelist {
-export interface MessageListProps {
-    /** A room ID, or `{ user }` for a direct room. */
-    room: Place;
-    /** A message to scroll to. Pass a new object to scroll again. By default it opens at the first unread message. */
-    show?: {
-        offset: number;
-    } | undefined;
-    /** Called with a message's offset when the user wants to see its replies. */
-    onThread?: ((offset: number) => void) | undefined;
-}
-/** The messages of a room. It enters the room, loads pages as the user scrolls, and marks what they see as read. */
-export const MessageList: (props: MessageListProps) => ReactNode;
-export interface ThreadPanelProps {
-    room: string;
-    /** The offset of the message that started the thread. */
-    offset: number;
-    /** The offset of a reply to open at. */
-    at?: number | undefined;
-    onClose?: (() => void) | undefined;
-}
-/** A message with its replies, and a composer for them. */
-export const ThreadPanel: (props: ThreadPanelProps) => ReactNode;
-}
-declare namespace _ui_moderation {
-import MenuItem = _ui_dialogs.MenuItem;
-export type ReportDialogProps = {
-    message: Pick<Message, "room" | "offset">;
-    reaction?: string;
-    reactor?: string;
-} | {
-    user: string;
-} | {
-    room: string;
-};
-/** Asks why a message, a reaction, a user or a room should be reported, and sends the report. */
-export const ReportDialog: (props: ReportDialogProps) => import("react").ReactNode;
-/** Returns a function that lists the menu items for reporting and blocking another user, or one of their messages. */
-export function useSafetyItems(user: string | undefined, message?: Message): () => (MenuItem | false)[];
-}
-declare namespace _ui_notices {
-export const isMessage: (entry: Pick<Message, "body" | "deleted">) => boolean;
-/**
- * Returns the messages, and the other entries that deserve a notice. Their `members` are only those who joined or left.
- *
- * An entry gives a user's role after a change, so a join looks like a demotion or an unmute. The member's `since` tells
- * them apart, or else the user's previous entry. Without either, the change is left out.
- */
-export function listedEntries(entries: readonly Message[], members: readonly wire.RoomMember[]): Message[];
-/** A log entry that records who has joined or left, or a new title. */
-export const Notice: (props: {
-    message: Message;
-}) => ReactNode;
-}
-declare namespace _ui_people {
-export interface NewChatDialogProps {
-    /** The kind of the rooms that it creates. Default: `group`. */
-    groupKind?: string | undefined;
-    /** A room whose members to offer, beside those of the latest groups. */
-    room?: string | undefined;
-    onOpen(room: Place): void;
-}
-/** Starts a direct chat with one user, or creates a group. Show it with {@link Kit#showDialog}. */
-export const NewChatDialog: (props: NewChatDialogProps) => ReactNode;
-export interface MemberProps {
-    room: string;
-    user: string;
-    role?: "member" | "moderator" | "owner" | undefined;
-    /** Called when the user wants to write to the member. */
-    onMessage?: ((user: string) => void) | undefined;
-}
-/** One member, with their presence, role and menu. */
-export const Member: (props: MemberProps) => ReactNode;
-export interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage"> {
-    onClose?: (() => void) | undefined;
-}
-/** The members of a room. Moderators can add and remove them. */
-export const MembersPanel: (props: MembersPanelProps) => ReactNode;
-}
-declare namespace _ui_presence {
-/** Returns a style that gives each ID a stable hue. */
-export function hueOf(id?: string): CSSProperties;
-export interface AvatarProps {
-    user?: string | undefined;
-    /** Without a `user`, the room to show an icon for. */
-    room?: string | undefined;
-    /** Whether to watch the user and show their status. */
-    status?: boolean;
-    /** Replaces the profile's picture or the group's icon, and loads from any origin. An empty string shows none. */
-    picture?: string | undefined;
-}
-/** A user's picture or initials, or a group's icon. */
-export const Avatar: (props: AvatarProps) => ReactNode;
-/** A user's state and status text, or when they were last seen. */
-export const LastSeen: (props: {
-    user: string;
-}) => ReactNode;
-/** Who is typing in a room. While nobody is, it shows its children. */
-export const Typing: (props: {
-    room: string | undefined;
-    children?: ReactNode;
-}) => ReactNode;
-/** The users who have a room open. It does not make this user one of them. */
-export const WhoIsHere: (props: {
-    room: string;
-}) => ReactNode;
-}
-declare namespace _ui_search {
-export interface SearchResultProps {
-    message: Entry;
-    /** Whether to name the message's conversation. */
-    showRoom: boolean;
-    onSelect(): void;
-}
-/** One message that a search has found. */
-export const SearchResult: (props: SearchResultProps) => ReactNode;
-export interface SearchProps {
-    /** The room to search. Default: all conversations. */
-    room?: string | undefined;
-    onSelect(message: Entry): void;
-    /** Returns other results for a query, which appear above the messages. */
-    otherResults?: ((query: string) => ReactNode) | undefined;
-    /** What to show while the field is empty. */
-    children?: ReactNode;
-}
-/** A search field with its results. The server must index the rooms: see its setting `search`. */
-export const Search: (props: SearchProps) => ReactNode;
-}
-declare namespace _ui_support {
-export interface SupportChatProps {
-    /** The kind of the lobbies that are cases. It needs the seat type `customer`, and an exclusive `group`. */
-    kind: string;
-    /** The case to show, for example to its agent. By default, the case in which the user has a seat. */
-    lobby?: Lobby | undefined;
-    /** Your own buttons for the header. */
-    children?: ReactNode;
-}
-/** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
-export const SupportChat: (props: SupportChatProps) => ReactNode;
-}
-declare namespace _ui_context {
-import Formats = _ui_format.Formats;
-import Strings = _ui_strings.Strings;
-/** What {@link ChatProvider} gives to the components. */
-export interface Kit {
-    strings: Strings;
-    format: Formats;
-    /** Where the emoji picker fetches its data, and in which language. */
-    emoji?: {
-        url: string;
-        locale: string;
-    } | undefined;
-    /** Returns the IDs of the users whom the user can pick for a chat. */
-    findUsers?: ((query: string) => readonly string[] | Promise<readonly string[]>) | undefined;
-    /**
-     * The origins from which profile pictures may load, beside the page's own. Any other picture is replaced by initials,
-     * because whoever chooses its URL learns the address of each reader.
-     */
-    pictureOrigins?: readonly string[] | undefined;
-    /** Shows a dialog, or with `undefined` closes it. */
-    showDialog(dialog: ReactNode): void;
-    /** Shows a short notice. */
-    notify(text: string): void;
-    /** Runs an action, and shows its error if it fails. */
-    attempt(action: () => unknown): void;
-}
-export const KitContext: import("react").Context<Kit | undefined>;
-export const Replacements: import("react").Context<Record<string, unknown>>;
-/** Returns the text, formats, dialogs and notices of the nearest {@link ChatProvider}, for your own components. */
-export function useKit(): Kit;
-/** Returns a store's value, and renders again when it changes. */
-export function useStore<T>(store: Store<T>): T;
-/** Creates a store and returns its value. The arguments are compared by value. */
-export function useStoreOf<T, A extends unknown[]>(create: (muster: Muster, ...args: A) => Store<T>, ...args: A): T;
-/**
- * Makes a component replaceable through the provider's `components`. Inside a replacement the name refers to the
- * original again, so that a replacement can wrap it.
- */
-export function replaceable<P extends object>(name: string, Original: ComponentType<P>): (props: P) => ReactNode;
-/** Returns the user's own ID. It is empty until it is known, and during server-side rendering. */
-export const useMe: () => string;
-export const useIsBlocked: (user?: string) => boolean;
-/** Returns whether a room is the direct room with a user who has been erased. */
-export const useIsOrphaned: (room?: string) => boolean;
-/** Returns the current version of a message that is shown outside its list, and calls `onDeleted` when it is gone. */
-export function useCurrent(message: Message | undefined, onDeleted: () => void): _unsent.Entry<unknown> | Message<unknown> | undefined;
-/** Returns what to tell a user whose client has closed without them: they were signed out, or never got in. */
-export function useEnding(): string | undefined;
-/** Returns a user's name, or their ID if they have none. */
-export const useName: (user: string | undefined) => string;
-export const useNames: (users: readonly string[]) => string[];
-export function useAuthor(message: Pick<Message, "from" | "from_erased" | "body"> | undefined): string;
-/** Returns the time, and renders again at an interval. */
-export function useNow(intervalMs: number): number;
-}
-declare namespace _ui_controls {
-/** Outlines on a grid of 24 by 24. */
-const ICONS: {
-    attach: string;
-    back: string;
-    chat: string;
-    check: string;
-    checks: string;
-    clock: string;
-    close: string;
-    compose: string;
-    copy: string;
-    down: string;
-    emoji: string;
-    file: string;
-    more: string;
-    muted: string;
-    people: string;
-    pin: string;
-    plus: string;
-    reply: string;
-    search: string;
-    send: string;
-    stop: string;
-};
-/** Returns whether an element is on screen, rather than hidden or covered by a panel. */
-export const isVisible: (element: Element) => boolean;
-/** A decorative icon. With a `label`, screen readers announce it. */
-export function Icon({ name, label }: {
-    name: keyof typeof ICONS;
-    label?: string;
-}): ReactNode;
-type IconButtonProps = ComponentProps<"button"> & {
-    icon: keyof typeof ICONS;
-    label: string;
-};
-export function IconButton({ icon, label, className, ...rest }: IconButtonProps): ReactNode;
-export function Button({ primary, ...rest }: ComponentProps<"button"> & {
-    primary?: boolean;
-}): ReactNode;
-export const Dots: () => ReactNode;
-/** Explains why a view has nothing to show. */
-export function Placeholder({ view, empty }: {
-    view: ViewState;
-    empty: string;
-}): ReactNode;
-export function ShowMore({ list }: {
-    list: ListView;
-}): ReactNode;
-export {};
-}
-declare namespace _ui_dialogs {
 /** A modal dialog, in the middle or beside an `anchor`. The browser traps the focus, and returns it afterwards. */
-export function Dialog({ label, anchor, children }: {
-    label: string;
-    anchor?: Element | undefined;
-    children: ReactNode;
+export declare function Dialog({ label, anchor, children }: {
+  label: string;
+  anchor?: Element | undefined;
+  children: ReactNode;
 }): ReactNode;
-export interface MenuItem {
-    label: string;
-    run(): unknown;
-    /** A question to ask before running it. */
-    confirm?: string | undefined;
+interface MenuItem {
+  label: string;
+  run(): unknown;
+  /** A question to ask before running it. */
+  confirm?: string | undefined;
 }
 /** A menu of actions. Items that are false are left out. Show it with {@link Kit#showDialog}. */
-export function Menu({ label, anchor, items }: {
-    label: string;
-    anchor: Element;
-    items: readonly (MenuItem | false | undefined)[];
+export declare function Menu({ label, anchor, items }: {
+  label: string;
+  anchor: Element;
+  items: readonly (MenuItem | false | undefined)[];
 }): ReactNode;
 /** A dialog with a form. It closes once `onSubmit` has succeeded. */
-export function FormDialog({ title, action, disabled, onSubmit, children }: {
-    title: string;
-    /** The label of the submit button. */
-    action: string;
-    disabled?: boolean;
-    onSubmit(data: FormData): unknown;
-    children?: ReactNode;
+export declare function FormDialog({ title, action, disabled, onSubmit, children }: {
+  title: string;
+  /** The label of the submit button. */
+  action: string;
+  disabled?: boolean;
+  onSubmit(data: FormData): unknown;
+  children?: ReactNode;
 }): ReactNode;
 /** A side panel. It closes on Escape, and then returns the focus to where it was. */
-export function Panel({ title, onClose, actions, children }: {
-    title: string;
-    onClose?: (() => void) | undefined;
-    actions?: ReactNode;
-    children: ReactNode;
+export declare function Panel({ title, onClose, actions, children }: {
+  title: string;
+  onClose?: (() => void) | undefined;
+  actions?: ReactNode;
+  children: ReactNode;
 }): ReactNode;
+interface HeaderProps {
+  room: Place;
+  /** Each of these adds a button. `onBack` is also called after the user has left the room. */
+  onBack?: (() => void) | undefined;
+  onSearch?: (() => void) | undefined;
+  onMembers?: (() => void) | undefined;
+  /** Your own items for the menu. */
+  menu?: readonly (MenuItem | false | undefined)[] | undefined;
+  /** Your own buttons. */
+  children?: ReactNode;
 }
-declare namespace _ui_format {
-/** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
-export function displayText(text: unknown): string;
-/** Returns whether a query starts an ID or a word of a name, regardless of case and accents. */
-export function matches(query: string, ...names: string[]): boolean;
-/** Returns the number of calendar days from one time to another, in the local time zone. */
-export const daysBetween: (from: number, to: number) => number;
-/** Returns a URL if it is safe to link to. */
-export const safeUrl: (url: string) => string | undefined;
-export interface Formats {
-    time(at: number): string;
-    /** Such as "Today" or "March 3". */
-    day(at: number): string;
-    /** The time for today, and otherwise the weekday or date. */
-    brief(at: number): string;
-    full(at: number): string;
-    ago(at: number, now: number): string;
-    list(names: readonly string[]): string;
-    number(n: number): string;
-    bytes(size: number): string;
+/** A conversation's picture, title, presence and menu. */
+export declare const Header: (props: HeaderProps) => ReactNode;
+/** A room's pinned messages, one at a time. A click selects the shown one and moves on to the next. */
+export declare const PinnedBar: (props: {
+  room: string;
+  onSelect(message: Entry): void;
+}) => ReactNode;
+/** Tells the user while the client has no connection. */
+export declare const ConnectionBanner: (props: object) => ReactNode;
+/** One taken or reserved seat. The owner can remove its user. */
+export declare const Seat: (props: {
+  lobby: Lobby;
+  seat: wire.Seat;
+}) => ReactNode;
+interface LobbyPanelProps {
+  /** A joined lobby, or the ID or options with which to join one. */
+  lobby: Lobby | string | Omit<JoinOptions, "signal" | "onPlace">;
 }
-/** Returns the formats of a locale, by default the browser's. */
-export function formatsOf(locale: string | undefined): Formats;
+/** A lobby's teams and seats, its join code, and the ready check. For its chat, add a list and a composer. */
+export declare const LobbyPanel: (props: LobbyPanelProps) => ReactNode;
+/** A field for a join code. */
+export declare const JoinLobby: (props: {
+  onJoin(lobby: Lobby): void;
+}) => ReactNode;
+interface MarkdownProps {
+  text: string;
+  mentions?: readonly Mention[];
 }
-declare namespace _ui_provider {
-import Kit = _ui_context.Kit;
-import parts = _ui_parts;
-import Strings = _ui_strings.Strings;
-/** Your own components, by the name of the one that each replaces. It receives the same props. */
-export type Components = {
-    [Name in keyof typeof parts]?: ComponentType<ComponentProps<(typeof parts)[Name]>>;
-};
-export interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
-    client: Pick<Muster, "connect" | "send">;
-    /** Default: the system's preference. */
-    theme?: "light" | "dark" | undefined;
-    /** The language of dates, numbers and lists. Default: the browser's. */
-    locale?: string | undefined;
-    /** Default: the page's direction. */
-    dir?: "ltr" | "rtl" | undefined;
-    /** Replaces any of the English text. Define it outside your component. */
-    strings?: Partial<Strings> | undefined;
-    /** Define it outside your component. */
-    components?: Components | undefined;
-    children?: ReactNode;
-}
-/** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
-export function ChatProvider(props: ChatProviderProps): ReactNode;
-}
-declare namespace _ui_strings {
+/** A user's text as Markdown, with its mentions highlighted. */
+export declare const Markdown: (props: MarkdownProps) => ReactNode;
 /** The English text of all components. Names, lists, numbers of seconds and dates arrive already formatted. */
-export const english: {
-    back: string;
-    cancel: string;
-    close: string;
-    loading: string;
-    showMore: string;
-    retry: string;
-    you: string;
-    app: string;
-    erasedUser: string;
-    connecting: string;
-    disconnected: string;
-    signedOut: string;
-    /** `name` is an error's stable name, and `message` is its English description. */
-    error: (name: string, message: string) => string;
-    online: string;
-    away: string;
-    dnd: string;
-    offline: string;
-    lastSeen: (when: string) => string;
-    lastSeenRoughly: (bucket: wire.Bucket) => string;
-    typing: (names: string, count: number) => string;
-    here: (count: number) => string;
-    chats: string;
-    noChats: string;
-    chooseChat: string;
-    unread: (count: number) => string;
-    mentioned: string;
-    draft: string;
-    chatOptions: string;
-    mute: string;
-    unmute: string;
+export declare const english: {
+  back: string;
+  cancel: string;
+  close: string;
+  loading: string;
+  showMore: string;
+  retry: string;
+  you: string;
+  app: string;
+  erasedUser: string;
+  connecting: string;
+  disconnected: string;
+  signedOut: string;
+  /** `name` is an error's stable name, and `message` is its English description. */
+  error: (name: string, message: string) => string;
+  online: string;
+  away: string;
+  dnd: string;
+  offline: string;
+  lastSeen: (when: string) => string;
+  lastSeenRoughly: (bucket: wire.Bucket) => string;
+  typing: (names: string, count: number) => string;
+  here: (count: number) => string;
+  chats: string;
+  noChats: string;
+  chooseChat: string;
+  unread: (count: number) => string;
+  mentioned: string;
+  draft: string;
+  chatOptions: string;
+  mute: string;
+  unmute: string;
+  muted: string;
+  pinChat: string;
+  unpinChat: string;
+  pinned: string;
+  archive: string;
+  unarchive: string;
+  archived: (count: number) => string;
+  leave: string;
+  confirmLeave: string;
+  join: string;
+  newChat: string;
+  findPeople: string;
+  unknownId: string;
+  groupName: string;
+  startChat: string;
+  createGroup: string;
+  messages: string;
+  noMessages: string;
+  newMessages: string;
+  toLatest: string;
+  earlierMessage: string;
+  deleted: string;
+  unsupported: string;
+  edited: string;
+  sending: string;
+  sent: string;
+  delivered: string;
+  read: string;
+  notSent: string;
+  discard: string;
+  messageActions: string;
+  react: string;
+  reaction: (emoji: string, count: number) => string;
+  reply: string;
+  replyInThread: string;
+  replies: (count: number) => string;
+  copy: string;
+  copied: string;
+  edit: string;
+  pin: string;
+  unpin: string;
+  pinnedMessage: (position: number, count: number) => string;
+  delete: string;
+  confirmDelete: string;
+  /** `by` is empty unless another user has made the change. */
+  joined: (names: string, by: string) => string;
+  left: (names: string, by: string) => string;
+  others: (count: number) => string;
+  renamed: (title: string) => string;
+  answering: (names: string, count: number) => string;
+  stop: string;
+  answerStopped: string;
+  answerIncomplete: string;
+  report: string;
+  reportReason: string;
+  /** The key is the report's `reason`. */
+  reportReasons: Record<string, string>;
+  reportComment: string;
+  reported: string;
+  block: (name: string) => string;
+  unblock: (name: string) => string;
+  confirmBlock: (name: string) => string;
+  message: string;
+  send: string;
+  save: string;
+  attach: string;
+  dropFiles: string;
+  removeNamed: (name: string) => string;
+  replyingTo: (name: string) => string;
+  editing: string;
+  people: string;
+  emoji: string;
+  searchEmoji: string;
+  skinTone: string;
+  everyone: string;
+  cannotSend: {
+    closed: string;
     muted: string;
-    pinChat: string;
-    unpinChat: string;
-    pinned: string;
-    archive: string;
-    unarchive: string;
-    archived: (count: number) => string;
-    leave: string;
-    confirmLeave: string;
-    join: string;
-    newChat: string;
-    findPeople: string;
-    unknownId: string;
-    groupName: string;
-    startChat: string;
-    createGroup: string;
-    messages: string;
-    noMessages: string;
-    newMessages: string;
-    toLatest: string;
-    earlierMessage: string;
-    deleted: string;
-    unsupported: string;
-    edited: string;
-    sending: string;
-    sent: string;
-    delivered: string;
-    read: string;
-    notSent: string;
-    discard: string;
-    messageActions: string;
-    react: string;
-    reaction: (emoji: string, count: number) => string;
-    reply: string;
-    replyInThread: string;
-    replies: (count: number) => string;
-    copy: string;
-    copied: string;
-    edit: string;
-    pin: string;
-    unpin: string;
-    pinnedMessage: (position: number, count: number) => string;
-    delete: string;
-    confirmDelete: string;
-    /** `by` is empty unless another user has made the change. */
-    joined: (names: string, by: string) => string;
-    left: (names: string, by: string) => string;
-    others: (count: number) => string;
-    renamed: (title: string) => string;
-    answering: (names: string, count: number) => string;
-    stop: string;
-    answerStopped: string;
-    answerIncomplete: string;
-    report: string;
-    reportReason: string;
-    /** The key is the report's `reason`. */
-    reportReasons: Record<string, string>;
-    reportComment: string;
-    reported: string;
-    block: (name: string) => string;
-    unblock: (name: string) => string;
-    confirmBlock: (name: string) => string;
-    message: string;
-    send: string;
-    save: string;
-    attach: string;
-    dropFiles: string;
-    removeNamed: (name: string) => string;
-    replyingTo: (name: string) => string;
-    editing: string;
-    people: string;
-    emoji: string;
-    searchEmoji: string;
-    skinTone: string;
-    everyone: string;
-    cannotSend: {
-        closed: string;
-        muted: string;
-        restricted: string;
-        unavailable: string;
-        erased: string;
-        blocked: string;
-    };
-    thread: string;
-    follow: string;
-    unfollow: string;
-    search: string;
-    searchChat: string;
-    noResults: string;
-    results: (count: number, more: boolean) => string;
-    members: string;
-    memberCount: (count: number) => string;
-    memberOptions: (name: string) => string;
-    addMembers: string;
-    owner: string;
-    moderator: string;
-    promote: string;
-    demote: string;
-    remove: string;
-    confirmRemove: (name: string) => string;
-    lobby: string;
-    joinCode: string;
-    copyCode: string;
-    /** `type` is a seat type, and is empty in a lobby without types. */
-    team: (type: string) => string;
-    joinTeam: (team: string) => string;
-    freeSeats: (count: number) => string;
-    ready: string;
-    notReady: string;
-    seatDisconnected: string;
-    seatReserved: string;
-    imReady: string;
-    start: string;
-    waitingForPlayers: (missing: number) => string;
-    waitingToStart: string;
-    readyCheck: string;
-    starting: string;
-    inGame: string;
-    waitlisted: (place: number) => string;
-    leftLobby: string;
-    support: string;
-    supportPrompt: string;
-    waitingForAgent: string;
-    noCase: string;
-    caseClosed: string;
-    endChat: string;
+    restricted: string;
+    unavailable: string;
+    erased: string;
+    blocked: string;
+  };
+  thread: string;
+  follow: string;
+  unfollow: string;
+  search: string;
+  searchChat: string;
+  noResults: string;
+  results: (count: number, more: boolean) => string;
+  members: string;
+  memberCount: (count: number) => string;
+  memberOptions: (name: string) => string;
+  addMembers: string;
+  owner: string;
+  moderator: string;
+  promote: string;
+  demote: string;
+  remove: string;
+  confirmRemove: (name: string) => string;
+  lobby: string;
+  joinCode: string;
+  copyCode: string;
+  /** `type` is a seat type, and is empty in a lobby without types. */
+  team: (type: string) => string;
+  joinTeam: (team: string) => string;
+  freeSeats: (count: number) => string;
+  ready: string;
+  notReady: string;
+  seatDisconnected: string;
+  seatReserved: string;
+  imReady: string;
+  start: string;
+  waitingForPlayers: (missing: number) => string;
+  waitingToStart: string;
+  readyCheck: string;
+  starting: string;
+  inGame: string;
+  waitlisted: (place: number) => string;
+  leftLobby: string;
+  support: string;
+  supportPrompt: string;
+  waitingForAgent: string;
+  noCase: string;
+  caseClosed: string;
+  endChat: string;
 };
 /** All text that the components show. */
-export type Strings = typeof english;
-}
-declare namespace _unsent {
-import MusterError = _error.MusterError;
-import wire = _wire;
-/** A log entry whose `body` has your type. Any client can send any JSON, so check bodies that you don't trust. */
-export interface Entry<Body = unknown> extends Omit<wire.RoomMessage, "body"> {
-    /** The content of a message. It is absent if the message was deleted, and in entries that are not messages. */
-    body?: Body;
-}
-/** A message to display: either a log entry, or one of this user's messages that is not in the log yet. */
-export interface Message<Body = unknown> extends Omit<Entry<Body>, "offset"> {
-    /**
-     * Identifies the message in its room's list, for example as a React key. It stays the same when the message is
-     * stored, edited or retried. All messages in such a list have it.
-     */
-    key?: string;
-    /** The position in the log, once the message is stored. */
-    offset?: number;
-    /** The recipient of a direct message. `room` is empty until the message is in the log. */
-    user?: string;
-    /** The IDs of the attachments, until the message is in the log. */
-    file_ids?: string[];
-    /** The message that this one forwards, until it is in the log. */
-    forward?: wire.Forward;
-    state: "sending" | "sent" | "failed";
-    /** Why sending failed. */
-    error?: MusterError;
-}
-}
-declare namespace _ui_parts {
-export import Attachment = _ui_attachments.Attachment;
-export import Attachments = _ui_attachments.Attachments;
-export import Conversation = _ui_chat.Conversation;
-export import Sidebar = _ui_chat.Sidebar;
-export import BotStatus = _ui_composer.BotStatus;
-export import Composer = _ui_composer.Composer;
-export import ConversationItem = _ui_conversations.ConversationItem;
-export import ConversationList = _ui_conversations.ConversationList;
-export import EmojiPicker = _ui_emoji.EmojiPicker;
-export import ConnectionBanner = _ui_header.ConnectionBanner;
-export import Header = _ui_header.Header;
-export import PinnedBar = _ui_header.PinnedBar;
-export import JoinLobby = _ui_lobby.JoinLobby;
-export import LobbyPanel = _ui_lobby.LobbyPanel;
-export import Seat = _ui_lobby.Seat;
-export import Markdown = _ui_markdown.Markdown;
-export import Message = _ui_message.Message;
-export import MessageActions = _ui_message.MessageActions;
-export import MessageContent = _ui_message.MessageContent;
-export import Reactions = _ui_message.Reactions;
-export import MessageList = _ui_messagelist.MessageList;
-export import ThreadPanel = _ui_messagelist.ThreadPanel;
-export import ReportDialog = _ui_moderation.ReportDialog;
-export import Notice = _ui_notices.Notice;
-export import Member = _ui_people.Member;
-export import MembersPanel = _ui_people.MembersPanel;
-export import NewChatDialog = _ui_people.NewChatDialog;
-export import Avatar = _ui_presence.Avatar;
-export import LastSeen = _ui_presence.LastSeen;
-export import Typing = _ui_presence.Typing;
-export import WhoIsHere = _ui_presence.WhoIsHere;
-export import Search = _ui_search.Search;
-export import SearchResult = _ui_search.SearchResult;
-export import SupportChat = _ui_support.SupportChat;
-}
-declare namespace _wire {
-/** State is a user's presence state. Only the user sees their own `invisible` state. `unknown` means that the cluster cannot report on the user at the moment. */
-export type State = "online" | "away" | "dnd" | "offline" | "invisible" | "unknown";
-/** DeviceClass is the kind of device that a client runs on. */
-export type DeviceClass = "desktop" | "mobile" | "web" | "tv" | "bot";
-/** LeaveReason is the reason why a user went offline or left a room. */
-export type LeaveReason = "explicit" | "timeout" | "kicked" | "node_lost" | "expired";
-/** Bucket is an approximate last-seen time, shown to watchers who may not see the exact time. */
-export type Bucket = "recently" | "week" | "month" | "long_ago";
-/** Command is a request from a client. It holds exactly one method. An empty command, `{}`, answers the server's ping. */
-export interface Command {
-    /** A number greater than 0 requests a reply with the same `id`. With 0 or no `id`, the server sends no reply. */
-    id?: number;
-    /** Cancels an earlier copy of this command whose outcome is unknown. If a copy was already applied, the reply is that of a retry. Otherwise the command fails with `CONFLICT`, and so do all copies that arrive later. Only for a deduplicated command with a `client_id`. A server without `revision` ignores this field and runs the command. */
-    cancel?: boolean;
-    /** For a room command with `offset` or `reply_to`: the epoch in which the client saw that message. If the message has been lost since, the command fails with `UNKNOWN_TARGET` instead of affecting another one at the same offset. */
-    epoch?: string;
-    /** If true, the command fails with `IGNORED_FIELD` if it has a field that is unknown or would have no effect. */
-    strict?: boolean;
-    /** Set by the server; clients omit it. It names an unknown field that asks for secrecy, so that the room rejects the command unless its target is already private. */
-    secrecy?: string;
-    connect?: Connect;
-    refresh?: Refresh;
-    bye?: Bye;
-    ping?: Ping;
-    watch?: Watch;
-    query?: Query;
-    status?: Status;
-    claim?: Claim;
-    "claim.end"?: ClaimEnd;
-    activity?: Activity;
-    client_state?: ClientState;
-    audience?: Audience;
-    typing?: Typing;
-    "room.enter"?: RoomEnter;
-    "room.leave"?: RoomLeave;
-    "room.window"?: RoomWindow;
-    contact?: Contact;
-    contacts?: Contacts;
-    block?: Block;
-    publish?: Publish;
-    ack?: Ack;
-    notify_when?: NotifyWhen;
-    device?: Device;
-    "room.create"?: RoomCreate;
-    "room.get"?: RoomGet;
-    send?: Send;
-    history?: History;
-    "room.list"?: RoomList;
-    delete_all?: DeleteAll;
-    report?: Report;
-    "report.list"?: ReportList;
-    "report.get"?: ReportGet;
-    "report.files"?: ReportFiles;
-    "report.resolve"?: ReportResolve;
-    "room.join"?: RoomJoin;
-    "room.quit"?: RoomQuit;
-    "room.add"?: RoomAdd;
-    "room.remove"?: RoomRemove;
-    "room.members"?: RoomMembers;
-    read?: Read;
-    conversations?: Conversations;
-    conversation?: ConversationSet;
-    "profile.set"?: ProfileSet;
-    profiles?: Profiles;
-    notifications?: Notifications;
-    "notifications.set"?: NotificationsSet;
-    "room.open"?: RoomOpen;
-    "room.clear"?: RoomClear;
-    reactions?: Reactions;
-    threads?: Threads;
-    "thread.follow"?: ThreadFollow;
-    "threads.unread"?: UnreadThreads;
-    "thread.read"?: ThreadRead;
-    "room.set"?: RoomSet;
-    "room.end"?: RoomEnd;
-    upload?: Upload;
-    download?: Download;
-    edit?: Edit;
-    delete?: Delete;
-    cast?: Cast;
-    histories?: Histories;
-    search?: Search;
-    react?: React;
-    receipts?: Receipts;
-    "bot.claim"?: BotClaim;
-    "bot.renew"?: BotRenew;
-    "bot.done"?: BotDone;
-    "room.stop"?: RoomStop;
-    append?: Append;
-    scheduled?: Scheduled;
-    "room.mute"?: RoomMute;
-    "lobby.ready"?: LobbyReady;
-    "lobby.start"?: LobbyStart;
-    "lobby.owner"?: LobbyOwner;
-    "lobby.server"?: LobbyServer;
-    "lobby.move"?: LobbyMove;
-    "lobby.turns"?: LobbyTurns;
-    "lobby.token"?: LobbyToken;
-    "lobby.seat"?: LobbySeat;
-    "lobby.reserve"?: LobbyReserve;
-    "lobby.invite"?: LobbyInvite;
-    "webpush.key"?: WebpushKey;
-    "lobby.list"?: LobbyList;
-    "lobby.mine"?: LobbyMine;
-    "queue.join"?: QueueJoin;
-    "queue.leave"?: QueueLeave;
-    "queue.claim"?: QueueClaim;
-    "queue.commit"?: QueueCommit;
-    "queue.release"?: QueueRelease;
-    "queue.status"?: QueueStatus;
-    pin?: Pin;
-    unpin?: Unpin;
-    pins?: Pins;
-}
-/** Reply is a frame from the server: the reply to a command, a push, or, when empty, the server's ping. */
-export interface Reply {
-    /** The `id` of the command that this frame replies to. Absent in pushes and pings. */
-    id?: number;
-    error?: Error;
-    connect?: ConnectReply;
-    refresh?: RefreshReply;
-    bye?: Empty;
-    ping?: PingReply;
-    watch?: WatchReply;
-    query?: QueryReply;
-    status?: Empty;
-    claim?: Empty;
-    "claim.end"?: Empty;
-    activity?: Empty;
-    client_state?: Empty;
-    audience?: Empty;
-    typing?: Empty;
-    "room.enter"?: RoomEnterReply;
-    "room.leave"?: Empty;
-    "room.window"?: RoomWindowReply;
-    contact?: ContactReply;
-    contacts?: ContactsReply;
-    block?: Empty;
-    publish?: PublishReply;
-    ack?: Empty;
-    notify_when?: Empty;
-    device?: Empty;
-    push?: Push;
-    "room.create"?: RoomState;
-    "room.get"?: RoomState;
-    send?: SendReply;
-    history?: HistoryReply;
-    "room.join"?: RoomState;
-    "room.quit"?: Empty;
-    "room.add"?: RoomState;
-    "room.remove"?: RoomState;
-    "room.members"?: RoomMembersReply;
-    "room.list"?: RoomListReply;
-    delete_all?: DeleteAllReply;
-    report?: ReportReply;
-    "report.list"?: ReportListReply;
-    "report.get"?: OpenReport;
-    "report.files"?: DownloadReply;
-    "report.resolve"?: Empty;
-    read?: Conversation;
-    conversations?: ConversationsReply;
-    conversation?: Empty;
-    "profile.set"?: Profile;
-    profiles?: ProfilesReply;
-    notifications?: NotificationSettings;
-    "notifications.set"?: NotificationSettings;
-    "room.open"?: RoomState;
-    "room.clear"?: Conversation;
-    reactions?: ReactionsReply;
-    threads?: ThreadsReply;
-    "thread.read"?: RoomThread;
-    "thread.follow"?: RoomThread;
-    "threads.unread"?: UnreadThreadsReply;
-    "room.set"?: RoomState;
-    "room.end"?: Empty;
-    upload?: UploadReply;
-    download?: DownloadReply;
-    edit?: SendReply;
-    delete?: SendReply;
-    cast?: Empty;
-    histories?: HistoriesReply;
-    search?: SearchReply;
-    react?: Reacted;
-    receipts?: ReceiptsReply;
-    append?: AppendReply;
-    "bot.claim"?: BotClaimReply;
-    "bot.renew"?: BotRenewReply;
-    "bot.done"?: Empty;
-    "room.stop"?: Empty;
-    scheduled?: ScheduledReply;
-    "room.mute"?: Empty;
-    "lobby.ready"?: RoomState;
-    "lobby.start"?: RoomState;
-    "lobby.owner"?: RoomState;
-    "lobby.server"?: RoomState;
-    "lobby.move"?: LobbyMoveReply;
-    "lobby.turns"?: LobbyTurnsReply;
-    "lobby.token"?: JoinToken;
-    "lobby.seat"?: Empty;
-    "lobby.reserve"?: RoomState;
-    "lobby.invite"?: Empty;
-    "webpush.key"?: WebpushKeyReply;
-    "lobby.list"?: LobbyPage;
-    "lobby.mine"?: LobbyMineReply;
-    "queue.join"?: Ticket;
-    "queue.leave"?: Empty;
-    "queue.claim"?: QueueClaimReply;
-    "queue.commit"?: QueueCommitReply;
-    "queue.release"?: Empty;
-    "queue.status"?: PoolStatus;
-    pin?: Empty;
-    unpin?: Empty;
-    pins?: PinsReply;
-}
-/** Empty is the reply to a command that returns no data. */
-export type Empty = Record<string, never>;
-/** Error describes why a request failed. Codes and names are stable; the error reference lists them all. */
-export interface Error {
-    /** The numeric error code, for example 107. */
-    code: number;
-    /** The name of the error code, for example `BAD_REQUEST`. Branch on `name` or `code`. */
-    name: string;
-    /** An explanation for developers. The wording can change, so don't parse it or show it to users. */
-    message: string;
-    /** Whether the same request can succeed if you send it again later. */
-    retryable?: boolean;
-    /** The minimum time to wait before retrying, in milliseconds. */
-    retry_after_ms?: number;
-    /** For a `block` or `room.add` that partly succeeded, the users that it failed for. It took effect for all other users. If absent, the command changed nothing. */
-    users?: string[];
-    /** Details of the error. For `CONFLICT`, the current state, in the format of the command's normal reply. For `FULL`, the length of the waitlist as `{"waiting":n}`. For `ELSEWHERE`, the lobby or pool that the user is already in. */
-    data?: unknown;
-    /** For a failed `room.join` that set `others`, up to 3 alternative lobbies. */
-    lobbies?: ListedLobby[];
-}
-/** Connect authenticates the client and starts or resumes a session. It must be the first command on a socket, and it declares everything that the session subscribes to. */
-export interface Connect {
-    /** A JWT signed by your backend. Its `sub` claim is the user ID and its `app` claim is the app (tenant). */
-    token: string;
-    /** Identifies the installation, or the tab in a browser. Must match `[A-Za-z0-9._@+=-]{1,128}`. */
-    device_id: string;
-    /** The kind of device that the client runs on. */
-    class?: DeviceClass;
-    /** The ID of the session to resume: 128 random bits in hexadecimal. Omit it to start a new session. */
-    session_id?: string;
-    /** A number that the client increases on every connection attempt, preferably the current time in Unix milliseconds. If two sockets compete for one session, the higher `attempt` wins. */
-    attempt?: number;
-    /** The time since the user's last input, in milliseconds. If absent, the server keeps the time that it already knows, because reconnecting is not input. A new session without `idle_ms` starts as active. */
-    idle_ms?: number;
-    /** The users whose presence this session watches. At most 1,000; add more with the `watch` command. */
-    watch?: string[];
-    /** The rooms to enter, each in the format of a `room.enter` command. */
-    rooms?: RoomEnter[];
-    /** Overrides the grace period: how long the user stays online after the socket is lost or falls silent, in milliseconds. The server's limits still apply. */
-    grace_ms?: number;
-    /** Set this if the client starts in the background. It has the same effect as the `client_state` command. */
-    inactive?: boolean;
-    /** A free-form name for the client software, shown by `muster explain`. At most 64 bytes. */
-    client?: string;
-    /** Set this to receive the outbox entries after this position. An empty position starts at the oldest retained entry. The device stays registered as an outbox reader until it sends `device` with `forget`, or does not connect for 30 days. */
-    outbox?: OutboxPosition;
-    /** Also watch every contact that the user may see, including contacts added later. It has the same effect as `contacts` in the `watch` command. */
-    contacts?: boolean;
-    /** Set this if the client reported the user as away with the `activity` command and there has been no input since. */
-    away?: boolean;
-    /** Subscribe to all persistent rooms that the user is a member of. The reply has their current state, and their new messages follow as pushes. */
-    conversations?: boolean;
-    /** Whether the client sends a rejected message again under the same `client_id` when the user asks it to. If true, Muster treats such a `send` as a new attempt, unless it comes from another device or an earlier connection. If false, rejections are final. If absent, Muster assumes true only for earlier releases of the JavaScript SDK. */
-    resends?: boolean;
-    /** If true, this and all later commands on the connection fail with `IGNORED_FIELD` if they have a field that is unknown or would have no effect. */
-    strict?: boolean;
-}
-/** OutboxPosition records how far a device has read the user's outbox. */
-export interface OutboxPosition {
-    /** The last outbox epoch that the device received: 16 hexadecimal digits. Omit it on the first connection, or if the device lost its position. */
-    epoch?: string;
-    /** The offset of the last entry that the device processed, or 0 for none. Sending it acknowledges all entries up to this offset. */
-    offset?: number;
-}
-/** ConnectReply describes the session and holds the initial state of everything that `connect` subscribed to. */
-export interface ConnectReply {
-    /** The session ID. Store it and send it in the next `connect` to resume the session. */
-    session_id: string;
-    /** True if the session was resumed with its status claims intact. If false, the session is new or has lost its claims, so set them again. */
-    resumed?: boolean;
-    /** The user ID from the token. */
-    user: string;
-    /** When the token expires, in Unix milliseconds. 0 if it never expires. */
-    exp_at?: number;
-    /** The name of the node that this socket is connected to. */
-    node?: string;
-    /** The maximum interval between two pings from the server, in milliseconds. */
-    ping_ms: number;
-    /** The server's current time, in Unix milliseconds. */
-    server_at: number;
-    /** The presence of the watched users. Users who are offline and have nothing else to show are left out. */
-    presences?: Presence[];
-    /** The watched users that the cluster cannot report on yet. Their presence follows as a push. */
-    pending?: string[];
-    /** If true, every requested user who is in neither `presences` nor `pending` is offline. */
-    done?: boolean;
-    /** One result for each room in the `connect` command. */
-    rooms?: RoomEnterReply[];
-    /** The user's own presence and settings. */
-    self?: Self;
-    /** The state of the outbox, if `connect` gave an outbox position. It reports any gap or reset and can hold the first entries after the position; the rest follow as pushes. If you gave a position and this field is absent, the server's disk is full and the device could not be registered. Connect again later. */
-    outbox?: OutboxPush;
-    /** The first page of the user's conversation list, if `connect` set `conversations`. */
-    conversations?: ConversationsReply;
-    /** True if every node of the cluster supports persistent rooms. While it is false, commands for persistent rooms fail with `NOT_READY`. */
-    made_rooms?: boolean;
-    /** The revision of the protocol that the server implements. Revision 1 adds `cancel` and `epoch` to commands, and `reload` to log entries. Absent on earlier servers. */
-    revision?: number;
-    /** The limits of this connection. Absent on servers before 0.4, which count casts as commands. */
-    limits?: SessionLimits;
-}
-/** SessionLimits holds the limits that a client needs in order to pace itself. Leave some slack, because the network can deliver commands closer together than they were sent. A client within these limits can still get `RATE_LIMITED`: it shares budgets with the user's other connections, and expensive commands and slow mode have limits of their own. */
-export interface SessionLimits {
-    /** The limit for all commands except `cast` and `ack`. */
-    commands: RateLimit;
-    /** The limit for `cast`. A cast counts up to six times if it is large or has many recipients. */
-    casts: RateLimit;
-    /** The limit for `ack`. The server closes a socket that exceeds it. */
-    acks: RateLimit;
-    /** The minimum time between two `typing` commands for the same room or user, in milliseconds. It does not apply to `stop`, or to the first command after it. */
-    typing_ms: number;
-    /** The maximum number of users that the session can watch by name. */
-    watches: number;
-}
-/** RateLimit describes a token bucket. Each command takes one token. */
-export interface RateLimit {
-    /** The time in which the bucket gains one token, in microseconds. 50,000 means 20 commands per second. */
-    interval_us: number;
-    /** The number of tokens that the bucket holds. */
-    burst: number;
-}
-/** Refresh replaces the token of a live session, so that the session can outlast the old token. Before the reply, the session loses the watches, rooms, subscriptions and status claims that the new token's `caps` do not allow. */
-export interface Refresh {
-    /** A new JWT for the same user. */
-    token: string;
-}
-/** RefreshReply confirms that the session has a new token. */
-export interface RefreshReply {
-    /** When the new token expires, in Unix milliseconds. 0 if it never expires. */
-    exp_at?: number;
-    /** Those of `watch`, `room.enter`, `conversations`, `lobby.list` and `profiles` that the new token does not allow. The session has lost these subscriptions. Subscribe again when a later token allows them. */
-    denied?: string[];
-}
-/** Bye ends the session immediately, without a grace period. */
-export type Bye = Record<string, never>;
-/** Ping returns the server's current time. It also keeps proxies from closing an idle socket. */
-export type Ping = Record<string, never>;
-/** PingReply holds the server's current time. */
-export interface PingReply {
-    /** The server's current time, in Unix milliseconds. */
-    server_at: number;
-}
-/** Watch changes the list of users whose presence this session watches. A command can name at most 1,000 users, and a session can watch at most 5,000. */
-export interface Watch {
-    /** The users to start watching. */
-    add?: string[];
-    /** The users to stop watching. */
-    remove?: string[];
-    /** If true, `add` replaces the whole watch list. */
-    replace?: boolean;
-    /** The watched users who are currently on screen. Changes to all other watched users arrive in batches, once per second. To send an empty list, set `visible_set`. */
-    visible?: string[];
-    /** If true, `visible` applies even when it is empty. */
-    visible_set?: boolean;
-    /** If true, also watch every contact that the user may see (subscription `to` or `both`, and not blocked), including contacts added later. False turns this off. While it is on, replies list every watched user who is not pending, including offline users, and each new contact arrives as a push. A user who is no longer watched by ID or as a contact is pushed once with the state `unknown`. Contacts do not count toward the limit of 5,000, and `replace` does not affect them. */
-    contacts?: boolean;
-}
-/** WatchReply holds the current presence of the users that `watch` added. A user who is in neither `presences` nor `pending` is offline. */
-export interface WatchReply {
-    /** The presence of the watched users. Users who are offline and have nothing else to show are left out. */
-    presences?: Presence[];
-    /** The watched users that the cluster cannot report on yet. Their presence follows as a push. */
-    pending?: string[];
-    /** If true, every requested user who is in neither `presences` nor `pending` is offline. */
-    done?: boolean;
-}
-/** Query returns the current presence of some users once, without watching them. */
-export interface Query {
-    /** The users to look up. At most 1,000. */
-    users: string[];
-}
-/** QueryReply holds the current presence of the queried users. A user who is in neither `presences` nor `pending` is offline. */
-export interface QueryReply {
-    /** The presence of the queried users. Users who are offline and have nothing else to show are left out. */
-    presences?: Presence[];
-    /** The queried users that the cluster cannot report on yet. */
-    pending?: string[];
-    /** If true, every queried user who is in neither `presences` nor `pending` is offline. */
-    done?: boolean;
-}
-/** Profile is a user's public name and picture. If only `user` is set, the user has no profile. */
-export interface Profile {
-    /** The user ID. */
-    user: string;
-    /** The user's display name. */
-    name?: string;
-    /** The URL of the user's picture. */
-    picture?: string;
-    /** Custom public data, as a JSON object. */
-    data?: unknown;
-}
-/** ProfileSet replaces the user's profile. With no fields, it removes the profile. Other users trust these values, so a client can send it only if its token's `caps` include `profile.set`. */
-export interface ProfileSet {
-    /** The display name. At most 100 characters. Control characters and direction overrides are removed. */
-    name?: string;
-    /** The URL of a picture, starting with `https://` or `http://`. At most 1 KiB. */
-    picture?: string;
-    /** Custom public data: a JSON object of at most 1 KiB. */
-    data?: unknown;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Profiles returns the profiles of some users, and can subscribe to their changes. A token with `only` receives the profiles of the members, authors and occupants of its rooms. */
-export interface Profiles {
-    /** The users to look up. At most 200. */
-    users?: string[];
-    /** If true, changes to these profiles arrive as pushes until the socket closes. A session can watch 5,000 profiles. */
-    watch?: boolean;
-    /** The users whose profiles to stop watching. At most 200. */
-    unwatch?: string[];
-}
-/** ProfilesReply holds the requested profiles. */
-export interface ProfilesReply {
-    /** The profiles, sorted by user ID. Users without a profile are left out. */
-    profiles?: Profile[];
-}
-/** Status sets or clears the user's manual status, which is the claim with the source `manual`. */
-export interface Status {
-    /** `away`, `dnd`, `invisible`, or `online` to clear the manual state. Aliases: `idle`, `xa` and `unavailable` mean `away`, `busy` means `dnd`, and `chat` means `online`. Optional if you set `text` or `emoji`. */
-    state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
-    /** The status text. At most 128 characters. */
-    text?: string;
-    /** The status emoji. At most 64 bytes. */
-    emoji?: string;
-    /** How long the status lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it lasts until it is changed. Not allowed with `invisible`. */
-    ttl_ms?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
-    client_id?: string;
-}
-/** Claim sets the user's status from one source, such as a calendar or a call. A user can have up to 8 claims, and can always set a manual status. The state, the text with its emoji, and the activity each come from the highest-priority claim that sets them. Ties go to the newest claim. */
-export interface Claim {
-    /** Your name for the claim, 1 to 64 bytes. Setting a claim with the same ID replaces it. */
-    id: string;
-    /** Where the status comes from. It determines the default priority: `manual` 90, `call` 70, `api` 60, `calendar` 50, `game` 30. Defaults to `api`. */
-    source?: "manual" | "call" | "calendar" | "game" | "api";
-    /** The state to show: `online`, `away` or `dnd`, or one of the aliases that the `status` command accepts. If absent, the claim does not affect the state. */
-    state?: "online" | "away" | "dnd" | "invisible" | "idle" | "xa" | "unavailable" | "busy" | "chat";
-    /** The status text. At most 128 characters. */
-    text?: string;
-    /** The status emoji. At most 64 bytes. */
-    emoji?: string;
-    /** Any JSON value that describes what the user is doing. At most 2 KiB. */
-    activity?: unknown;
-    /** The claim's priority, 0 to 100. Defaults to the priority of its source. */
-    priority?: number;
-    /** How long the claim lasts, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). With 0, it has no time limit. A claim that a client sets also ends with its session, unless `ttl_ms` is more than 5 minutes. */
-    ttl_ms?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. A claim that ends with its session is not deduplicated. */
-    client_id?: string;
-}
-/** ClaimEnd removes a status claim. The claim with the next highest priority takes effect. */
-export interface ClaimEnd {
-    /** The ID of the claim to remove. */
-    id: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Activity reports user input, which keeps the device from becoming away. */
-export interface Activity {
-    /** If true, mark this device as away now instead of waiting for the idle timeout. */
-    away?: boolean;
-}
-/** ClientState reports whether the client is in the background. Other users never see this. */
-export interface ClientState {
-    /** True if the client is in the background. An inactive client receives presence changes in batches and receives no typing indicators. */
-    inactive: boolean;
-}
-/** Rule is a privacy rule. It determines which users may see one part of a user's presence. */
-export interface Rule {
-    /** Who is allowed: `everyone`, `contacts`, `contacts_except` (contacts other than `users`), `only` (only `users`) or `nobody`. */
-    rule: "everyone" | "contacts" | "contacts_except" | "only" | "nobody";
-    /** The user IDs for the rules `contacts_except` and `only`. At most 1,000. */
-    users?: string[];
-}
-/** Audience holds a user's privacy rules. As a command, it changes the rules that are present and keeps the others. The user IDs in all rules and grants can total at most 512 KiB. */
-export interface Audience {
-    /** Who may see whether the user is online, away, dnd or offline. */
-    state?: Rule;
-    /** Who may see when the user was last active. A user who hides this from everyone cannot see the last-seen time of others. */
-    last_seen?: Rule;
-    /** Who may see the user's status text and emoji. */
-    status?: Rule;
-    /** Who may see which kinds of device the user is connected from. */
-    devices?: Rule;
-    /** Who may see the `activity` of the user's status claims. */
-    activity?: Rule;
-    /** Who may see that the user is typing. */
-    typing?: Rule;
-    /** Who may see the user's delivery and read receipts. */
-    receipts?: Rule;
-    /** Temporary exceptions to the rules, each of which shows some fields to one user (directed presence). */
-    grant?: Grant[];
-    /** Who may add the user to persistent rooms. */
-    add?: Rule;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Grant shows some presence fields to one user for a limited time, regardless of the privacy rules. */
-export interface Grant {
-    /** The user who may see the fields. */
-    to: string;
-    /** The fields to show: `state`, `last_seen`, `status`, `devices`, `activity`, `typing` or `receipts`. Required unless `ttl_ms` is 0. */
-    fields?: ("state" | "last_seen" | "status" | "devices" | "activity" | "typing" | "receipts")[];
-    /** How long the grant lasts, in milliseconds. Required; at most 86,400,000 (24 hours). 0 revokes the grant. */
-    ttl_ms?: number;
-}
-/** Typing sends a typing indicator to a room, or to one user who watches the sender. */
-export interface Typing {
-    /** The user to send the indicator to. Set either `user` or `room`. */
-    user?: string;
-    /** The room to send the indicator to. Set either `user` or `room`. */
-    room?: string;
-    /** What the user is composing: `text` (the default), `audio` or `video`. */
-    kind?: "text" | "audio" | "video";
-    /** If true, the user has stopped typing. */
-    stop?: boolean;
-}
-/** RoomEnter makes the user an occupant of a room and subscribes the session to the room's changes. Set `subscribe_only` or `enter_only` to do only one of the two. */
-export interface RoomEnter {
-    /** The room ID. */
-    room: string;
-    /** Receive the room's changes without becoming an occupant. */
-    subscribe_only?: boolean;
-    /** Become an occupant without receiving the room's changes. */
-    enter_only?: boolean;
-    /** Any JSON value to show to the other occupants. At most 1 KiB. If several of the user's devices are in the room, the newest `info` that is not null is shown. */
-    info?: unknown;
-}
-/** RoomEnterReply lists the room's current occupants. Later changes arrive as `room` pushes. */
-export interface RoomEnterReply {
-    /** The room ID. */
-    room: string;
-    /** The version of the occupant list, as `[term, version]`. Ignore `room` pushes that are not newer. If absent, you have entered, but the room has just moved to another node and its occupants are not known yet. Keep the list that you have; a push with `all` follows unless you set `enter_only`. */
-    ver?: number[];
-    /** All occupants, including this user. Empty if `mode` is `merged` or `counted`. */
-    occupants?: Occupant[];
-    /** The number of occupants. */
-    count?: number;
-    /** Why the room could not be entered. Set only in the reply to `connect`. */
-    error?: Error;
-    /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
-    mode?: "full" | "merged" | "counted";
-}
-/** RoomLeave leaves a room immediately and unsubscribes from its changes. It does not affect membership. */
-export interface RoomLeave {
-    /** The room ID. */
-    room: string;
-}
-/** RoomWindow returns one page of a room's occupants without entering the room. */
-export interface RoomWindow {
-    /** The room ID. */
-    room: string;
-    /** The pagination cursor: return the users whose IDs sort after this one. Pass the last user ID of the previous page. */
-    after?: string;
-    /** The maximum number of occupants to return. The default and the maximum are 500. A page also ends at about 256 KiB. */
-    limit?: number;
-}
-/** RoomWindowReply is one page of a room's occupants. */
-export interface RoomWindowReply {
-    /** The room ID. */
-    room: string;
-    /** The version of the occupant list, as `[term, version]`. */
-    ver?: number[];
-    /** The occupants, sorted by user ID. If `mode` is `merged` or `counted`, the list dates from the room's last periodic update. */
-    occupants?: Occupant[];
-    /** The total number of occupants. */
-    count?: number;
-    /** True if there is another page. */
-    more?: boolean;
-    /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
-    mode?: "full" | "merged" | "counted";
-}
-/** RoomCreate creates a persistent room, which keeps its members and messages even when nobody is connected. The user who creates the room becomes its owner. */
-export interface RoomCreate {
-    /** Your name for this sort of room, for example `team`. Must match `[A-Za-z0-9._@+=-]{1,32}`. The room ID is the kind, a colon, and a name that the server generates. */
-    kind?: string;
-    /** An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the request. Repeating it returns the same room. */
-    client_id?: string;
-    /** The initial members, in addition to the creator. At most 1,000. */
-    members?: string[];
-    /** The room's initial settings. */
-    settings?: RoomSettings;
-    /** The full room ID, for example `team:general`, instead of `kind` and `client_id`. Only your backend can set this. */
-    room?: string;
-    /** The room's initial document. Only your backend can set its `server` part. */
-    document?: RoomDocument;
-    /** For a lobby, the seat type (team) of the creator. */
-    type?: string;
-    /** For a lobby, the creator's member data. */
-    data?: MemberData;
-    /** If true, give up the user's other seat in the lobby's exclusive group once the new seat is taken. Otherwise such a seat causes the error `ELSEWHERE`. */
-    switch?: boolean;
-}
-/** RoomOpen opens the direct conversation of two users without sending a message. Only your backend can call it. */
-export interface RoomOpen {
-    /** The ID of an existing direct room, instead of `user`. */
-    room?: string;
-    /** The other user of the conversation. */
-    user?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** RoomClear permanently hides a room's history from the user, on all of their devices, and marks it as read. The other members keep their history. */
-export interface RoomClear {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The offset of the last entry to hide. Defaults to the latest entry. */
-    offset?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** RoomGet returns the state of a persistent room. The user must be a member, or the room must be open to them. */
-export interface RoomGet {
-    /** The room ID. */
-    room: string;
-}
-/** RoomState is the state of a persistent room, as the requesting user may see it. */
-export interface RoomState {
-    /** The room ID. */
-    room: string;
-    /** The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater. */
-    epoch?: string;
-    /** The offset of the latest entry in the room's log. */
-    head?: number;
-    /** The number of messages sent up to `head`. It never decreases. */
-    count?: number;
-    /** The number of members. */
-    members?: number;
-    /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
-    role?: "member" | "moderator" | "owner";
-    /** The room's settings. */
-    settings?: RoomSettings;
-    /** The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset. */
-    began?: number;
-    /** The parts of the room's document that the user may see. */
-    document?: RoomDocument;
-    /** The offset of the log entry that created the room or last changed its settings or document. Pass it as `if_ver` to `room.set`. */
-    ver?: number;
-    /** True if the user has asked to join and no moderator has decided yet. */
-    asking?: boolean;
-    /** When the user may write again, in Unix milliseconds, if they are muted. */
-    muted_until?: number;
-    /** For a lobby, its state as of `head`. Returned to members and to your backend. */
-    lobby?: Lobby;
-    /** For a lobby with turns, its current or last game as of `head`. Returned to everyone who may read the log. */
-    game?: Game;
-    /** For a lobby, the private part of the user's member data. */
-    self?: unknown;
-    /** For a lobby, the user's position on the waitlist. 1 means that the user is next. */
-    place?: number;
-    /** For a lobby that matchmaking created, the attributes and parties of its players. Returned only to your backend, the launch hook and the game server. */
-    match?: MatchDetails;
-    /** True if the room is closed and only your backend can reopen it. */
-    closed_final?: boolean;
-    /** True if the user already had this membership, waitlist position or request to join before the request. A join that takes a reserved seat creates a membership. Returned only by `room.join`, and a retry returns the same value. */
-    existed?: boolean;
-    /** The bots that are answering, or have yet to answer a message. `room.stop` stops them. A `stale` push for `room.get` reports each change. */
-    working?: string[];
-}
-/** RoomDocument is custom data stored with a room. Each part is a JSON object with its own readers. */
-export interface RoomDocument {
-    /** Visible to everyone who may see that the room exists. At most 2 KiB. */
-    public?: unknown;
-    /** Visible to the room's members. At most 16 KiB. */
-    members?: unknown;
-    /** Visible to the room's owner. At most 16 KiB. */
-    owner?: unknown;
-    /** Visible only to your backend. At most 16 KiB. */
-    server?: unknown;
-}
-/** RoomSet updates a room's settings and document. Moderators can change the document's `public` and `members` parts. The owner can change everything except its `server` part. */
-export interface RoomSet {
-    /** The room ID. */
-    room: string;
-    /** The settings to change. Omitted settings keep their values. */
-    settings?: RoomSettings;
-    /** A JSON merge patch (RFC 7386) for each part of the document to change. A `null` value deletes its key. */
-    document?: RoomDocument;
-    /** Apply the change only if the room's `ver` still has this value. Otherwise the request fails with `CONFLICT`, and the error's `data` has the current room state. */
-    if_ver?: number;
-    /** Likewise for the room's `epoch`. Set it beside `if_ver`, because a `ver` can recur after a restore from a backup, or in a new room with the same ID. */
-    if_epoch?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`. */
-    term?: number;
-    /** If true, the closure is final: no client can reopen, change or end the room, not even the owner. Requires `settings.closed` to be true. Only your backend can set this. */
-    final?: boolean;
-}
-/** RoomSettings holds the permissions and limits of a persistent room. An omitted setting keeps its current or default value. */
-export interface RoomSettings {
-    /** Who may send messages: `members` (the default), `moderators` or `everyone`. */
-    send?: "members" | "moderators" | "everyone";
-    /** If true, nobody can write to the room and it is left out of conversation lists. Its history stays readable. */
-    closed?: boolean;
-    /** Slow mode: the minimum time between two messages from one member, in milliseconds. At most 3,600,000 (1 hour). */
-    slow_ms?: number;
-    /** How long the room retains its history, in milliseconds: 60,000 (1 minute) to 315,360,000,000 (10 years), or 9,007,199,254,740,991 for no limit. Defaults to 90 days. Only your backend can raise it above the default. */
-    keep_ms?: number;
-    /** How much history the room retains, in bytes: 1,048,576 (1 MiB) to 1,099,511,627,776 (1 TiB), or 9,007,199,254,740,991 for no limit. The oldest entries are deleted first. Defaults to 1 GiB, or to no limit if `keep_ms` has none. Only your backend can raise it above the default. */
-    keep_bytes?: number;
-    /** Who may become a member with `room.join`: `invite` (the default: nobody, members must be added), `ask` (a moderator must accept the request), `friends` (users whom a member has approved as a contact) or `everyone`. */
-    join?: "invite" | "ask" | "friends" | "everyone";
-    /** Who may become an occupant with `room.enter`: `members` (the default), `moderators` or `everyone`. Anyone who may enter can also read the history, like a member. */
-    enter?: "members" | "moderators" | "everyone";
-    /** How much history a member may read: `all` (the default) or `since_join`. `since_join` hides messages from before the member joined, and later edits to those messages. */
-    history?: "all" | "since_join";
-    /** The maximum number of members, up to 100,000. Defaults to 10,000. Only your backend can raise it above the default. */
-    max_members?: number;
-    /** The settings of a lobby, which is a room whose members have seats. A room is a lobby only if it is created with this setting. */
-    lobby?: LobbySettings;
-    /** If true, replies stay in their threads: `history` can leave them out, and they count as unread and cause push notifications only for the members who follow the thread. Defaults to false. */
-    threads?: boolean;
-    /** Which messages wake the bots among the members: `mentions` (the default) or `all`. In a room of two members, all messages do. */
-    wake?: "mentions" | "all";
-}
-/** LobbySettings holds the rules of a lobby. An omitted setting keeps its current or default value. */
-export interface LobbySettings {
-    /** The number of seats, not counting spectators: 1 to 1,000. Defaults to the total capacity of `types`, or 8 without types. It cannot be lowered below the number of seats in use. */
-    capacity?: number;
-    /** The lobby's seat types, such as teams or roles. At most 32. Setting this replaces the whole list, and members whose type was removed are assigned another one. */
-    types?: SeatType[];
-    /** The number of seats of the type `spectator`: 0 to 100. Defaults to 10. */
-    spectators?: number;
-    /** If true, only users with a reserved seat can join. Existing members can still reconnect. */
-    locked?: boolean;
-    /** The game build that joining users must match. At most 64 bytes. */
-    build?: string;
-    /** If true, the lobby appears in its members' conversation lists, with unread counts, receipts and push notifications. Only your backend or the defaults of the room's kind can set this, and only when the lobby is created. */
-    conversation?: boolean;
-    /** If true, an invite rings on all of the user's devices. It stops when no seat is left for it, or when the caller gives up. */
-    ring?: boolean;
-    /** How long a disconnected member keeps their seat, in milliseconds: 0 to 900,000 (15 minutes), or 9,007,199,254,740,991 for no limit. Defaults to 30,000. */
-    grace_ms?: number;
-    /** How long a disconnected member keeps their seat in the phases `allocating` and `in_game`, in milliseconds: 0 to 3,600,000 (1 hour), or 9,007,199,254,740,991 for no limit. Defaults to 120,000. */
-    game_grace_ms?: number;
-    /** How long a disconnected member stays ready, in milliseconds: 2,000 to 30,000. Defaults to 10,000. */
-    unready_ms?: number;
-    /** How long an empty lobby exists before it ends, in milliseconds: up to 7 days, or 9,007,199,254,740,991 for no limit. Defaults to 60,000. A lobby that has never had a seat in use ends after 15 seconds, unless you set a longer time here. */
-    empty_ms?: number;
-    /** How the owner is chosen. `oldest` (the default): a named successor takes over, or else the longest-seated player. `manual`: only a named successor takes over. `none`: the lobby has no owner. `server`: no member is the owner, and the game server has the owner's permissions. */
-    owner?: string;
-    /** How long a disconnected owner remains the owner, in milliseconds: 0 to 120,000. Defaults to 10,000. */
-    owner_ms?: number;
-    /** How the game starts: `owner` (the default) waits for `lobby.start`, and `ready` starts automatically when enough players are ready. */
-    start?: string;
-    /** The number of players who must be ready for the game to start. 0, the default, means all players. Spectators never count. */
-    min_ready?: number;
-    /** How long the ready check lasts, in milliseconds: 5,000 to 120,000. Defaults to 30,000. */
-    check_ms?: number;
-    /** How long the countdown lasts, in milliseconds: 0 to 60,000. Defaults to 5,000. */
-    countdown_ms?: number;
-    /** Where the game runs: `hook` (Muster requests a game server from `--launch-hook`), `owner` (on the owner's device) or `none`. Defaults to `hook` if a launch hook is configured, and to `none` otherwise. Only your backend can override a value set for the room's kind. */
-    server?: string;
-    /** With `server: owner`: if true, a new owner takes over the running game, and the `owner` part of the document is their checkpoint. Otherwise a change of owner ends the game. */
-    host_migration?: boolean;
-    /** How long a game server has to attach to the lobby, in milliseconds: 5,000 to 300,000. Defaults to 30,000. */
-    launch_ms?: number;
-    /** How long a game continues without a request from the game server that the launch hook started, in milliseconds: 5,000 to 300,000. Defaults to 30,000. */
-    lease_ms?: number;
-    /** Enables turns: how long a player has for a move, in milliseconds: 1,000 to 2,592,000,000 (30 days), or 0 (the default) for no turns. The game then runs without a server, has at most 100 players, and keeps their seats while they are disconnected. */
-    turn_ms?: number;
-    /** A chess clock: each player's time for the whole game, in milliseconds: 1,000 to 31,536,000,000 (365 days), or 0 (the default) for no clock. `turn_ms` still limits each move. A player whose clock runs out forfeits. */
-    clock_ms?: number;
-    /** The time that a move adds to its player's clock, in milliseconds: up to 2,592,000,000 (30 days). Defaults to 0. */
-    increment_ms?: number;
-    /** What happens to a player who does not move within `turn_ms`: `forfeit` (the default), or `skip`, after which the game continues with the next turn. */
-    on_timeout?: string;
-    /** Who moves unless a move sets `next`. `seats` (the default): one player after another, by seat number. `random`: likewise, in an order that is shuffled for each game. `together`: all players, in sealed turns. */
-    turn_order?: string;
-    /** The cards, roles or dice of a game with turns: at most 16 piles, with 1,000 items and 16 KiB in total. Setting this replaces the whole list. */
-    piles?: Pile[];
-    /** If true, the lobby and the `public` part of its document appear in `lobby.list` for its kind, and anyone may join. */
-    listed?: boolean;
-    /** If true, the lobby has a join code, and anyone who knows the code may join. */
-    code?: boolean;
-    /** If true, the members' presence shows `joinable` while the lobby is open and has a free seat, and anyone who sees that may join. Works only with a capacity of up to 100. */
-    joinable?: boolean;
-    /** The lobby's exclusive group, for example `game` or `party`. By default, a user can hold only one seat across all lobbies of a group. Only your backend or the defaults of the room's kind can set this, and only when the lobby is created. */
-    group?: string;
-    /** The number of seats that a user can hold across all lobbies of the exclusive group: 1 to 100. Defaults to 1. Only your backend or the defaults of the room's kind can set this, and only when the lobby is created. */
-    group_seats?: number;
-}
-/** SeatType is a team or role in a lobby. */
-export interface SeatType {
-    /** The name of the seat type. Must match `[A-Za-z0-9._@+=-]{1,32}`. The name `spectator` is reserved. */
-    type: string;
-    /** The number of seats of this type. */
-    capacity: number;
-    /** The number of seats of this type that must be filled to start a game. Users who join without choosing a type fill these seats first. */
-    min?: number;
-    /** Who assigns this type: `self` (the default) lets members choose it, and `owner` restricts it to moderators and your backend. */
-    by?: "self" | "owner";
-}
-/** MemberData updates the custom data stored with a member's seat. Each part is a JSON merge patch (RFC 7386). The stored data is limited to 4 KiB per member and 128 KiB per lobby. */
-export interface MemberData {
-    /** A merge patch for the data that all members can see. */
-    public?: unknown;
-    /** A merge patch for the data that only this user can see. */
-    self?: unknown;
-    /** In a party, this user's own matchmaking preferences. They replace the earlier ones, and apply to the party's tickets, including those that are already waiting. */
-    match?: MatchPreferences;
-}
-/** MatchPreferences are the values with which one member of a party is matched. Each pool uses only the attributes, regions and roles that it knows. */
-export interface MatchPreferences {
-    /** The user's attributes, as a JSON object of strings and numbers. A pool uses only those that a client can set. */
-    attributes?: unknown;
-    /** The user's latency to each region in milliseconds, for example `{"eu":35.5}`. */
-    regions?: unknown;
-    /** The roles that the user accepts, most preferred first. Without any, they accept every role. */
-    roles?: string[];
-}
-/** LobbySeat moves members between seat types (teams) and updates the user's member data. All changes are applied atomically. */
-export interface LobbySeat {
-    /** The lobby's room ID. */
-    room: string;
-    /** The seat type changes. At most 100. Only moderators can move other users. Two users can swap between full teams in one request. */
-    moves?: Move[];
-    /** Changes to the user's own member data. */
-    data?: MemberData;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
-    term?: number;
-}
-/** Move changes the type of one user's seat. */
-export interface Move {
-    /** The user to move. Defaults to the requesting user. */
-    user?: string;
-    /** One of the lobby's seat types, or `spectator`. If absent, the server picks a type other than `spectator`. */
-    type?: string;
-}
-/** LobbyReserve holds seats for users until they join. It reserves seats for all of the users or fails with `FULL`. Only moderators can reserve seats. As in `room.add`, users who do not allow the caller to add them are skipped. */
-export interface LobbyReserve {
-    /** The lobby's room ID. */
-    room: string;
-    /** The users to reserve seats for. At most 64. An existing reservation gets the new expiry time. */
-    users: string[];
-    /** The type of the reserved seats. If absent, the server picks one, and keeps the users together if they fit. */
-    type?: string;
-    /** How long the seats are held, in milliseconds: 1,000 to 120,000. Defaults to 15,000. */
-    ttl_ms?: number;
-    /** If true, cancel the users' reservations instead. */
-    end?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** LobbyInvite invites users to a lobby and notifies them through their outboxes. An invite lets a user join once, regardless of the `join` setting. Moderators can always invite. If `join` is `everyone` or `friends`, any member can invite, but without `hold` or `end`. */
-export interface LobbyInvite {
-    /** The lobby's room ID. */
-    room: string;
-    /** The users to invite. At most 64. As in `room.add`, users who do not allow the caller to add them are skipped. */
-    users: string[];
-    /** The seat type that the users are invited to. If absent, they choose when they join. */
-    type?: string;
-    /** How long the invites are valid, in milliseconds: 10,000 (10 seconds) to 604,800,000 (7 days). Defaults to 600,000 (10 minutes). */
-    ttl_ms?: number;
-    /** If true, also reserve seats until the invites expire. The request fails with `FULL` unless there is a seat for every user. */
-    hold?: boolean;
-    /** In a lobby with the setting `ring`: if true, send the push notification even during do-not-disturb and quiet hours. Only your backend can set this. */
-    critical?: boolean;
-    /** If true, revoke the users' invites instead. */
-    end?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Lobby is the state of a lobby: its seats, its phase and its game. */
-export interface Lobby {
-    /** All seats, sorted by number. Absent in a log entry, where `members` lists the seats that changed. */
-    seats?: Seat[];
-    /** The number of seats, not counting spectators. */
-    capacity: number;
-    /** The current phase: `open`, `ready` (the ready check is running), `countdown`, `allocating` or `in_game`. */
-    phase?: string;
-    /** When the phase `ready`, `countdown` or `allocating` ends, in Unix milliseconds. */
-    until?: number;
-    /** Why the lobby entered its current phase: `started`, `ready`, `unready`, `changed`, `timeout`, `cancelled`, `failed`, `attached`, `ended` or `server_gone`. */
-    cause?: string;
-    /** If `cause` is `unready`, the number of the seat whose player stopped being ready and so stopped the countdown. */
-    by?: number;
-    /** The owner term: a counter that increases whenever the lobby's owner changes. */
-    term?: number;
-    /** Why the owner last changed: `created`, `left`, `disconnected` or `given`. */
-    owner_cause?: string;
-    /** The ID of the current game, in the phases `allocating` and `in_game`. A game server that the launch hook started has the user ID `$server/` followed by this ID. */
-    launch?: string;
-    /** The address of the game server. */
-    address?: string;
-    /** Custom data from the game server for the players. Between games, the result that it sent with `end`. */
-    data?: unknown;
-    /** The number of additional players who may join the running game. */
-    backfill?: number;
-    /** With the setting `ring`, the number of invited users whose devices are ringing. */
-    ringing?: number;
-    /** The lobby's join code, 6 letters and digits. Present if the `code` setting is on. */
-    code?: string;
-    /** For a party, the lobby that it joined most recently. The party's members have seats there and enter it with `room.join`. */
-    went?: string;
-    /** For a party, when it joined the lobby in `went`, in Unix milliseconds. */
-    went_at?: number;
-    /** Details of the match, if matchmaking created the lobby. */
-    match?: LobbyMatch;
-    /** Why the game is not starting: `reopen` (the room is closed), `players` (too few), `joins` (users with reserved seats have not joined), `owner` or `backend` (who must send `lobby.start`), `ready` (too few players are ready), `retry` (after a cancellation or a failed launch, a player must send `lobby.ready` again) or `server` (the game server has not attached). Absent in the phases `countdown` and `in_game`. */
-    waiting_for?: string;
-    /** If `waiting_for` is `players`, how many must still join, or move to a team that is below its `min`. */
-    missing?: number;
-}
-/** Seat is one user's place in a lobby. */
-export interface Seat {
-    /** The user who holds the seat. Absent inside a member change, which names the user itself. */
-    user?: string;
-    /** The seat number. Seats are numbered in the order in which they were assigned, and numbers are never reused. */
-    number: number;
-    /** The state of the seat: `taken`, `disconnected` (the member has no session in the lobby), `reserved` (the user has not joined yet) or `pending` (the limit of the exclusive group is still being checked). */
-    state: string;
-    /** When the seat is released unless its state changes first, in Unix milliseconds. Absent if it does not expire. */
-    until?: number;
-    /** One of the lobby's seat types, or `spectator`. Absent for a player in a lobby without seat types. */
-    type?: string;
-    /** The part of the user's member data that all members can see. */
-    public?: unknown;
-    /** True if the user is ready to play. */
-    ready?: boolean;
-    /** True if the user owns the lobby. */
-    owner?: boolean;
-    /** The user's position in the owner's list of successors, starting at 1. */
-    successor?: number;
-    /** In a match whose pool has `ready_ms`, when the player loses the seat unless they are ready, in Unix milliseconds. */
-    ready_by?: number;
-    /** The role that matchmaking assigned to the player, such as `tank`. */
-    role?: string;
-}
-/** LobbyMatch describes the match that a lobby was created for. */
-export interface LobbyMatch {
-    /** The matchmaking pool that the match comes from. */
-    pool: string;
-    /** The region chosen for the match. */
-    region?: string;
-    /** True once all matched players have joined. If one of them does not join, the lobby ends. */
-    complete?: boolean;
-}
-/** MatchDetails describes a match for your backend and your game server. */
-export interface MatchDetails {
-    /** The matchmaking pool that the match comes from. */
-    pool: string;
-    /** The region chosen for the match. */
-    region?: string;
-    /** The values of the attributes in the pool's `equal` rules, such as the game mode. */
-    attributes?: unknown;
-    /** The players who came from the pool and still have a seat, ordered by seat number. */
-    players?: MatchPlayer[];
-}
-/** MatchPlayer is a player who came to a lobby from a matchmaking pool. */
-export interface MatchPlayer {
-    /** The user ID. */
-    user: string;
-    /** The player's current seat type (team). */
-    type?: string;
-    /** The role that matchmaking assigned to the player. */
-    role?: string;
-    /** The ID of the ticket that the player was matched with. */
-    ticket: number;
-    /** The room ID of the party that the player queued with. */
-    party?: string;
-    /** The player's matchmaking attributes. For a member of a party, these are their own values, not the party's average. */
-    attributes?: unknown;
-}
-/** LobbyMine returns the user's lobby seats and matchmaking tickets. */
-export type LobbyMine = Record<string, never>;
-/** LobbyMineReply lists a user's lobby seats and matchmaking tickets. */
-export interface LobbyMineReply {
-    /** The user's seats in lobbies that belong to an exclusive group, oldest first. */
-    seats?: OwnSeat[];
-    /** The user's matchmaking tickets. */
-    tickets?: Ticket[];
-    /** The user's last ticket in each pool, if it has ended within the past hour. Its `users` has only this user. */
-    ended?: Ticket[];
-    /** The cooldowns that currently keep the user from queueing. */
-    cooldowns?: Cooldown[];
-}
-/** Cooldown is the time for which a user cannot queue after they have declined or left a match. It applies to the pools that have the rule `cooldown_ms` and share the exclusive group of that match. */
-export interface Cooldown {
-    /** The pool of the match that the user declined or left. */
-    pool: string;
-    /** The lobby of that match. */
-    room: string;
-    /** When the user can queue again, in Unix milliseconds. */
-    until: number;
-    /** The number of matches that the user has recently declined or left, including this one. */
-    count: number;
-}
-/** OwnSeat identifies a lobby in which the user has a seat. */
-export interface OwnSeat {
-    /** The lobby's room ID. */
-    room: string;
-    /** The lobby's exclusive group. */
-    group: string;
-}
-/** QueueJoin enters the user, or their party, into matchmaking. If they already have a ticket in the pool, it updates that ticket with the fields that are set and returns it. */
-export interface QueueJoin {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-    /** The room ID of a party, whose members are matched together. A party is a lobby that has an exclusive group, and the user must own it. */
-    party?: string;
-    /** The attributes to match on, as a JSON object of strings and numbers. At most 1 KiB. A client can set only the attributes that the pool allows; the others come from its token. */
-    attributes?: unknown;
-    /** The latency to each of the pool's regions in milliseconds, for example `{"eu":35.5}`. In a party, it applies to the members who have no latencies of their own. */
-    regions?: unknown;
-    /** The pool's roles that the user accepts, most preferred first. By default, they accept every role. */
-    roles?: string[];
-    /** The attributes, latencies and roles of individual members of the party. They override the preferences that those members have set in the party. A client can set only the attributes that the pool allows. */
-    members?: TicketMember[];
-    /** How long the ticket waits for a match, in milliseconds: 10,000 to 3,600,000 (1 hour). Defaults to 300,000 (5 minutes). In a pool with `accept=auto` that keeps offline players, the limit is 30 days and the default 7 days. */
-    ttl_ms?: number;
-    /** If true, cancel the user's ticket in another pool of the same exclusive group. Otherwise such a ticket causes the error `ELSEWHERE`. */
-    switch?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** QueueLeave cancels the user's matchmaking ticket, for everyone on the ticket. If the ticket is already matched, this declines the match. */
-export interface QueueLeave {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Ticket is the entry of a user or party in a matchmaking queue. */
-export interface Ticket {
-    /** The ticket ID. */
-    id: number;
-    /** The pool that the ticket belongs to. */
-    pool: string;
-    /** The state of the ticket: `waiting`, `matched` or `ended`. A matched ticket returns to `waiting` if another player does not join the match. */
-    state: string;
-    /** The users on the ticket. A party's owner comes first. */
-    users: string[];
-    /** The room ID of the party, if the ticket is for a party. */
-    party?: string;
-    /** When the ticket started waiting, in Unix milliseconds. */
-    since: number;
-    /** When the ticket expires if it has no match, in Unix milliseconds. */
-    until: number;
-    /** The lobby created for the match. Join it within 15 seconds, unless the pool has `accept=auto`. */
-    room?: string;
-    /** The region chosen for the match. */
-    region?: string;
-    /** The seat type (team) assigned to the ticket's users in the match. */
-    type?: string;
-    /** The seat type and role of each user in the match. Present only if they have roles or individual seat types. */
-    seats?: SeatAssignment[];
-    /** Why the ticket ended: `joined`, `left`, `declined`, `expired`, `replaced`, `offline`, `seated`, `party`, `cooldown` or `failed`. */
-    reason?: string;
-    /** The ticket's users who ended it while it was matched: they declined, did not join in time, signed out, or went to another lobby or pool. */
-    declined_by?: string[];
-    /** The ticket's matchmaking attributes. Returned only by `queue.claim`. */
-    attributes?: unknown;
-    /** The highest latency of the ticket's users to each region, in milliseconds. Returned only by `queue.claim`. */
-    regions?: unknown;
-    /** Each user on the ticket, with their own attributes, latencies and roles. Returned only by `queue.claim`. */
-    members?: TicketMember[];
-    /** Why the built-in matcher cannot match this ticket before it expires: `ping` (the latency to every region is too high), `party` (its users do not fit a team) or `pool` (the pool is no longer configured). Absent otherwise. */
-    unmatchable?: string;
-    /** The IDs of other tickets that this one should not be matched with, because one user has blocked another. Returned only by `queue.claim`. */
-    avoid?: number[];
-    /** Why a waiting ticket is not matched for now: one of its users is `disconnected`, or is `playing` a game in the pool's exclusive group. The ticket keeps its place. Absent otherwise. */
-    paused?: string;
-    /** True if the user already had this ticket before the request. Returned only by `queue.join`, and a retry returns the same value. */
-    existed?: boolean;
-}
-/** TicketMember is one user on a ticket. */
-export interface TicketMember {
-    /** The user ID. */
-    user: string;
-    /** The user's own matchmaking attributes, not their party's average. */
-    attributes?: unknown;
-    /** The user's own latency to each region, in milliseconds. If absent, those of the ticket apply. */
-    regions?: unknown;
-    /** The roles that the user accepts, most preferred first. If absent, they accept every role. */
-    roles?: string[];
-}
-/** SeatAssignment is the place of one player in a match. */
-export interface SeatAssignment {
-    /** The user ID. */
-    user: string;
-    /** The player's seat type (team). */
-    type?: string;
-    /** The player's role. */
-    role?: string;
-}
-/** QueueStatus returns the length of a pool's queue and the expected wait. */
-export interface QueueStatus {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-}
-/** PoolStatus describes the queue of a matchmaking pool. */
-export interface PoolStatus {
-    /** The name of the pool. */
-    pool: string;
-    /** The number of tickets that are waiting for a match. */
-    tickets?: number;
-    /** The number of players on those tickets. */
-    players?: number;
-    /** How long a new ticket can expect to wait, in milliseconds, estimated from recent matches. Absent if the pool has had no match in the last 10 minutes. */
-    wait_ms?: number;
-    /** How long the oldest waiting ticket has waited, in milliseconds. */
-    oldest_ms?: number;
-    /** The number of lobbies that are waiting for backfill from this pool. */
-    vacancies?: number;
-}
-/** Vacancy is a match's lobby that is waiting for backfill. */
-export interface Vacancy {
-    /** The room ID of the lobby. */
-    room: string;
-    /** The region of the match. */
-    region?: string;
-    /** The number of players that the lobby accepts. */
-    free: number;
-    /** The free seats of each seat type. */
-    types?: FreeSeats[];
-    /** The players who have a seat, each with the attributes of their ticket that the pool's rules use. */
-    players?: TicketMember[];
-    /** The seat type and role of each of those players. */
-    seats?: SeatAssignment[];
-}
-/** QueueClaim leases the oldest tickets of a pool to your own matchmaker for 60 seconds. Only your backend can call it. */
-export interface QueueClaim {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-    /** The maximum number of tickets to lease. At most 200; defaults to 100. */
-    limit?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** QueueClaimReply holds the tickets leased to your matchmaker. */
-export interface QueueClaimReply {
-    /** The lease ID, for `queue.commit` and `queue.release`. Absent if no tickets are waiting. */
-    claim?: number;
-    /** When the lease expires, in Unix milliseconds. */
-    until?: number;
-    /** The leased tickets. */
-    tickets?: Ticket[];
-    /** Up to 100 lobbies that are waiting for backfill, longest wait first. They are not leased. */
-    vacancies?: Vacancy[];
-}
-/** QueueCommit creates one match from some of the tickets leased with `queue.claim`. Only your backend can call it. */
-export interface QueueCommit {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-    /** The lease ID that `queue.claim` returned. */
-    claim: number;
-    /** The tickets that form the match. */
-    tickets: TicketPick[];
-    /** The region of the match, if any. It must be one of the pool's regions. */
-    region?: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-    /** The room ID of a lobby that is waiting for backfill. If set, the tickets fill its seats instead of a new lobby's. */
-    room?: string;
-}
-/** TicketPick assigns a ticket to a match. */
-export interface TicketPick {
-    /** The ticket ID. */
-    id: number;
-    /** The seat type (team) for the ticket's users. */
-    type?: string;
-    /** The seat types and roles of individual users of the ticket. A user without a `type` here gets the ticket's. */
-    seats?: SeatAssignment[];
-    /** The lease that holds this ticket, if it differs from the commit's `claim`. One match can combine any leases. */
-    claim?: number;
-}
-/** QueueCommitReply identifies the lobby of a new match. */
-export interface QueueCommitReply {
-    /** The room ID of the lobby created for the match. */
-    room: string;
-}
-/** QueueRelease returns the unmatched tickets of a lease to the queue. Only your backend can call it. */
-export interface QueueRelease {
-    /** The name of a matchmaking pool that is configured on the server. */
-    pool: string;
-    /** The lease ID that `queue.claim` returned. */
-    claim: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** RoomJoin makes the user a member of a room, if its settings allow it. A session that joins or creates a lobby also enters it. */
-export interface RoomJoin {
-    /** The room ID. To find a lobby instead, set `code`, `friend` or `quick`. */
-    room?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** For a lobby, the seat type to take, or `spectator`. Defaults to the emptiest type that the user may choose. A user who already has a seat, a reservation or an invite with a type keeps that type. */
-    type?: string;
-    /** The client's game build. If the lobby requires a different build, the request fails with `WRONG_BUILD`. */
-    build?: string;
-    /** If the lobby is full, join its waitlist instead of failing with `FULL`. The reply's `place` is the user's position, which expires 10 minutes after the last such request. When the user's turn comes, Muster reserves a seat for 15 seconds and notifies them through their outbox. They must then join again with a new `client_id`. During a game, the user waits for backfill or for the end of the game. */
-    wait?: boolean;
-    /** For a lobby, the user's member data. */
-    data?: MemberData;
-    /** If true, give up the user's other seat in the lobby's exclusive group once the new seat is taken. Otherwise such a seat causes the error `ELSEWHERE`. */
-    switch?: boolean;
-    /** The room ID of a party that joins together: either all of its members get seats or none does. A party is a lobby that has an exclusive group, and the user must own it. */
-    party?: string;
-    /** Join the lobby that has this join code, instead of naming a `room`. Pass the code as the user typed it. */
-    code?: string;
-    /** Join the lobby of this user, instead of naming a `room`. Their presence must show `joinable`. */
-    friend?: string;
-    /** Join any suitable listed lobby, instead of naming a `room`. Requires a `client_id` that is at most 9 minutes old. */
-    quick?: QuickJoin;
-    /** A lobby query for alternatives. If the lobby is full, locked or gone, the error's `lobbies` field has results of this query. */
-    others?: LobbyList;
-}
-/** QuickJoin takes a seat in the first listed lobby that is open, passes the filters, and has a free seat for the join's `type` and `build`. If there is no such lobby and `create` is absent, the join fails with `UNKNOWN_TARGET`. */
-export interface QuickJoin {
-    /** The room kind to search. */
-    kind: string;
-    /** The conditions that a lobby must meet, all at once. At most 10. */
-    filters?: LobbyFilter[];
-    /** Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for descending order. Ties go to the oldest lobby. */
-    sort?: string[];
-    /** The lobby to create if none is suitable. The new lobby is listed and must pass the filters. */
-    create?: NewLobby;
-}
-/** NewLobby describes the lobby that a quick join creates when it finds no suitable one. */
-export interface NewLobby {
-    /** The new lobby's room settings. It is always listed, so `lobby.listed` cannot be false. */
-    settings?: RoomSettings;
-    /** The new lobby's initial document. */
-    document?: RoomDocument;
-}
-/** LobbyList returns the listed lobbies of one kind. By default it returns only lobbies that can be joined now. It fails with `NOT_READY` while the list is still being assembled. */
-export interface LobbyList {
-    /** The room kind to list. Required unless `end` is set. */
-    kind?: string;
-    /** The conditions that a lobby must meet, all at once. At most 10. */
-    filters?: LobbyFilter[];
-    /** Up to 3 properties to sort by, named like the `key` of a filter. Prefix one with `-` for descending order. Ties go to the oldest lobby. */
-    sort?: string[];
-    /** The maximum number of lobbies to return. At most 200; defaults to 50. */
-    limit?: number;
-    /** The pagination cursor: the `next` value of the previous page. */
-    after?: string;
-    /** If true, include lobbies that have no free seat for a player. */
-    full?: boolean;
-    /** If true, include locked lobbies. */
-    locked?: boolean;
-    /** If true, include lobbies whose game has started. */
-    running?: boolean;
-    /** Subscribe to this page under a name of your choice, at most 64 bytes. Until the socket closes, the server pushes the page whenever it changes, at most once per second. Reusing a name replaces that subscription. A session can have up to 8. */
-    watch?: string;
-    /** If true, cancel the subscription that `watch` names. */
-    end?: boolean;
-}
-/** LobbyFilter is a condition that a listed lobby must meet. */
-export interface LobbyFilter {
-    /** The property to compare: `room`, `created_at`, `capacity`, `taken`, `free`, `phase`, `build`, `free.TYPE` (free seats of one type) or `public.NAME` (a field of the public document; separate nested names with dots). */
-    key: string;
-    /** The operator: `=` (the default), `!=`, `<`, `<=`, `>`, `>=`, `in` (the property is in the given array), `prefix` (the property starts with the value) or `has` (the property is an array that contains the value). */
-    op?: string;
-    /** The value to compare with: a number, a string, a boolean, or an array of these. At most 1 KiB. */
-    value: unknown;
-}
-/** LobbyPage is one page of a lobby list. */
-export interface LobbyPage {
-    /** The lobbies on this page. */
-    lobbies?: ListedLobby[];
-    /** The total number of lobbies that pass the filters. */
-    total?: number;
-    /** The cursor to pass as `after` for the next page. Absent on the last page. */
-    next?: string;
-    /** The name of the subscription, as given in `lobby.list`. */
-    watch?: string;
-}
-/** ListedLobby is the public summary of a listed lobby. */
-export interface ListedLobby {
-    /** The lobby's room ID. */
-    room: string;
-    /** When the lobby was created, in Unix milliseconds. */
-    created_at: number;
-    /** The number of player seats. */
-    capacity: number;
-    /** The number of player seats that are taken or reserved. */
-    taken?: number;
-    /** The number of player seats that are available. */
-    free?: number;
-    /** The available seats of each type, including `spectator`. */
-    types?: FreeSeats[];
-    /** The lobby's phase: `open`, `ready`, `countdown`, `allocating` or `in_game`. */
-    phase?: string;
-    /** True if the lobby's game has started. */
-    running?: boolean;
-    /** True if the lobby is locked or closed. */
-    locked?: boolean;
-    /** True if a moderator must accept each request to join. */
-    ask?: boolean;
-    /** The game build that joining users must match. */
-    build?: string;
-    /** The `public` part of the lobby's document. */
-    public?: unknown;
-    /** True if nobody is connected to the lobby and a client has extended its timeouts. Quick join skips such a lobby. */
-    unattended?: boolean;
-    /** True if the lobby differs from its kind in a locked setting that your backend did not set, because the lobby is older than the lock. Quick join skips such a lobby. */
-    custom?: boolean;
-}
-/** FreeSeats counts the available seats of one type. */
-export interface FreeSeats {
-    /** The seat type. */
-    type: string;
-    /** The number of available seats of this type. */
-    free?: number;
-}
-/** RoomQuit ends the user's membership of a room. It also cancels their join request, reservation, invite and waitlist position. If the owner quits, the longest-standing moderator becomes the owner, or the longest-standing member if there is no moderator. In a direct room, it only removes the conversation from the user's list until the next message. */
-export interface RoomQuit {
-    /** The room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** RoomAdd adds members to a room or changes their roles, and lifts any ban on them. Moderators can add members; only the owner can assign roles. A user is skipped if a block or their `add` privacy rule forbids it, or if they have too many conversations. If the room reaches `max_members`, the users who fit are added and the error lists the rest. Only your backend can add members to a closed room, or add a user whose ban is final. */
-export interface RoomAdd {
-    /** The room ID. */
-    room: string;
-    /** The users to add or update. At most 1,000. */
-    users: string[];
-    /** The role to assign: `member`, `moderator` or `owner`. If absent, new members get the role `member` and existing members keep theirs. A room has one owner, so assigning `owner` makes the previous owner a moderator. */
-    role?: "member" | "moderator" | "owner";
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** RoomRemove removes or bans members, and declines requests to join. Moderators can remove only users whose role is `member`. */
-export interface RoomRemove {
-    /** The room ID. */
-    room: string;
-    /** The users to remove. At most 1,000. */
-    users: string[];
-    /** If true, the users cannot join again, whether or not they were members. If false, any existing ban on them is lifted. */
-    ban?: boolean;
-    /** When the ban ends, in Unix milliseconds. If absent, the ban is permanent. */
-    until?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** For a lobby: if set, the request fails with `CONFLICT` unless this is the current owner `term`. */
-    term?: number;
-    /** If true, the ban is final: no client can lift or change it, not even the owner. Requires `ban`. Only your backend can set this. */
-    final?: boolean;
-}
-/** LobbyReady marks the user as ready or not ready to play. */
-export interface LobbyReady {
-    /** The lobby's room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** True if the user is ready to play. */
-    ready?: boolean;
-    /** The `head` of the lobby state that the user saw. If set, getting ready fails with `CONFLICT` if someone else has since changed the lobby's rules or public document, or the user's team. The client SDKs set it for you. */
-    seen?: number;
-}
-/** LobbyStart starts a lobby's game and marks the owner as ready. The countdown begins if enough players are ready; otherwise the ready check begins. Only the owner can start the game. */
-export interface LobbyStart {
-    /** The lobby's room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
-    term?: number;
-    /** If true, cancel the start instead: the lobby returns from `ready`, `countdown` or `allocating` to `open`. */
-    cancel?: boolean;
-    /** Like `seen` in `lobby.ready`, because starting also marks the user as ready. */
-    seen?: number;
-}
-/** LobbyOwner transfers the ownership of a lobby, or names the owner's successors. Only the owner can do this. */
-export interface LobbyOwner {
-    /** The lobby's room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
-    term?: number;
-    /** The member who becomes the owner. If absent, the request only sets `successors`. */
-    user?: string;
-    /** The members who take over when the owner leaves, in order of preference. At most 64. Replaces the previous list. */
-    successors?: string[];
-}
-/** LobbyServer reports the state of a game to its lobby and renews the game server's lease. The game server sends it, or the owner if the lobby does not use the launch hook. If it has an `address` or comes from the owner, it also attaches the server, which begins the game. */
-export interface LobbyServer {
-    /** The lobby's room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** If set, the request fails with `EXPIRED` unless this is the lobby's current launch ID. */
-    launch?: string;
-    /** If set, the request fails with `CONFLICT` unless this is the lobby's current owner `term`. */
-    term?: number;
-    /** The address that players connect to. At most 512 bytes. */
-    address?: string;
-    /** A JSON object for the players, which replaces the previous one. At most 4 KiB. */
-    data?: unknown;
-    /** The number of additional players who may join the game from now on. */
-    backfill?: number;
-    /** If true, end the game. The lobby returns to the phase `open`, and shows `data` as the game's result until the next launch. `address` and `backfill` are ignored. */
-    end?: boolean;
-}
-/** Pile is a set of items from which the server draws at random, such as a deck of cards or the faces of a die. Everyone knows which items it starts with, but not who has drawn which. */
-export interface Pile {
-    /** The name of the pile: 1 to 32 letters, digits, `-` or `_`. */
-    name: string;
-    /** The items, each 1 to 64 bytes. An item can be listed more than once. */
-    items: string[];
-    /** How many items each player gets when the game starts, as far as the pile lasts. At most 200. */
-    deal?: number;
-    /** When drawn items return to the pile: `never` (the default), `always` (at once, as for dice) or `empty` (when the pile is empty, all items that are in no hand). */
-    refill?: "never" | "always" | "empty";
-}
-/** LobbyMove makes a player's move in a lobby with `turn_ms`. One write checks that it is their turn, appends the move to the log and passes the turn. Muster does not know the game's rules. The request fails with `CONFLICT` if `turn` is not the current turn or the player is not to move, and with `EXPIRED` if no game is running. If several players are to move, the turn is sealed: their moves stay hidden until the last one or the deadline, and then take effect in the order of `players`. A sealed move cannot have `state`, and its fields are limited to 2 KiB. */
-export interface LobbyMove {
-    /** The lobby's room ID. */
-    room: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. With it, a retry of a move that was applied succeeds instead of failing with `CONFLICT`. */
-    client_id?: string;
-    /** The number of the turn that the move is for, from `game.turn`. For `resign`, and for a result from your backend, any turn of the current game is accepted. */
-    turn: number;
-    /** The move: any JSON value of at most 16 KiB. */
-    body?: unknown;
-    /** A JSON merge patch for the game's shared `state`, which can have at most 16 KiB. */
-    state?: unknown;
-    /** The seat numbers of the players who move next. Defaults to the next player by `turn_order`. A player who names only themselves continues with a new turn number, but gets no new time. After a sealed turn, it applies only if all moves have the same; otherwise the turn returns to the player who began the sealed turn. */
-    next?: number[];
-    /** Items to draw, after `show` has been applied. At most 100 draws, of 200 items in total. */
-    draw?: Draw[];
-    /** Items to take from the player's hand and publish, at most 200. The request fails with `CONFLICT` unless the hand has them all. */
-    show?: GameItem[];
-    /** Propose a result, or confirm the one in `game.proposal` by repeating it. The game ends when each other player has confirmed it or let their turn time out. A move without the same result rejects the proposal. */
-    result?: GameResult;
-    /** If true, forfeit the game and keep the seat. It need not be the player's turn. Allowed only with `turn`. */
-    resign?: boolean;
-}
-/** Draw takes random items from a pile. */
-export interface Draw {
-    /** The name of the pile. */
-    pile: string;
-    /** The number of items: 1 (the default) to 200. If the pile runs out or the hand is full, fewer are drawn, and the entry has the actual number. */
-    count?: number;
-    /** The seat number of the player whose hand receives the items. Defaults to the player who moves. */
-    to?: number;
-    /** If true, publish the items instead of adding them to a hand, as for a roll of dice. Not allowed with `to`. */
-    open?: boolean;
-}
-/** GameItem is an item of a pile. */
-export interface GameItem {
-    /** The name of the pile that the item is from. */
-    pile: string;
-    /** The item. */
-    item: string;
-}
-/** GameResult is the outcome of a game. */
-export interface GameResult {
-    /** The seat numbers of the winners, in ascending order. Empty if nobody has won, as in a draw. */
-    winners?: number[];
-    /** Details such as scores: any JSON value of at most 1 KiB. To confirm a result, repeat an equal value. */
-    data?: unknown;
-}
-/** LobbyMoveReply confirms a move. A retry returns the current values. */
-export interface LobbyMoveReply {
-    /** The offset of the latest entry in the room's log. A client that has reached it has seen the move's effects. */
-    head: number;
-    /** The player's hand. */
-    hand?: GameItem[];
-    /** The `hand_ver` of that hand. */
-    hand_ver?: number;
-}
-/** Game is the status of a game with turns. It stays available after the game has ended, until the next one starts. */
-export interface Game {
-    /** The offset of the game's first entry. It identifies the game in its lobby, and a replay starts there. */
-    start: number;
-    /** The number of the current turn. A lobby's first turn is 1, and later games continue the count, so that a late move cannot reach another game. */
-    turn: number;
-    /** The number of this game's first turn. */
-    first_turn: number;
-    /** The players, in the order of their turns. They stay listed after they have forfeited or left. */
-    players?: GamePlayer[];
-    /** The seat numbers of the players who must still move in this turn. Empty once the game has ended. */
-    waiting?: number[];
-    /** In a sealed turn, the seat numbers of the players who have made their move. */
-    moved?: number[];
-    /** True if the turn is sealed, because it began with several players to move. */
-    sealed_turn?: boolean;
-    /** When the clocks of the players in `waiting` started, in Unix milliseconds. An outage of Muster moves it forward. */
-    since?: number;
-    /** When the first of the players in `waiting` times out, in Unix milliseconds. An outage of Muster postpones it. */
-    until?: number;
-    /** The number of items that are left in each pile, in the order of the setting `piles`. */
-    piles?: number[];
-    /** The result that a player has proposed, while it waits for the other players. */
-    proposal?: GameResult;
-    /** The seat numbers of the players who have agreed to `proposal`. */
-    agreed?: number[];
-    /** The result, once the game has ended. */
-    result?: GameResult;
-    /** Why the game has ended: `agreed` (a proposal stands), `forfeit` (only one player or team is left, or none), `abandoned` (everyone's last three turns were skipped), `limit` (it has had 100,000 turns), `backend` (your backend set the result) or `cancelled` (your backend ended the launch, or closed or ended the room). Absent while it runs. */
-    cause?: string;
-    /** The shared state: a JSON object that starts empty, and that only moves can patch. Absent in a log entry. */
-    state?: unknown;
-    /** The user's own hand, in the order in which they received the items. Absent in a log entry. */
-    hand?: GameItem[];
-    /** The user's own move in the current turn, while it is sealed. Absent in a log entry. */
-    sealed?: GameMove;
-}
-/** GamePlayer is a player of a game with turns. */
-export interface GamePlayer {
-    /** The number of the player's seat when the game started. Games refer to players by this number. */
-    seat: number;
-    /** The user ID. Absent in a log entry, and if the user has been erased. */
-    user?: string;
-    /** With the setting `clock_ms`, the time on the player's clock, in milliseconds. For a player in `waiting`, subtract the time that has passed since `since`. */
-    clock_ms?: number;
-    /** The number of items in the player's hand. */
-    hand_size?: number;
-    /** Increases whenever the player's hand changes, also from one game to the next. If your own exceeds that of the hand that you have, fetch the hand with `room.get`. */
-    hand_ver?: number;
-    /** Why the player has forfeited: `timeout`, `resigned` or `left`. Absent while they play. */
-    out?: string;
-}
-/** GameMove is what one player did in a turn. Each player who was to move has exactly one for that turn, unless the game ended first. A player who forfeits out of turn also has one. */
-export interface GameMove {
-    /** The number of the turn. */
-    turn: number;
-    /** The player's seat number. */
-    seat: number;
-    /** Set if the player did not move: `timeout`, `resigned` or `left`. The entry then has no `from`. */
-    missed?: string;
-    /** The `body` of the move. */
-    body?: unknown;
-    /** The merge patch that the move applied to the game's `state`. */
-    state?: unknown;
-    /** The `next` of the move. */
-    next?: number[];
-    /** The draws, each with the actual `count` and, unless it is open, with `to`. */
-    draw?: Draw[];
-    /** The items of the open draws, in order. The server has chosen them. */
-    drawn?: GameItem[];
-    /** The items that the player has shown. The server has checked that they were in the player's hand. */
-    show?: GameItem[];
-    /** The result that the move proposed or confirmed. */
-    result?: GameResult;
-    /** True if your backend or an erasure has removed the move's `body`, `state` and the `data` of its result. */
-    deleted?: boolean;
-}
-/** LobbyTurns lists the running games in which it is the user's turn. A `stale` push reports when a game starts or ends for the user, and when a turn of which they were notified begins or ends. For a lobby that the user is connected to, follow its entries instead. */
-export interface LobbyTurns {
-    /** If true, also list the games in which the user waits for others. */
-    all?: boolean;
-}
-/** LobbyTurnsReply lists a user's running games. */
-export interface LobbyTurnsReply {
-    /** The games, those in which it is the user's turn first, and then by `until`. At most 1,000. */
-    games?: OwnGame[];
-}
-/** OwnGame is a running game in which a user plays. */
-export interface OwnGame {
-    /** The lobby's room ID. */
-    room: string;
-    /** The number of the current turn. */
-    turn: number;
-    /** True if the user must move. */
-    your_turn?: boolean;
-    /** When the user's time for the move ends or, if it is not their turn, that of another player, in Unix milliseconds. */
-    until: number;
-    /** The other players. */
-    opponents?: string[];
-}
-/** LobbyToken returns the join token that a member presents to the game server. It is available while the lobby is in the phase `in_game`. */
-export interface LobbyToken {
-    /** The lobby's room ID. */
-    room: string;
-}
-/** JoinToken proves to a game server that a user has a seat in its lobby. */
-export interface JoinToken {
-    /** A JWT that holds the other fields of this object, except `address`. Verify it with the keys at `/.well-known/jwks.json`. */
-    token: string;
-    /** When the token expires, in Unix milliseconds. A token is valid for one minute. */
-    expires_at: number;
-    /** The lobby's room ID. */
-    room: string;
-    /** The launch ID of the game that the token is for. */
-    launch: string;
-    /** The user that the token was issued to. */
-    user: string;
-    /** The user's seat number. */
-    seat: number;
-    /** The user's seat type. */
-    type?: string;
-    /** The address of the game server. */
-    address?: string;
-}
-/** RoomMute prevents members from writing for a time, even if they leave and rejoin. Anyone who may remove a member may also mute them. */
-export interface RoomMute {
-    /** The room ID. */
-    room: string;
-    /** The members to mute. At most 1,000. */
-    users: string[];
-    /** When the members may write again, in Unix milliseconds. If absent, they are unmuted now. */
-    until?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** If true, the mute is final: no client can lift or change it, not even the owner. Requires `until`. Only your backend can set this. */
-    final?: boolean;
-}
-/** RoomEnd permanently deletes a room with its members and history. Only the owner or your backend can do this. For the next 25 hours, requests for the room ID fail with `EXPIRED`, so that a delayed request cannot reach a new room with the same ID. */
-export interface RoomEnd {
-    /** The room ID. */
-    room: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** RoomList returns one page of persistent rooms, sorted by room ID. A user lists the open rooms of one kind: those that anyone may join, ask to join or enter. The server must name that kind in `--listed-rooms`. Your backend lists all rooms, including direct rooms and lobbies. */
-export interface RoomList {
-    /** Return only the rooms of this kind. Required, unless your backend lists rooms for itself. */
-    kind?: string;
-    /** Return only the rooms whose ID starts with this text, for example `team:sales`. */
-    prefix?: string;
-    /** Return only the rooms that this user is a member of. Only your backend can set this. */
-    member?: string;
-    /** Return only the rooms that this user created. Only your backend can set this. */
-    creator?: string;
-    /** The pagination cursor: return the rooms whose IDs sort after this one. Pass the previous page's `next`. */
-    after?: string;
-    /** The maximum number of rooms to return. Defaults to 50. At most 100, or 1,000 for your backend. */
-    limit?: number;
-}
-/** RoomListReply is one page of rooms. */
-export interface RoomListReply {
-    /** The rooms on this page, sorted by room ID. */
-    rooms?: RoomSummary[];
-    /** The cursor to pass as `after` for the next page. Absent on the last page. Any page can be short or empty. */
-    next?: string;
-}
-/** RoomSummary describes a room in a list of rooms. */
-export interface RoomSummary {
-    /** The room ID. */
-    room: string;
-    /** When the room was created, in Unix milliseconds. */
-    created_at: number;
-    /** The number of members. */
-    members?: number;
-    /** The `public` part of the room's document, which typically has its title. */
-    public?: unknown;
-    /** The room's settings. */
-    settings?: RoomSettings;
-    /** The role of the requesting user, or of the user in the filter `member`. Absent if they are not a member. */
-    role?: "member" | "moderator" | "owner";
-    /** True if the requesting user has asked to join and no moderator has decided yet. */
-    asking?: boolean;
-    /** The room's owner, if it has one. Returned only to your backend. */
-    owner?: string;
-    /** The number of messages sent to the room, including deleted and expired ones. Returned only to your backend. */
-    count?: number;
-    /** When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. Returned only to your backend. */
-    at?: number;
-}
-/** RoomMembers returns one page of a room's members, sorted by user ID. */
-export interface RoomMembers {
-    /** The room ID. */
-    room: string;
-    /** The pagination cursor: return the users whose IDs sort after this one. Pass the last user ID of the previous page. */
-    after?: string;
-    /** The maximum number of members to return. At most 1,000; defaults to 100. */
-    limit?: number;
-    /** If true, list banned users instead. Only moderators can see them. */
-    banned?: boolean;
-    /** If true, list the users who have asked to join instead. Only moderators can see them. */
-    asking?: boolean;
-}
-/** RoomMembersReply is one page of a room's members. */
-export interface RoomMembersReply {
-    /** The members on this page, sorted by user ID. */
-    members: RoomMember[];
-    /** The cursor to pass as `after` for the next page. Absent if there are no more members. */
-    next?: string;
-}
-/** RoomMember describes a user's membership of a room. */
-export interface RoomMember {
-    /** The user ID. */
-    user: string;
-    /** The user's role: `member`, `moderator` or `owner`. Absent if the user is not a member. */
-    role?: "member" | "moderator" | "owner";
-    /** The offset of the log entry that made the user a member. */
-    since?: number;
-    /** When the user's ban ends, in Unix milliseconds. 9007199254740991 means that the ban is permanent. */
-    banned_until?: number;
-    /** When the user may write again, in Unix milliseconds, if they are muted. */
-    muted_until?: number;
-    /** True if the user is banned and only your backend can lift the ban. */
-    ban_final?: boolean;
-    /** True if the user is muted and only your backend can lift the mute. */
-    mute_final?: boolean;
-}
-/** Send sends a message to a persistent room. A successful reply means that the message is durably stored. */
-export interface Send {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room: string;
-    /** An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the message. Repeating it within 24 hours does not create a second message. An ID whose timestamp is more than 24 hours old or more than 10 minutes ahead fails with `ID_EXPIRED`. */
-    client_id: string;
-    /** The message content: any JSON value of at most 16 KiB. */
-    body: unknown;
-    /** The offset of the message that this one replies to. */
-    reply_to?: number;
-    /** With `reply_to`, also show the reply in the room, where it counts as unread for all members. It has an effect only in a room with the setting `threads`. */
-    in_room?: boolean;
-    /** Send a direct message to this user, instead of naming a `room`. The first message creates the direct room of the two users. The sender's own ID selects a room that has only them, for notes. */
-    user?: string;
-    /** Make the message private. Only these members, the sender, your backend and the game server can read it, and other readers receive an entry without content. It does not count as unread, causes no push notification and joins no thread. Not allowed in a direct room. */
-    only?: Recipients;
-    /** Use `only` instead. Outside a direct room, a recipient here fails with `BAD_REQUEST`, so that a message that is meant for one user is not shown to all. */
-    to?: unknown;
-    /** The members that the message mentions. At most 50; users who are not members are dropped. The value `room` mentions all members. In a room of more than 100 members, only moderators can use it. */
-    mentions?: string[];
-    /** Plain text that represents the message in conversation lists, which never include the body. At most 256 characters. */
-    preview?: string;
-    /** The offset of the last entry that the user had seen when writing. It moves the read position as the `read` command does. */
-    read?: number;
-    /** If true, start a streamed message. It has a `text` in addition to its body, which you extend with `append`. A room can have up to 32 open messages at a time. */
-    open?: boolean;
-    /** With `open`: a random string of at most 64 bytes that identifies you as the stream's only writer. An `append` without the same `writer` then fails with `CONFLICT`. */
-    writer?: string;
-    /** Schedule the message for this time, in Unix milliseconds, at most a year ahead. The room must be one of the user's conversations. Manage scheduled messages with the `scheduled` command. */
-    due?: number;
-    /** The IDs of up to 10 files to attach. The sender must have uploaded each to this room (see `upload`), and can attach it to only one message. */
-    files?: string[];
-    /** Forward a message that the sender can read with `history`: Muster attaches copies of its files, which belong to the sender. Repeat its `body` and `preview` yourself. The new message does not refer to the original or its author. Cannot be combined with `files`. */
-    forward?: Forward;
-    /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. For any other sender in a lobby: the owner `term`, as in `cast`. */
-    term?: number;
-    /** With `term`: also end the lease in the same write, as `bot.done` does. Cannot be combined with `open`. */
-    done?: BotResult;
-}
-/** The recipients of a private message or cast: everyone whom one of the fields selects. Set at least one field. */
-export interface Recipients {
-    /** User IDs. At most 256. */
-    users?: string[];
-    /** In a lobby, a seat type such as a team or `spectator`. It selects the members who have such a seat now. */
-    type?: string;
-    /** If true, the current owner of the room. In a lobby, that is the host. */
-    owner?: boolean;
-}
-/** Forward identifies the message that `send` forwards. */
-export interface Forward {
-    /** The ID of the message's room. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message. */
+type Strings = typeof english;
+declare const TICKS: {
+  readonly sending: "clock";
+  readonly sent: "check";
+  readonly delivered: "checks";
+  readonly read: "checks";
+};
+/** Returns a message as one line of plain text. */
+export declare function excerptOf(message: Omit<Message$1, "state">, strings: Strings): string;
+/** A message's text and files. Replace it to show custom bodies. */
+export declare const MessageContent: (props: {
+  message: Message$1;
+}) => import("react").ReactNode;
+/** A message's reactions, each of which the user can toggle, and the number of its replies. */
+export declare const Reactions: (props: {
+  message: Message$1;
+}) => import("react").ReactNode;
+interface MessageActionsProps {
+  message: Message$1;
+  /** Your own items for the menu. */
+  menu?: readonly (MenuItem | false | undefined)[] | undefined;
+}
+/** The buttons that appear on a message under the pointer or with the focus. */
+export declare const MessageActions: (props: MessageActionsProps) => import("react").ReactNode;
+interface MessageProps {
+  message: Message$1;
+  /** Whether it follows a recent message of the same author, so that it needs no name and picture. */
+  continued?: boolean;
+  /** How far one of the user's own messages has come. */
+  progress?: keyof typeof TICKS | undefined;
+  /** For a reply, whether to show what it answers, and that message if it is loaded. */
+  quote?: Message$1 | boolean | undefined;
+}
+/** One message, with its author, time, ticks, reactions and actions. */
+export declare const Message: (props: MessageProps) => import("react").ReactNode;
+interface MessageListProps {
+  /** A room ID, or `{ user }` for a direct room. */
+  room: Place;
+  /** A message to scroll to. Pass a new object to scroll again. By default it opens at the first unread message. */
+  show?: {
     offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The epoch of that room's log in which you saw `offset`. If a restore has lost that message, the command fails instead of forwarding another one with the same offset. */
-    epoch?: string;
+  } | undefined;
+  /** Called with a message's offset when the user wants to see its replies. */
+  onThread?: ((offset: number) => void) | undefined;
 }
-/** SendReply identifies the log entry that `send`, `edit` or `delete` created. */
-export interface SendReply {
-    /** The `client_id` of the request. */
-    client_id?: string;
-    /** The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater. */
-    epoch?: string;
-    /** The offset of the new entry in the room's log. Absent for a scheduled message. */
-    offset?: number;
-    /** When the entry was stored, in Unix milliseconds. */
-    at: number;
+/** The messages of a room. It enters the room, loads pages as the user scrolls, and marks what they see as read. */
+export declare const MessageList: (props: MessageListProps) => ReactNode;
+interface ThreadPanelProps {
+  room: string;
+  /** The offset of the message that started the thread. */
+  offset: number;
+  /** The offset of a reply to open at. */
+  at?: number | undefined;
+  onClose?: (() => void) | undefined;
 }
-/** Attachment describes a file of a message. */
-export interface Attachment {
-    /** The file's ID. */
-    id: string;
-    /** The file name that the sender gave. Treat it as text from a user. */
-    name: string;
-    /** The media type that the sender gave, such as `image/png`. Muster does not compare it with the content. */
-    type: string;
-    /** The size in bytes. */
-    size: number;
+/** A message with its replies, and a composer for them. */
+export declare const ThreadPanel: (props: ThreadPanelProps) => ReactNode;
+type ReportDialogProps = {
+  message: Pick<Message$1, "room" | "offset">;
+  reaction?: string;
+  reactor?: string;
+} | {
+  user: string;
+} | {
+  room: string;
+};
+/** Asks why a message, a reaction, a user or a room should be reported, and sends the report. */
+export declare const ReportDialog: (props: ReportDialogProps) => import("react").ReactNode;
+/** A log entry that records who has joined or left, or a new title. */
+export declare const Notice: (props: {
+  message: Message$1;
+}) => ReactNode;
+interface NewChatDialogProps {
+  /** The kind of the rooms that it creates. Default: `group`. */
+  groupKind?: string | undefined;
+  /** A room whose members to offer, beside those of the latest groups. */
+  room?: string | undefined;
+  onOpen(room: Place): void;
 }
-/** Upload reserves a file for a message and returns the URL to upload it to. It requires the same access as `send`. A file that is not sent within 6 hours is deleted. */
-export interface Upload {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** An idempotency key: a UUIDv7 or ULID with the server's time. Repeating the request returns the same file. */
-    client_id?: string;
-    /** The file name: at most 255 bytes, without slashes or backslashes. Control characters and direction overrides are removed. */
-    name: string;
-    /** The media type, such as `image/png` or `audio/webm;codecs=opus`. The default is `application/octet-stream`. */
-    type?: string;
-    /** The exact size in bytes, at least 1. */
-    size: number;
-    /** Use the direct room with this user, instead of naming a `room`. The room need not exist yet. */
-    user?: string;
+/** Starts a direct chat with one user, or creates a group. Show it with {@link Kit#showDialog}. */
+export declare const NewChatDialog: (props: NewChatDialogProps) => ReactNode;
+interface MemberProps {
+  room: string;
+  user: string;
+  role?: "member" | "moderator" | "owner" | undefined;
+  /** Called when the user wants to write to the member. */
+  onMessage?: ((user: string) => void) | undefined;
 }
-/** UploadReply describes the HTTP PUT request that uploads a file. The status 412 means that the file is already stored. */
-export interface UploadReply {
-    /** The file. Pass its `id` in the `files` of `send` after the upload. */
-    file: Attachment;
-    /** Where to send the file. If it is only a path, resolve it against the URL of the server that sent this reply. */
+/** One member, with their presence, role and menu. */
+export declare const Member: (props: MemberProps) => ReactNode;
+interface MembersPanelProps extends Pick<MemberProps, "room" | "onMessage"> {
+  onClose?: (() => void) | undefined;
+}
+/** The members of a room. Moderators can add and remove them. */
+export declare const MembersPanel: (props: MembersPanelProps) => ReactNode;
+interface AvatarProps {
+  user?: string | undefined;
+  /** Without a `user`, the room to show an icon for. */
+  room?: string | undefined;
+  /** Whether to watch the user and show their status. */
+  status?: boolean;
+  /** Replaces the profile's picture or the group's icon, and loads from any origin. An empty string shows none. */
+  picture?: string | undefined;
+}
+/** A user's picture or initials, or a group's icon. */
+export declare const Avatar: (props: AvatarProps) => ReactNode;
+/** A user's state and status text, or when they were last seen. */
+export declare const LastSeen: (props: {
+  user: string;
+}) => ReactNode;
+/** Who is typing in a room. While nobody is, it shows its children. */
+export declare const Typing: (props: {
+  room: string | undefined;
+  children?: ReactNode;
+}) => ReactNode;
+/** The users who have a room open. It does not make this user one of them. */
+export declare const WhoIsHere: (props: {
+  room: string;
+}) => ReactNode;
+interface SearchResultProps {
+  message: Entry;
+  /** Whether to name the message's conversation. */
+  showRoom: boolean;
+  onSelect(): void;
+}
+/** One message that a search has found. */
+export declare const SearchResult: (props: SearchResultProps) => ReactNode;
+interface SearchProps {
+  /** The room to search. Default: all conversations. */
+  room?: string | undefined;
+  onSelect(message: Entry): void;
+  /** Returns other results for a query, which appear above the messages. */
+  otherResults?: ((query: string) => ReactNode) | undefined;
+  /** What to show while the field is empty. */
+  children?: ReactNode;
+}
+/** A search field with its results. The server must index the rooms: see its setting `search`. */
+export declare const Search: (props: SearchProps) => ReactNode;
+interface SupportChatProps {
+  /** The kind of the lobbies that are cases. It needs the seat type `customer`, and an exclusive `group`. */
+  kind: string;
+  /** The case to show, for example to its agent. By default, the case in which the user has a seat. */
+  lobby?: Lobby | undefined;
+  /** Your own buttons for the header. */
+  children?: ReactNode;
+}
+/** A customer's chat with an agent. It returns to the open case after a reload. See docs/guides/support-desk.md. */
+export declare const SupportChat: (props: SupportChatProps) => ReactNode;
+declare namespace parts_d_exports {
+  export { Attachment, Attachments, Avatar, BotStatus, Composer, ConnectionBanner, Conversation, ConversationItem, ConversationList, EmojiPicker, Header, JoinLobby, LastSeen, LobbyPanel, Markdown, Member, MembersPanel, Message, MessageActions, MessageContent, MessageList, NewChatDialog, Notice, PinnedBar, Reactions, ReportDialog, Search, SearchResult, Seat, Sidebar, SupportChat, ThreadPanel, Typing, WhoIsHere };
+}
+/** Returns a name or title without control characters, isolated so that it cannot reorder the text around it. */
+export declare function displayText(text: unknown): string;
+interface Formats {
+  time(at: number): string;
+  /** Such as "Today" or "March 3". */
+  day(at: number): string;
+  /** The time for today, and otherwise the weekday or date. */
+  brief(at: number): string;
+  full(at: number): string;
+  ago(at: number, now: number): string;
+  list(names: readonly string[]): string;
+  number(n: number): string;
+  bytes(size: number): string;
+}
+/** What {@link ChatProvider} gives to the components. */
+interface Kit {
+  strings: Strings;
+  format: Formats;
+  /** Where the emoji picker fetches its data, and in which language. */
+  emoji?: {
     url: string;
-    /** The headers that the request must have, besides `Content-Length`. */
-    headers?: UploadHeader[];
-    /** When the URL expires, in Unix milliseconds. */
-    expires_at: number;
-}
-/** UploadHeader is an HTTP header of an upload. */
-export interface UploadHeader {
-    /** The header's name. */
-    name: string;
-    /** The header's value. */
-    value: string;
-}
-/** Download returns temporary URLs for the files of a message. The caller must be able to read the message with `history`. */
-export interface Download {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-}
-/** DownloadReply has a URL for each file of a message. */
-export interface DownloadReply {
-    /** The files, in the order of the message. */
-    files?: DownloadLink[];
-    /** When the URLs expire, in Unix milliseconds: in 5 to 10 minutes. */
-    expires_at: number;
-}
-/** DownloadLink is a file with its temporary URL. */
-export interface DownloadLink {
-    /** The file. */
-    file: Attachment;
-    /** Where to get the file, without further credentials. If it is only a path, resolve it against the URL of the server that sent this reply. */
-    url: string;
-}
-/** Edit replaces the body of a message. Only its author or your backend can edit a message. */
-export interface Edit {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the edit. Repeating it does not apply the edit again. */
-    client_id: string;
-    /** The offset of the message to edit. */
-    offset: number;
-    /** The new message content: any JSON value of at most 16 KiB. */
-    body: unknown;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The new preview text for conversation lists. At most 256 characters. An edit does not change the message's mentions. */
-    preview?: string;
-    /** If true, remove the `text` of a streamed message. That is the default if the message is finished and the edit is not by its author. */
-    clear_text?: boolean;
-    /** If true, keep the `text` of a streamed message. That is the default if the message is open or the edit is by its author. Not allowed with `clear_text`. */
-    keep_text?: boolean;
-    /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. */
-    term?: number;
-}
-/** Delete removes the content of a message. Its author, a moderator or your backend can delete a message. The command is idempotent. */
-export interface Delete {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message to delete. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-    /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. */
-    term?: number;
-}
-/** DeleteAll deletes all messages that one user has sent to a room so far, newest first. Each message gets the same event as for `delete`, without `from`. Anyone who may remove a user may also delete their messages. */
-export interface DeleteAll {
-    /** The room ID. */
-    room: string;
-    /** The user whose messages to delete. They need not be a member any more. */
-    author: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** DeleteAllReply confirms that a user's messages are deleted, or are certain to be. */
-export interface DeleteAllReply {
-    /** True if the deletion continues in the background. */
-    pending?: boolean;
-}
-/** Report reports a message, a reaction, a user or a room to the app's operators. The report waits in a review queue, with a copy of what was reported. Neither the reported user nor the room's moderators are notified. If the reporter already has an open report of the same thing, this one is added to it. */
-export interface Report {
-    /** The room of the message. In a report of a user, optionally the room in which the abuse happened. Without `offset` and `user`, the room itself is reported, with its document. */
-    room?: string;
-    /** The offset of the message to report. Omit it to report `user` or `room`. */
-    offset?: number;
-    /** The user to report. With `offset`, it selects the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** A category of your choice, for example `spam`. Must match `[A-Za-z0-9._@+=-]{1,32}`. */
-    reason?: string;
-    /** The reporter's own explanation. At most 1,000 characters. */
-    comment?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** With `offset`, the key of a reaction to report instead of the message. */
-    reaction?: string;
-    /** With `reaction`, the user who reacted, which only a member can name. The default is any user with that reaction. */
-    reactor?: string;
-}
-/** ReportReply confirms that a report is durably stored. */
-export interface ReportReply {
-    /** The report ID. */
-    id: number;
-}
-/** ReportList returns one page of the review queue, oldest report first. Only your backend can call it. */
-export interface ReportList {
-    /** The pagination cursor: return the reports with a greater ID. Pass the previous page's `next`. */
-    after?: number;
-    /** The maximum number of reports to return. At most 100; defaults to 50. */
-    limit?: number;
-    /** Return only the reports whose `user` is this user. */
-    reported?: string;
-    /** Return only the reports whose `room` is this room. */
-    room?: string;
-}
-/** ReportListReply is one page of the review queue. */
-export interface ReportListReply {
-    /** The reports on this page, oldest first. */
-    reports?: OpenReport[];
-    /** The cursor to pass as `after` for the next page. Absent on the last page. */
-    next?: number;
-}
-/** ReportGet returns one report from the review queue. Only your backend can call it. */
-export interface ReportGet {
-    /** The report ID. */
-    report: number;
-}
-/** ReportFiles returns temporary URLs for the files of a reported message. Muster keeps them while the report is open, even if the message is deleted. Only your backend can call it. */
-export interface ReportFiles {
-    /** The report ID. */
-    report: number;
-}
-/** ReportResolve removes reports from the review queue and deletes them. Only your backend can call it. */
-export interface ReportResolve {
-    /** The IDs of the reports. At most 100. A report that is no longer in the queue counts as resolved. */
-    reports: number[];
-    /** What was decided, for the action log and the event `report.resolved`. At most 256 characters. */
-    note?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** OpenReport is a report in the review queue. */
-export interface OpenReport {
-    /** The report ID. A later report has a greater ID. */
-    id: number;
-    /** When the report was made, in Unix milliseconds. */
-    at: number;
-    /** When Muster deletes the report unless it is resolved first, in Unix milliseconds. */
-    expires_at: number;
-    /** The reporter. Absent if your backend made the report, or if `from_erased` is true. */
-    from?: string;
-    /** True if the reporter has been erased. The report then has no `from` and no `comment`. */
-    from_erased?: boolean;
-    /** The reported user, or the author of the reported message, reaction or room document. Absent if there is no single such user, or if they have been erased. */
-    user?: string;
-    /** The room of the message, or the room that the reporter named. */
-    room?: string;
-    /** The reported message as the reporter saw it. Editing or deleting the message does not change this copy. Present only in a report of a message. */
-    message?: RoomMessage;
-    /** The category that the reporter chose. */
-    reason?: string;
-    /** The reporter's own explanation. */
-    comment?: string;
-    /** What was reported: `message`, `reaction`, `user` or `room`. */
-    subject?: "message" | "reaction" | "user" | "room";
-    /** A copy of what the reported user, reaction or room showed. Absent in a report of a message. */
-    content?: ReportedContent;
-    /** The reporter's later reports of the same thing, oldest first. The report keeps at most 4. */
-    additions?: ReportAddition[];
-}
-/** ReportAddition is a repeated report of the same thing by the same user. It has a `message` or `content` only if that differs from the previous copy in the report. */
-export interface ReportAddition {
-    /** When the report was repeated, in Unix milliseconds. */
-    at: number;
-    /** The category that the reporter chose. */
-    reason?: string;
-    /** The reporter's own explanation. */
-    comment?: string;
-    /** The reported message at that time. */
-    message?: RoomMessage;
-    /** What the reported user or room showed at that time. */
-    content?: ReportedContent;
-}
-/** ReportedContent is a copy of what a user, a reaction or a room showed when it was reported. */
-export interface ReportedContent {
-    /** The user's profile. Muster keeps the URL of the picture, but not the picture itself. */
-    profile?: Profile;
-    /** The user's status text. */
-    text?: string;
-    /** The user's status emoji. */
-    emoji?: string;
-    /** The user's activity. */
-    activity?: unknown;
-    /** The public part of the user's member data, if the report names a lobby in which they have a seat. */
-    member_data?: unknown;
-    /** The data that the user passed to `room.enter`, if the report names a room that they are in. */
-    info?: unknown;
-    /** The parts of the room's document that the reporter can see, other than `server`. */
-    document?: RoomDocument;
-    /** The key of the reaction. */
-    reaction?: string;
-    /** The offset of the message that has the reaction. */
-    offset?: number;
-    /** The lobby's setting `build`. */
-    build?: string;
-    /** The names of the lobby's seat types. */
-    seat_types?: string[];
-}
-/** React adds the user's reaction to a message, or removes it. A member can react once with each key. */
-export interface React {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message to react to. */
-    offset: number;
-    /** The reaction, for example an emoji: 1 to 64 bytes. A message can have up to 50 different keys. Keys that differ only in U+FE0F are the same reaction, and the reply has the form that the message already uses. */
-    key: string;
-    /** If true, remove the reaction instead. */
-    end?: boolean;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-    /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. */
-    term?: number;
-}
-/** Reacted lists all reactions to one message. */
-export interface Reacted {
-    /** The room ID. Absent inside a log entry. */
-    room?: string;
-    /** The offset of the message. */
-    offset: number;
-    /** The message's reactions, one for each key. */
-    reactions?: Reaction[];
-}
-/** Reaction counts the members who reacted to a message with one key. */
-export interface Reaction {
-    /** The reaction, for example an emoji. */
-    key: string;
-    /** The number of members who reacted with this key. */
-    count: number;
-    /** True if this user reacted with this key. The `messages` push is identical for all recipients and never sets it, so keep your previous value when you apply that push. */
-    mine?: boolean;
-}
-/** Reactions lists the users who reacted to a message, about 100 at a time. */
-export interface Reactions {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The offset of the message. */
-    offset: number;
-    /** List only the users who reacted with this key. */
-    key?: string;
-    /** The pagination cursor: the `next` value of the previous page. */
-    after?: number;
-}
-/** ReactionsReply is one page of the users who reacted to a message. */
-export interface ReactionsReply {
-    /** The users, each with their reactions. Erased users are left out. */
-    reactors?: Reactor[];
-    /** The cursor to pass as `after` for the next page. Absent on the last page. */
-    next?: number;
-}
-/** Reactor is a user who reacted to a message. */
-export interface Reactor {
-    /** The user ID. */
-    user: string;
-    /** The user's reactions to the message. */
-    keys: string[];
-}
-/** Threads lists the messages of a room that have replies, up to 25 at a time. */
-export interface Threads {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The pagination cursor: the `next` value of the previous page. */
-    before?: number;
-    /** If true, return only the threads that the user follows and that have unread replies, the latest unread reply first. */
-    unread?: boolean;
-}
-/** ThreadsReply is one page of a room's threads. */
-export interface ThreadsReply {
-    /** The threads, starting with the one that has the most recent reply. */
-    threads?: RoomThread[];
-    /** The cursor to pass as `before` for the next page. Absent on the last page. */
-    next?: number;
-}
-/** ThreadRead marks the replies to a message as read, on all of the user's devices. Each thread has its own read position, which never moves backward and is independent of the room's. */
-export interface ThreadRead {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The offset of the message that started the thread. */
-    reply_to: number;
-    /** The offset of the last reply that the user has seen. */
-    offset: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** ThreadFollow follows or unfollows a message's thread, in a room with the setting `threads`. The message need not have replies yet. For a new follower, the earlier replies count as read. */
-export interface ThreadFollow {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The offset of the message that starts the thread. */
-    reply_to: number;
-    /** If true, unfollow the thread instead, until the user replies to it or is mentioned in it. */
-    end?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** UnreadThreads lists the threads that the user follows and that have unread replies, in all of their conversations. */
-export interface UnreadThreads {
-    /** The pagination cursor: the `next` value of the previous page. */
-    after?: string;
-}
-/** UnreadThreadsReply is one page of a user's unread threads. */
-export interface UnreadThreadsReply {
-    /** Up to 25 threads, starting with the one that has the most recent reply. */
-    threads?: RoomThread[];
-    /** The cursor to pass as `after` for the next page. Absent on the last page. */
-    next?: string;
-}
-/** RoomThread is one member's view of a message and its replies. */
-export interface RoomThread {
-    /** The room ID. */
-    room: string;
-    /** The offset of the message that started the thread. Pass it as `reply_to` to `history` to get the replies. */
-    offset: number;
-    /** The message that started the thread. Absent if `history` hides it from the user. */
-    message?: RoomMessage;
-    /** The number of replies, including deleted ones. */
-    replies?: number;
-    /** The latest reply, without its body. Absent if there is none. */
-    last?: RoomMessage;
-    /** The offset up to which the user has read the thread. Replying to a thread also reads it. */
-    read?: number;
-    /** The number of replies after `read` that are not deleted. Only the latest 100 replies are counted. In a room with the setting `threads`, only those with `thread_only` count, and only for a follower. */
-    unread?: number;
-    /** True if the user follows the thread. Set only in a room with the setting `threads`. */
-    following?: boolean;
-    /** For a follower, how many of the unread replies mention them. */
-    mentions?: number;
-}
-/** Pin pins a message. Moderators can pin, and so can both users of a direct room. Pinning a message that is already pinned changes nothing. */
-export interface Pin {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message to pin. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Unpin unpins a message. It requires the same role as `pin`. Unpinning a message that is not pinned changes nothing. */
-export interface Unpin {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message to unpin. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Pins lists a room's pinned messages for a member. It leaves out messages that `history` hides from them. */
-export interface Pins {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The number of pinned messages to skip. To get the next page, pass the previous reply's `next`. */
-    skip?: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-}
-/** PinsReply is a page of pinned messages. One page holds all of them, unless they exceed about 256 KiB. */
-export interface PinsReply {
-    /** The messages with their current content, most recently pinned first. */
-    messages?: RoomMessage[];
-    /** The value of `skip` for the next page. Absent on the last page. */
-    next?: number;
-}
-/** Receipts lists the members who have received or read a message. Members who hide their receipts from this user are left out. */
-export interface Receipts {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the message. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-}
-/** ReceiptsReply lists the delivery and read receipts of one message. */
-export interface ReceiptsReply {
-    /** The members who have received the message but have not read it. */
-    delivered?: string[];
-    /** The members who have read the message. */
-    read?: string[];
-}
-/** Ticks summarizes the delivery and read receipts of a room with up to 100 members. It covers all other members who share their receipts with this user. Within an epoch, the offsets only increase. */
-export interface Ticks {
-    /** The room ID. */
-    room?: string;
-    /** Every other member has received all entries up to this offset on at least one device. */
-    delivered?: number;
-    /** Every other member has read all entries up to this offset. */
-    read?: number;
-}
-/** Append adds a chunk of text to a streamed message, which is a message sent with `open`. Only its author or your backend can append to it. */
-export interface Append {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The offset of the streamed message. */
-    offset: number;
-    /** The position of the chunk in the text, in UTF-8 bytes. Bytes that are already stored are skipped, so you can safely resend a chunk. A chunk that would leave a gap fails with `CONFLICT`. */
-    at?: number;
-    /** The text to append. The complete text can be at most 64 KiB. An empty chunk keeps the stream open. */
-    text?: string;
-    /** If true, this is the last chunk. Otherwise the stream is abandoned 60 seconds after its most recent chunk. */
-    end?: boolean;
-    /** With `end`: how the stream ended. The default is `done`. If it has already ended in another way, the request fails with `EXPIRED`. */
-    outcome?: "done" | "failed" | "stopped" | "abandoned";
-    /** With `end`: the message's final content, any JSON value of at most 16 KiB. By default it keeps its body. */
-    body?: unknown;
-    /** With `end`: the message's final preview, at most 256 characters. By default it keeps its preview. */
-    preview?: string;
-    /** Identifies the writer, as in `send`. If the stream has no writer yet, this becomes its writer. If it has another, the request fails with `CONFLICT`. */
-    writer?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-    /** For a bot: the `term` of its lease. The request then has only the bot's rights as a member, and fails with `EXPIRED` once the lease has ended. */
-    term?: number;
-    /** With `term` and `end`: also end the lease in the same write, as `bot.done` does. */
-    done?: BotResult;
-}
-/** AppendReply confirms that a chunk of a streamed message is stored. */
-export interface AppendReply {
-    /** The number of bytes of text that are durably stored. Use it as `at` for the next chunk. */
-    length?: number;
-    /** How the stream ended. Absent while it is open. */
-    outcome?: "done" | "failed" | "stopped" | "abandoned";
-}
-/** BotClaim leases rooms in which a bot has messages to answer. Only your backend can send it, over HTTP. A room has at most one lease for each bot at a time. */
-export interface BotClaim {
-    /** The bot's user ID, as in the setting `--bots`. */
-    bot: string;
-    /** The maximum number of leases to return. At most 100; defaults to 1. Ask only for as many as you can start now. */
-    limit?: number;
-    /** How long to wait if there is no work, in milliseconds. At most 60,000; defaults to 10,000. */
-    wait_ms?: number;
-    /** How long each lease lasts unless it is renewed, in milliseconds: 1,000 to 600,000. Defaults to 15,000. If your worker dies, another takes over after this time. */
-    lease_ms?: number;
-    /** Lease only this room, without waiting, for example in a function that a webhook has started. */
-    room?: string;
-    /** An optional UUIDv7 or ULID, which Muster records only for a rejection. If a reply is lost, its leases expire. */
-    client_id?: string;
-}
-/** BotClaimReply is the reply to `bot.claim`. */
-export interface BotClaimReply {
-    /** The new leases. Absent if there was no work. */
-    leases?: BotLease[];
-}
-/** BotLease is the exclusive right to answer some messages of a room as a bot. */
-export interface BotLease {
-    /** The room ID. */
-    room: string;
-    /** The bot's user ID. Pass it as the query parameter `user` with each write. */
-    bot: string;
-    /** Identifies the lease within its room. Pass it with each write, and to `bot.renew` and `bot.done`. */
-    term: number;
-    /** Identifies the work, and is the same in every attempt. Derive the idempotency keys of your tools from it. */
-    key: string;
-    /** The number of this attempt, from 1 to 5. */
-    attempt: number;
-    /** How long the lease lasts unless it is renewed, in milliseconds. */
-    lease_ms: number;
-    /** The messages to answer, oldest first, with their current content: at most 32, all from the same thread. Messages that did not wake the bot are left out, so read `history` for the context. Absent if only `wake_at` is due. */
-    messages?: RoomMessage[];
-    /** The offset of the first of those messages. */
-    first?: number;
-    /** The offset of the last of those messages. */
-    last?: number;
-    /** In a room with the setting `threads`: the parent of their thread, if they are replies. Pass it as `reply_to`. */
-    thread?: number;
-    /** The time at which the bot asked to be woken, if that has come, in Unix milliseconds. */
-    wake_at?: number;
-}
-/** BotRenew extends a lease by its `lease_ms`, and then waits. It fails with `EXPIRED` as soon as the lease ends. As for every request with the `term` of such a lease, the error's `data.reason` is `done`, `returned`, `stopped`, `expired`, `denied` (the bot can no longer send to the room) or `replaced` (there has been a later lease). */
-export interface BotRenew {
-    /** The room ID. */
-    room: string;
-    /** The `term` of the lease. */
-    term: number;
-    /** How long to wait for the lease to end, in milliseconds. At most a third of `lease_ms`, and at most 10,000. Defaults to that maximum, so you can renew in a loop without a pause. */
-    wait_ms?: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** BotRenewReply is the reply to `bot.renew`. */
-export interface BotRenewReply {
-    /** How long the lease lasts from the start of the request, in milliseconds. */
-    lease_ms: number;
-}
-/** BotDone ends a lease. By default, its messages count as answered. An answer that is still open ends too: as `done`, as `failed` with `retry`, or as `abandoned` with `release`. Once an answer is `done`, its messages are never given out again. */
-export interface BotDone {
-    /** The room ID. */
-    room: string;
-    /** The `term` of the lease. */
-    term: number;
-    /** If true, this attempt has failed, and a worker gets the same messages again after 1, 2, 4 and then 8 seconds. After five failed attempts, the room moves on and records the event `bot.gave_up`. */
-    retry?: boolean;
-    /** If true, give the messages back at once without counting an attempt, for example because the worker shuts down. */
-    release?: boolean;
-    /** When to wake the bot, in Unix milliseconds, at most a year ahead. With `retry` or `release`, the next attempt waits until then. Otherwise the bot gets a lease at that time even if there is no message. It replaces an earlier time. */
-    wake_at?: number;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** BotResult ends a lease together with a write. Its fields are those of `bot.done`, so `{}` completes the work. */
-export interface BotResult {
-    /** If true, this attempt has failed, and a worker gets the same messages again after 1, 2, 4 and then 8 seconds. After five failed attempts, the room moves on and records the event `bot.gave_up`. */
-    retry?: boolean;
-    /** If true, give the messages back at once without counting an attempt, for example because the worker shuts down. */
-    release?: boolean;
-    /** When to wake the bot, in Unix milliseconds, at most a year ahead. With `retry` or `release`, the next attempt waits until then. Otherwise the bot gets a lease at that time even if there is no message. It replaces an earlier time. */
-    wake_at?: number;
-}
-/** RoomStop stops the bots that are answering in a room, and drops the messages that they have yet to answer. An open answer keeps its text and gets the outcome `stopped`. Anyone who may send to the room can stop its bots. */
-export interface RoomStop {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** Stop only this bot. */
-    bot?: string;
-    /** Stop only the work on messages up to this offset, so that a delayed request does not stop a later answer. */
-    offset?: number;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** AppendPush delivers a chunk of a streamed message in a room that the session has entered. If you miss a chunk, `history` returns the text so far. */
-export interface AppendPush {
-    /** The room ID. */
-    room: string;
-    /** The offset of the streamed message. */
-    offset: number;
-    /** The position of the chunk in the text, in UTF-8 bytes. */
-    at?: number;
-    /** The appended text. */
-    text: string;
-}
-/** Scheduled lists the user's scheduled messages, which were sent with `due` and have not been posted yet. With `client_id`, it first updates or cancels one of them. */
-export interface Scheduled {
-    /** List only the scheduled messages for this room. Required with `client_id`. */
-    room?: string;
-    /** The `client_id` of the scheduled message to update or cancel. */
-    client_id?: string;
-    /** If true, cancel the scheduled message. */
-    cancel?: boolean;
-    /** The new time to post the message, in Unix milliseconds. A message that failed is tried again at this time. */
-    due?: number;
-    /** The new content of the scheduled message. */
-    body?: unknown;
-    /** The preview text that goes with the new `body`. */
-    preview?: string;
-    /** The maximum number of messages to return, up to 100. A page also ends at about 256 KiB. Without `limit` and `after`, the reply holds all messages. */
-    limit?: number;
-    /** The pagination cursor: the `next` value of the previous page. */
-    after?: string;
-    /** An optional idempotency key for an update or a cancellation: a new UUIDv7 or ULID with the server's time. The change is applied only once, even if a copy of it arrives late. */
-    change_id?: string;
-}
-/** ScheduledReply lists a user's scheduled messages. */
-export interface ScheduledReply {
-    /** The scheduled messages, earliest first. */
-    messages?: ScheduledMessage[];
-    /** The cursor to pass as `after` for the next page. Absent on the last page. */
-    next?: string;
-}
-/** ScheduledMessage is a message that waits to be posted at a later time. */
-export interface ScheduledMessage {
-    /** The message, in the format of the `send` command. */
-    send: Send;
-    /** Why the room rejected the message when it was due. Absent unless the message failed. */
-    failed?: string;
-}
-/** Cast sends transient data, such as a cursor position or game state, to the current occupants of a room. A cast is not stored and is delivered at most once. Casts are the first thing that the server drops for a slow client. In an ephemeral room, the sender must be an occupant. Casts have their own rate limit, so they never use up that of other commands. */
-export interface Cast {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room?: string;
-    /** The topic of the cast. At most 32 bytes. For a slow client, the server keeps only the latest cast for each sender and key. So does an SDK while casts wait to be sent. */
-    key?: string;
-    /** Send the cast only to this occupant. Such a cast never replaces an earlier one. */
-    to?: string;
-    /** Send the cast only to these occupants. Such a cast never replaces an earlier one. Cannot be combined with `to`. */
-    only?: Recipients;
-    /** For a lobby: cast as its host. The request fails with `CONFLICT` unless this is the current owner `term`, and with `PERMISSION_DENIED` unless the caller is the owner. For a bot: the `term` of its lease, as in `send`. */
-    term?: number;
-    /** The data to send: any JSON value of at most 1 KiB, or 8 KiB with `to`. */
-    body: unknown;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-}
-/** CastPush delivers transient data that someone else sent with `cast` to a room that the session has entered. It is not stored. */
-export interface CastPush {
-    /** The room ID. */
-    room: string;
-    /** The user who sent the cast. Absent if your backend sent it. */
-    from?: string;
-    /** The topic that the sender gave the cast. */
-    key?: string;
-    /** The recipient, if the cast was sent to only one user. */
-    to?: string;
-    /** The recipients as the sender described them, if the cast was sent with `only`. */
-    only?: Recipients;
-    /** The lobby's owner term, if its host sent the cast with `term`. */
-    term?: number;
-    /** The data that the sender cast. */
-    body: unknown;
-}
-/** History returns one page of a room's log: the entries after an offset, the entries before an offset, or by default the latest entries. */
-export interface History {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room: string;
-    /** Return the entries after this offset, oldest first. */
-    after?: number;
-    /** Return the entries before this offset. */
-    before?: number;
-    /** The maximum number of entries to return. At most 100; defaults to 50. */
-    limit?: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** Return only the replies to the message at this offset, starting with the latest page. For the next page, set `before` to the `from` of the previous page. */
-    reply_to?: number;
-    /** If true, return only messages, including deleted ones, and skip all other entries. The page then has the latest `limit` messages that the user can see, and their offsets are not consecutive. It cannot be used with `after`. Servers that predate this field ignore it. */
-    messages_only?: boolean;
-    /** Open the history at this time, in Unix milliseconds. The page starts with the first entry from that time on, oldest first. Continue with `after` set to its `to`, or `before` set to its `from`. It cannot be used with `after`, `before`, `reply_to` or `messages_only`. */
-    at?: number;
-    /** If true, return only messages, and in a room with the setting `threads`, leave out the replies that lack `in_room`. It works with `after`, `before` and `at`. A page can be short, so continue while `more` is true. */
-    top_level?: boolean;
-    /** Return only the message at this offset and its replies. Like `top_level`, it works with `after`, `before` and `at`. */
-    thread?: number;
-}
-/** Histories returns the log entries after a given offset for several rooms at once. */
-export interface Histories {
-    /** The rooms to read, each with the last offset that you have. At most 50. */
-    rooms: RoomOffset[];
-    /** The maximum number of entries to return for each room. At most 100; defaults to 50. */
-    limit?: number;
-}
-/** HistoriesReply holds one page of history for each requested room. */
-export interface HistoriesReply {
-    /** One page for each room, in the order of the request. */
-    pages: HistoryReply[];
-}
-/** Search finds messages in one room, or in all of the user's conversations. It returns only what `history` would return to the same user. The server's setting `search` selects the kinds of rooms that can be searched. */
-export interface Search {
-    /** The words to find in a message's text and file names, in at most 256 bytes. A message must contain all of them, in any order. Words in double quotes must be adjacent. The last word also matches as a prefix. Case and accents are ignored. Required, unless you set a filter. */
-    query?: string;
-    /** The room to search. Without `room` and `user`, Muster searches all of the user's conversations. */
-    room?: string;
-    /** Search the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** The maximum number of messages to return. At most 100; defaults to 20. */
-    limit?: number;
-    /** The pagination cursor: the `next` value of the previous page of the same search. */
-    after?: string;
-    /** Return only the messages that this user sent. */
-    sender?: string;
-    /** Return only the messages that mention this user by ID. The value `room` finds those that mention all members. */
-    mentions?: string;
-    /** If true, return only the messages that have files. */
-    has_files?: boolean;
-    /** Return only the messages that were sent at or after this time, in Unix milliseconds. */
-    min_at?: number;
-    /** Return only the messages that were sent at or before this time, in Unix milliseconds. */
-    max_at?: number;
-}
-/** SearchReply is a page of search results. */
-export interface SearchReply {
-    /** The matching messages with their current content, newest first. */
-    messages?: RoomMessage[];
-    /** The cursor to pass as `after` for the next page. Absent if there are no more results. A page that has it can be short or even empty, because the work for one page is limited. */
-    next?: string;
-    /** The number of conversations that were left out because their kind is not searchable. Each is counted on one page. */
-    skipped?: number;
-}
-/** RoomOffset is a position in a room's log. */
-export interface RoomOffset {
-    /** The room ID. */
-    room: string;
-    /** The offset of the last entry that you already have. */
-    after?: number;
-}
-/** Read marks a room as read up to an offset, on all of the user's devices. The read position never moves backward. */
-export interface Read {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room: string;
-    /** The offset of the last entry that the user has seen. */
-    offset: number;
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional UUIDv7 or ULID. This command is idempotent by itself, so Muster records the ID only for a rejection. */
-    client_id?: string;
-}
-/** Conversations lists the persistent rooms that the user is a member of, most recently active first. */
-export interface Conversations {
-    /** Return only conversations whose last activity was before this time, in Unix milliseconds. For the next page, pass the `at` of the last conversation that you have. */
-    before?: number;
-    /** The number of conversations in a page. The default and the maximum are 100. */
-    limit?: number;
-    /** If true, return only hidden (archived) conversations. If false, leave them out. By default, return both. */
-    hidden?: boolean;
-}
-/** ConversationsReply is one page of a user's conversation list. */
-export interface ConversationsReply {
-    /** The conversations, most recently active first. */
-    conversations?: Conversation[];
-    /** True if there is another page. */
-    more?: boolean;
-    /** On the first page, the pinned conversations that are too old to be in `conversations`. Later pages repeat them. */
-    pinned?: Conversation[];
-}
-/** Conversation is one member's view of a persistent room, with their read position and unread counts. A push has only the parts that changed: `epoch` with all other fields that come from the room, or `settings`, or both. */
-export interface Conversation {
-    /** The room ID. */
-    room: string;
-    /** The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater. */
-    epoch?: string;
-    /** The offset of the latest entry in the room's log. */
-    head?: number;
-    /** When the last message was sent, or when the room was created if it has no messages, in Unix milliseconds. */
-    at?: number;
-    /** The last message, without its body. */
-    last?: RoomMessage;
-    /** The offset up to which the user has read the room. */
-    read?: number;
-    /** The number of messages from others after the user's read position. */
-    unread?: number;
-    /** The number of unread messages that mention the user. */
-    mentions?: number;
-    /** Like `unread`, but without deleted and expired messages and those of blocked users, and with those from `settings.marked_from` on. */
-    unread_visible?: number;
-    /** The number of unread replies in the threads that the user follows. They are not part of `unread`. */
-    unread_replies?: number;
-    /** How many of those replies mention the user, up to 100. They are not part of `mentions`. */
-    reply_mentions?: number;
-    /** The `public` part of the room's document. By convention, its `title` field names the room. */
-    public?: unknown;
-    /** The user's own settings for this conversation. */
-    settings?: ConversationSettings;
-    /** True if the user is no longer a member of the room. No other state is included in that case. */
-    gone?: boolean;
-    /** For a direct room, the other user. */
-    user?: string;
-    /** True if the room has more than 1,000 members. Sessions that have not entered such a room do not receive its entries. They receive this object instead: every 5 seconds while there are new messages, and immediately when their user is mentioned by name. */
-    large?: boolean;
-    /** How far the other members have received and read the room. Present if the room has receipts. */
-    ticks?: Ticks;
-    /** The offset up to which the room has recorded delivery to this user. Present with `ticks`. Advance it with the `ack` command. */
-    acked?: number;
-    /** The offset of the oldest entry that the user can read, like `first` in a page of history. Absent while it is 1. */
-    first?: number;
-}
-/** ConversationSettings holds a user's own settings for a conversation. They apply on all of the user's devices. */
-export interface ConversationSettings {
-    /** Notifications for the conversation are muted until this time, in Unix milliseconds. */
-    muted_until?: number;
-    /** True if the user has hidden (archived) the conversation. */
-    hidden?: boolean;
-    /** True if the user has marked the conversation as unread. */
-    marked?: boolean;
-    /** With `marked`, the offset of the message from which the user has marked it as unread. */
-    marked_from?: number;
-    /** When the user pinned the conversation, in Unix milliseconds. Absent if it is not pinned. */
-    pinned_at?: number;
-    /** Which messages cause push notifications. If absent, the user's default level applies. */
-    level?: "all" | "mentions" | "none";
-}
-/** ConversationSet changes the user's own settings for a conversation. Omitted fields keep their values. */
-export interface ConversationSet {
-    /** The room ID. For a direct room, you can set `user` instead. */
-    room: string;
-    /** Mute notifications for the conversation until this time, in Unix milliseconds. 0 unmutes it. */
-    muted_until?: number;
-    /** Whether the conversation is hidden (archived). */
-    hidden?: boolean;
-    /** Whether the conversation is marked as unread. The client SDKs clear the mark when the user reads the conversation. */
-    marked?: boolean;
-    /** Mark the conversation as unread from the message at this offset. This also sets `marked`. `unread_visible` then counts from that message until the user reads it again. The read position and `unread` stay as they are. */
-    marked_from?: number;
-    /** Whether the conversation is pinned to the top of the list. A user can pin 50 conversations. */
-    pinned?: boolean;
-    /** Which messages cause push notifications: `all`, `mentions`, `none`, or `default` for the user's default level. */
-    level?: "default" | "all" | "mentions" | "none";
-    /** Use the direct room with this user, instead of naming a `room`. */
-    user?: string;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Notifications returns the user's notification settings. */
-export type Notifications = Record<string, never>;
-/** NotificationsSet replaces the user's notification settings. */
-export interface NotificationsSet {
-    /** The level for conversations that have none of their own: `all` (the default), `mentions` (mentions and direct messages) or `none`. */
-    level?: "all" | "mentions" | "none";
-    /** The daily period without push notifications. If absent, there is none. */
-    quiet_hours?: QuietHours;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** NotificationSettings holds a user's settings for push notifications. They apply on all of the user's devices. */
-export interface NotificationSettings {
-    /** The level for conversations that have none of their own. If absent, it is `all`. */
-    level?: "all" | "mentions" | "none";
-    /** The daily period without push notifications. */
-    quiet_hours?: QuietHours;
-}
-/** QuietHours is a daily period in which only `critical` outbox entries cause push notifications. */
-export interface QuietHours {
-    /** When the period starts, in local time, for example `22:00`. */
-    start: string;
-    /** When the period ends, in local time, for example `07:00`. If that is before `start`, it ends on the next day. */
-    end: string;
-    /** The user's IANA time zone, for example `Europe/Berlin`. */
-    time_zone: string;
-    /** Replaces `start` and `end` for the period that starts on Monday. */
-    monday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Tuesday. */
-    tuesday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Wednesday. */
-    wednesday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Thursday. */
-    thursday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Friday. */
-    friday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Saturday. */
-    saturday?: QuietPeriod;
-    /** Replaces `start` and `end` for the period that starts on Sunday. */
-    sunday?: QuietPeriod;
-}
-/** QuietPeriod is the quiet hours of one weekday. If it is empty, no quiet hours start on that day. */
-export interface QuietPeriod {
-    /** When the period starts, in local time, for example `23:30`. */
-    start?: string;
-    /** When the period ends, in local time. If that is before `start`, it ends on the next day. Use `00:00` and `24:00` for the whole day. */
-    end?: string;
-}
-/** HistoryReply is one page of a room's log. It holds all messages in a range of offsets, in order. */
-export interface HistoryReply {
-    /** The room ID. */
-    room: string;
-    /** The epoch of the room's log: 16 hexadecimal digits. It changes only if part of the history was lost, and a later epoch is greater. */
-    epoch: string;
-    /** The first offset that the page covers. If the range is empty, `from` is greater than `to`. */
-    from: number;
-    /** The last offset that the page covers, inclusive. */
-    to?: number;
-    /** The log entries, oldest first. */
-    messages?: RoomMessage[];
-    /** True if there are more entries in the requested direction. */
-    more?: boolean;
-    /** The offset of the latest entry in the room's log. */
-    head: number;
-    /** The offset at which the current epoch began. Treat a higher offset from an earlier epoch as this offset. */
-    began?: number;
-    /** The offset of the oldest available entry. Older entries are no longer retained. */
-    first?: number;
-    /** Why the room could not be read. Set only in the reply to `histories`. */
-    error?: Error;
-    /** How far the other members have received and read the room. Present for members of a room that has receipts. */
-    ticks?: Ticks;
-    /** True if the room has the setting `threads`. */
-    threads?: boolean;
-    /** For a request with `thread`, the user's view of that thread. Absent if they know no such thread. */
-    thread?: RoomThread;
-}
-/** RoomMessage is an entry in a room's log. It is either a message or an event, such as an edit or a membership change. */
-export interface RoomMessage {
-    /** The room ID. */
-    room: string;
-    /** The entry's position in the log. Offsets are consecutive, so if you receive one that is more than 1 above the last, fetch the missing entries with `history`. */
-    offset: number;
-    /** The user who wrote the entry. Absent if your backend wrote it, or if `from_erased` is true. */
-    from?: string;
-    /** True if the user who wrote the entry has been erased. The entry then has no `from`, but is not from your backend. */
-    from_erased?: boolean;
-    /** When the entry was stored, in Unix milliseconds. */
-    at: number;
-    /** The `client_id` that the message was sent with. */
-    client_id?: string;
-    /** The current content of the message, including any edits. */
-    body?: unknown;
-    /** The offset of the message that this one replies to. */
-    reply_to?: number;
-    /** The number of messages in the room up to and including this entry. */
-    count?: number;
-    /** Set on a membership event: the changes to the room's members. */
-    members?: MemberChange[];
-    /** Set on an edit or delete event: the offset of the affected message. The event's `body` and `deleted` have that message's current values. */
-    edits?: number;
-    /** When the message was last edited or deleted, in Unix milliseconds. */
-    edited_at?: number;
-    /** True if the message was deleted. It then has no body. */
-    deleted?: boolean;
-    /** The members that the message mentions. The value `room` stands for all members. */
-    mentions?: string[];
-    /** Set on a private message. Its `users` lists all recipients, including those selected by `type` or `owner`. A private message does not raise `count`. */
-    only?: Recipients;
-    /** The message's files. Get their URLs with `download`. An edit keeps them, so an edit event does not repeat them. A deleted message has none. */
-    files?: Attachment[];
-    /** The plain text that represents the message in conversation lists. */
-    preview?: string;
-    /** Set on a room change event: the changes to the settings or the document. Only changes to the document's `public` and `members` parts are included. */
-    changed?: RoomChange;
-    /** True on the event that the room has ended and can no longer be read. This event is sent once and is not stored in the log. */
-    ended?: boolean;
-    /** True on a join request event: the user in `from` asks to join the room. */
-    asks?: boolean;
-    /** The number of replies that the message has received. */
-    replies?: number;
-    /** For a reply, the number of replies to the parent message up to and including this one. */
-    reply_number?: number;
-    /** True if this reply is also shown in the room. */
-    in_room?: boolean;
-    /** True if this reply was sent only to its thread, in a room with the setting `threads`. It does not change a conversation's `unread`, `mentions` or `last`. */
-    thread_only?: boolean;
-    /** In a room with the setting `threads`, when the latest reply to this message was sent, in Unix milliseconds. */
-    last_reply_at?: number;
-    /** In a room with the setting `threads`, the first five users who replied to this message. */
-    participants?: string[];
-    /** The message's reactions, one for each key. */
-    reactions?: Reaction[];
-    /** Set on a reaction event: the messages whose reactions changed, with their current reactions. */
-    reacted?: Reacted[];
-    /** For a streamed message, the text appended so far. When the stream ends, an event with `edits` carries the complete text. */
-    text?: string;
-    /** True while a streamed message can still receive text. */
-    open?: boolean;
-    /** How a streamed message ended: `done` if its text is complete, `failed` if its writer gave up, `stopped` if someone stopped it or its author lost the right to send, or `abandoned` if its writer disappeared. Absent while the message is open, and once it is deleted. */
-    outcome?: "done" | "failed" | "stopped" | "abandoned";
-    /** Set on a lobby event: the lobby's new state. Readers who are not members do not receive its `code`, `launch`, `address`, `data` and `went`. */
-    lobby?: Lobby;
-    /** Set on a move event: what a player did in a turn. It is not a message, so it has no `body` of its own, does not count as unread, and cannot be edited. */
-    move?: GameMove;
-    /** Set if a game with turns has started or changed: its new status, without `state`, `hand`, `sealed` and the players' `user`. If several moves appear together, only the last entry has it. */
-    game?: Game;
-    /** In a lobby, true if the entry described the seat of a user who has since been erased. A client that tracks seats must then fetch a new snapshot. */
-    erased?: boolean;
-    /** True on a pin event: the room's pinned messages have changed, so fetch them again with `pins`. The event has no `from` if your backend made the change, or if a pinned message was deleted, erased or expired. */
-    pins_changed?: boolean;
-    /** Set if the room has changed in a way that no entry describes, for example because a user was erased. It can appear on any entry. Fetch the entries in its range again, and also the room's state, members and pins. */
-    reload?: Reload;
-}
-/** Reload is a range of earlier log entries whose content or visibility may have changed. It is empty if none has. */
-export interface Reload {
-    /** The first offset of the range. */
-    from?: number;
-    /** The last offset of the range, inclusive. */
-    to?: number;
-}
-/** Trimmed reports that the oldest entries of a room's log are no longer available. */
-export interface Trimmed {
-    /** The room ID. */
-    room: string;
-    /** The offset of the oldest available entry. Discard the entries before it. */
-    first: number;
-}
-/** RoomChange describes an update to a room, in the format of the `room.set` command. */
-export interface RoomChange {
-    /** The settings that changed. */
-    settings?: RoomSettings;
-    /** The merge patches that were applied to the document. */
-    document?: RoomDocument;
-}
-/** MemberChange describes a user's membership of a room after a change. */
-export interface MemberChange {
-    /** The user ID. */
-    user: string;
-    /** The user's role: `member`, `moderator` or `owner`. Absent if the user is no longer a member. */
-    role?: "member" | "moderator" | "owner";
-    /** When the user may write again, in Unix milliseconds, if they are muted. */
-    muted_until?: number;
-    /** In a lobby, the complete new state of the user's seat. Absent if the user has no seat. */
-    seat?: Seat;
-    /** In a lobby, why the user lost their seat: `left`, `kicked`, `banned`, `timeout`, `revoked`, `replaced`, `elsewhere` or `server_gone`. */
-    reason?: string;
-    /** Set if the user has left because they were erased: `user` if their messages remain without an author, and `messages` if those are deleted too. Only connected clients receive this change, because the log does not store it. */
-    erased?: "user" | "messages";
-}
-/** Contact sends, answers or ends a contact request, following the model of the XMPP roster. A contact may see the presence fields that a privacy rule shows to `contacts`. */
-export interface Contact {
-    /** The other user. */
-    user: string;
-    /** `subscribe` asks to see the other user. `approve` lets them see this user, and can be sent before they ask. `deny` rejects their request or withdraws an approval. `unsubscribe` stops seeing them. `remove` ends both directions and deletes the relationship. */
-    action: "subscribe" | "approve" | "deny" | "unsubscribe" | "remove";
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** ContactReply holds the result of a `contact` command. */
-export interface ContactReply {
-    /** The relationship after the change. */
-    contact: ContactRow;
-}
-/** Contacts returns one page of the user's contacts, pending requests and blocks, sorted by user ID. */
-export interface Contacts {
-    /** The pagination cursor: return the users whose IDs sort after this one. Pass the last user ID of the previous page. */
-    after?: string;
-    /** The maximum number of relationships to return. The default and the maximum are 500. */
-    limit?: number;
-}
-/** ContactsReply is one page of a user's relationships. */
-export interface ContactsReply {
-    /** The relationships, sorted by user ID. */
-    contacts?: ContactRow[];
-    /** True if there is another page. */
-    more?: boolean;
-}
-/** ContactRow describes the user's relationship to another user. If only `user` is set, the relationship no longer exists. */
-export interface ContactRow {
-    /** The other user. */
-    user: string;
-    /** Who may see whom: `to` (this user may see the contact), `from` (the contact may see this user), `both`, or `none` (the default). */
-    subscription?: "none" | "to" | "from" | "both";
-    /** True if this user has sent a contact request that is not answered yet. */
-    pending_out?: boolean;
-    /** True if the other user has sent a contact request that is not answered yet. */
-    pending_in?: boolean;
-    /** True if a contact request from the other user will be approved automatically. */
-    approved?: boolean;
-    /** True if this user has blocked the other user. */
-    blocked?: boolean;
-}
-/** Block blocks or unblocks users. A block hides both users from each other and overrides all privacy rules. */
-export interface Block {
-    /** The users to block. `add` and `remove` together can name at most 100 users. If a limit is reached, the users who fit are blocked and the error lists the rest. */
-    add?: string[];
-    /** The users to unblock. */
-    remove?: string[];
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Publish adds an entry to a user's outbox, where it waits until their devices receive it. The token's `caps` must include `publish`; a token without `caps` cannot publish. */
-export interface Publish {
-    /** The recipient. */
-    user: string;
-    /** An idempotency key: a UUIDv7 or ULID, generated from the server's time when you first send the entry. Repeating it within 24 hours does not create a second entry. An ID whose timestamp is more than 24 hours old or more than 10 minutes ahead fails with `ID_EXPIRED`. */
-    client_id: string;
-    /** The entry's content: any JSON value of at most 16 KiB. `null` counts as no body. */
-    body?: unknown;
-    /** The entry's class: `critical`, `normal` (the default) or `presence`. */
-    class?: "critical" | "normal" | "presence";
-    /** How long the entry waits for delivery, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). Defaults to 604,800,000 (7 days). */
-    ttl_ms?: number;
-    /** If set, the entry replaces an older entry from the same sender with the same key, unless a device has already acknowledged that entry. At most 64 bytes. */
-    collapse_key?: string;
-    /** When the entry leaves the outbox: `each_device` (the default) waits until all registered devices have acknowledged it, and `any_device` waits only for the first. */
-    ack_mode?: "each_device" | "any_device";
-}
-/** PublishReply confirms that an outbox entry is durably stored. */
-export interface PublishReply {
-    /** The `client_id` of the request. */
-    client_id: string;
-    /** When the entry was stored, in Unix milliseconds. */
-    at: number;
-}
-/** Ack acknowledges the outbox entries or room entries that this device has processed. Send it without an `id`, at most once per second or after every 64 entries. */
-export interface Ack {
-    /** The last outbox offset that the device processed or that a gap skipped. All earlier offsets are acknowledged with it. */
-    outbox?: number;
-    /** The outbox epoch that the offset belongs to. An acknowledgement for another epoch is ignored. Defaults to the current epoch. */
-    epoch?: string;
-    /** Delivery receipts for up to 100 persistent rooms, instead of `outbox`. The other members see the acknowledged entries as delivered. */
-    rooms?: RoomAck[];
-    /** An optional idempotency key. Muster does not record it, because this command is idempotent by itself. */
-    client_id?: string;
-}
-/** RoomAck is a delivery receipt: a device has received a room's entries up to an offset. */
-export interface RoomAck {
-    /** The room ID. */
-    room: string;
-    /** The offset of the last entry that the device received. */
-    offset: number;
-}
-/** NotifyWhen requests a one-time notification when another user comes online. The notification is an outbox entry of the type `notify_when`, and is sent only if the requesting user may see the other user at that time. The request outlives the session. */
-export interface NotifyWhen {
-    /** The user to wait for. */
-    user: string;
-    /** The state to wait for. The only value, and the default, is `online`. */
-    state?: string;
-    /** How long to wait, in milliseconds: 10,000 (10 seconds) to 2,592,000,000 (30 days). Defaults to 604,800,000 (7 days). */
-    ttl_ms?: number;
-    /** If true, cancel the request instead. */
-    end?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** Device registers this device for push notifications, or unregisters it. The registration outlives the session. */
-export interface Device {
-    /** The push service: `fcm`, `apns`, `webpush` or a name of your own. At most 32 bytes. */
-    provider?: string;
-    /** The device's token at the push service. At most 4 KiB. An empty token turns push notifications off. */
-    token?: string;
-    /** If true, unregister the device as an outbox reader, so that entries no longer wait for it. */
-    forget?: boolean;
-    /** An optional idempotency key: a UUIDv7 or ULID with the server's time. The request is applied only once, even if a copy of it arrives late. */
-    client_id?: string;
-}
-/** WebpushKey returns the public key that a browser needs to subscribe to Web Push. It fails with `NOT_AVAILABLE` if Web Push is not enabled on the server. */
-export type WebpushKey = Record<string, never>;
-/** WebpushKeyReply holds the server's Web Push key. */
-export interface WebpushKeyReply {
-    /** The public VAPID key, encoded as base64url. */
-    key: string;
-}
-/** OutboxPush delivers outbox entries in order, and reports entries that are missing. Process `reset` first, then `gap`, then `entries`. */
-export interface OutboxPush {
-    /** The outbox epoch. It changes only if the outbox was purged or its history was lost, and `reset` is then set. */
-    epoch: string;
-    /** The offset of the newest entry in the outbox. */
-    head?: number;
-    /** The entries, in order. Their offsets are consecutive, except where `gap` reports missing ones. */
-    entries?: OutboxEntry[];
-    /** A range of offsets before `entries` that can no longer be delivered. */
-    gap?: OutboxGap;
-    /** True if the device's position is invalid, because the epoch changed or the device is no longer registered. Discard the position and reload your application's state. Delivery restarts at the oldest retained entry. */
-    reset?: boolean;
-}
-/** OutboxGap is a range of outbox offsets that will not be delivered. */
-export interface OutboxGap {
-    /** The first missing offset. */
-    from: number;
-    /** The last missing offset, inclusive. */
-    to: number;
-    /** Why the entries are gone: `acked` (acknowledged by all devices, or by one for `any_device`), `ttl` (expired), `collapsed` (replaced by a newer entry), `overflow` (trimmed from a full outbox) or `purged`. */
-    reason: "acked" | "ttl" | "collapsed" | "overflow" | "purged";
-}
-/** OutboxEntry is one item in a user's outbox. */
-export interface OutboxEntry {
-    /** The entry's position in the outbox. */
-    offset: number;
-    /** The `client_id` that the entry was published with. */
-    client_id: string;
-    /** The user who published the entry. Absent if your backend published it. */
-    from?: string;
-    /** True if the user who published the entry has been erased. `from` is then `.`, which is no user's ID. */
-    from_erased?: boolean;
-    /** The kind of entry: `message` (published by a user or your backend), `notify_when` (`body` has `user` and `state`) or `lobby` (`body` has `room`, `event` and `until`). */
-    type: string;
-    /** The entry's class: `critical`, `normal` or `presence`. */
-    class: "critical" | "normal" | "presence";
-    /** When the entry was stored, in Unix milliseconds. */
-    at: number;
-    /** When the entry expires if it has not been delivered, in Unix milliseconds. */
-    expires_at: number;
-    /** The `collapse_key` that the entry was published with. */
-    collapse_key?: string;
-    /** The entry's content. */
-    body?: unknown;
-}
-/** Occupant is a user who is currently in a room. Invisible users are never listed, nor are users who have blocked the viewer or whom the viewer has blocked. */
-export interface Occupant {
-    /** The user ID. */
-    user: string;
-    /** The occupant's presence state, or `offline` if their privacy rules hide it from the viewer. */
-    state: State;
-    /** The custom data that the occupant passed to `room.enter`. */
-    info?: unknown;
-    /** When the user entered the room, in Unix milliseconds. */
-    entered_at?: number;
-}
-/** DeviceState is the most available state among a user's devices of one class. */
-export interface DeviceState {
-    /** The device class. */
-    class?: DeviceClass;
-    /** The most available state among the devices of this class. */
-    state?: State;
-}
-/** Presence is a user's presence as one watcher may see it. */
-export interface Presence {
-    /** The user ID. */
-    user: string;
-    /** The user's presence state. */
-    state: State;
-    /** The version of this presence, as `[term, version]`. Ignore an update that is not newer than the one you have. */
-    ver?: number[];
-    /** When the user entered the current state, in Unix milliseconds. */
-    since_at?: number;
-    /** When the user was last active, in Unix milliseconds. For other users it is rounded down to the minute. */
-    last_seen_at?: number;
-    /** An approximate last-seen time, sent instead of `last_seen_at` to watchers who may not see the exact time. */
-    last_seen?: Bucket;
-    /** The user's status text. */
-    text?: string;
-    /** The user's status emoji. */
-    emoji?: string;
-    /** The `activity` of the user's highest-priority claim that has one. */
-    activity?: unknown;
-    /** The most available state for each device class, with the most recently active class first. */
-    devices?: Partial<Record<DeviceClass, State>>;
-    /** Why the user went offline, if `state` is `offline`. */
-    reason?: LeaveReason;
-    /** True if this presence may be out of date because the node cannot reach the user's shard. */
-    stale?: boolean;
-    /** If `stale` is set, when this presence was last known to be accurate, in Unix milliseconds. */
-    as_of_at?: number;
-    /** True if the user is in a lobby that the watcher can join, by passing the user as `friend` to `room.join`. Visible to watchers who may see the user's `activity`. */
-    joinable?: boolean;
-}
-/** Self is the user's own presence and privacy settings, including what other users cannot see. */
-export interface Self {
-    /** The user's presence as others can see it, but with the exact devices and last-seen time. */
-    presence?: Presence;
-    /** True if the user appears offline to everyone else. */
-    invisible?: boolean;
-    /** The user's active status claims, in order of priority. */
-    claims?: Claim[];
-    /** The user's privacy rules. Absent while the user has the app's default rules. */
-    audience?: Audience;
-}
-/** TypingPush reports that a user started or stopped typing. */
-export interface TypingPush {
-    /** The user who is typing. */
-    user: string;
-    /** The room that the user is typing in. Absent if the indicator was sent directly to this user. */
-    room?: string;
-    /** What the user is composing: `text`, `audio` or `video`. */
-    kind?: "text" | "audio" | "video";
-    /** True if the user has stopped typing. */
-    stop?: boolean;
-    /** How long to show the indicator unless another push renews it, in milliseconds. */
-    ttl_ms?: number;
-}
-/** RoomPush reports the changes to a room's occupants since the previous push. */
-export interface RoomPush {
-    /** The room ID. */
-    room: string;
-    /** The version of the occupant list, as `[term, version]`. Ignore a push that is not newer than the version you have. */
-    ver?: number[];
-    /** The users who entered the room. */
-    enter?: Occupant[];
-    /** The occupants whose state or `info` changed. */
-    update?: Occupant[];
-    /** The users who left the room, each with a reason. */
-    leave?: RoomLeft[];
-    /** The current number of occupants. */
-    count?: number;
-    /** If true, `enter` is the complete list of occupants and replaces yours. The server sends this after a cluster fault, when changes may have been lost. If `mode` is `merged` or `counted`, `enter` is empty; reload the list with `room.window`. */
-    all?: boolean;
-    /** How a persistent room reports its occupants, which depends on its size. `full`: every change is pushed. `merged`: changes are pushed once per second, and `room.window` returns the initial list. `counted`: only the count is pushed, every 2 seconds, and only `room.window` returns names. */
-    mode?: "full" | "merged" | "counted";
-}
-/** RoomLeft identifies a user who left a room. */
-export interface RoomLeft {
-    /** The user ID. */
-    user: string;
-    /** Why the user left. */
-    reason?: LeaveReason;
-}
-/** ReconnectPush asks the client to move to a new socket: wait for `retry_after_ms`, connect on a new socket, and then close this one. */
-export interface ReconnectPush {
-    /** The close code that the server will close this socket with. */
-    code: number;
-    /** The name of the close code, for example `drain`. */
-    reason: string;
-    /** How long to wait before opening the new socket, in milliseconds. */
-    retry_after_ms?: number;
-}
-/** DisconnectPush announces that the server is about to close the socket. */
-export interface DisconnectPush {
-    /** The close code that follows. */
-    code: number;
-    /** Why the server is closing the socket. */
-    reason: string;
-    /** True if the client should reconnect. */
-    reconnect?: boolean;
-    /** The minimum time to wait before reconnecting, in milliseconds. */
-    retry_after_ms?: number;
-}
-/** SessionRevokedPush reports that your backend or another device ended this session. */
-export interface SessionRevokedPush {
-    /** Why the session was ended. */
-    reason: string;
-}
-/** StaleQuery names a command whose reply may have changed in a way that no other push describes. If you keep a copy of that reply, send the command again. */
-export interface StaleQuery {
-    /** The command: `contacts`, `lobby.mine`, `lobby.turns`, `notifications`, `room.get`, `room.members`, `scheduled`, `threads` or `threads.unread`. Ignore any other value. */
-    command: string;
-    /** The room that changed. If absent, the reply may have changed for any room. */
-    room?: string;
-}
-/** Push holds updates that the server sends without a request. One push can set several fields. */
-export interface Push {
-    /** The new presence of watched users. */
-    presence?: Presence[];
-    /** The user's own presence or privacy settings changed. */
-    self?: Self;
-    /** Users started or stopped typing. */
-    typing?: TypingPush[];
-    /** The occupants of a subscribed room changed. */
-    room?: RoomPush;
-    /** The server asks the client to move to a new socket. */
-    reconnect?: ReconnectPush;
-    /** The server is about to close the socket. */
-    disconnect?: DisconnectPush;
-    /** Your backend or another device ended this session. */
-    session_revoked?: SessionRevokedPush;
-    /** New outbox entries, or a report of missing entries. */
-    outbox?: OutboxPush;
-    /** Contact relationships that changed, whichever user or device changed them. */
-    contact?: ContactRow[];
-    /** New log entries of the rooms that the session has entered or subscribes to as conversations. */
-    messages?: RoomMessage[];
-    /** Conversations that changed in a way other than a new message: the user read one on another device, joined or left it, or changed its settings. Also sent when the session has missed entries of a conversation. */
-    conversations?: Conversation[];
-    /** Transient data sent to the rooms that the session has entered. */
-    cast?: CastPush[];
-    /** The new profiles of users whose profiles the session watches. Each replaces the previous one. */
-    profiles?: Profile[];
-    /** The user's notification settings changed. */
-    notifications?: NotificationSettings;
-    /** The threads that this user has read, followed or unfollowed on any device, and followed threads that have changed. */
-    threads?: RoomThread[];
-    /** The persistent rooms that the session has entered and may have missed entries of. Catch up with `history`. */
-    missed?: string[];
-    /** The persistent rooms that the session was removed from because the user no longer has access. */
-    expelled?: string[];
-    /** Updated delivery and read receipts. Sent at most once per second for each room. */
-    ticks?: Ticks[];
-    /** The messages whose reactions this user changed, on any device. */
-    reacted?: Reacted[];
-    /** New chunks of streamed messages in the rooms that the session has entered. */
-    append?: AppendPush[];
-    /** The complete new page of a lobby list that the session subscribes to. */
-    lobbies?: LobbyPage;
-    /** The new state of one of the user's matchmaking tickets. */
-    ticket?: Ticket;
-    /** The rooms whose oldest entries have expired, among those that the session has entered or subscribes to. */
-    trimmed?: Trimmed[];
-    /** The rooms in which the user's scheduled messages have changed. Fetch them again with `scheduled`. */
-    scheduled?: string[];
-    /** The replies that are out of date, for example because the user took a seat on another device, or because a node failed before it had sent a push. */
-    stale?: StaleQuery[];
-}
-}
-declare namespace _error {
-import wire = _wire;
-/** An error from the server (`code` > 0, see docs/reference/errors.md) or from the client (`code` 0). */
-export class MusterError extends Error {
-    name: string;
-    code: number;
-    /** Whether the same request may succeed later. */
-    retryable: boolean;
-    /** The minimum time to wait before retrying, in milliseconds. */
-    retryAfterMs: number;
-    /** The ID of the failed request, which may have been applied. Pass it as `client_id` to retry safely. */
-    clientId?: string;
-    /** The client has closed, but the change has not failed: it stays queued for this user's next connection. */
-    kept?: boolean;
-    /** For {@link Muster#block}, the users who could not be blocked. All others were blocked. */
-    users?: string[];
-    /** Details for some errors. For CONFLICT, this is the current state. FULL and ELSEWHERE also set it. */
-    data?: unknown;
-    /** Other lobbies with a free seat, if a join with `others` was rejected. */
-    lobbies?: wire.ListedLobby[];
-    constructor(e: Partial<wire.Error>);
-}
-}
+    locale: string;
+  } | undefined;
+  /** Returns the IDs of the users whom the user can pick for a chat. */
+  findUsers?: ((query: string) => readonly string[] | Promise<readonly string[]>) | undefined;
+  /**
+   * The origins from which profile pictures may load, beside the page's own. Any other picture is replaced by initials,
+   * because whoever chooses its URL learns the address of each reader.
+   */
+  pictureOrigins?: readonly string[] | undefined;
+  /** Shows a dialog, or with `undefined` closes it. */
+  showDialog(dialog: ReactNode): void;
+  /** Shows a short notice. */
+  notify(text: string): void;
+  /** Runs an action, and shows its error if it fails. */
+  attempt(action: () => unknown): void;
+}
+/** Returns the text, formats, dialogs and notices of the nearest {@link ChatProvider}, for your own components. */
+export declare function useKit(): Kit;
+/** Returns a store's value, and renders again when it changes. */
+export declare function useStore<T>(store: Store<T>): T;
+/** Creates a store and returns its value. The arguments are compared by value. */
+export declare function useStoreOf<T, A extends unknown[]>(create: (muster: Muster, ...args: A) => Store<T>, ...args: A): T;
+/** Returns the user's own ID. It is empty until it is known, and during server-side rendering. */
+export declare const useMe: () => string;
+/** Returns a user's name, or their ID if they have none. */
+export declare const useName: (user: string | undefined) => string;
+/** Outlines on a grid of 24 by 24. */
+declare const ICONS: {
+  attach: string;
+  back: string;
+  chat: string;
+  check: string;
+  checks: string;
+  clock: string;
+  close: string;
+  compose: string;
+  copy: string;
+  down: string;
+  emoji: string;
+  file: string;
+  more: string;
+  muted: string;
+  people: string;
+  pin: string;
+  plus: string;
+  reply: string;
+  search: string;
+  send: string;
+  stop: string;
+};
+/** A decorative icon. With a `label`, screen readers announce it. */
+export declare function Icon({ name, label }: {
+  name: keyof typeof ICONS;
+  label?: string;
+}): ReactNode;
+type IconButtonProps = ComponentProps<"button"> & {
+  icon: keyof typeof ICONS;
+  label: string;
+};
+export declare function IconButton({ icon, label, className, ...rest }: IconButtonProps): ReactNode;
+export declare function Button({ primary, ...rest }: ComponentProps<"button"> & {
+  primary?: boolean;
+}): ReactNode;
+/** Explains why a view has nothing to show. */
+export declare function Placeholder({ view, empty }: {
+  view: ViewState;
+  empty: string;
+}): ReactNode;
+export declare function ShowMore({ list }: {
+  list: ListView;
+}): ReactNode;
+/** Your own components, by the name of the one that each replaces. It receives the same props. */
+type Components = { [Name in keyof typeof parts_d_exports]?: ComponentType<ComponentProps<(typeof parts_d_exports)[Name]>>; };
+interface ChatProviderProps extends Pick<Kit, "emoji" | "findUsers" | "pictureOrigins"> {
+  client: Pick<Muster, "connect" | "send">;
+  /** Default: the system's preference. */
+  theme?: "light" | "dark" | undefined;
+  /** The language of dates, numbers and lists. Default: the browser's. */
+  locale?: string | undefined;
+  /** Default: the page's direction. */
+  dir?: "ltr" | "rtl" | undefined;
+  /** Replaces any of the English text. Define it outside your component. */
+  strings?: Partial<Strings> | undefined;
+  /** Define it outside your component. */
+  components?: Components | undefined;
+  children?: ReactNode;
+}
+/** Connects a client, and provides the theme, text and dialogs to the components. The hooks work below it too. */
+export declare function ChatProvider(props: ChatProviderProps): ReactNode;
+export type { AttachmentProps, AvatarProps, ChatProps, ChatProviderProps, Components, ComposerProps, ConversationItemProps, ConversationListProps, ConversationProps, HeaderProps, Kit, LobbyPanelProps, MarkdownProps, MemberProps, MembersPanelProps, MenuItem, MessageActionsProps, MessageListProps, MessageProps, MessageRef, NewChatDialogProps, ReportDialogProps, SearchProps, SearchResultProps, SidebarProps, Strings, SupportChatProps, ThreadPanelProps };

@@ -2,7 +2,7 @@ import { FULL } from "./edition.js";
 import { MusterError, fault, setback } from "./error.js";
 import { decode, encode, checkLimits, size } from "./frame.js";
 import type { Pace } from "./pace.js";
-import { LAST_WINS, QUEUE_RULES, SKIPS_BACKOFF } from "./rules.js";
+import { LAST_WINS, QUEUED, SKIPS_BACKOFF } from "./rules.js";
 import { type Patience, Stall } from "./stall.js";
 import type * as wire from "./wire.js";
 
@@ -94,7 +94,7 @@ const isOwed = ({ sent, method }: Call) => !!sent && method !== "connect" && met
 /** Returns whether a call that the server may have processed can be handed over to the next socket. */
 function isRepeatable({ method, text, wanted, unpaced }: Call): boolean {
   if (wanted || unpaced) return true; // its caller decides whether to send it again
-  const hasEffect = method in QUEUE_RULES || method === "cast";
+  const hasEffect = QUEUED.includes(method) || method === "cast";
   return !hasEffect || !!JSON.parse(text)[method]?.client_id;
 }
 

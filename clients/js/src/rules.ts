@@ -4,6 +4,8 @@
 export const SKIPS_BACKOFF = ["connect", "refresh", "bye", "ping", "activity", "client_state", "typing", "ack", "cast"];
 /** The commands that must stay in order for each subject when one of them is rate limited. */
 export const LAST_WINS = ["watch", "status", "claim", "claim.end", "audience", "room.enter", "room.leave", "contact", "block", "notify_when", "device", "conversation", "profiles", "lobby.list"];
+/** The commands that go through the write queue. */
+export const QUEUED = ["status", "claim", "claim.end", "audience", "contact", "block", "publish", "notify_when", "device", "room.create", "send", "delete_all", "report", "room.join", "room.quit", "room.add", "room.remove", "read", "conversation", "profile.set", "notifications.set", "room.clear", "thread.follow", "thread.read", "room.set", "room.end", "upload", "edit", "delete", "react", "room.stop", "append", "scheduled", "room.mute", "lobby.ready", "lobby.start", "lobby.owner", "lobby.server", "lobby.move", "lobby.seat", "lobby.reserve", "lobby.invite", "queue.join", "queue.leave", "pin", "unpin"];
 /** For the writes that can remove their target, the field that is set if they do. */
 export const REMOVES_IF: Record<string, string> = {
   "claim.end": "id",

@@ -11,14 +11,15 @@ import (
 )
 
 var (
-	jsExport = regexp.MustCompile(`^export (?:type )?\{ (.*) \};`)
-	jsType   = regexp.MustCompile(
-		`^(?:export )?(?:declare )?(class|function|interface|type) (\w+)(?:.* (?:extends|=) wire\.(\w+))?`)
-	jsMember = regexp.MustCompile(`^    (readonly |get )?(\w+)(\??:|\(|<)`)
+	jsExport = regexp.MustCompile(`^ *export (?:type )?\{ (.*) \};`)
+	// The bundler appends $1 to a name that two modules declare.
+	jsType = regexp.MustCompile(
+		`^(?:export )?(?:declare )?(class|function|interface|type) (\w+)(\$\d+)?(?:<.*?>)?(?: (?:extends|=) (\w+))?`)
+	jsMember = regexp.MustCompile(`^  (readonly |get )?(\w+)(\??:|\(|<)`)
 )
 
 // addJS adds the declarations of one entry point of the npm package. It relies on their layout: members are indented
-// by four spaces.
+// by two spaces.
 func (n names) addJS(t *testing.T, entry, file string) {
 	t.Helper()
 	members, kinds, bases, exported := map[string][]string{}, map[string]string{}, map[string]string{}, []string{}
@@ -31,8 +32,10 @@ func (n names) addJS(t *testing.T, entry, file string) {
 			if strings.HasPrefix(line, "export ") {
 				exported = append(exported, name)
 			}
-			kinds[name] = cmp.Or(kinds[name], m[1])
-			bases[name] = cmp.Or(bases[name], m[3])
+			if m[3] == "" || kinds[name] == "" {
+				kinds[name] = m[1]
+			}
+			bases[name] = cmp.Or(bases[name], m[4])
 		} else if m := jsMember.FindStringSubmatch(line); m != nil {
 			if kinds[name] == "class" && m[1] == "" && !strings.HasSuffix(m[3], ":") {
 				m[2] += "()"
@@ -40,8 +43,8 @@ func (n names) addJS(t *testing.T, entry, file string) {
 			members[name] = append(members[name], m[2])
 		}
 	}
-	for _, name := range exported {
-		name = strings.TrimPrefix(name, "type ")
+	for _, specifier := range exported {
+		name := specifier[strings.LastIndex(specifier, " ")+1:] // without "type" or "local as"
 		n.add("%s %s %s", entry, kinds[name], name)
 		if kinds[name] == "" { // it comes from the main entry point
 			n.inherit("js interface "+name, entry+" interface "+name)

@@ -46,7 +46,9 @@ func compareNames(t *testing.T, released, current names) {
 		// The document may name the type of a list's items where it had none. What the server accepts is unchanged.
 		list, untyped := strings.CutSuffix(line, "[] any")
 		typed := untyped && (current[list+"[] string"] || current[list+"[] object"])
-		if !current[line] && !typed && !strings.Contains(line, " demands ") {
+		// Releases declared this interface by accident: no export referred to it.
+		unreachable := strings.HasPrefix(line, "js Reader.")
+		if !current[line] && !typed && !unreachable && !strings.Contains(line, " demands ") {
 			t.Errorf("removed or changed since the release: %s", line)
 		}
 	}
@@ -68,9 +70,9 @@ func publicNames(t *testing.T) names {
 	n.addGo(t, "clients/wire/errors.go") // the Go client's errors hold these codes
 	n.addGo(t, "clients/wire/close.go")
 	n.addGo(t, "node/*.go")
-	n.addJS(t, "js", "clients/js/dist/muster.d.ts")
-	n.addJS(t, "js/react", "clients/js/dist/muster.react.d.ts")
-	n.addJS(t, "js/server", "clients/js/dist/muster.server.d.ts")
+	n.addJS(t, "js", "clients/js/dist/muster.d.cts")
+	n.addJS(t, "js/react", "clients/js/dist/muster.react.d.cts")
+	n.addJS(t, "js/server", "clients/js/dist/muster.server.d.cts")
 	n.addCSharp(t, "clients/csharp/Runtime/*.cs")
 	n.addHTTP(t, "cmd/muster/testdata/openapi.json") // TestOpenAPIGolden keeps it equal to the server's
 	n.addMetrics(t)

@@ -188,6 +188,16 @@ func (d *desk) published() []string {
 	}
 }
 
+// copyDependencies puts the libraries of the JavaScript SDK into the folder, because npm has no network.
+func (d *desk) copyDependencies() {
+	const program = `import("./package/install.js").then((module) => module.copyDependencies(process.argv[1]))`
+	cmd := exec.CommandContext(d.t.Context(), "node", "--eval", program, d.folder)
+	cmd.Dir = testkit.Path("clients/js")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		d.t.Fatalf("copying the SDK's libraries: %v\n%s", err, out)
+	}
+}
+
 // runBlocks returns the desk. What lasts goes on there until the test ends.
 func runBlocks(t *testing.T, blocks []testkit.Block) *desk {
 	d := newDesk(t)
@@ -214,6 +224,9 @@ func (d *desk) run(blocks []testkit.Block) {
 		"MUSTER_DRAIN_WINDOW=0s")
 	if sdkSource.MatchString(script) {
 		cmd.Env = append(cmd.Env, d.published()...)
+	}
+	if strings.Contains(script, "npm install") {
+		d.copyDependencies()
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that what lasts can be ended with it
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -137,12 +137,8 @@ func identifyLicenses(notices []file) (string, error) {
 	return strings.Join(slices.Sorted(maps.Keys(found)), " AND "), nil
 }
 
-var (
-	// banner names a bundled package before its license, in one of the two forms that the build scripts write.
-	banner = regexp.MustCompile(`(?m)^/\*! ((?:@[\w.-]+/)?[\w.-]+)|^([@\w./-]+):$`)
-	// prebundled names a package in the THIRD_PARTY_LICENSES of the package that contains it.
-	prebundled = regexp.MustCompile(`(?m)^(@?[\w./-]+)@([\d.]+) \((.+)\)$`)
-)
+// banner names a bundled package before its license, in one of the two forms that the build scripts write.
+var banner = regexp.MustCompile(`(?m)^/\*! ((?:@[\w.-]+/)?[\w.-]+)|^([@\w./-]+):$`)
 
 // npmPackages returns the packages that the banners of the SDK's bundles, the console and the site name.
 func (r *release) npmPackages() (all []component, err error) {
@@ -166,7 +162,7 @@ func (r *release) npmPackages() (all []component, err error) {
 			if !ok { // another kind of comment or label
 				continue
 			}
-			notices, err := readNotices(r.path(dir, key), ".", "dist")
+			notices, err := readNotices(r.path(dir, key), ".")
 			if err == nil && (len(notices) == 0 || p.License == "") {
 				err = fmt.Errorf("%s/%s has no license, or is not installed", dir, key)
 			}
@@ -174,7 +170,6 @@ func (r *release) npmPackages() (all []component, err error) {
 				return nil, err
 			}
 			all = append(all, component{"npm", name, p.Version, p.License, notices})
-			all = append(all, prebundledIn(notices)...)
 		}
 	}
 	return all, nil
@@ -187,15 +182,6 @@ func namesInBanners(bundles []file) (names []string) {
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(names)))
-}
-
-func prebundledIn(notices []file) (all []component) {
-	for _, f := range notices {
-		for _, match := range prebundled.FindAllStringSubmatch(string(f.text), -1) {
-			all = append(all, component{kind: "npm", name: match[1], version: match[2], license: match[3]})
-		}
-	}
-	return all
 }
 
 // copied lists the works that are copied into the checkout. The pattern finds the version and the notice in the file.

@@ -183,7 +183,7 @@ func TestBillOfMaterialsAndNotices(t *testing.T) {
 		"stdlib": "BSD-3-Clause", "github.com/hashicorp/memberlist": "MPL-2.0", "go.etcd.io/raft/v3": "Apache-2.0",
 		"github.com/inconshreveable/mousetrap": "Apache-2.0", // only for Windows
 		"preact":                               "MIT", "uplot": "MIT", "jose": "MIT", "marked": "MIT",
-		"@noble/hashes": "MIT", "chess.js": "BSD-2-Clause", "unihan": "Unicode-DFS-2016",
+		"chess.js": "BSD-2-Clause", "unihan": "Unicode-DFS-2016",
 		"minisearch": "MIT", "github.com/emirpasic/gods": "BSD-2-Clause AND ISC",
 		"typescript": "", "github.com/chromedp/chromedp": "", // only for development
 	} {
@@ -192,7 +192,7 @@ func TestBillOfMaterialsAndNotices(t *testing.T) {
 		}
 	}
 	contains(t, noticesFile, string(sample().notices()), append(slices.Collect(maps.Keys(got)),
-		"Mozilla Public License, version 2.0", "Jeff Hlywa", "Unicode, Inc.", "Paul Miller", "Leon Sorokin",
+		"Mozilla Public License, version 2.0", "Jeff Hlywa", "Unicode, Inc.", "Leon Sorokin",
 		": NOTICE", "internal/snapref/LICENSE")...)
 }
 

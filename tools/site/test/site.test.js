@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:f
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, test } from "node:test";
+import { copyDependencies } from "../../../clients/js/package/install.js";
 import { contents, linkedFiles, parsePage, project, read, readManual, root } from "../manual.js";
 
 const scratch = mkdtempSync(path.join(tmpdir(), "site"));
@@ -48,6 +49,8 @@ test("the deployment files and examples can be used from the site's directory", 
   if (!project.repository) assert.match(site.get("deploy/alerts.yml.html") ?? "", /href="alerts.yml" download/);
   // The game server gets as far as its port only if it has found all its imports.
   const options = { cwd: path.join(scratch, "first"), env: { ...process.env, LISTEN: "127.0.0.1:99999" } };
+  copyDependencies(options.cwd);
+  execFileSync("npm", ["install", "--offline", "--no-audit", "--no-fund"], options);
   const { stderr } = spawnSync("node", ["docs/examples/game/server.mjs"], options);
   assert.match(String(stderr), /ERR_SOCKET_BAD_PORT|ERR_INVALID_URL/);
 });

@@ -1,3 +1,3 @@
-// build-kit.js generates this module from src/ui/styles and element.css.
+// build/bundles.js generates this module from src/ui/styles and element.css.
 declare const css: string;
 export default css;

@@ -7,12 +7,13 @@ import { useMemo, useRef, useSyncExternalStore } from "react";
 import type { Connection, Conversation, JoinOptions, Lobby, LobbyEvents, LobbyQuery } from "../index.js";
 import type { Message, Muster, MusterEvents, Presence, ReadOptions, SearchOptions, wire } from "../index.js";
 import type { RoomOptions, Thread, UnreadThreadList, ViewState } from "../index.js";
-import * as fetched from "./fetched.js";
-import { Hub, type Source, listen, select } from "./hub.js";
-import * as sources from "./sources.js";
-import type { ConversationView, FilesView, LobbyView, RoomView, SearchView, ThreadView, ThreadsView } from "./views.js";
+import * as fetched from "../stores/fetched.js";
+import { Hub, type Source, listen, select } from "../stores/hub.js";
+import * as sources from "../stores/sources.js";
+import type { ConversationView, FilesView, LobbyView, RoomView, SearchView } from "../stores/views.js";
+import type { ThreadView, ThreadsView } from "../stores/views.js";
 
-export type * from "./views.js";
+export type * from "../stores/views.js";
 
 const Context = createContext<Muster | undefined>(undefined);
 

@@ -1,10 +1,10 @@
 import type { Conversation, Entry, ListView, Message, Muster, RoomEvent, RoomOptions, Stale } from "../index.js";
 import type { MusterError, ViewState, wire } from "../index.js";
 import { PagedList } from "../pages.js";
-import { followUser } from "../react/fetched.js";
-import { type Source, listen } from "../react/hub.js";
-import * as sources from "../react/sources.js";
-import type { ConversationView, ThreadView } from "../react/views.js";
+import { followUser } from "./fetched.js";
+import { type Source, listen } from "./hub.js";
+import * as sources from "./sources.js";
+import type { ConversationView, ThreadView } from "./views.js";
 import { type Permissions, permissionsOf } from "./permissions.js";
 import { type Place, type Store, storeOf } from "./store.js";
 

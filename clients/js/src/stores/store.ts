@@ -1,5 +1,5 @@
 import type { Muster } from "../index.js";
-import { Hub, type Source } from "../react/hub.js";
+import { Hub, type Source } from "./hub.js";
 
 /** A value that changes. It follows Svelte's store contract, and fits React's `useSyncExternalStore`. */
 export interface Store<T> {

@@ -1,6 +1,6 @@
 import { type ComponentType, type ReactNode, createContext, useContext, useEffect, useMemo } from "react";
 import { useCallback, useState, useSyncExternalStore } from "react";
-import type { Message, Muster, wire } from "../index.js";
+import type { Entry, Message, Muster, wire } from "../index.js";
 import { useConnection, useMuster, useProfile, useProfiles } from "../react/index.js";
 import { type Store, conversationsStore, messageStore, readBody } from "../stores/index.js";
 import { type Formats, displayText } from "./format.js";
@@ -91,7 +91,7 @@ export const useIsOrphaned = (room = ""): boolean =>
   useStoreOf(conversationsStore).items.some((one) => one.room === room && !one.user && room.startsWith("direct:"));
 
 /** Returns the current version of a message that is shown outside its list, and calls `onDeleted` when it is gone. */
-export function useCurrent(message: Message | undefined, onDeleted: () => void) {
+export function useCurrent(message: Message | undefined, onDeleted: () => void): Entry | Message | undefined {
   const current = useStoreOf(messageStore, { room: message?.room, offset: message?.offset });
   useEffect(() => void (current === null && onDeleted()));
   return current === null ? undefined : (current ?? message);

@@ -1,4 +1,4 @@
-// build-kit.js generates this module from emojibase-data, as dist/muster.emoji.js.
+// build/emoji.js generates this module from emojibase-data, as dist/muster.emoji.js.
 import type { EmojiData } from "frimousse";
 
 declare const data: EmojiData;

@@ -186,6 +186,8 @@ func namesOf(commands []command, selects func(command) bool) (names []string) {
 
 func lastWins(c command) bool { return c.LastWins }
 
+func queuedByClients(c command) bool { return c.isQueued() && c.Permission != "BACKEND" }
+
 // writeJSRules writes one constant for each purpose, so that the presence-only bundle leaves out the large table.
 func writeJSRules(p *protogen.Plugin, commands []command) {
 	g := p.NewGeneratedFile("muster/clients/js/src/rules.ts", "")
@@ -193,6 +195,8 @@ func writeJSRules(p *protogen.Plugin, commands []command) {
 	g.P("export const SKIPS_BACKOFF = ", jsSyntax.texts(namesOf(commands, command.skipsBackoff)), ";")
 	g.P("/** The commands that must stay in order for each subject when one of them is rate limited. */")
 	g.P("export const LAST_WINS = ", jsSyntax.texts(namesOf(commands, lastWins)), ";")
+	g.P("/** The commands that go through the write queue. */")
+	g.P("export const QUEUED = ", jsSyntax.texts(namesOf(commands, queuedByClients)), ";")
 	g.P("/** For the writes that can remove their target, the field that is set if they do. */")
 	g.P("export const REMOVES_IF: Record<string, string> = {")
 	for _, c := range commands {
@@ -202,7 +206,7 @@ func writeJSRules(p *protogen.Plugin, commands []command) {
 	}
 	g.P("};\n/** The rules of the commands that go through the write queue. */\nexport const QUEUE_RULES = {")
 	for _, c := range commands {
-		if c.isQueued() && c.Permission != "BACKEND" {
+		if queuedByClients(c) {
 			g.P("  ", jsSyntax.text(c.name), ": ", jsSyntax.rules(c), ",")
 		}
 	}

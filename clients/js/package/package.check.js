@@ -6,6 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, syml
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { copyDependencies } from "./install.js";
 
 const here = fileURLToPath(new URL("..", import.meta.url));
 const root = join(here, "../..");
@@ -35,7 +36,21 @@ function repository() {
 
 const packed = (folder) => join(tmp, run(tmp, "npm", "pack", "--silent", folder).trim());
 
-const STRICT = ["--strict", "--module", "node16", "--target", "es2022", "--types", ""];
+function install(app, source) {
+  copyDependencies(app);
+  run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", source);
+}
+
+// Like Jest and Node before 20.19, these programs cannot require an ES module.
+const node = (app, ...args) => run(app, process.execPath, "--no-experimental-require-module", ...args);
+
+/** Adds packages that an app installs itself. They are copies, so that they use the app's React. */
+function addPackages(app, ...names) {
+  for (const name of names)
+    cpSync(join(here, "node_modules", name), join(app, "node_modules", name), { recursive: true });
+}
+
+const STRICT = ["--strict", "--declaration", "--module", "node16", "--target", "es2022", "--types", ""];
 const tsc = (app, ...args) =>
   run(app, process.execPath, join(here, "node_modules/typescript/bin/tsc"), ...STRICT, ...args);
 
@@ -49,7 +64,8 @@ const muster = new Muster({ url: "ws://127.0.0.1:1/v1/ws", token: () => "t" });
 muster.watch("bob");
 muster.addEventListener("enter", () => {});
 const state: string = muster.connection.state;
-console.log(state, muster.presence("bob")?.state);
+export const bob = muster.presence("bob"); // its declaration must be able to name the type
+console.log(state, bob?.state);
 `;
 
 for (const [name, source] of [
@@ -61,14 +77,14 @@ for (const [name, source] of [
     const app = join(tmp, name.replaceAll(/\W/g, "-"));
     mkdirSync(app);
     writeFileSync(join(app, "package.json"), "{}");
-    run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", source());
+    install(app, source());
     writeFileSync(join(app, "module.mts"), `import { Muster } from "muster-client";${program}`);
     writeFileSync(join(app, "common.cts"), `import { Muster } from "muster-client";${program}`);
     writeFileSync(join(app, "small.cts"), `import { Muster } from "muster-client/presence";${program}`);
     examples.forEach((text, i) => writeFileSync(join(app, `example${i}.mts`), text));
     tsc(app, "module.mts", "common.cts", "small.cts", ...examples.map((_, i) => `example${i}.mts`));
     for (const file of ["module.mjs", "common.cjs", "small.cjs"])
-      assert.equal(run(app, process.execPath, file), "idle unknown\n", file);
+      assert.equal(node(app, file), "idle unknown\n", file);
   });
 }
 
@@ -76,10 +92,8 @@ test("the hooks load in both kinds of modules, and the examples of their page ha
   const app = join(tmp, "hooks");
   mkdirSync(app);
   writeFileSync(join(app, "package.json"), '{"type": "module"}');
-  run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", packed(root));
-  assert.deepEqual(readdirSync(join(app, "node_modules")), [".package-lock.json", "muster-client"]); // no React
-  for (const name of ["react", "react-dom", "@types"])
-    symlinkSync(join(here, "node_modules", name), join(app, "node_modules", name));
+  install(app, packed(root));
+  addPackages(app, "react-dom", "scheduler", "csstype", "@types/react", "@types/react-dom");
   const hooked = `
 import { createElement } from "react";
 import { Muster } from "muster-client";
@@ -96,7 +110,7 @@ export const page = createElement(MusterProvider, { client: new Muster({ token: 
   tsc(app, "--jsx", "react-jsx", ...Object.keys(files));
   for (const file of ["module.mjs", "common.cjs"]) {
     const render = `console.log(require("react-dom/server").renderToString(page))`;
-    assert.equal(run(app, process.execPath, "-e", `import("./${file}").then(({ page }) => ${render})`), "unknown\n");
+    assert.equal(node(app, "-e", `import("./${file}").then(({ page }) => ${render})`), "unknown\n");
   }
 });
 
@@ -104,9 +118,8 @@ test("the chat kit loads in both kinds of modules, and its examples and those of
   const app = join(tmp, "kit");
   mkdirSync(app);
   writeFileSync(join(app, "package.json"), '{"type": "module"}');
-  run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", packed(root));
-  for (const name of ["react", "react-dom", "@types"])
-    symlinkSync(join(here, "node_modules", name), join(app, "node_modules", name));
+  install(app, packed(root));
+  addPackages(app, "react-dom", "scheduler", "csstype", "@types/react", "@types/react-dom");
   const kit = `
 import { createElement } from "react";
 import { renderToString } from "react-dom/server";
@@ -125,7 +138,7 @@ console.log(draft, renderToString(createElement(ChatProvider, { client }, create
     for (const [i, text] of (blocks(`guides/${page}`, "tsx") ?? []).entries()) files[`${page}${i}.tsx`] = text;
   for (const [file, text] of Object.entries(files)) writeFileSync(join(app, file), text);
   tsc(app, "--jsx", "react-jsx", ...Object.keys(files));
-  for (const file of ["module.mjs", "common.cjs"]) assert.match(run(app, process.execPath, file), /Choose a chat/);
+  for (const file of ["module.mjs", "common.cjs"]) assert.match(node(app, file), /Choose a chat/);
 });
 
 test("publint and attw accept the package", () => {
@@ -140,7 +153,7 @@ test("the entry for backends loads in both kinds of modules, and the example of 
   const app = join(tmp, "backend");
   mkdirSync(app);
   writeFileSync(join(app, "package.json"), "{}");
-  run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", packed(root));
+  install(app, packed(root));
   symlinkSync(join(here, "node_modules/@types"), join(app, "node_modules/@types"));
   const signs = `
 import { type Backend, type SendReply, Signer } from "muster-client/server";
@@ -152,22 +165,30 @@ new Signer("secret").sign("ann").then(console.log);
   const files = { "module.mts": signs, "common.cts": signs, "example.mts": blocks("guides/backend.md", "js")[0] };
   for (const [file, text] of Object.entries(files)) writeFileSync(join(app, file), text);
   tsc(app, "--types", "node", ...Object.keys(files));
-  for (const file of ["module.mjs", "common.cjs"]) assert.match(run(app, process.execPath, file), /^eyJ/);
+  for (const file of ["module.mjs", "common.cjs"]) assert.match(node(app, file), /^eyJ/);
 });
 
 test("the entry for the package ai loads without it, and the examples of its page have strict types", () => {
   const app = join(tmp, "ai");
   mkdirSync(app);
   writeFileSync(join(app, "package.json"), '{"type": "module"}');
-  run(app, "npm", "install", "--offline", "--no-audit", "--no-fund", packed(root));
-  run(app, process.execPath, "-e", `require("muster-client/ai"), import("muster-client/ai")`);
-  for (const name of ["ai", "@ai-sdk", "react", "@types"])
+  install(app, packed(root));
+  node(app, "-e", `require("muster-client/ai"), import("muster-client/ai")`);
+  for (const name of ["ai", "@ai-sdk", "@types"])
     symlinkSync(join(here, "node_modules", name), join(app, "node_modules", name));
   const files = blocks("reference/use-chat.md", "tsx").map((text, i) => {
     writeFileSync(join(app, `example${i}.tsx`), text);
     return `example${i}.tsx`;
   });
   tsc(app, "--jsx", "react-jsx", "--skipLibCheck", ...files);
+});
+
+test("the package contains only the libraries that `require` cannot load", () => {
+  const contained = manifest(here).files.flatMap((file) => {
+    const regions = readFileSync(join(here, file), "utf8").matchAll(/^\/\/(?:#region)? node_modules\/([^/]+)/gm);
+    return [...new Set([...regions].map(([, library]) => `${file}: ${library}`))];
+  });
+  assert.deepEqual(contained, ["dist/muster.server.cjs: jose", "dist/muster.ui.cjs: marked"]);
 });
 
 test("both manifests describe one package", () => {

@@ -1,0 +1,82 @@
+// Bundles the code of the npm entries, and of the element that the server serves.
+/** @import { InputOptions, OutputOptions, Plugin } from "rolldown" */
+/** @import { Entry } from "./project.js" */
+import { rolldown } from "rolldown";
+import { keepImports, licenseBanner, otherEntries, pathOf } from "./project.js";
+
+const SOURCE = pathOf("src");
+const EMOJI = { "ui/emojidata": "muster.emoji.js" };
+const ELEMENT_LIBRARIES = ["frimousse", "marked", "virtua", "preact"];
+
+/**
+ * Returns the code of an entry.
+ * @param {Entry} entry
+ * @param {"esm" | "cjs"} format
+ */
+export function bundleEntry(entry, format) {
+  const isCommonJs = format === "cjs";
+  const contained = isCommonJs ? (entry.esmOnly ?? []) : [];
+  const files = { ...otherEntries(entry, isCommonJs ? "cjs" : "js"), ...EMOJI };
+  const plugins = [keepImports(SOURCE, files, contained)];
+  if (entry.name === "muster.presence") {
+    plugins.unshift(replaceModule("./edition.js", "export const FULL = false;"));
+    return bundle(entry.module, { plugins }, { format, minify: true, comments: false });
+  }
+  const banner = (entry.usesReact ? '"use client";\n' : "") + licenseBanner(contained);
+  // People read muster.js, which they can copy without its declarations.
+  const jsdoc = entry.name === "muster" && !isCommonJs;
+  return bundle(entry.module, { plugins }, { format, banner, comments: { jsdoc } });
+}
+
+/**
+ * Returns muster.chat.js, which contains its libraries and styles, and imports only the client and the emoji.
+ * @param {string} css
+ */
+export function bundleElement(css) {
+  const minifiedCss = css.replaceAll(/\/\*.*?\*\//gs, "").replaceAll(/\s+/g, " ");
+  const plugins = [
+    replaceModule("./styles.js", `export default ${JSON.stringify(minifiedCss)};`),
+    keepImports(SOURCE, { index: "muster.js", ...EMOJI }, [...ELEMENT_LIBRARIES, "react", "react-dom"]),
+  ];
+  const alias = { "react-dom/client": "preact/compat/client", "react-dom": "preact/compat", react: "preact/compat" };
+  const define = { "process.env.NODE_ENV": '"production"' };
+  return bundle(
+    "embed/index",
+    { plugins, resolve: { alias }, transform: { define } },
+    { postBanner: licenseBanner(ELEMENT_LIBRARIES), minify: true, comments: false },
+  );
+}
+
+/**
+ * @param {string} module
+ * @param {InputOptions} input
+ * @param {OutputOptions} output
+ */
+async function bundle(module, input, output) {
+  const build = await rolldown({
+    ...input,
+    cwd: pathOf(),
+    input: pathOf("src", `${module}.ts`),
+    platform: "neutral",
+    tsconfig: false,
+    makeAbsoluteExternalsRelative: false,
+    resolve: { ...input.resolve, symlinks: false },
+    checks: { moduleLevelDirective: false },
+  });
+  return (await build.generate(output)).output[0].code;
+}
+
+/**
+ * Returns a plugin that supplies the code of an imported module.
+ * @param {string} specifier
+ * @param {string} code
+ * @returns {Plugin}
+ */
+function replaceModule(specifier, code) {
+  const virtualId = `\0${specifier}`;
+  return {
+    name: `replace ${specifier}`,
+    resolveId: (imported) => (imported === specifier ? virtualId : null),
+    load: (id) => (id === virtualId ? code : null),
+  };
+}

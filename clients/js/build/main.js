@@ -1,0 +1,28 @@
+// Builds src into dist. With --check it writes nothing, and fails if the committed files are stale.
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { bundleElement, bundleEntry } from "./bundles.js";
+import { bundleDeclarations } from "./declarations.js";
+import { emojiModule } from "./emoji.js";
+import { ENTRIES, pathOf, readText } from "./project.js";
+
+const css = ["base", "layout", "messages"].map((name) => readText(`src/ui/styles/${name}.css`)).join("\n");
+
+const built = await bundleDeclarations();
+for (const entry of ENTRIES) {
+  built.set(`${entry.name}.js`, await bundleEntry(entry, "esm"));
+  built.set(`${entry.name}.cjs`, await bundleEntry(entry, "cjs"));
+}
+built.set("muster.ui.css", css);
+built.set("muster.emoji.js", emojiModule());
+built.set("muster.chat.js", await bundleElement(css + readText("src/embed/element.css")));
+
+for (const [file, text] of built) {
+  const path = pathOf("dist", file);
+  if (existsSync(path) && readFileSync(path, "utf8") === text) continue;
+  if (process.argv.includes("--check")) {
+    console.error(`dist/${file} is stale: npm run build`);
+    process.exitCode = 1;
+  } else {
+    writeFileSync(path, text);
+  }
+}
