@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 
-	"muster/lab/loopback"
+	"muster/lab/launch"
 )
 
 const (
@@ -159,7 +159,7 @@ func (n *network) attachNode(p *nodeSpec, i int) error {
 func reserveLoopbackPorts(p *nodeSpec) (err error) {
 	p.ip = "127.0.0.1"
 	for _, port := range []*int{&p.ports.listen, &p.ports.api, &p.ports.gossip, &p.ports.actor, &p.ports.raft} {
-		if *port, err = loopback.ReservePort(); err != nil {
+		if *port, err = launch.ReservePort(); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ import (
 	"strings"
 	"time"
 
-	"muster/lab/loopback"
+	"muster/lab/launch"
 )
 
 // spareConns is how many connections a proxy accepts in addition to two for each session.
@@ -35,7 +35,7 @@ func (c *campaign) startProxy(ctx context.Context) (stop func(), err error) {
 	if c.opt.Proxy == "" {
 		return func() {}, nil
 	}
-	port, err := loopback.ReservePort()
+	port, err := launch.ReservePort()
 	if err != nil {
 		return nil, err
 	}

@@ -15,7 +15,7 @@ import (
 
 	"muster/edge/console"
 	"muster/internal/platform"
-	"muster/lab/loopback"
+	"muster/lab/launch"
 	"muster/node"
 )
 
@@ -137,7 +137,7 @@ func newDemo(janitor *janitor, app *App) (*demo, error) {
 	for _, name := range nodeNames {
 		var ports [5]string
 		for j := range ports {
-			port, err := loopback.ReservePortWithoutFile()
+			port, err := launch.ReservePortWithoutFile()
 			if err != nil {
 				return nil, err
 			}

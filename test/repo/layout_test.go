@@ -350,17 +350,19 @@ var rules = map[string]rule{
 		},
 		thirdParty: []string{""},
 	},
-	"test": {module: []string{"test", "clients"}, thirdParty: []string{""}},
+	"test":         {module: []string{"test", "clients"}, thirdParty: []string{""}},
+	"lab/balancer": {},
+	"lab/launch":   {},
 	"lab/clusterdemo": {
 		module: []string{
-			"actors/link", "clients/go/backend", "clients/wire", "edge/auth", "edge/console", "edge/ui", "lab/loopback",
+			"actors/link", "clients/go/backend", "clients/wire", "edge/auth", "edge/console", "edge/ui", "lab/launch",
 			"node", "node/config",
 		},
 		thirdParty: []string{"golang.org/x/text"},
 	},
 	"test/testkit": {
 		module: []string{
-			"lab/loopback", "test/testkit", "node", "persistence", "edge/auth", "node/push/web/pushtest",
+			"lab/launch", "test/testkit", "node", "persistence", "edge/auth", "node/push/web/pushtest",
 			"internal/bucket",
 		},
 		thirdParty: []string{"github.com/chromedp", "github.com/coder/websocket", "github.com/aws/aws-sdk-go-v2/aws"},

@@ -4,13 +4,13 @@ import (
 	"strconv"
 	"testing"
 
-	"muster/lab/loopback"
+	"muster/lab/launch"
 )
 
-// FreePort returns a loopback port from loopback.ReservePort.
+// FreePort returns a loopback port from launch.ReservePort.
 func FreePort(t testing.TB) string {
 	t.Helper()
-	port, err := loopback.ReservePort()
+	port, err := launch.ReservePort()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,5 +1,4 @@
-// Package loopback reserves loopback ports for the servers that tests, chaos runs and the cluster demo start.
-package loopback
+package launch
 
 import (
 	"errors"

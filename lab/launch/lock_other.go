@@ -1,6 +1,6 @@
 //go:build !unix
 
-package loopback
+package launch
 
 // lockPort locks nothing. Only the cluster demo runs here, and it rarely runs twice.
 func lockPort(int, bool) (bool, error) { return true, nil }
