@@ -1,15 +1,15 @@
 package testkit
 
 import (
-	"bufio"
-	"io"
+	"context"
 	"os/exec"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"muster/lab/launch"
 )
 
 // Process is a running program whose standard output and standard error are collected line by line.
@@ -17,11 +17,8 @@ type Process struct {
 	Cmd     *exec.Cmd
 	Timeout time.Duration // for WaitLine and Wait
 
-	t       testing.TB
-	mu      sync.Mutex
-	lines   []string
-	newLine chan struct{}
-	done    chan struct{} // closed after the process has exited and all its output is in lines
+	t     testing.TB
+	child *launch.Process
 }
 
 // Start starts muster with the given arguments.
@@ -30,38 +27,15 @@ func Start(t testing.TB, args ...string) *Process {
 	return StartCommand(t, exec.Command(Binary(t), args...))
 }
 
-// StartCommand starts any program.
+// StartCommand starts any program. It is killed when the test ends or, on Linux, when the test binary dies.
 func StartCommand(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
-	p := &Process{Cmd: cmd, Timeout: Timeout, t: t, newLine: make(chan struct{}, 1), done: make(chan struct{})}
-	output, w := io.Pipe()
-	cmd.Stdout, cmd.Stderr = w, w
-	if err := cmd.Start(); err != nil {
+	child, err := launch.Start(cmd, launch.Options{})
+	if err != nil {
 		t.Fatal(err)
 	}
-	go func() {
-		_ = cmd.Wait() // Wait reads the exit code from cmd.ProcessState
-		w.Close()
-	}()
-	go p.collect(output)
-	t.Cleanup(p.Kill)
-	return p
-}
-
-func (p *Process) collect(output io.Reader) {
-	defer close(p.done)
-	for r := bufio.NewReader(output); ; {
-		line, err := r.ReadString('\n')
-		if line != "" {
-			p.mu.Lock()
-			p.lines = append(p.lines, strings.TrimRight(line, "\r\n"))
-			p.mu.Unlock()
-			notify(p.newLine)
-		}
-		if err != nil {
-			return
-		}
-	}
+	t.Cleanup(child.Kill)
+	return &Process{Cmd: cmd, Timeout: Timeout, t: t, child: child}
 }
 
 // Serve starts `muster serve --dev` on free ports, waits until it is ready, and returns its WebSocket URL and the base
@@ -78,23 +52,17 @@ func Serve(t testing.TB, args ...string) (p *Process, url, api string) {
 // WaitReady waits until a server is ready and returns the addresses of its client listener and its HTTP API.
 func (p *Process) WaitReady() (clients, api string) {
 	p.t.Helper()
-	for field := range strings.FieldsSeq(p.WaitLine("ready listen=")) {
-		switch name, value, _ := strings.Cut(field, "="); name {
-		case "listen":
-			clients = value
-		case "api":
-			api = value
-		}
+	ctx, cancel := context.WithTimeout(context.Background(), p.Timeout)
+	defer cancel()
+	clients, api, err := p.child.WaitReady(ctx)
+	if err != nil {
+		p.t.Fatalf("no ready line within %v: %v:\n%s", p.Timeout, err, p.Output())
 	}
 	return clients, api
 }
 
 // Lines returns the output so far.
-func (p *Process) Lines() []string {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return slices.Clip(p.lines)
-}
+func (p *Process) Lines() []string { return p.child.Lines() }
 
 // Output returns the output so far as one string.
 func (p *Process) Output() string { return strings.Join(p.Lines(), "\n") }
@@ -110,39 +78,25 @@ func (p *Process) LastLine() string {
 // WaitLine returns the first line of output that contains text, waiting for it if necessary.
 func (p *Process) WaitLine(text string) string {
 	p.t.Helper()
-	deadline := time.After(p.Timeout)
-	for exited := false; ; {
-		for _, line := range p.Lines() {
-			if strings.Contains(line, text) {
-				return line
-			}
-		}
-		if exited {
-			p.t.Fatalf("the process exited without printing %q:\n%s", text, p.Output())
-		}
-		select {
-		case <-p.newLine:
-		case <-p.done:
-			exited = true // its last lines have not been searched yet
-		case <-deadline:
-			p.t.Fatalf("no line with %q within %v:\n%s", text, p.Timeout, p.Output())
-		}
+	ctx, cancel := context.WithTimeout(context.Background(), p.Timeout)
+	defer cancel()
+	line, err := p.child.WaitLine(ctx, text)
+	if err != nil {
+		p.t.Fatalf("no line with %q within %v: %v:\n%s", text, p.Timeout, err, p.Output())
 	}
+	return line
 }
 
 // Signal sends a signal to the process.
 func (p *Process) Signal(sig syscall.Signal) {
 	p.t.Helper()
-	if err := p.Cmd.Process.Signal(sig); err != nil {
+	if err := p.child.Signal(sig); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
 // Kill sends SIGKILL, unless the process has already exited, and waits for it to exit.
-func (p *Process) Kill() {
-	_ = p.Cmd.Process.Kill()
-	<-p.done
-}
+func (p *Process) Kill() { p.child.Kill() }
 
 // Wait waits for the process to exit and returns its exit code.
 func (p *Process) Wait() int {
@@ -154,7 +108,7 @@ func (p *Process) Wait() int {
 func (p *Process) WaitWithin(timeout time.Duration) int {
 	p.t.Helper()
 	select {
-	case <-p.done:
+	case <-p.child.Done():
 	case <-time.After(timeout):
 		p.t.Fatalf("the process is still running after %v:\n%s", timeout, p.Output())
 	}
