@@ -13,6 +13,7 @@ import (
 	"muster/actors/link"
 	"muster/clients/go/backend"
 	"muster/edge/auth"
+	"muster/lab/balancer"
 )
 
 // The first user is the visitor. The page runs a client for each of the others.
@@ -72,8 +73,8 @@ func createActors(ctx context.Context, nodes []*process, leaders []string) ([]ac
 
 func apiClient(p *process, timeout time.Duration) (*backend.Client, error) {
 	return backend.New(backend.Options{
-		URLs: []string{"http://" + p.addresses[apiPort]}, Key: p.apiKey, Timeout: timeout,
-		HTTP: &http.Client{Transport: direct},
+		URLs: []string{"http://" + p.addresses[balancer.API]}, Key: p.apiKey, Timeout: timeout,
+		HTTP: &http.Client{Transport: balancer.Direct},
 	})
 }
 
@@ -84,13 +85,13 @@ type placement struct {
 }
 
 // follow asks the nodes that respond, until ctx ends.
-func (p *placement) follow(ctx context.Context, b *balancer) {
-	for pause(ctx, checkInterval) {
-		nodes := b.withHealth(ready, notReady)
+func (p *placement) follow(ctx context.Context, d *demo) {
+	for pause(ctx, pollInterval) {
+		nodes := d.withHealth(balancer.Ready, balancer.NotReady)
 		if len(nodes) == 0 {
 			continue
 		}
-		client, err := apiClient(nodes[rand.IntN(len(nodes))], checkTimeout)
+		client, err := apiClient(nodes[rand.IntN(len(nodes))], pollTimeout)
 		if err != nil {
 			continue
 		}

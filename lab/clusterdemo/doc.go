@@ -10,8 +10,7 @@
 //	script.go, play.go      parsing scripts and schedules, and running them
 //	events.go               the log of what has happened
 //	janitor.go              a process that cleans up, even after the parent was killed
-//	balancer.go             health checks, and choosing a node
-//	proxy.go                passing a request on, and retrying it
+//	proxy.go                passing requests to the nodes, with package balancer
 //	actors.go               the sample users and rooms, and which node hosts them
 //	routes.go               the page and its routes
 //	signals_*.go            what depends on the operating system

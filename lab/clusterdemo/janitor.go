@@ -2,14 +2,14 @@ package clusterdemo
 
 import (
 	"bufio"
-	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 	"time"
+
+	"muster/lab/launch"
 )
 
 // JanitorCommand is the hidden command that runs Janitor.
@@ -51,43 +51,34 @@ func Janitor(in io.Reader, out io.Writer) error {
 
 // janitor is the demo's end of the process that runs Janitor.
 type janitor struct {
-	dir string
-	cmd *exec.Cmd
-	in  io.WriteCloser
+	dir   string
+	child *launch.Process
 }
 
 func startJanitor() (*janitor, error) {
-	cmd, err := musterCommand(JanitorCommand)
+	child, err := launch.Start(launch.Command("", JanitorCommand),
+		launch.Options{Detach: true, Outlive: true, Piped: true})
 	if err != nil {
 		return nil, err
 	}
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	in, inErr := cmd.StdinPipe()
-	out, outErr := cmd.StdoutPipe()
-	if err := errors.Join(inErr, outErr); err != nil {
-		return nil, err
-	}
-	if err := cmd.Start(); err != nil {
-		return nil, err
-	}
-	dir, err := bufio.NewReader(out).ReadString('\n')
+	defer child.Out.Close()
+	dir, err := bufio.NewReader(child.Out).ReadString('\n')
 	if err != nil {
-		_ = cmd.Wait() // stderr has the reason
-		return nil, fmt.Errorf("cannot create a temporary directory: %s",
-			strings.TrimPrefix(stderr.String(), "muster: "))
+		_ = child.Wait() // its output has the reason
+		reason := strings.TrimPrefix(strings.Join(child.Lines(), "\n"), "muster: ")
+		return nil, fmt.Errorf("cannot create a temporary directory: %s", reason)
 	}
-	return &janitor{dir: strings.TrimSuffix(dir, "\n"), cmd: cmd, in: in}, nil
+	return &janitor{dir: strings.TrimSuffix(dir, "\n"), child: child}, nil
 }
 
 // adopt makes the janitor responsible for a process, until release is called.
-func (j *janitor) adopt(pid int)   { fmt.Fprintln(j.in, pid) }
-func (j *janitor) release(pid int) { fmt.Fprintln(j.in, -pid) }
+func (j *janitor) adopt(pid int)   { fmt.Fprintln(j.child.In, pid) }
+func (j *janitor) release(pid int) { fmt.Fprintln(j.child.In, -pid) }
 
 // close waits for the janitor to clean up.
 func (j *janitor) close() error {
-	_ = j.in.Close()
-	if j.cmd.Wait() != nil { // it may have been killed
+	_ = j.child.In.Close()
+	if j.child.Wait() != nil { // it may have been killed
 		return os.RemoveAll(j.dir)
 	}
 	return nil

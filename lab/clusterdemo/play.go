@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"muster/lab/balancer"
 )
 
 // errExit is the result of a script's command exit.
@@ -64,7 +66,7 @@ func (d *demo) selectNodes(target string, a action) []*process {
 	}
 	nodes := d.nodesIn(a.from...)
 	if target == busiestNode && len(nodes) > 0 {
-		return []*process{d.balancer.busiest(nodes)}
+		return []*process{d.busiest(nodes)}
 	}
 	return nodes
 }
@@ -94,7 +96,7 @@ func (d *demo) recoverNodes() (err error) {
 
 // awaitReady waits until restarts have finished, and the running nodes are ready and lead all shards.
 func (d *demo) awaitReady(ctx context.Context) error {
-	for pause(ctx, checkInterval) {
+	for pause(ctx, pollInterval) {
 		nodes := d.nodesIn(running, stopping)
 		if len(nodes) <= size/2 {
 			return errors.New("the cluster cannot become ready without two running nodes; use recover first")
@@ -111,9 +113,9 @@ func (d *demo) areServing(ctx context.Context, nodes []*process) bool {
 	serving := map[string]bool{}
 	for _, p := range nodes {
 		state, _ := p.status()
-		getsRequests := slices.Contains(d.balancer.withHealth(ready), p)
+		getsRequests := slices.Contains(d.withHealth(balancer.Ready), p)
 		// The balancer's result can be from before the last action, so probe again.
-		if state != running || !getsRequests || probe(ctx, p.addresses[clientPort]) != ready {
+		if state != running || !getsRequests || balancer.Probe(ctx, p.addresses[balancer.Clients]) != balancer.Ready {
 			return false
 		}
 		serving[p.name] = true

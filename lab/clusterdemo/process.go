@@ -4,12 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
 
 	"muster/internal/platform"
+	"muster/lab/balancer"
+	"muster/lab/launch"
 )
 
 // state is what the demo has done to a node's process. Whether the node responds is its health.
@@ -57,19 +58,10 @@ func (a action) checkSupported() error {
 	return nil
 }
 
-// port identifies one of a node's ports behind the balancer.
-type port int
-
-const (
-	clientPort port = iota
-	apiPort
-	ports // their number
-)
-
 // process is one node, across restarts.
 type process struct {
 	name      string
-	addresses [ports]string
+	addresses balancer.Addresses
 	apiKey    string
 	args      []string
 	logFile   string
@@ -78,21 +70,8 @@ type process struct {
 
 	mu     sync.Mutex
 	state  state
-	child  *os.Process   // the latest process
-	exited chan struct{} // closed when child has exited
-	closed bool          // the demo is ending, so nothing may start
-}
-
-// musterCommand returns a command that runs this binary, without the user's settings or the terminal's signals.
-func musterCommand(args ...string) (*exec.Cmd, error) {
-	program, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	cmd := exec.Command(program, args...)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "MUSTER_") })
-	cmd.SysProcAttr = ownProcessGroup()
-	return cmd, nil
+	child  *launch.Process // the latest process
+	closed bool            // the demo is ending, so nothing may start
 }
 
 // start starts the node for the first time.
@@ -120,39 +99,35 @@ func (p *process) apply(a action) error {
 }
 
 func (p *process) spawn() error {
-	cmd, err := musterCommand(p.args...)
-	if err != nil {
-		return err
-	}
 	log, err := os.OpenFile(p.logFile, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
 	defer log.Close()
+	cmd := launch.Command("", p.args...)
 	cmd.Stderr = log
-	if err := cmd.Start(); err != nil {
+	child, err := launch.Start(cmd, launch.Options{Detach: true})
+	if err != nil {
 		return fmt.Errorf("cannot start node %s: %w", p.name, err)
 	}
-	p.janitor.adopt(cmd.Process.Pid)
-	exited := make(chan struct{})
-	p.state, p.child, p.exited = running, cmd.Process, exited
-	go func() {
-		_ = cmd.Wait() // cmd.ProcessState has the result
-		p.janitor.release(cmd.Process.Pid)
-		close(exited) // before the lock, which kill holds while it waits
-		p.handleExit(cmd)
-	}()
+	p.janitor.adopt(child.PID())
+	p.state = running
+	p.child = child
+	go p.awaitExit(child)
 	return nil
 }
 
-// handleExit completes a restart, or logs an exit that no action has caused.
-func (p *process) handleExit(cmd *exec.Cmd) {
+// awaitExit completes a restart, or logs an exit that no action has caused.
+func (p *process) awaitExit(child *launch.Process) {
+	<-child.Done()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.child != cmd.Process || p.state == down {
-		return
+	if p.child != child || p.state == down {
+		return // kill has handled it
 	}
-	restart, detail := p.state == stopping, cmd.ProcessState.String()
+	p.janitor.release(child.PID())
+	restart := p.state == stopping
+	detail := child.Cmd.ProcessState.String()
 	p.state = down
 	if restart {
 		err := p.spawn()
@@ -160,7 +135,7 @@ func (p *process) handleExit(cmd *exec.Cmd) {
 			return
 		}
 		detail = err.Error()
-	} else if cmd.ProcessState.ExitCode() > 0 {
+	} else if child.Cmd.ProcessState.ExitCode() > 0 {
 		detail = p.lastLogLine()
 	}
 	p.events.add(event{Node: p.name, What: "exit", Detail: detail})
@@ -176,8 +151,8 @@ func (p *process) signal(sig os.Signal, next state) error {
 
 func (p *process) kill() error {
 	if p.state != down {
-		_ = p.child.Kill() // fails only if it has already exited
-		<-p.exited
+		p.child.Kill()
+		p.janitor.release(p.child.PID())
 		p.state = down
 	}
 	return nil
@@ -205,7 +180,7 @@ func (p *process) status() (s state, pid int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.state != down {
-		pid = p.child.Pid
+		pid = p.child.PID()
 	}
 	return p.state, pid
 }

@@ -1,33 +1,48 @@
 package clusterdemo
 
 import (
-	"context"
+	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	"log"
-	"net"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httputil"
-	"os"
-	"sync"
+	"slices"
 	"time"
 
 	"muster/clients/wire"
+	"muster/lab/balancer"
 )
 
 // connectTimeout is that of the proxy files in deploy/.
 const connectTimeout = time.Second
 
-var errNoNode = errors.New("no node responds to health checks")
+func newBalancer(nodes []*process) *balancer.Balancer {
+	var servers []balancer.Addresses
+	for _, p := range nodes {
+		servers = append(servers, p.addresses)
+	}
+	return balancer.New(servers, balancer.Options{
+		ConnectTimeout: connectTimeout,
+		HealthChecks:   true,
+		// The kernel completes connects for a stopped process, which a machine without power would not.
+		Unreachable: func(i int) bool {
+			state, _ := nodes[i].status()
+			return state == silenced
+		},
+	})
+}
 
 // proxy returns a handler that passes requests to one port of the nodes.
-func (b *balancer) proxy(to port) http.Handler {
+func (d *demo) proxy(to balancer.Port) http.Handler {
 	return &httputil.ReverseProxy{
-		Transport: retryingTransport{b, to},
+		Transport: d.balancer.Transport(to),
 		// Host stays as it is, because nodes compare it with the page's origin.
 		Rewrite: func(p *httputil.ProxyRequest) { p.Out.URL.Scheme = "http" },
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
-			if errors.Is(err, errNoNode) || isConnectError(err) {
+			if errors.Is(err, balancer.ErrNoServer) {
 				writeError(w, http.StatusServiceUnavailable, wire.CodeNotReady, "no node has responded; try again")
 				return
 			}
@@ -37,56 +52,24 @@ func (b *balancer) proxy(to port) http.Handler {
 	}
 }
 
-// retryingTransport tries one node after another, as long as that cannot apply a request twice.
-type retryingTransport struct {
-	balancer *balancer
-	port     port
+func (d *demo) printHealth(i int, h balancer.Health) {
+	clients := d.balancer.Connections(i)
+	d.events.print(fmt.Sprintf("health check: %s is %s (client connections: %d)", d.nodes[i].name, h, clients))
 }
 
-// RoundTrip implements http.RoundTripper. If every node fails, it returns the result of the last.
-func (t retryingTransport) RoundTrip(r *http.Request) (response *http.Response, err error) {
-	err = errNoNode
-	var tried []*upstream
-	for {
-		u := t.balancer.assign(t.port, tried)
-		if u == nil {
-			return response, err
+// withHealth returns the nodes whose latest health check had any of these results.
+func (d *demo) withHealth(results ...balancer.Health) (nodes []*process) {
+	for i, p := range d.nodes {
+		if slices.Contains(results, d.balancer.Health(i)) {
+			nodes = append(nodes, p)
 		}
-		if response != nil {
-			response.Body.Close()
-		}
-		tried = append(tried, u)
-		release := sync.OnceFunc(func() { t.balancer.release(u, t.port) })
-		context.AfterFunc(r.Context(), release) // the context ends with the response or the socket
-		response, err = t.send(r, u)
-		if !shouldRetry(r, response, err) {
-			return response, err
-		}
-		release()
 	}
+	return nodes
 }
 
-func (t retryingTransport) send(r *http.Request, u *upstream) (*http.Response, error) {
-	// The kernel completes connects for a stopped process, which a machine without power would not.
-	if state, _ := u.status(); state == silenced {
-		pause(r.Context(), connectTimeout)
-		return nil, &net.OpError{Op: "dial", Err: os.ErrDeadlineExceeded}
-	}
-	r = r.Clone(r.Context())
-	r.URL.Host = u.addresses[t.port]
-	if r.Body != nil {
-		r.Body = io.NopCloser(r.Body) // a failed connect would close it
-	}
-	return direct.RoundTrip(r)
-}
-
-func shouldRetry(r *http.Request, response *http.Response, err error) bool {
-	failed := err != nil || response.StatusCode == http.StatusServiceUnavailable
-	repeatable := r.Method == http.MethodGet && r.Body == nil
-	return isConnectError(err) || (failed && repeatable)
-}
-
-func isConnectError(err error) bool {
-	failure, ok := errors.AsType[*net.OpError](err)
-	return ok && failure.Op == "dial"
+// busiest returns the one among some nodes that has the most client connections. It shuffles them to break ties.
+func (d *demo) busiest(nodes []*process) *process {
+	rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	connections := func(p *process) int { return d.balancer.Connections(slices.Index(d.nodes, p)) }
+	return slices.MaxFunc(nodes, func(p, q *process) int { return cmp.Compare(connections(p), connections(q)) })
 }

@@ -15,6 +15,7 @@ import (
 	"muster/edge/auth"
 	"muster/edge/ui"
 	"muster/internal/platform"
+	"muster/lab/balancer"
 	"muster/node"
 )
 
@@ -43,7 +44,7 @@ func (d *demo) routes() http.Handler {
 	mux.Handle(pagePath, protect(own))
 	mux.Handle(pagePath+"/", protect(own))
 	mux.Handle("GET "+ui.Path, ui.Handler())
-	mux.Handle("/", d.balancer.proxy(clientPort))
+	mux.Handle("/", d.proxy(balancer.Clients))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Nodes that require the user's keys may be reached under any name, as from an Android emulator.
 		authenticated := d.app != nil && !d.app.Dev && !strings.HasPrefix(r.URL.Path, pagePath)
@@ -86,11 +87,11 @@ type snapshot struct {
 }
 
 type nodeSnapshot struct {
-	Name    string   `json:"name"`
-	State   state    `json:"state"`
-	Health  health   `json:"health"`
-	PID     int      `json:"pid,omitempty"`
-	Actions []string `json:"actions"` // those that apply now
+	Name    string          `json:"name"`
+	State   state           `json:"state"`
+	Health  balancer.Health `json:"health"`
+	PID     int             `json:"pid,omitempty"`
+	Actions []string        `json:"actions"` // those that apply now
 }
 
 func (d *demo) snapshot() snapshot {
@@ -99,7 +100,7 @@ func (d *demo) snapshot() snapshot {
 		Events: d.events.list(), CanFreeze: !platform.Windows,
 	}
 	for i, p := range d.nodes {
-		n := nodeSnapshot{Name: p.name, Health: d.balancer.healthOf(i)}
+		n := nodeSnapshot{Name: p.name, Health: d.balancer.Health(i)}
 		n.State, n.PID = p.status()
 		for _, a := range actions {
 			if slices.Contains(a.from, n.State) {

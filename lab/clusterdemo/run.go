@@ -15,6 +15,7 @@ import (
 
 	"muster/edge/console"
 	"muster/internal/platform"
+	"muster/lab/balancer"
 	"muster/lab/launch"
 	"muster/node"
 )
@@ -24,6 +25,8 @@ var nodeNames = [...]string{"n1", "n2", "n3"}
 const (
 	size         = len(nodeNames)
 	startTimeout = 3 * time.Minute
+	pollInterval = 200 * time.Millisecond
+	pollTimeout  = time.Second
 )
 
 // DevDrainWindow replaces the drain-window of --dev, which also limits the handover of shards and can be too short.
@@ -34,7 +37,7 @@ type demo struct {
 	app       *App // nil without the user's configuration
 	nodes     []*process
 	events    eventLog
-	balancer  *balancer
+	balancer  *balancer.Balancer
 	placement placement
 	actors    []actor // set before the page is served
 }
@@ -67,8 +70,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
 	defer stop()
-	watchers.Go(func() { d.balancer.checkHealth(running) })
-	watchers.Go(func() { d.placement.follow(running, d.balancer) })
+	watchers.Go(func() { d.balancer.CheckHealth(running, d.printHealth) })
+	watchers.Go(func() { d.placement.follow(running, d) })
 
 	fmt.Fprintln(o.Out, "starting three nodes with temporary data in", janitor.dir)
 	fmt.Fprintln(o.Out, "they form a cluster and copy each shard to every node, which takes about 15 seconds")
@@ -97,7 +100,7 @@ func listen(flag, address string) (net.Listener, error) {
 func (d *demo) serve(ctx context.Context, clients, api net.Listener, script *Script) error {
 	serving, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	for listener, handler := range map[net.Listener]http.Handler{clients: d.routes(), api: d.balancer.proxy(apiPort)} {
+	for listener, handler := range map[net.Listener]http.Handler{clients: d.routes(), api: d.proxy(balancer.API)} {
 		server := &http.Server{
 			Handler: handler, ReadHeaderTimeout: 10 * time.Second,
 			BaseContext: func(net.Listener) context.Context { return serving }, // ends the proxied sockets
@@ -145,12 +148,13 @@ func newDemo(janitor *janitor, app *App) (*demo, error) {
 		}
 		const host = "127.0.0.1:"
 		p := &process{
-			name: name, addresses: [...]string{clientPort: host + ports[0], apiPort: host + ports[1]}, apiKey: apiKey,
-			logFile: filepath.Join(janitor.dir, name+".log"), janitor: janitor, events: &d.events, state: down,
+			name: name, apiKey: apiKey,
+			addresses: balancer.Addresses{balancer.Clients: host + ports[0], balancer.API: host + ports[1]},
+			logFile:   filepath.Join(janitor.dir, name+".log"), janitor: janitor, events: &d.events, state: down,
 		}
 		p.args = []string{
 			"serve", "--node-name", name, "--data", filepath.Join(janitor.dir, name),
-			"--listen", p.addresses[clientPort], "--api-listen", p.addresses[apiPort],
+			"--listen", p.addresses[balancer.Clients], "--api-listen", p.addresses[balancer.API],
 			"--gossip-port", ports[2], "--actor-port", ports[3], "--raft-port", ports[4],
 		}
 		p.args = append(p.args, settings...)
@@ -173,13 +177,13 @@ func (d *demo) startCluster(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	for len(d.balancer.withHealth(ready)) < size || !d.placement.formed() {
+	for len(d.withHealth(balancer.Ready)) < size || !d.placement.formed() {
 		for _, p := range d.nodes {
 			if state, _ := p.status(); state == down {
 				return fmt.Errorf("node %s has exited: %s", p.name, p.lastLogLine())
 			}
 		}
-		if !pause(ctx, checkInterval) {
+		if !pause(ctx, pollInterval) {
 			return fmt.Errorf("the nodes did not form a cluster within %v: %s", startTimeout, d.nodes[0].lastLogLine())
 		}
 	}
@@ -209,7 +213,8 @@ func (d *demo) notice(address, api net.Addr) string {
 		fmt.Fprintf(&b, "  HTTP API   http://%s   with your backend's key\n", api)
 	}
 	for _, p := range d.nodes {
-		fmt.Fprintf(&b, "  %-9s  console http://%s%s   key: %s\n", p.name, p.addresses[apiPort], console.Path, p.apiKey)
+		fmt.Fprintf(&b, "  %-9s  console http://%s%s   key: %s\n",
+			p.name, p.addresses[balancer.API], console.Path, p.apiKey)
 	}
 	fmt.Fprintf(&b, "  logs       %s, n2.log and n3.log\n", d.nodes[0].logFile)
 	fmt.Fprintf(&b, "  stop       Ctrl-C, which also deletes the data\n")

@@ -355,8 +355,8 @@ var rules = map[string]rule{
 	"lab/launch":   {},
 	"lab/clusterdemo": {
 		module: []string{
-			"actors/link", "clients/go/backend", "clients/wire", "edge/auth", "edge/console", "edge/ui", "lab/launch",
-			"node", "node/config",
+			"actors/link", "clients/go/backend", "clients/wire", "edge/auth", "edge/console", "edge/ui", "lab/balancer",
+			"lab/launch", "node", "node/config",
 		},
 		thirdParty: []string{"golang.org/x/text"},
 	},
