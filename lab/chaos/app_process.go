@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"muster/lab/launch"
 )
 
 // appProcess is the process of Options.Clients, which runs all apps. It reads one appRequest per line, and writes one
@@ -54,10 +56,7 @@ type appMessage struct {
 
 func (d *drill) startAppProcess() (*appProcess, error) {
 	words := strings.Fields(d.opt.Clients)
-	cmd, err := musterCommand(words[0], "", words[1:]...)
-	if err != nil {
-		return nil, err
-	}
+	cmd := command(words[0], "", words[1:]...)
 	log, err := os.Create(filepath.Join(d.dir, "logs", "clients.log"))
 	if err != nil {
 		return nil, err
@@ -65,24 +64,17 @@ func (d *drill) startAppProcess() (*appProcess, error) {
 	defer log.Close()
 	cmd.Stderr = log
 	cmd.Env = append(cmd.Env, "NODE_EXTRA_CA_CERTS="+d.certificateFile())
-	in, err := cmd.StdinPipe()
+	child, err := launch.Start(cmd, launch.Options{Detach: true, Piped: true})
 	if err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := d.starter.start(cmd); err != nil {
 		return nil, fmt.Errorf("--clients: %w", err)
 	}
-	p := &appProcess{url: d.load.url, ended: make(chan struct{}), requests: json.NewEncoder(in)}
+	p := &appProcess{url: d.load.url, ended: make(chan struct{}), requests: json.NewEncoder(child.In)}
 	p.stop = func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
+		child.Kill()
+		child.Out.Close() // its own children may still hold the pipe open
 		<-p.ended
 	}
-	go p.readMessages(out, d.seen)
+	go p.readMessages(child.Out, d.seen)
 	return p, nil
 }
 

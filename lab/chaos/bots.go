@@ -63,7 +63,7 @@ func (c *campaign) startWorkers(urls []string) {
 	for i, name := range workerNames {
 		first := i % len(urls)
 		c.workers[name] = &node{
-			nodeSpec: nodeSpec{name: name}, starter: c.starter, crashed: c.crashed,
+			nodeSpec: nodeSpec{name: name}, crashed: c.crashed,
 			logFile: filepath.Join(c.dir, "logs", name+".log"),
 			args:    slices.Concat([]string{"chaos-worker", name}, urls[first:], urls[:first]),
 		}

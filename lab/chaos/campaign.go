@@ -38,7 +38,6 @@ type campaign struct {
 	top           topology
 	nodes         map[string]*node
 	workers       map[string]*node // the bot's processes; nil if the scenario has no bot
-	starter       *starter
 	load          *workload
 	writers       *writerProcess
 	people        []*person
@@ -78,7 +77,7 @@ func (c *campaign) prepare() error {
 	c.nodes = map[string]*node{}
 	for _, p := range c.top.specs {
 		c.nodes[p.name] = &node{
-			nodeSpec: p, starter: c.starter, crashed: c.crashed, logFile: filepath.Join(c.dir, "logs", p.name+".log"),
+			nodeSpec: p, crashed: c.crashed, logFile: filepath.Join(c.dir, "logs", p.name+".log"),
 			program: cmp.Or(c.opt.From, c.opt.Server), args: c.arguments(p),
 		}
 	}

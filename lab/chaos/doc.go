@@ -44,7 +44,7 @@
 //
 // Workload:
 //
-//	workload.go, balancer.go                          shared state and HTTP calls; the load balancer
+//	workload.go, wait.go                              shared state, HTTP calls and the load balancer; waiting
 //	presence.go, rooms.go, observe.go                 presence users, their rooms, and raw-socket observers
 //	outbox.go, status.go, writers.go                  durable messages; statuses and probes; the writer process
 //	chat.go, push.go                                  persistent rooms; push notifications

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"slices"
 )
 
 // keptLines is how many of a process's last log lines the report shows.
@@ -14,22 +13,15 @@ const keptLines = 10
 
 // failure describes the node's most recent process. exit is nil if it still runs.
 func (n *node) failure(exit *os.ProcessState) Failure {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	f := Failure{Node: n.name, Starting: !isClosed(n.ready), Log: n.logFile, LastLines: slices.Clone(n.tail)}
+	f := Failure{Node: n.name, Starting: true, Log: n.logFile}
+	if p := n.latest(); p != nil {
+		f.Starting = !p.Ready()
+		f.LastLines = p.Lines()
+	}
 	if exit != nil {
 		f.Exit, f.ExitCode = exit.String(), new(exit.ExitCode())
 	}
 	return f
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 // crashed records a process that exited although the campaign did not stop it.

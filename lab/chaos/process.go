@@ -3,8 +3,6 @@
 package chaos
 
 import (
-	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,82 +11,46 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
+
+	"muster/lab/launch"
 )
-
-// starter starts processes from one OS thread that lives as long as the campaign, because the kernel kills them when
-// that thread ends.
-type starter struct{ work chan func() }
-
-func newStarter() *starter {
-	s := &starter{work: make(chan func())}
-	go func() {
-		runtime.LockOSThread()
-		for f := range s.work {
-			f()
-		}
-	}()
-	return s
-}
-
-func (s *starter) start(cmd *exec.Cmd) error {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL, Setpgid: true} // only the campaign gets ^C
-	done := make(chan error)
-	s.work <- func() { done <- cmd.Start() }
-	return <-done
-}
-
-func (s *starter) close() { close(s.work) }
 
 // node is one server of the campaign, across restarts of its process.
 type node struct {
 	nodeSpec
-	program  string // path of the binary; "" means this one
-	args     []string
-	starter  *starter
-	crashed  func(Failure) // called when the process exits unexpectedly
-	logFile  string
-	mayExit  bool // the current fault allows the process to exit
+	program string // path of the binary; "" means this one
+	args    []string
+	crashed func(Failure) // called when the process exits unexpectedly
+	logFile string
+
 	mu       sync.Mutex
-	cmd      *exec.Cmd
-	log      *logPipe
-	ended    chan struct{}
-	ready    chan struct{} // closed when the process logs "ready"
-	stopping bool          // the campaign is stopping the process
-	clusters []string      // cluster IDs that the node has reported
-	tail     []string      // the last lines of its log
+	process  *launch.Process // the most recent one; nil before the first start
+	logHeld  *sync.Mutex     // while it is locked, the output of process is not read
+	mayExit  bool            // the current fault allows the process to exit
+	stopping bool            // the campaign is stopping the process
+	clusters []string        // cluster IDs that the node has reported
 
 	reportedPID int // see recordStuckStarts
 }
 
-// musterCommand returns a command that runs program in the network namespace ns. Empty strings mean this process's
-// binary and namespace.
-func musterCommand(program, ns string, args ...string) (*exec.Cmd, error) {
-	exe, err := os.Executable()
-	if err != nil {
-		return nil, err
+// command returns a command that runs program in the network namespace ns. Empty strings mean this process's binary
+// and namespace. Start it with Detach, so that only the campaign gets Ctrl-C.
+func command(program, ns string, args ...string) *exec.Cmd {
+	cmd := launch.Command(program, args...)
+	if ns != "" && cmd.Err == nil {
+		cmd = launch.Command("ip", append([]string{"netns", "exec", ns}, cmd.Args...)...)
 	}
-	line := append([]string{cmp.Or(program, exe)}, args...)
-	if ns != "" {
-		line = append([]string{"ip", "netns", "exec", ns}, line...)
-	}
-	cmd := exec.Command(line[0], line[1:]...)
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "MUSTER_") })
 	cmd.Env = append(cmd.Env, "NO_PROXY=*") // all peers are on this machine
-	return cmd, nil
+	return cmd
 }
 
 // start starts the server without waiting until it is ready.
 func (n *node) start() error {
-	cmd, err := musterCommand(n.program, n.ns, n.args...)
-	if err != nil {
-		return err
-	}
 	if err := os.MkdirAll(filepath.Dir(n.logFile), 0o755); err != nil {
 		return err
 	}
@@ -96,32 +58,26 @@ func (n *node) start() error {
 	if err != nil {
 		return err
 	}
-	stderr, err := cmd.StderrPipe()
-	if err == nil {
-		err = n.starter.start(cmd)
-	}
+	held := &sync.Mutex{}
+	n.mu.Lock() // keeps the callbacks waiting until n.process is set
+	defer n.mu.Unlock()
+	process, err := launch.Start(command(n.program, n.ns, n.args...), launch.Options{
+		Detach:    true,
+		KeepLines: keptLines,
+		OnLine: func(line string) bool {
+			held.Lock()
+			defer held.Unlock()
+			return n.copyLine(log, line)
+		},
+		OnExit: func(p *launch.Process) { n.recordExit(log, p) },
+	})
 	if err != nil {
 		log.Close()
 		return fmt.Errorf("start %s: %w", n.name, err)
 	}
-	ended, ready, unread := make(chan struct{}), make(chan struct{}), &logPipe{ReadCloser: stderr}
-	n.mu.Lock()
-	n.log = unread
-	n.cmd, n.ended, n.ready, n.stopping, n.tail = cmd, ended, ready, false, nil
-	n.mu.Unlock()
-	go func() {
-		n.copyLog(unread, log, ready)
-		err := cmd.Wait()
-		fmt.Fprintf(log, "--- %v: the process exited: %v\n", time.Now().Format(time.RFC3339Nano), err)
-		log.Close()
-		n.mu.Lock()
-		surprise := !n.stopping && !n.mayExit
-		n.mu.Unlock()
-		if surprise {
-			n.crashed(n.failure(cmd.ProcessState))
-		}
-		close(ended) // last, so that whoever waits for the exit finds it recorded
-	}()
+	n.process = process
+	n.logHeld = held
+	n.stopping = false
 	return nil
 }
 
@@ -130,29 +86,28 @@ var clusterIDPattern = regexp.MustCompile(`"data directory open".* cluster=([0-9
 // requestLine identifies the log lines about API requests, which are too many to keep.
 const requestLine = " level=INFO msg=api "
 
-func (n *node) copyLog(r io.Reader, log io.Writer, ready chan struct{}) {
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, 1<<20)
-	for isReady := false; lines.Scan(); {
-		line := lines.Text()
-		if strings.Contains(line, requestLine) {
-			continue
-		}
-		fmt.Fprintln(log, line)
-		if m := clusterIDPattern.FindStringSubmatch(line); m != nil {
-			n.recordClusterID(m[1])
-		}
-		n.mu.Lock()
-		if n.tail = append(n.tail, line); len(n.tail) > keptLines {
-			n.tail = n.tail[1:]
-		}
-		n.mu.Unlock()
-		if !isReady && strings.HasPrefix(line, "ready ") {
-			isReady = true
-			close(ready)
-		}
+// copyLine writes a line of output to the log, and reports whether it was worth keeping.
+func (n *node) copyLine(log io.Writer, line string) bool {
+	if strings.Contains(line, requestLine) {
+		return false
 	}
-	_, _ = io.Copy(log, r)
+	fmt.Fprintln(log, line)
+	if m := clusterIDPattern.FindStringSubmatch(line); m != nil {
+		n.recordClusterID(m[1])
+	}
+	return true
+}
+
+// recordExit ends the log, and reports the exit if it was unexpected.
+func (n *node) recordExit(log io.WriteCloser, p *launch.Process) {
+	fmt.Fprintf(log, "--- %v: the process exited: %v\n", time.Now().Format(time.RFC3339Nano), p.Cmd.ProcessState)
+	log.Close()
+	n.mu.Lock()
+	expected := n.stopping || n.mayExit
+	n.mu.Unlock()
+	if !expected {
+		n.crashed(n.failure(p.Cmd.ProcessState))
+	}
 }
 
 // recordClusterID records a cluster ID that the node has reported.
@@ -177,86 +132,79 @@ func (n *node) resetClusterIDs() {
 	n.clusters = nil
 }
 
-// running reports whether the node's process is running.
-func (n *node) running() bool {
+// latest returns the node's most recent process, or nil before its first start.
+func (n *node) latest() *launch.Process {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.cmd == nil {
-		return false
-	}
-	select {
-	case <-n.ended:
-		return false
-	default:
-		return true
-	}
+	return n.process
+}
+
+// running reports whether the node's process is running.
+func (n *node) running() bool {
+	p := n.latest()
+	return p != nil && p.Running()
 }
 
 func (n *node) pid() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if n.cmd == nil {
-		return 0
+	if p := n.latest(); p != nil {
+		return p.PID()
 	}
-	return n.cmd.Process.Pid
+	return 0
 }
 
 // awaitReady waits until the current process logs that it is ready.
 func (n *node) awaitReady(ctx context.Context) error {
-	n.mu.Lock()
-	ready, ended := n.ready, n.ended
-	n.mu.Unlock()
-	select {
-	case <-ready:
-		return nil
-	case <-ended:
-		return fmt.Errorf("%s exited: %s", n.name, n.failure(nil).lastLine())
-	case <-ctx.Done():
-		return fmt.Errorf("%s is not ready: %w: %s", n.name, ctx.Err(), n.failure(nil).lastLine())
+	p := n.latest()
+	if p == nil {
+		return fmt.Errorf("%s has not been started", n.name)
 	}
+	switch _, _, err := p.WaitReady(ctx); {
+	case errors.Is(err, launch.ErrExited):
+		return fmt.Errorf("%s exited: %s", n.name, n.failure(nil).lastLine())
+	case err != nil:
+		return fmt.Errorf("%s is not ready: %w: %s", n.name, err, n.failure(nil).lastLine())
+	}
+	return nil
 }
 
 func (n *node) signal(sig syscall.Signal) {
+	if p := n.latest(); p != nil {
+		_ = p.Signal(sig) // fails only if it has exited
+	}
+}
+
+// beginStop returns the running process, whose exit then does not count as a crash. It returns nil if there is none.
+func (n *node) beginStop() *launch.Process {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.cmd != nil {
-		_ = n.cmd.Process.Signal(sig)
+	if n.process == nil || !n.process.Running() {
+		return nil
 	}
+	n.stopping = true
+	return n.process
 }
 
 // kill sends SIGKILL and waits for the process to exit.
 func (n *node) kill() {
-	if !n.running() {
-		return
+	if p := n.beginStop(); p != nil {
+		p.Kill()
 	}
-	n.mu.Lock()
-	n.stopping = true
-	ended := n.ended
-	n.mu.Unlock()
-	n.signal(syscall.SIGKILL)
-	<-ended
 }
 
 // stop sends SIGTERM and waits for the process to exit. It kills the process after limit.
 func (n *node) stop(limit time.Duration) error {
-	if !n.running() {
+	p := n.beginStop()
+	if p == nil {
 		return nil
 	}
-	n.mu.Lock()
-	n.stopping = true
-	ended, cmd := n.ended, n.cmd
-	n.mu.Unlock()
 	n.signal(syscall.SIGTERM)
-	select {
-	case <-ended:
-		if code := cmd.ProcessState.ExitCode(); code != 0 {
-			return fmt.Errorf("%s exited with code %d after SIGTERM", n.name, code)
-		}
-		return nil
-	case <-time.After(limit):
-		n.kill()
+	if !p.WaitOrKill(limit) {
 		return fmt.Errorf("%s did not stop in %v after SIGTERM", n.name, limit)
 	}
+	if code := p.Cmd.ProcessState.ExitCode(); code != 0 {
+		return fmt.Errorf("%s exited with code %d after SIGTERM", n.name, code)
+	}
+	return nil
 }
 
 // allowExit sets whether the process may exit by itself without counting as a crash.
@@ -277,27 +225,18 @@ func (n *node) startDuplicate(ctx context.Context, why string, more ...string) e
 		args = append(args, "--gossip-port", fmt.Sprint(p.ports.gossip+100),
 			"--actor-port", fmt.Sprint(p.ports.actor+100), "--raft-port", fmt.Sprint(p.ports.raft+100))
 	}
-	cmd, err := musterCommand(n.program, n.ns, append(args, more...)...)
+	second, err := launch.Start(command(n.program, n.ns, append(args, more...)...), launch.Options{Detach: true})
 	if err != nil {
 		return err
 	}
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	if err := n.starter.start(cmd); err != nil {
-		return err
+	cancelKill := context.AfterFunc(ctx, second.Kill)
+	err = second.Wait()
+	output := strings.Join(second.Lines(), "\n")
+	if killed := !cancelKill(); killed {
+		return fmt.Errorf("a second process of %s was not rejected: %s", n.name, output)
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- cmd.Wait() }()
-	select {
-	case err := <-ended:
-		var exit *exec.ExitError
-		if errors.As(err, &exit) && strings.Contains(stderr.String(), why) {
-			return nil
-		}
-		return fmt.Errorf("a second process of %s exited with %v: %s", n.name, err, stderr.String())
-	case <-ctx.Done():
-		_ = cmd.Process.Kill()
-		<-ended
-		return fmt.Errorf("a second process of %s was not rejected: %s", n.name, stderr.String())
+	if err == nil || !strings.Contains(output, why) {
+		return fmt.Errorf("a second process of %s exited with %v: %s", n.name, err, output)
 	}
+	return nil
 }

@@ -49,7 +49,7 @@ func (c *campaign) startProxy(ctx context.Context) (stop func(), err error) {
 		return nil, err
 	}
 	proxy := &node{
-		nodeSpec: nodeSpec{name: "proxy"}, program: "env", args: command, starter: c.starter, crashed: c.crashed,
+		nodeSpec: nodeSpec{name: "proxy"}, program: "env", args: command, crashed: c.crashed,
 		logFile: filepath.Join(c.dir, "logs", "proxy.log"),
 	}
 	if err := proxy.start(); err != nil {

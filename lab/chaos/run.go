@@ -38,9 +38,7 @@ func Run(ctx context.Context, opt Options) error {
 	}
 	defer net.close()
 	defer debug.SetGCPercent(debug.SetGCPercent(generatorGC)) // collect less often, to leave CPU for the servers
-	starter := newStarter()
-	defer starter.close()
-	r := runner{opt: opt, net: net, starter: starter, bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON}}
+	r := runner{opt: opt, net: net, bar: progress.Bar{W: opt.Progress, On: opt.Terminal && !opt.JSON}}
 	r.report = Report{Seed: opt.Seed, Replay: opt.replayCommand(), At: time.Now().UTC()}
 	fmt.Fprintf(opt.Progress, "seed %d; to repeat this plan: %s\n", opt.Seed, r.report.Replay)
 	asked := len(opt.Scenarios) > 0
@@ -70,7 +68,6 @@ func Run(ctx context.Context, opt Options) error {
 type runner struct {
 	opt          Options
 	net          *network
-	starter      *starter
 	bar          progress.Bar
 	report       Report
 	routerTested bool // whether testRouter has run
@@ -110,7 +107,7 @@ func (r *runner) runScenario(ctx context.Context, s Scenario, requested bool) Re
 	}
 	c := &campaign{
 		history: &history{start: time.Now()}, opt: r.opt, scenario: s, enabledFaults: can, dir: dir, net: r.net,
-		top: top, starter: r.starter, joined: map[string]bool{}, log: r.newLogger(s.Name),
+		top: top, joined: map[string]bool{}, log: r.newLogger(s.Name),
 		showProgress: func(part float64, what string) { r.bar.Show(what, part, 1) },
 	}
 	err := c.run(ctx)

@@ -6,37 +6,22 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 )
-
-// logPipe is the read end of a server's log output. While held is locked, the pipe is read at most once more.
-type logPipe struct {
-	io.ReadCloser
-	held sync.Mutex
-}
-
-func (p *logPipe) Read(b []byte) (int, error) {
-	n, err := p.ReadCloser.Read(b)
-	p.held.Lock()
-	defer p.held.Unlock()
-	return n, err
-}
 
 // blockLog stops reading a server's log for the duration of the fault, or closes the pipe, and makes the server log
 // heavily. The server must keep responding.
 func (c *campaign) blockLog(ctx context.Context, n *node, i injection) error {
 	n.mu.Lock()
-	log := n.log
+	held := n.logHeld
 	n.mu.Unlock()
 	if i.fault == logClosed {
-		_ = log.Close()
+		n.latest().CloseOutput()
 	} else {
-		log.held.Lock()
-		defer log.held.Unlock()
+		held.Lock()
+		defer held.Unlock()
 	}
 	end := time.Now().Add(i.hold)
 	err := c.floodLog(ctx, n)

@@ -20,9 +20,11 @@ import (
 
 	sdk "muster/clients/go"
 	"muster/edge/auth"
+	"muster/lab/balancer"
 )
 
 const (
+	dialTimeout = time.Second     // for the HTTP API
 	callTimeout = 3 * time.Second // for one HTTP request
 	sendTimeout = time.Minute     // for one message, over all attempts
 	backoffMin  = 50 * time.Millisecond
@@ -97,6 +99,16 @@ func newWorkload(ctx context.Context, r *history, frontends []nodeSpec, o Option
 			IdleConnTimeout: 3 * time.Second, // idle connections would look like a leak in the server
 		}},
 	}
+}
+
+// newBalancer returns a balancer that, like nginx, has no health checks, and avoids a server after a failed request.
+func newBalancer(frontends []nodeSpec) http.RoundTripper {
+	var servers []balancer.Addresses
+	for _, p := range frontends {
+		servers = append(servers, balancer.Addresses{balancer.Clients: p.listen()})
+	}
+	options := balancer.Options{ConnectTimeout: proxyTimeout, AvoidFor: 10 * time.Second}
+	return balancer.New(servers, options).Transport(balancer.Clients)
 }
 
 // newRand returns a random source for one part of the workload. It depends only on the seed and part.

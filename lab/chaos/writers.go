@@ -13,6 +13,8 @@ import (
 	"os/exec"
 	"sync"
 	"time"
+
+	"muster/lab/launch"
 )
 
 // Durable sends and probes run in a separate writer process. When thousands of clients reconnect at once, the
@@ -173,41 +175,33 @@ func (c *campaign) startWriters(ctx context.Context, frontends []nodeSpec) (*wri
 	for _, p := range frontends {
 		spec.Fronts = append(spec.Fronts, frontendAddr{p.name, p.ip, p.ports.listen, p.ports.api})
 	}
-	cmd, err := musterCommand("", "", "chaos-writers")
-	if err != nil {
-		return nil, err
-	}
+	cmd := command("", "", "chaos-writers")
 	cmd.Stderr = os.Stderr
-	in, err := cmd.StdinPipe()
+	w, err := c.startWriterProcess(ctx, cmd)
 	if err != nil {
 		return nil, err
 	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := c.starter.start(cmd); err != nil {
-		return nil, fmt.Errorf("start the writers: %w", err)
-	}
-	w := &writerProcess{in: in, sendsStopped: make(chan struct{}), ended: make(chan struct{})}
-	stop := context.AfterFunc(ctx, func() { _ = cmd.Process.Kill() })
-	go func() {
-		defer close(w.ended)
-		defer stop()
-		w.err = errors.Join(w.readOutput(c.history, out), waitForWriters(cmd))
-	}()
-	line, err := json.Marshal(spec)
-	if err == nil {
-		_, err = in.Write(append(line, '\n'))
-	}
-	return w, err
+	return w, json.NewEncoder(w.in).Encode(spec)
 }
 
-func waitForWriters(cmd *exec.Cmd) error {
-	if err := cmd.Wait(); err != nil {
-		return fmt.Errorf("the writer process exited: %w", err)
+// startWriterProcess starts a command, and merges its output into the history.
+func (r *history) startWriterProcess(ctx context.Context, cmd *exec.Cmd) (*writerProcess, error) {
+	child, err := launch.Start(cmd, launch.Options{Detach: true, Piped: true})
+	if err != nil {
+		return nil, fmt.Errorf("start the writers: %w", err)
 	}
-	return nil
+	w := &writerProcess{in: child.In, sendsStopped: make(chan struct{}), ended: make(chan struct{})}
+	cancelKill := context.AfterFunc(ctx, child.Kill)
+	go func() {
+		defer close(w.ended)
+		defer cancelKill()
+		defer child.Out.Close()
+		w.err = w.readOutput(r, child.Out)
+		if err := child.Wait(); err != nil {
+			w.err = errors.Join(w.err, fmt.Errorf("the writer process exited: %w", err))
+		}
+	}()
+	return w, nil
 }
 
 // readOutput merges the process's output into the history until EOF.

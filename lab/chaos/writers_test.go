@@ -55,17 +55,10 @@ func TestWritersRefuse(t *testing.T) {
 
 // A campaign whose writers have died says so, and waits for none of their words.
 func TestWritersDie(t *testing.T) {
-	cmd := exec.Command("sh", "-c", "exit 3")
-	in, err := cmd.StdinPipe()
+	w, err := new(history).startWriterProcess(t.Context(), exec.Command("sh", "-c", "exit 3"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &writerProcess{in: in, sendsStopped: make(chan struct{}), ended: make(chan struct{})}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	w.err = waitForWriters(cmd)
-	close(w.ended)
 	w.stopSends()
 	if err := w.stop(); err == nil || !strings.Contains(err.Error(), "exit status 3") {
 		t.Errorf("the end: %v", err)
