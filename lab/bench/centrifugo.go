@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"muster/lab/launch"
 )
 
 // Each user has a channel of Centrifugo, to which those subscribe who watch the user. A status is published to it by
@@ -48,13 +50,13 @@ func (r *runner) centrifugo() (*target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: run `make peer` to build Centrifugo, or give its path with --peer", err)
 	}
-	port, err := freePort()
+	port, err := launch.ReservePortWithoutFile()
 	if err != nil {
 		return nil, err
 	}
 	clientPort, listen := port, fmt.Sprintf(`"port": %d`, port)
 	if c := r.certificate; c != nil {
-		if clientPort, err = freePort(); err != nil {
+		if clientPort, err = launch.ReservePortWithoutFile(); err != nil {
 			return nil, err
 		}
 		listen = fmt.Sprintf(peerTLS, clientPort, port, c.certFile, c.keyFile)
@@ -68,7 +70,7 @@ func (r *runner) centrifugo() (*target, error) {
 	if err := os.WriteFile(config, fmt.Appendf(nil, peerConfig, listen, r.opt.Key), 0o600); err != nil {
 		return nil, err
 	}
-	t, err := launchProgram(r.place, exe, "--config", config)
+	t, err := startProgram(r.place, exe, "--config", config)
 	if err != nil {
 		return nil, err
 	}
@@ -99,17 +101,17 @@ func (t *target) answers(port int, limit time.Duration) error {
 	addr := fmt.Sprintf("127.0.0.1:%d", port)
 	for deadline := time.Now().Add(limit); time.Now().Before(deadline); {
 		select {
-		case <-t.ready: // its log has ended
-			_ = t.child.Wait()
-			return fmt.Errorf("the server did not start: %s", t.log.last())
+		case <-t.child.Done():
+			return fmt.Errorf("the server did not start: %s", t.lastLines())
 		case <-time.After(20 * time.Millisecond):
 		}
 		t.api = "http://" + addr
 		if _, err := t.metrics(); err == nil {
-			return t.readyLine("listen=" + addr)
+			t.addr, err = netip.ParseAddrPort(addr)
+			return err
 		}
 	}
-	return errors.Join(fmt.Errorf("the server was not ready in %v: %s", limit, t.log.last()), t.stop())
+	return errors.Join(fmt.Errorf("the server was not ready in %v: %s", limit, t.lastLines()), t.stop())
 }
 
 // signForPeer mints a token. If the user is to be seen it subscribes the session to the user's own channel, so that no

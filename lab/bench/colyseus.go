@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"github.com/coder/websocket"
+
+	"muster/lab/launch"
 )
 
 // startColyseus runs the server of colyseus.mjs on the first core.
@@ -21,11 +23,11 @@ func (r *runner) startColyseus() (*target, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: run `make colyseus` to install Colyseus", err)
 	}
-	port, err := freePort()
+	port, err := launch.ReservePortWithoutFile()
 	if err != nil {
 		return nil, err
 	}
-	t, err := launchProgram(r.place, "env", "NODE_ENV=production", "node", script, fmt.Sprint(port), r.opt.Key)
+	t, err := startProgram(r.place, "env", "NODE_ENV=production", "node", script, fmt.Sprint(port), r.opt.Key)
 	if err != nil {
 		return nil, err
 	}

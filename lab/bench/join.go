@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"muster/lab/launch"
 )
 
 const (
@@ -23,11 +25,11 @@ func (g *growing) join() error {
 	if err != nil {
 		return err
 	}
-	port, err := freePort()
+	port, err := launch.ReservePortWithoutFile()
 	if err != nil {
 		return err
 	}
-	if err := g.launch("core", port, "--join", g.processes.join); err != nil {
+	if err := g.startNode("core", port, "--join", g.processes.join); err != nil {
 		return err
 	}
 	w := watching{n: len(g.cores), others: len(g.all()) - 1}

@@ -78,7 +78,7 @@ func (h *hall) model() error {
 		for _, e := range h.t.edges {
 			edges = append(edges, e.String())
 		}
-		t, err := launch(placement{server: h.r.place.generator, generator: h.r.place.generator},
+		t, err := startProgram(placement{server: h.r.place.generator, generator: h.r.place.generator}, "",
 			"bench", "players", strings.Join(edges, ","), fmt.Sprint(i), fmt.Sprint(n/shares))
 		if err == nil {
 			err = t.await(10 * time.Minute)
@@ -108,7 +108,7 @@ const begins = syscall.SIGUSR1
 // measure leaves out the first seconds: no game has all its players sit down at once.
 func (s *share) measure(res *Result, others []*target) error {
 	for _, t := range others {
-		_ = t.child.Process.Signal(begins) // one that has ended says why
+		_ = t.child.Signal(begins) // one that has ended says why
 	}
 	d := s.hall.r.duration(time.Minute)
 	if _, err := s.run(d / 10); err != nil {
@@ -119,7 +119,7 @@ func (s *share) measure(res *Result, others []*target) error {
 	c, err := s.run(d)
 	c.generator += cpuOf(others) - before
 	for _, t := range others {
-		if said := t.log.last(); strings.Contains(said, " | ") { // more than that it is ready
+		if said := t.lastLines(); strings.Contains(said, " | ") { // more than that it is ready
 			err = errors.Join(err, fmt.Errorf("other players: %s", said))
 		}
 	}

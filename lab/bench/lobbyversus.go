@@ -131,7 +131,7 @@ func (r *runner) runRivalTurn(colyseus bool, lobbies int) (turn rivalTurn, err e
 	if turn.used[usedChanging], turn.latency, err = g.sendChanges(d); err != nil || !colyseus {
 		return turn, err
 	}
-	if err := t.child.Process.Signal(colyseusSendAtOnce); err != nil {
+	if err := t.child.Signal(colyseusSendAtOnce); err != nil {
 		return turn, err
 	}
 	g.sleep(200 * time.Millisecond) // while it replaces its timers

@@ -131,28 +131,21 @@ func place() (placement, error) {
 	return p, pinSelf(last)
 }
 
-// start runs a function that starts a process on a thread that is pinned to the
-// server's core; the process inherits that.
-func (p placement) start(start func() error) error {
-	result := make(chan error)
-	go func() {
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		var there, here unix.CPUSet
-		there.Set(p.server)
-		here.Set(p.generator)
-		if p.everywhere {
-			there = p.all
-		}
-		if err := unix.SchedSetaffinity(0, &there); err != nil {
-			result <- fmt.Errorf("pin to CPU core %d: %w", p.server, err)
-			return
-		}
-		err := start()
-		_ = unix.SchedSetaffinity(0, &here)
-		result <- err
-	}()
-	return <-result
+// pin is a launch.Options.OnThread. It moves the thread to the server's core while it starts a process, which inherits
+// that.
+func (p placement) pin(start func() error) error {
+	var there, here unix.CPUSet
+	there.Set(p.server)
+	here.Set(p.generator)
+	if p.everywhere {
+		there = p.all
+	}
+	if err := unix.SchedSetaffinity(0, &there); err != nil {
+		return fmt.Errorf("pin to CPU core %d: %w", p.server, err)
+	}
+	err := start()
+	_ = unix.SchedSetaffinity(0, &here)
+	return err
 }
 
 // selfCPU is the CPU time of this process.

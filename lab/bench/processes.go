@@ -6,13 +6,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"muster/lab/launch"
 )
 
 // processes is a cluster of children on loopback, with the ports, the secret and the mTLS of one across machines. Each
@@ -34,7 +33,7 @@ func (r *runner) startProcesses(cores, edges int) (*processes, error) {
 	var join []string
 	for i := range ports {
 		var err error
-		if ports[i], err = freePort(); err != nil {
+		if ports[i], err = launch.ReservePortWithoutFile(); err != nil {
 			return nil, err
 		}
 		join = append(join, fmt.Sprintf("127.0.0.1:%d", ports[i]))
@@ -61,16 +60,16 @@ func (p *processes) found(ports []int, edges int) error {
 		if edges == 0 {
 			flags = append(flags, "--role", "both")
 		}
-		if err := p.launch("core", port, flags...); err != nil {
+		if err := p.startNode("core", port, flags...); err != nil {
 			return err
 		}
 	}
 	for range edges {
-		port, err := freePort()
+		port, err := launch.ReservePortWithoutFile()
 		if err != nil {
 			return err
 		}
-		if err := p.launch("edge", port, "--join", p.join); err != nil {
+		if err := p.startNode("edge", port, "--join", p.join); err != nil {
 			return err
 		}
 	}
@@ -82,15 +81,15 @@ func (p *processes) found(ports []int, edges int) error {
 	return nil
 }
 
-// launch starts one more process of a role.
-func (p *processes) launch(role string, gossip int, more ...string) error {
+// startNode starts one more process of a role.
+func (p *processes) startNode(role string, gossip int, more ...string) error {
 	list := &p.cores
 	if role == "edge" {
 		list = &p.edges
 	}
 	flags := append([]string{"--role", role, "--cluster-secret", benchSecret, "--gossip-port", fmt.Sprint(gossip)}, more...)
 	for _, name := range []string{"--actor-port", "--raft-port"} {
-		port, err := freePort()
+		port, err := launch.ReservePortWithoutFile()
 		if err != nil {
 			return err
 		}
@@ -100,7 +99,7 @@ func (p *processes) launch(role string, gossip int, more ...string) error {
 	if role == "core" && p.r.data != "" {
 		flags = append(flags, "--data", filepath.Join(p.r.data, name))
 	}
-	t, err := launch(p.r.place, p.r.serveArgs(name, flags...)...)
+	t, err := startProgram(p.r.place, p.r.place.program, p.r.serveArgs(name, flags...)...)
 	if err == nil {
 		*list = append(*list, t)
 	}
@@ -270,29 +269,4 @@ func (doc clusterDoc) uneven(n int) error {
 		}
 	}
 	return nil
-}
-
-// triedPorts keeps freePort from returning a port again before its server listens on it.
-var triedPorts sync.Map
-
-// freePort is a port for TCP and UDP below those that systems give to whoever asks for any.
-func freePort() (int, error) {
-	for range 1000 {
-		port := 10000 + rand.IntN(20000)
-		if _, tried := triedPorts.LoadOrStore(port, true); tried {
-			continue
-		}
-		addr := fmt.Sprintf("127.0.0.1:%d", port)
-		u, err := net.ListenPacket("udp4", addr)
-		if err != nil {
-			continue
-		}
-		ln, err := net.Listen("tcp4", addr)
-		u.Close()
-		if err == nil {
-			ln.Close()
-			return port, nil
-		}
-	}
-	return 0, fmt.Errorf("no free port between 10000 and 30000")
 }

@@ -169,7 +169,7 @@ func (p *pushRun) matchPlayers(ctx context.Context) error {
 		if chat, _ := p.provider.counts(); chat > arrived {
 			arrived, progress = chat, time.Now()
 		} else if time.Since(progress) > pushStall {
-			return fmt.Errorf("only %d chat notifications arrived: %s", arrived, p.log.last())
+			return fmt.Errorf("only %d chat notifications arrived: %s", arrived, p.lastLines())
 		}
 	}
 	for range 5 * time.Second / matchInterval { // for the last matches

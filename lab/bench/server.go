@@ -3,8 +3,7 @@
 package bench
 
 import (
-	"bufio"
-	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -12,14 +11,14 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
-	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
+	"muster/lab/launch"
 	"muster/lab/metrics"
 )
 
@@ -29,10 +28,8 @@ type target struct {
 	path   string
 	api    string
 	apiKey string
-	pid    int // 0: on another machine or unknown; figures come from /metrics
-	child  *exec.Cmd
-	log    *tail
-	ready  chan string      // the line that says so
+	pid    int              // 0: on another machine or unknown; figures come from /metrics
+	child  *launch.Process  // nil for a running server
 	peer   bool             // it is Centrifugo, to which clients speak in its own words
 	more   []*target        // the other processes of its cluster
 	edges  []netip.AddrPort // where clients go by turns; empty: addr
@@ -54,84 +51,63 @@ type usage struct {
 // childKey signs tokens and opens the API of a server in --dev.
 const childKey = "muster-dev"
 
+// keptLines is how many of a child's last lines an error shows.
+const keptLines = 20
+
 // startChild runs this binary with args on the first core and waits until it is ready.
 func startChild(p placement, args ...string) (*target, error) {
-	t, err := launch(p, args...)
+	t, err := startProgram(p, p.program, args...)
 	if err != nil {
 		return nil, err
 	}
 	return t, t.await(15 * time.Second)
 }
 
-// launch runs this binary with args on the first core.
-func launch(p placement, args ...string) (*target, error) {
-	exe, err := os.Executable()
+// startProgram runs a server with args on the first core. The program "" is this binary.
+func startProgram(p placement, program string, args ...string) (*target, error) {
+	cmd := command(program, args...)
+	child, err := launch.Start(cmd, launch.Options{KeepLines: keptLines, OnThread: p.pin})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("start %s: %w", cmd.Args[0], err)
 	}
-	return launchProgram(p, cmp.Or(p.program, exe), args...)
+	return &target{child: child, pid: child.PID(), path: "/v1/ws", apiKey: childKey}, nil
 }
 
-// launchProgram runs any server with args on the first core.
-func launchProgram(p placement, exe string, args ...string) (*target, error) {
-	cmd := exec.Command(exe, args...)
-	cmd.Env = withoutSettings(os.Environ())
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	stderr, err := cmd.StderrPipe()
-	if err != nil {
-		return nil, err
-	}
-	cmd.Stdout = cmd.Stderr
-	if err := p.start(cmd.Start); err != nil {
-		return nil, fmt.Errorf("start %s: %w", exe, err)
-	}
-	t := &target{child: cmd, pid: cmd.Process.Pid, path: "/v1/ws", apiKey: childKey, log: &tail{}, ready: make(chan string, 1)}
-	go t.log.follow(stderr, t.ready)
-	return t, nil
+// command is launch.Command without further settings that would change a measurement.
+func command(program string, args ...string) *exec.Cmd {
+	cmd := launch.Command(program, args...)
+	cmd.Env = slices.DeleteFunc(cmd.Env, func(kv string) bool {
+		return strings.HasPrefix(kv, "CENTRIFUGO_") || strings.HasPrefix(kv, "GOMAXPROCS=")
+	})
+	return cmd
 }
 
 // await waits until a child is ready; one that is not is ended.
 func (t *target) await(limit time.Duration) error {
-	select {
-	case line, ok := <-t.ready:
-		if !ok {
-			_ = t.child.Wait()
-			return fmt.Errorf("the server did not start: %s", t.log.last())
-		}
-		return t.readyLine(line)
-	case <-time.After(limit):
-		_ = t.child.Process.Kill()
-		_ = t.child.Wait()
-		return fmt.Errorf("the server was not ready in %v: %s", limit, t.log.last())
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	clients, api, err := t.child.WaitReady(ctx)
+	if errors.Is(err, launch.ErrExited) {
+		return fmt.Errorf("the server did not start: %s", t.lastLines())
+	} else if err != nil {
+		t.child.Kill()
+		return fmt.Errorf("the server was not ready in %v: %s", limit, t.lastLines())
 	}
-}
-
-func withoutSettings(environ []string) []string {
-	var kept []string
-	for _, kv := range environ {
-		if !strings.HasPrefix(kv, "MUSTER_") && !strings.HasPrefix(kv, "CENTRIFUGO_") && !strings.HasPrefix(kv, "GOMAXPROCS=") {
-			kept = append(kept, kv)
-		}
+	if api != "" {
+		t.api = "http://" + api
 	}
-	return kept
-}
-
-func (t *target) readyLine(line string) error {
-	for _, field := range strings.Fields(line) {
-		if addr, ok := strings.CutPrefix(field, "listen="); ok {
-			var err error
-			if t.addr, err = netip.ParseAddrPort(addr); err != nil {
-				return fmt.Errorf("ready line %q: %w", line, err)
-			}
-		}
-		if addr, ok := strings.CutPrefix(field, "api="); ok {
-			t.api = "http://" + addr
-		}
-	}
-	if !t.addr.IsValid() {
-		return fmt.Errorf("ready line %q has no address", line)
+	if t.addr, err = netip.ParseAddrPort(clients); err != nil {
+		return fmt.Errorf("the address in the ready line: %w", err)
 	}
 	return nil
+}
+
+// lastLines returns the end of a child's output.
+func (t *target) lastLines() string {
+	if t.child == nil {
+		return ""
+	}
+	return strings.Join(t.child.Lines(), " | ")
 }
 
 // running is a server that somebody else started.
@@ -162,28 +138,17 @@ func (t *target) stop() error {
 		return nil
 	}
 	for _, o := range append([]*target{t}, t.more...) {
-		_ = o.child.Process.Signal(syscall.SIGTERM)
-		_ = o.child.Process.Signal(syscall.SIGINT) // the second signal: at once
+		_ = o.child.Signal(syscall.SIGTERM)
+		_ = o.child.Signal(syscall.SIGINT) // the second signal: at once
 	}
+	const limit = 10 * time.Second
 	var problems []error
 	for _, o := range append([]*target{t}, t.more...) {
-		problems = append(problems, o.ended(10*time.Second))
+		if !o.child.WaitOrKill(limit) {
+			problems = append(problems, fmt.Errorf("the server did not stop in %v", limit))
+		}
 	}
 	return errors.Join(problems...)
-}
-
-// ended waits for the end of a child.
-func (t *target) ended(limit time.Duration) error {
-	done := make(chan error, 1)
-	go func() { done <- t.child.Wait() }()
-	select {
-	case <-done:
-		return nil
-	case <-time.After(limit):
-		_ = t.child.Process.Kill()
-		<-done
-		return fmt.Errorf("the server did not stop in %v", limit)
-	}
 }
 
 // entry is where the i-th client goes.
@@ -273,7 +238,8 @@ func (t *target) addContacts(user int, contacts []int) error {
 		for i, u := range part {
 			names[i] = strconv.Quote(userName(u))
 		}
-		body, err := t.ask(http.MethodPost, "/v1/users/"+userName(user)+"/contacts", `{"add":[`+strings.Join(names, ",")+`]}`)
+		path := "/v1/users/" + userName(user) + "/contacts"
+		body, err := t.ask(http.MethodPost, path, `{"add":[`+strings.Join(names, ",")+`]}`)
 		if err != nil {
 			return err
 		}
@@ -300,36 +266,4 @@ func (t *target) collect() {
 			body.Close()
 		}
 	}
-}
-
-// tail keeps the last lines that a child wrote.
-type tail struct {
-	mu    sync.Mutex
-	lines []string
-}
-
-func (l *tail) follow(r io.Reader, ready chan<- string) {
-	told := false
-	for lines := bufio.NewScanner(r); lines.Scan(); {
-		line := lines.Text()
-		if !told && strings.HasPrefix(line, "ready ") {
-			told = true
-			ready <- line
-		}
-		l.mu.Lock()
-		l.lines = append(l.lines, line)
-		if len(l.lines) > 20 {
-			l.lines = l.lines[1:]
-		}
-		l.mu.Unlock()
-	}
-	if !told {
-		close(ready)
-	}
-}
-
-func (l *tail) last() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Join(l.lines, " | ")
 }

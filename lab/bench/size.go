@@ -4,17 +4,18 @@ package bench
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"syscall"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/prometheus/procfs"
+
+	"muster/lab/launch"
 )
 
 const (
@@ -71,8 +72,7 @@ type population struct {
 }
 
 type generator struct {
-	process *exec.Cmd
-	orders  io.Writer
+	process *launch.Process
 	reports *json.Decoder
 }
 
@@ -139,25 +139,18 @@ func (p *population) idleUsage(d time.Duration) (sum usage, _ error) {
 // connect starts the generators, which connect their users one generator after the other.
 func (p *population) connect(shares int) error {
 	r := p.cluster.r
-	exe, err := os.Executable()
-	if err != nil {
-		return err
-	}
 	for i := range shares {
 		first, end := i*p.users/shares, (i+1)*p.users/shares
 		r.bar.Show("connecting", float64(first), float64(p.users))
-		cmd := exec.CommandContext(r.ctx, exe, "bench", "watchers")
+		cmd := launch.Command("", "bench", "watchers")
 		cmd.Stderr = os.Stderr
-		in, err1 := cmd.StdinPipe()
-		out, err2 := cmd.StdoutPipe()
-		if err := cmp.Or(err1, err2); err != nil {
+		child, err := launch.Start(cmd, launch.Options{Piped: true, OnThread: r.place.pin})
+		if err != nil {
 			return err
 		}
-		if err := r.place.start(cmd.Start); err != nil {
-			return err
-		}
-		yieldToCoreNodes(cmd.Process.Pid)
-		g := &generator{cmd, in, json.NewDecoder(out)}
+		context.AfterFunc(r.ctx, child.Kill)
+		yieldToCoreNodes(child.PID())
+		g := &generator{child, json.NewDecoder(child.Out)}
 		p.generators = append(p.generators, g)
 		g.send(watchersSetup{Edges: p.cluster.target().edges, First: first, Users: end - first})
 		if _, err := g.receive(); err != nil {
@@ -173,7 +166,7 @@ func (p *population) changeStatuses(phase string, d time.Duration, kill *target)
 		g.send(watchersOrder{Duration: d, PerSecond: statusesPerSecond / float64(len(p.generators))})
 	}
 	if kill != nil {
-		if err := kill.child.Process.Kill(); err != nil {
+		if err := kill.child.Signal(syscall.SIGKILL); err != nil {
 			return err
 		}
 	}
@@ -207,13 +200,13 @@ func yieldToCoreNodes(pid int) {
 
 func (p *population) stop() {
 	for _, g := range p.generators {
-		_ = g.process.Process.Kill()
-		_ = g.process.Wait()
+		g.process.Kill()
+		g.process.Out.Close()
 	}
 }
 
 // send leaves errors to the receive that follows it.
-func (g *generator) send(order any) { _ = json.NewEncoder(g.orders).Encode(order) }
+func (g *generator) send(order any) { _ = json.NewEncoder(g.process.In).Encode(order) }
 
 func (g *generator) receive() (report watchersReport, _ error) {
 	if err := g.reports.Decode(&report); err != nil {
