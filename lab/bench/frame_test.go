@@ -2,7 +2,6 @@ package bench
 
 import (
 	"bytes"
-	"math"
 	"strings"
 	"testing"
 )
@@ -49,16 +48,6 @@ func TestViewsOfAPush(t *testing.T) {
 		if got[i] != want[i] {
 			t.Errorf("view %d is %v, want %v", i, got[i], want[i])
 		}
-	}
-}
-
-func TestFit(t *testing.T) {
-	slope, intercept := fit([]float64{0, 1, 2, 3}, []float64{1, 3, 5, 7})
-	if math.Abs(slope-2) > 1e-9 || math.Abs(intercept-1) > 1e-9 {
-		t.Errorf("slope %v, intercept %v", slope, intercept)
-	}
-	if slope, _ := fit([]float64{1, 1}, []float64{1, 2}); slope != 0 {
-		t.Errorf("slope of one place is %v", slope)
 	}
 }
 

@@ -251,3 +251,5 @@ const (
 	lobbySeats = 5
 	teamSeats  = 3
 )
+
+var teams = [2]string{"red", "blue"}

@@ -219,8 +219,6 @@ type venue struct {
 	players []*player
 }
 
-var teams = [2]string{"red", "blue"}
-
 func (v *venue) bitOf(user string) playerSet {
 	return 1 << slices.IndexFunc(v.players, func(p *player) bool { return p.name == user })
 }
