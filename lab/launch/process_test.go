@@ -16,7 +16,7 @@ import (
 )
 
 // idle ends a script that must keep running. With exec, the shell leaves no child that would hold the output open.
-const idle = "exec tail -f /dev/null"
+const idle = "exec sleep 3600"
 
 func startShell(t *testing.T, script string, o Options) *Process {
 	t.Helper()
