@@ -109,7 +109,7 @@ record-release:
 prepare:
 	@$(call parallel,$(MODULES) $(CONSOLE) binaries)
 
-binaries: build $(RUNNER)
+binaries: chess build $(RUNNER)
 
 $(RUNNER): go.mod
 	$(LESS_GC) $(GO) build -buildvcs=false -o $@ gotest.tools/gotestsum

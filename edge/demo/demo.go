@@ -40,6 +40,7 @@ var mediaTypes = map[string]string{
 }
 
 const (
+	htmlType    = "text/html; charset=utf-8"
 	maxRequest  = 4 << 10
 	seedTimeout = 30 * time.Second
 )
@@ -68,11 +69,24 @@ type Options struct {
 // POST /demo/seed {"user": …} → {"room": …} creates the sample conversations, POST /demo/assistant starts the
 // assistant, and /demo/reports redirects to the console's review queue. Everything else is 404.
 // Errors have the body of the HTTP API: {"code", "name", "message"}.
-func Handler(o Options) http.Handler {
+func Handler(o Options) http.Handler { return newHandler(o, HasChess()) }
+
+// HasChess reports whether "make chess" had fetched chess.js when the program was built. If not, /chess explains that.
+func HasChess() bool {
+	_, err := fs.Stat(assets, "assets/chess/chess.js")
+	return err == nil
+}
+
+func newHandler(o Options, hasChess bool) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", pageHandler("chat.html"))
-	for _, page := range []string{"presence", "game", "chess", "cards", "desk"} {
+	for _, page := range []string{"presence", "game", "cards", "desk"} {
 		mux.Handle("GET /"+page, pageHandler(page+".html"))
+	}
+	if hasChess {
+		mux.Handle("GET /chess", pageHandler("chess.html"))
+	} else {
+		mux.Handle("GET /chess", staticHandler(htmlType, readAsset("nochess.html")))
 	}
 	for _, name := range assetNames() {
 		if mediaType := mediaTypes[path.Ext(name)]; mediaType != "" {
@@ -104,8 +118,8 @@ func Handler(o Options) http.Handler {
 
 // pageHandler serves the named page if the URL names a user with ?as=name, and otherwise the welcome page.
 func pageHandler(name string) http.Handler {
-	const html = "text/html; charset=utf-8"
-	welcome, signedIn := staticHandler(html, readAsset("welcome.html")), staticHandler(html, readAsset(name))
+	welcome := staticHandler(htmlType, readAsset("welcome.html"))
+	signedIn := staticHandler(htmlType, readAsset(name))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch query := r.URL.Query(); {
 		case query.Has("watch") && r.URL.Path == "/": // old links, from when the presence demo was at /

@@ -17,7 +17,7 @@ import (
 
 func serve(r *http.Request, mint func(string) (string, error)) *httptest.ResponseRecorder {
 	w := httptest.NewRecorder()
-	Handler(Options{Token: mint}).ServeHTTP(w, r)
+	newHandler(Options{Token: mint}, true).ServeHTTP(w, r)
 	return w
 }
 
@@ -79,6 +79,17 @@ func TestPages(t *testing.T) {
 	}
 }
 
+func TestChessPageNamesWhatItLacks(t *testing.T) {
+	withoutChess := newHandler(Options{}, false)
+	for path, lacks := range map[string]bool{"/chess": true, "/chess?as=ann": true, "/cards?as=ann": false} {
+		w := httptest.NewRecorder()
+		withoutChess.ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		if w.Code != http.StatusOK || strings.Contains(w.Body.String(), "needs npm") != lacks {
+			t.Errorf("GET %s: %d\n%s", path, w.Code, w.Body)
+		}
+	}
+}
+
 // The pages must work under their own policy: no script, style or handler inline, and
 // nothing from elsewhere; and text of others must never be parsed as HTML.
 func TestPagesKeepToTheirPolicy(t *testing.T) {
@@ -114,7 +125,7 @@ func TestScriptsAndPagesAgree(t *testing.T) {
 			all += source
 			for _, m := range imports.FindAllStringSubmatch(source, -1) {
 				name := path.Join(path.Dir(modules[i]), m[1])
-				if name != "muster.js" && !slices.Contains(modules, name) {
+				if name != "muster.js" && name != "chess/chess.js" && !slices.Contains(modules, name) {
 					modules = append(modules, name)
 				}
 			}

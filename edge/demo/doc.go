@@ -26,7 +26,7 @@
 //	game/rules.js, game/rink.js       physics and painting; game/controls.js reads input
 //	turns/home.js, turns/lobby.js     for games with turns: finding one; its seats, status and buttons
 //	turns/play.js                     their clocks and results
-//	chess/main.js, chess/rules.js     chess; replaying its moves with chess/chess.js, which vendor.sh copies from npm
+//	chess/main.js, chess/rules.js     chess; replaying its moves with chess/chess.js, which make chess fetches
 //	chess/board.js, chess/pieces.js   the board and its input; the pieces
 //	cards/main.js, cards/rules.js     a card game with a pile and sealed turns; its scoring
 //	game/talk.js, game/bubble.js      the lobby's chat; one message

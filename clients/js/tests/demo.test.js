@@ -1,4 +1,5 @@
 // The demo's pages run as they are written. Here their types are checked against the client's, and they are linted.
+// The chess page needs its library's types: run `make chess` first, as `make test` does.
 import { test } from "node:test";
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";

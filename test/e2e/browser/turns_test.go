@@ -7,6 +7,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"muster/edge/demo"
 	"muster/node"
 	"muster/test/testkit"
 	"muster/test/testkit/chrome"
@@ -64,6 +65,9 @@ func movePiece(tb *chrome.Tab, from, to string) {
 
 // beginChess plays the opening. Its result continues the game while the server is down, until restart is called.
 func beginChess(t *testing.T, b *chrome.Browser) (finish func(restart func())) {
+	if !demo.HasChess() {
+		t.Fatal("run `make chess` first, as `make test-more` does")
+	}
 	laptop, phone := seatTwo(t, b, "chess")
 	white, black := laptop, phone
 	if laptop.Eval(`String(`+saying("#near", "Black")+`)`) == "true" {

@@ -140,15 +140,18 @@ func identifyLicenses(notices []file) (string, error) {
 // banner names a bundled package before its license, in one of the two forms that the build scripts write.
 var banner = regexp.MustCompile(`(?m)^/\*! ((?:@[\w.-]+/)?[\w.-]+)|^([@\w./-]+):$`)
 
-// npmPackages returns the packages that the banners of the SDK's bundles, the console and the site name.
+// npmPackages returns the packages that the banners of the SDK's bundles, the console, the demo and the site name.
 func (r *release) npmPackages() (all []component, err error) {
 	sdk, err1 := filesOf(r.path("clients/js/dist"))
 	console, err2 := filesOf(r.path("edge/console/dist"))
-	if err := cmp.Or(err1, err2); err != nil {
+	chess, err3 := os.ReadFile(r.path("edge/demo/assets/chess/chess.js")) // "make chess" fetches it
+	if err := cmp.Or(err1, err2, err3); err != nil {
 		return nil, err
 	}
 	site := slices.DeleteFunc(slices.Clone(r.site), func(f file) bool { return f.name != noticesFile })
-	projects := map[string][]file{"clients/js": sdk, "edge/console": console, "tools/site": site}
+	projects := map[string][]file{
+		"clients/js": sdk, "edge/console": console, "edge/demo": {{text: chess}}, "tools/site": site,
+	}
 	for _, dir := range slices.Sorted(maps.Keys(projects)) {
 		var lock struct {
 			Packages map[string]struct{ Version, License string }
@@ -186,17 +189,13 @@ func namesInBanners(bundles []file) (names []string) {
 
 // copied lists the works that are copied into the checkout. The pattern finds the version and the notice in the file.
 var copied = []struct{ kind, name, license, file, pattern string }{
-	{"npm", "chess.js", "BSD-2-Clause", chess, `(?s)chess\.js@([\d.]*\d).*?/\*!\n(?P<notice>.*?)\*/`},
 	{"generic", "unihan", "Unicode-DFS-2016", simplified, `(?s)^(?P<notice>.*?Unicode ([\d.]*\d).*?\n)[^#]`},
 	{"generic", "opencc", "Apache-2.0", simplified, `OpenCC ([\d.]*\d)`}, // credited in the notice of unihan
 	// The image's root certificates.
 	{"generic", "mozilla-root-certificates", "MPL-2.0", "tools/release/go.mod", `x509roots/fallback (\S+)`},
 }
 
-const (
-	chess      = "edge/demo/assets/chess/chess.js"
-	simplified = "actors/chat/search/query/simplified.txt"
-)
+const simplified = "actors/chat/search/query/simplified.txt"
 
 func (r *release) otherComponents() (all []component, err error) {
 	for _, work := range copied {

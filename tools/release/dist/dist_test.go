@@ -59,7 +59,7 @@ func readSample() *release {
 
 var sample = sync.OnceValue(func() *release {
 	if os.Getenv("TEST_MUSTER_BINARY") == "" {
-		must(output(root, nil, "make", "build"))
+		must(output(root, nil, "make", "chess", "build"))
 	}
 	return readSample()
 })
