@@ -2,40 +2,73 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
+
+	"go.yaml.in/yaml/v3"
 
 	"muster/edge"
 	"muster/edge/api"
 	"muster/node"
 )
 
-// The document is what clients are generated from: each change of it must be seen.
-func TestOpenAPIGolden(t *testing.T) {
+// getOpenAPI returns the document that the server serves under a file name.
+func getOpenAPI(t *testing.T, name string) []byte {
 	a, err := api.New(api.Config{Caller: &edge.Edge{}, Operators: (&node.Node{}).OperatorCalls})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"openapi.json", "openapi.yaml"} {
-		w := httptest.NewRecorder()
-		a.ServeHTTP(w, httptest.NewRequest("GET", "/v1/"+name, nil))
-		file := "testdata/" + name
-		if *update {
-			if err := os.WriteFile(file, w.Body.Bytes(), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		want, err := os.ReadFile(file)
-		if err != nil {
+	w := httptest.NewRecorder()
+	a.ServeHTTP(w, httptest.NewRequest("GET", "/v1/"+name, nil))
+	if w.Code != 200 {
+		t.Fatalf("GET /v1/%s: %d", name, w.Code)
+	}
+	return w.Body.Bytes()
+}
+
+// The document is what clients are generated from: each change of it must be seen.
+func TestOpenAPIGolden(t *testing.T) {
+	const file = "testdata/openapi.json"
+	served := getOpenAPI(t, "openapi.json")
+	if *update {
+		if err := os.WriteFile(file, served, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if w.Code != 200 || !bytes.Equal(w.Body.Bytes(), want) {
-			t.Errorf("%s differs: look at the change, then go test ./cmd/muster -run Golden -update", file)
-		}
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(served, want) {
+		t.Errorf("%s differs: look at the change, then go test ./cmd/muster -run Golden -update", file)
+	}
+}
+
+func TestOpenAPIAsYAMLIsTheSameDocument(t *testing.T) {
+	text := getOpenAPI(t, "openapi.yaml")
+	if json.Valid(text) {
+		t.Fatal("the document is JSON")
+	}
+	var parsed any
+	if err := yaml.Unmarshal(text, &parsed); err != nil {
+		t.Fatal(err)
+	}
+	converted, err := json.Marshal(parsed) // gives its numbers the type that they have in JSON
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got, want any
+	if err := cmp.Or(json.Unmarshal(converted, &got), json.Unmarshal(getOpenAPI(t, "openapi.json"), &want)); err != nil {
+		t.Fatal(err)
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Error("openapi.yaml and openapi.json differ")
 	}
 }
 
