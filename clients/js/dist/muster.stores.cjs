@@ -286,7 +286,8 @@ var ComposerStore = class {
 		});
 		if (!body.text && !message.files?.length) return;
 		this.cancel();
-		if (body.text === readBody(message).text) return;
+		const isChanged = ([name, value]) => JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
+		if (body.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
 		const user = this.#muster.user;
 		await this.#muster.edit(message, body, { preview: previewOf(body.text) || message.preview }).catch((error) => {
 			if (!this.#draft.editing && user === this.#muster.user && this.#muster.me) {
@@ -349,6 +350,7 @@ var Drafts = class {
 		this.#user = next;
 		this.#saved = Object(this.#withStorage((storage, key) => JSON.parse(storage.getItem(key) ?? "{}")));
 		for (const [key, composer] of this.#composers) if (previous || this.#saved[key] && !composer.get().text) composer.reset(this.#saved[key]);
+		else this.#save(key, composer);
 	}
 	#save(key, { saved }) {
 		if (!saved.text && !this.#saved[key]) return;

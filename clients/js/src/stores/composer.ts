@@ -191,7 +191,9 @@ export class ComposerStore implements Store<Draft> {
     const body = this.#bodyWith({ ...kept, ...fields });
     if (!body.text && !message.files?.length) return;
     this.cancel();
-    if (body.text === readBody(message).text) return;
+    const isChanged = ([name, value]: [string, unknown]) =>
+      JSON.stringify(value) !== JSON.stringify(Object(kept)[name]);
+    if (body.text === readBody(message).text && !Object.entries(fields).some(isChanged)) return;
     const user = this.#muster.user;
     await this.#muster.edit(message, body, { preview: previewOf(body.text) || message.preview }).catch((error) => {
       if (!this.#draft.editing && user === this.#muster.user && this.#muster.me) {

@@ -38,6 +38,7 @@ class Drafts {
     this.#saved = Object(this.#withStorage((storage, key) => JSON.parse(storage.getItem(key) ?? "{}")));
     for (const [key, composer] of this.#composers) {
       if (previous || (this.#saved[key] && !composer.get().text)) composer.reset(this.#saved[key]);
+      else this.#save(key, composer); // what was typed before the user was known
     }
   }
   #save(key: string, { saved }: ComposerStore): void {
