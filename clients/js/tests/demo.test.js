@@ -8,8 +8,8 @@ import { fileURLToPath } from "node:url";
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
 for (const demo of ["edge/demo", "lab/clusterdemo"]) {
-  for (const [tool, ...args] of [["tsc"], ["biome", "lint", "--error-on-warnings"]]) {
-    test(`${tool} finds nothing in ${demo}`, () => {
+  for (const [tool, ...args] of [["tsc"], ["biome", "format"], ["biome", "lint", "--error-on-warnings"]]) {
+    test(`${[tool, ...args].join(" ")} finds nothing in ${demo}`, () => {
       const options = { cwd: path(`../../../${demo}`), encoding: "utf8" };
       const { status, stdout, stderr } = spawnSync(path(`../node_modules/.bin/${tool}`), args, options);
       assert.equal(status, 0, stdout + stderr);
