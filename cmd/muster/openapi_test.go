@@ -63,8 +63,9 @@ func TestOpenAPIAsYAMLIsTheSameDocument(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	asJSON := getOpenAPI(t, "openapi.json")
 	var got, want any
-	if err := cmp.Or(json.Unmarshal(converted, &got), json.Unmarshal(getOpenAPI(t, "openapi.json"), &want)); err != nil {
+	if err := cmp.Or(json.Unmarshal(converted, &got), json.Unmarshal(asJSON, &want)); err != nil {
 		t.Fatal(err)
 	}
 	if !reflect.DeepEqual(got, want) {
