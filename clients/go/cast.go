@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -31,7 +32,8 @@ type Cast struct {
 }
 
 // Cast sends transient data to a room's occupants, who receive it at most once through Options.OnCast. It waits for the
-// server's reply. A cast that cannot be sent within a second is dropped, which is not an error.
+// server's reply. If the client has to drop the cast, for example without a connection, Cast still returns nil; see
+// ErrCastDropped.
 func (c *Client) Cast(ctx context.Context, m Cast) error { return errOf(c.PostCast(ctx, m).Wait()) }
 
 // PostCast is like Cast, but returns at once. Use it in a game loop.
@@ -61,7 +63,9 @@ func (c *Client) deliverCasts(list []*wire.CastPush) {
 }
 
 const (
-	maxCastAge       = time.Second
+	maxCastAge       = time.Second      // how long a cast waits for a connection, and a replaceable one for anything
+	maxCastStall     = 10 * time.Second // how long any other cast waits while the server accepts none
+	reportDropsEvery = time.Second
 	maxCastsInFlight = 32
 	maxWaitingCasts  = 1024 // beyond this, the oldest is dropped
 )
@@ -71,45 +75,88 @@ type castLine struct {
 	c    *Client
 	wake chan struct{}
 
-	mu        sync.Mutex
-	waiting   []waitingCast
-	sending   bool // the goroutine of send is running
-	inFlight  int
-	heldUntil time.Time // after a RATE_LIMITED
+	mu         sync.Mutex
+	waiting    []waitingCast // by order
+	added      uint64
+	sending    bool // the goroutine of send is running
+	inFlight   int
+	heldUntil  time.Time // after a rejection
+	acceptedAt time.Time // when the server last accepted a cast
+	reportedAt time.Time // when a drop was last reported
 }
 
 type waitingCast struct {
 	*Call
-	expires time.Time
+	at    time.Time
+	order uint64 // so that a rejected cast returns to its place
 }
 
-func (w waitingCast) isReplacedBy(m *wire.Cast) bool {
-	old := w.command.GetCast()
-	return m.Key != "" && m.To+old.To == "" && m.Only == nil && old.Only == nil &&
-		m.Key == old.Key && m.Room == old.Room && m.User == old.User
+// isReplaceable reports whether only the latest cast with the same key matters.
+func (w waitingCast) isReplaceable() bool {
+	m := w.command.GetCast()
+	return m.Key != "" && m.To == "" && m.Only == nil
+}
+
+func (w waitingCast) replaces(earlier waitingCast) bool {
+	m, old := w.command.GetCast(), earlier.command.GetCast()
+	return w.isReplaceable() && earlier.isReplaceable() && m.Key == old.Key && m.Room == old.Room && m.User == old.User
 }
 
 func (l *castLine) add(ctx context.Context, cmd *wire.Command) *Call {
 	if err := ctx.Err(); err != nil {
 		return failedCall(cmd, err)
 	}
-	w := waitingCast{&Call{record: record{command: proto.CloneOf(cmd)}, done: make(chan struct{})}, time.Time{}}
-	stop := context.AfterFunc(ctx, func() { w.finish(nil, ctx.Err()) })
-	w.interrupt, w.expires = func() { stop() }, time.Now().Add(maxCastAge)
+	call := &Call{record: record{command: proto.CloneOf(cmd)}, done: make(chan struct{})}
+	stop := context.AfterFunc(ctx, func() { call.finish(nil, ctx.Err()) })
+	call.interrupt = func() { stop() }
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if i := slices.IndexFunc(l.waiting, func(old waitingCast) bool { return old.isReplacedBy(cmd.GetCast()) }); i >= 0 {
+	l.added++
+	w := waitingCast{Call: call, at: time.Now(), order: l.added}
+	if i := slices.IndexFunc(l.waiting, w.replaces); i >= 0 {
 		l.waiting[i].end(nil)
+		w.order = l.waiting[i].order
 		l.waiting[i] = w
 	} else if l.waiting = append(l.waiting, w); len(l.waiting) > maxWaitingCasts {
-		l.waiting[0].end(nil)
+		l.drop(l.waiting[0], "too many are waiting")
 		l.waiting = l.waiting[1:]
 	}
+	l.startSending()
+	return call
+}
+
+// startSending makes send look at the waiting casts. l.mu is held.
+func (l *castLine) startSending() {
+	signal(l.wake)
 	if !l.sending {
 		l.sending = true
 		go l.send()
 	}
-	return w.Call
+}
+
+// drop gives up on a cast, and reports that unless the next one replaces it. l.mu is held.
+func (l *castLine) drop(w waitingCast, reason string) {
+	if !w.isReplaceable() && l.c.ctx.Err() == nil && time.Since(l.reportedAt) >= reportDropsEvery {
+		l.reportedAt = time.Now()
+		l.c.report(fmt.Errorf("%w: %s", ErrCastDropped, reason))
+	}
+	w.end(nil)
+}
+
+// expiry returns when to drop a cast, and why. Waiting behind casts that the server accepts does not count. l.mu is
+// held.
+func (l *castLine) expiry(w waitingCast, connected, entering bool) (at time.Time, reason string) {
+	if !connected {
+		return w.at.Add(maxCastAge), "there is no connection"
+	}
+	since, limit := w.at, maxCastStall
+	if !entering && l.acceptedAt.After(since) {
+		since = l.acceptedAt
+	}
+	if w.isReplaceable() {
+		limit = maxCastAge
+	}
+	return since.Add(limit), "it could not be sent in time"
 }
 
 // end gives a cast its result. Without an error, it counts as sent.
@@ -155,15 +202,21 @@ func (l *castLine) next(connected bool, stopped error) (w waitingCast, wait time
 	defer l.mu.Unlock()
 	now := time.Now()
 	wait = maxCastAge
+	isEntering := func(w waitingCast) bool { return l.c.isEntering(w.command.GetCast().Room) }
 	l.waiting = slices.DeleteFunc(l.waiting, func(w waitingCast) bool {
-		if stopped != nil || isDone(w.done) || !now.Before(w.expires) {
+		if stopped != nil || isDone(w.done) {
 			w.end(stopped)
 			return true
 		}
-		wait = min(wait, w.expires.Sub(now))
+		expires, reason := l.expiry(w, connected, isEntering(w))
+		if !now.Before(expires) {
+			l.drop(w, reason)
+			return true
+		}
+		wait = min(wait, expires.Sub(now))
 		return false
 	})
-	i := slices.IndexFunc(l.waiting, func(w waitingCast) bool { return !l.c.isEntering(w.command.GetCast().Room) })
+	i := slices.IndexFunc(l.waiting, func(w waitingCast) bool { return !isEntering(w) })
 	switch {
 	case len(l.waiting) == 0:
 		l.sending = false
@@ -192,21 +245,33 @@ func (c *Client) isEntering(room string) bool {
 	return status == ViewLoading || status == ViewStale
 }
 
-// await waits for the reply to a cast. Only a final rejection is an error, because a cast is never retried.
+// await waits for the reply to a cast. Only a final rejection is an error for the caller.
 func (l *castLine) await(w waitingCast, sent *call) {
 	ctx, cancel := context.WithTimeout(context.Background(), replyTimeout)
 	defer cancel()
-	refused, _ := errors.AsType[*Error](sent.wait(ctx))
+	err := sent.wait(ctx)
+	refused, _ := errors.AsType[*Error](err)
+	limited := refused != nil && refused.Code == wire.CodeRateLimited
+	retries := (limited || isBusy(err)) && !w.isReplaceable() // these rejections have had no effect
 	l.mu.Lock()
+	defer l.mu.Unlock()
 	l.inFlight--
-	if refused != nil && refused.Code == wire.CodeRateLimited {
-		l.heldUntil = time.Now().Add(refused.RetryAfter)
+	if limited || retries {
+		l.heldUntil = time.Now().Add(cmp.Or(retryAfter(err), maxCastAge))
 	}
-	l.mu.Unlock()
-	signal(l.wake)
-	if refused != nil && !refused.Retryable {
-		w.end(refused)
-	} else {
+	switch {
+	case err == nil:
+		l.acceptedAt = time.Now()
 		w.end(nil)
+	case retries:
+		l.waiting = append(l.waiting, w)
+		slices.SortFunc(l.waiting, func(a, b waitingCast) int { return cmp.Compare(a.order, b.order) })
+	case refused != nil && !refused.Retryable:
+		w.end(refused)
+	default:
+		l.drop(w, err.Error())
+	}
+	if len(l.waiting) > 0 {
+		l.startSending()
 	}
 }

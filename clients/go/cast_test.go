@@ -1,6 +1,7 @@
 package muster
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"testing"
@@ -45,7 +46,9 @@ func TestRateLimitedCastHoldsOnlyCasts(t *testing.T) {
 	bubble(t, func(t *testing.T, srv *server) {
 		c, p, _ := srv.dial(srv.options(), `,"limits":{"casts":{"interval_us":1,"burst":9}}`+currentServer)
 		defer c.Close()
-		cast := func(body int) *Call { return c.PostCast(t.Context(), Cast{Room: "r", Body: fmt.Append(nil, body)}) }
+		cast := func(body int) *Call {
+			return c.PostCast(t.Context(), Cast{Room: "r", Key: "position", Body: fmt.Append(nil, body)})
+		}
 		first := cast(1)
 		p.refused(p.expect(`"body":1`), wire.CodeRateLimited, 500*time.Millisecond)
 		start, second := time.Now(), cast(2)
@@ -55,5 +58,25 @@ func TestRateLimitedCastHoldsOnlyCasts(t *testing.T) {
 		p.refused(p.expect(`"body":2`), wire.CodePermissionDenied, 0)
 		wantText(t, "the results", fmt.Sprint(sendWaited, time.Since(start), errOf(first.Wait()), errOf(second.Wait())),
 			"0s 500ms <nil> muster: PERMISSION_DENIED (103): ")
+	})
+}
+
+func TestTooManyWaitingCastsAreReportedOnce(t *testing.T) {
+	bubble(t, func(t *testing.T, srv *server) {
+		o, reported := srv.options(), make(chan error, 10)
+		o.OnError = func(err error) { reported <- err }
+		c, p, _ := srv.dial(o, `,"limits":{"casts":{"interval_us":2000000,"burst":1}}`+currentServer)
+		cast := func(body int) { c.PostCast(t.Context(), Cast{Room: "r", Body: fmt.Append(nil, body)}) }
+		cast(0)
+		p.reply(p.expect(`"body":0`), "")
+		for i := range maxWaitingCasts + 5 {
+			cast(1 + i)
+		}
+		p.expect(`"body":6}`)
+		c.Close() // it discards the others without an error
+		synctest.Wait()
+		if n := len(reported); n != 1 || !errors.Is(<-reported, ErrCastDropped) {
+			t.Errorf("got %d errors, want one ErrCastDropped", n)
+		}
 	})
 }

@@ -27,6 +27,10 @@ var ErrKept = errors.New("muster: the command stays queued for the next Dial")
 // ErrMaybeApplied is part of the error of a write that had no reply yet when the server ended the session.
 var ErrMaybeApplied = errors.New("muster: the command may have been applied")
 
+// ErrCastDropped is part of the error that Options.OnError receives, at most once a second, when the client gives up on
+// a cast that no later one replaces.
+var ErrCastDropped = errors.New("muster: a cast was dropped")
+
 // errLost fails the pending calls of a closed socket. Callers retry them on the next one.
 var errLost = errors.New("muster: the connection was lost")
 

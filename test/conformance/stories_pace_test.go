@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"muster/clients/wire"
@@ -14,6 +15,7 @@ import (
 var paceStories = storiesOf(sharedServers,
 	typingLeavesSlack, commandsFollowTheLimit, castsFollowTheLimit, onlyTheLatestCastWaits, lateCastsAreDropped,
 	castsDoNotDelayCommands, castWaitsForItsRoom, transientRateLimitsAreHidden, watchesFollowTheLimit,
+	burstOfCastsArrives, droppedCastsAreReported,
 )
 
 func rateLimit(interval time.Duration, burst int) object {
@@ -128,6 +130,65 @@ func lateCastsAreDropped(r *run) {
 	if find(ann.sentParams("cast"), "body", "late") != nil {
 		r.fail("the client sent a cast after its call had ended")
 	}
+}
+
+// The server rejects some casts once, which holds up the others for over a second however slowly they are made.
+func burstOfCastsArrives(r *run) {
+	const casts = 400
+	bob := r.open("bob", team)
+	ann := r.openWithLimits(object{"casts": rateLimit(5*time.Millisecond, 50)}, team)
+	r.checkViews()
+	var mu sync.Mutex
+	received := map[int64]int{}
+	bob.link.play(script{rewrite: func(output object) bool {
+		mu.Lock()
+		defer mu.Unlock()
+		for _, cast := range output.obj("push").list("cast") {
+			received[cast.num("body")]++
+		}
+		return false
+	}})
+	rejections := map[int64]wire.Code{1: wire.CodeRateLimited, 200: wire.CodeBusy, casts: wire.CodeRateLimited}
+	ann.link.play(script{reject: func(method string, params object) *wire.Error {
+		code, rejects := rejections[params.num("body")]
+		if method != "cast" || !rejects {
+			return nil
+		}
+		delete(rejections, params.num("body"))
+		return code.Error("try again", 1500*time.Millisecond)
+	}})
+	for i := 1; i <= casts; i++ {
+		ann.cast("", i)
+	}
+	r.await("every cast to arrive once", func() string {
+		mu.Lock()
+		defer mu.Unlock()
+		for body, n := range received {
+			if n > 1 {
+				return fmt.Sprintf("the cast %d has arrived %d times", body, n)
+			}
+		}
+		return when(len(received) < casts, "%d of %d have arrived", len(received), casts)
+	})
+	if err := find(ann.view().list("errors"), "name", "CAST_DROPPED"); err != nil {
+		r.fail("the client reported %s", encode(err))
+	}
+}
+
+// One client has no connection, and the other loses it before the reply.
+func droppedCastsAreReported(r *run) {
+	offline, interrupted := r.open("ann", team), r.open("bob", team)
+	r.checkViews()
+	offline.goOffline()
+	r.awaitResult(offline.cast("", "lost"))
+	offline.awaitError("CAST_DROPPED")
+
+	interrupted.setFault(holdReplies)
+	lost := interrupted.cast("", "lost")
+	interrupted.awaitHeld(`"cast":`)
+	interrupted.cut()
+	r.awaitResult(lost)
+	interrupted.awaitError("CAST_DROPPED")
 }
 
 // No cast is answered, and there are more of them than a client lets commands be in flight.

@@ -108,6 +108,7 @@ namespace Muster {
 		public const string StorageFailed = "STORAGE_FAILED";
 		public const string NoToken = "NO_TOKEN";
 		public const string HandlerFailed = "HANDLER_FAILED";
+		public const string CastDropped = "CAST_DROPPED";
 		public const string UploadFailed = "UPLOAD_FAILED";
 		public const string Left = "LEFT";
 		public const string Declined = "DECLINED";

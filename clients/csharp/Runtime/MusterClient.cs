@@ -241,8 +241,9 @@ namespace Muster {
 		public void Leave(string room) => Rooms.Leave(room);
 
 		/// <summary>
-		/// Sends transient data to a room's current occupants. It never delays a command, and is dropped if it can't be
-		/// sent within a second. Of several waiting casts with one Key and neither To nor Only, the latest is sent.
+		/// Sends transient data to a room's current occupants. It never delays a command. Of several waiting casts with
+		/// one Key and neither To nor Only, the latest is sent. Other casts wait for their turn, and a dropped one
+		/// raises <see cref="Error"/> with CAST_DROPPED.
 		/// </summary>
 		public void Cast(Cast cast) => Casts.Add(cast, error => {
 			if (error != null) Report(error);

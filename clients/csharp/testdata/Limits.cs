@@ -40,7 +40,7 @@ static class Limits {
 
 	public static void ARateLimitedCastHoldsOnlyCasts() {
 		var sim = new Sim().Connected(more: Announced);
-		var limited = sim.Client.CallAsync(new Cast { Room = "a:b", Body = 1 });
+		var limited = sim.Client.CallAsync(new Cast { Room = "a:b", Key = "at", Body = 1 });
 		sim.Refuse("cast", 111, ",'retryable':true,'retry_after_ms':500");
 		Want.Failed(limited, "RanToCompletion");
 		sim.Client.Cast(new Cast { Room = "a:b", Body = 2 });
@@ -52,10 +52,22 @@ static class Limits {
 		Want.All(sim.Errors, "E103");
 	}
 
+	public static void TooManyWaitingCastsAreReportedOnce() {
+		var sim = new Sim().Connected(more: Announced);
+		sim.Client.Enter("hall");
+		for (var i = 0; i < 1005; i++) sim.Client.Cast(new Cast { Room = "hall", Body = i });
+		sim.Pass(1100);
+		sim.Answer("room.enter");
+		Want.Equal(sim.All("cast").First()["body"], 5);
+		sim.Client.Close();
+		sim.Client.Update();
+		Want.All(sim.Errors, "CAST_DROPPED");
+	}
+
 	public static void ACastWaitsForItsRoomButNotForLong() {
 		var sim = new Sim().Connected(more: Announced);
 		sim.Client.Enter("hall");
-		sim.Client.Cast(new Cast { Room = "hall", Body = 1 });
+		sim.Client.Cast(new Cast { Room = "hall", Key = "at", Body = 1 });
 		sim.Client.Cast(new Cast { Room = "a:b", Body = 2 });
 		sim.Pass(1000);
 		sim.Client.Cast(new Cast { Room = "hall", Body = 3 });

@@ -60,17 +60,32 @@ void _casts() {
     });
   }
 
-  simTest('a rate-limited cast is dropped, and holds back only casts', (sim) async {
+  simTest('beyond 1,000 waiting casts the oldest are dropped with one error, and closing reports none', (sim) async {
+    sim
+      ..limits = _limits
+      ..answer = (command) => command.method == 'room.enter' ? const RoomEnterReply(room: 'hall') : null;
+    final client = await sim.connected();
+    final room = client.chat.enter('hall');
+    for (var i = 0; i < 1005; i++) {
+      room.cast(i);
+    }
+    await sim.elapse(1100);
+    client.close().ignore();
+    await sim.elapse(1000);
+    expect([sim.sent('cast').first.body['body'], sim.errors.single.name], [5, 'CAST_DROPPED']);
+  });
+
+  simTest('a rate-limited cast with a key is dropped, and holds back only casts', (sim) async {
     sim
       ..limits = _limits
       ..answer = (command) => command.method == 'room.enter' ? const RoomEnterReply(room: 'hall') : null;
     final client = await sim.connected();
     final results = <bool>[];
-    final room = client.chat.enter('hall')..cast(1, onDone: results.add);
+    final room = client.chat.enter('hall')..cast(1, key: 'a', onDone: results.add);
     await sim.elapse();
     sim.sent('cast').single.reject(111, 'RATE_LIMITED', retryable: true, retryAfterMs: 5000);
     await sim.elapse();
-    room.cast(2, onDone: results.add);
+    room.cast(2, key: 'a', onDone: results.add);
     client.chat.send('now', room: 'team:a').ignore();
     await sim.elapse();
     expect(sim.sent('send').length, 1);

@@ -1554,7 +1554,7 @@ var DeviceCache = class {
 	}
 };
 // src/overload.ts
-const BUSY$1 = 128;
+const BUSY$2 = 128;
 const MAX_LEVEL = 4;
 const PROBE_MS$1 = 1e3;
 /**
@@ -1582,7 +1582,7 @@ var Overload = class {
 	record(round, scope, error) {
 		const probing = this.#probing;
 		const current = round === this.round;
-		if (error?.code !== BUSY$1) {
+		if (error?.code !== BUSY$2) {
 			if (!current) return false;
 			this.#probing = false;
 			if (this.#level) this.#level--;
@@ -1602,7 +1602,7 @@ var Overload = class {
 	}
 };
 // src/pace.ts
-const BUSY = 128;
+const BUSY$1 = 128;
 /** @internal Returns 90% of a rate and 80% of its burst, because the network can bunch commands together. */
 const withSlack = ({ interval_us, burst }) => ({
 	intervalMs: Math.ceil(interval_us / 900),
@@ -1658,7 +1658,7 @@ var Pace = class {
 	record(error, round, scope) {
 		if (this.#overload) {
 			if (this.#overload.record(round ?? 0, scope ?? "", error)) this.pause(0);
-		} else if (error?.code === BUSY) this.pause(backoff(3, error.retry_after_ms));
+		} else if (error?.code === BUSY$1) this.pause(backoff(3, error.retry_after_ms));
 	}
 	/** Returns whether a transient command may be sent now. One per second may bypass the queue. */
 	allowTransient() {
@@ -1697,60 +1697,96 @@ var Pace = class {
 };
 // src/casts.ts
 const RATE_LIMITED$1 = 111;
+const BUSY = 128;
 const FRESH_MS = 1e3;
+const STALLED_MS = 1e4;
+const MAX_WAITING = 1e3;
 const MAX_UNANSWERED = 32;
+const REPORT_EVERY_MS = 1e3;
 const POLL_MS$2 = 10;
-/** @internal Sends casts while they are fresh, apart from all other commands. See rule 55 of writing-an-sdk.md. */
+/** @internal Sends casts apart from all other commands. See rule 55 of writing-an-sdk.md. */
 var Casts = class {
 	#session;
 	#entering;
-	#line = /* @__PURE__ */ new Map();
+	#report;
+	#line = [];
+	#order = 0;
+	#acceptedAt = 0;
+	#reportedAt = -1e400;
 	#budget;
 	#timer;
 	/** @param entering Returns whether the server has yet to admit the client to a room, and would reject its casts. */
-	constructor(session, entering) {
+	constructor(session, entering, report) {
 		this.#session = session;
 		this.#entering = entering;
+		this.#report = report;
 	}
 	/** Resolves when the cast has been sent, replaced or dropped. Rejects only if it can never succeed. */
 	send(given) {
 		return new Promise((resolve, reject) => {
 			this.#session.assertStarted();
 			const params = JSON.parse(JSON.stringify(given));
-			const key = params.key && !params.to && !params.only ? JSON.stringify([
+			const replaceable = params.key && !params.to && !params.only;
+			const subject = replaceable ? JSON.stringify([
 				params.room,
 				params.user,
 				params.key
-			]) : params;
-			this.#line.get(key)?.resolve({});
-			this.#line.set(key, {
+			]) : "";
+			const cast = {
 				params,
+				subject,
 				at: Date.now(),
 				resolve,
 				reject
+			};
+			const earlier = replaceable ? this.#line.find((other) => other.subject === subject) : void 0;
+			earlier?.resolve({});
+			if (earlier) Object.assign(earlier, cast);
+			else this.#line.push({
+				...cast,
+				order: this.#order++
 			});
+			const excess = this.#line.length - MAX_WAITING;
+			for (const oldest of this.#line.splice(0, excess)) this.#drop(oldest, "too many are waiting");
 			this.#pump();
 		});
 	}
-	/** Drops the waiting casts. */
+	/** Discards the waiting casts. */
 	clear() {
 		clearTimeout(this.#timer);
-		for (const { resolve } of this.#line.values()) resolve({});
-		this.#line.clear();
+		for (const { resolve } of this.#line.splice(0)) resolve({});
 	}
 	#pump() {
 		clearTimeout(this.#timer);
 		const now = Date.now();
-		for (const [key, cast] of this.#line) {
-			const fresh = Math.abs(now - cast.at) < FRESH_MS;
-			if (fresh && this.#entering(cast.params.room ?? "")) continue;
-			const budget = fresh ? this.#takeToken(now) : void 0;
-			if (fresh && !budget) break;
-			this.#line.delete(key);
+		this.#acceptedAt = Math.min(this.#acceptedAt, now);
+		let blocked = false;
+		for (const cast of this.#line.splice(0)) {
+			const entering = this.#entering(cast.params.room ?? "");
+			if (this.#hasExpired(cast, entering, now)) {
+				this.#drop(cast, this.#session.conn ? "it could not be sent in time" : "there is no connection");
+				continue;
+			}
+			const budget = entering || blocked ? void 0 : this.#takeToken(now);
+			blocked ||= !entering && !budget;
 			if (budget) this.#transmit(budget, cast);
-			else cast.resolve({});
+			else this.#line.push(cast);
 		}
-		if (this.#line.size) this.#timer = setTimeout(() => this.#pump(), POLL_MS$2);
+		if (this.#line.length) this.#timer = setTimeout(() => this.#pump(), POLL_MS$2);
+	}
+	/** Waiting behind casts that the server accepts does not count. */
+	#hasExpired({ at, subject }, entering, now) {
+		const connected = !!this.#session.conn;
+		const since = connected && !entering ? Math.max(at, this.#acceptedAt) : at;
+		return Math.abs(now - since) >= (connected && !subject ? STALLED_MS : FRESH_MS);
+	}
+	/** Gives up on a cast, and reports that unless the next one replaces it. */
+	#drop({ subject, resolve }, reason) {
+		resolve({});
+		const now = Date.now();
+		if (subject || !this.#session.begun || Math.abs(now - this.#reportedAt) < REPORT_EVERY_MS) return;
+		this.#reportedAt = now;
+		queueMicrotask(() => this.#report(setback("CAST_DROPPED", `a cast was dropped: ${reason}`)));
 	}
 	/** Returns the current connection's budget if it allows one more cast. */
 	#takeToken(now) {
@@ -1772,17 +1808,24 @@ var Casts = class {
 		budget.fullAt = now + used + (allowed ? intervalMs : 0);
 		return allowed ? budget : void 0;
 	}
-	#transmit(budget, { params, resolve, reject }) {
+	#transmit(budget, cast) {
 		budget.unanswered++;
-		const failed = (error) => {
-			if (error.code === RATE_LIMITED$1) budget.heldUntil = performance.now() + (error.retryAfterMs || FRESH_MS);
-			if (error.retryable) resolve({});
-			else reject(error);
+		const accepted = (reply) => {
+			this.#acceptedAt = Date.now();
+			cast.resolve(reply);
 		};
-		budget.conn.call("cast", params, void 0, { unpaced: true }).then(resolve, failed).then(() => {
+		const failed = (error) => this.#failed(budget, cast, error);
+		budget.conn.call("cast", cast.params, void 0, { unpaced: true }).then(accepted, failed).then(() => {
 			budget.unanswered--;
 			this.#pump();
 		});
+	}
+	#failed(budget, cast, error) {
+		const retries = (error.code === RATE_LIMITED$1 || error.code === BUSY) && !cast.subject && budget.conn === this.#session.conn;
+		if (retries || error.code === RATE_LIMITED$1) budget.heldUntil = performance.now() + (error.retryAfterMs || FRESH_MS);
+		if (retries) this.#line = [cast, ...this.#line].sort((a, b) => a.order - b.order);
+		else if (error.retryable) this.#drop(cast, error.message);
+		else cast.reject(error);
 	}
 };
 // src/relations.ts
@@ -8882,7 +8925,7 @@ var FullClient = class extends Client {
 	casts = new Casts(this.session, (id) => {
 		const room = this.subscriptions.room(id);
 		return !!room && this.#admissions.get(room) !== this.session.conn;
-	});
+	}, (error) => this.error(error));
 	chat;
 	profiles = new ProfileCache(this);
 	threads;
@@ -9917,8 +9960,9 @@ var Muster = class extends PresenceClient {
 		return this.#client.chat.receipts.get(room);
 	}
 	/**
-	* Sends transient data, such as a cursor position, to a room's current occupants. It is not stored, and it is dropped
-	* if it cannot be sent within a second. With a `key`, it replaces a waiting cast that has the same key.
+	* Sends transient data, such as a cursor position, to a room's current occupants. It is not stored. With a `key`, it
+	* replaces a waiting cast that has the same key. Other casts wait for their turn, and a dropped one causes the error
+	* event `CAST_DROPPED`.
 	*/
 	cast(to, body, how = {}) {
 		if (!this.#client.session.begun) return;

@@ -68,10 +68,14 @@ export class FullClient extends Client implements DurableHost, ChatObserver, Pro
   /** The application's listeners for the `message` event. */
   readonly entryListeners = new Set<unknown>();
   readonly fileWatches = new Set<FileWatch>();
-  readonly casts = new Casts(this.session, (id) => {
-    const room = this.subscriptions.room(id);
-    return !!room && this.#admissions.get(room) !== this.session.conn;
-  });
+  readonly casts = new Casts(
+    this.session,
+    (id) => {
+      const room = this.subscriptions.room(id);
+      return !!room && this.#admissions.get(room) !== this.session.conn;
+    },
+    (error) => this.error(error),
+  );
   readonly chat: Chat;
   readonly profiles = new ProfileCache(this);
   readonly threads: Threads;

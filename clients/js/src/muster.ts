@@ -281,8 +281,9 @@ export class Muster<Body = unknown> extends PresenceClient<MusterEvents<Body>> {
     return this.#client.chat.receipts.get(room);
   }
   /**
-   * Sends transient data, such as a cursor position, to a room's current occupants. It is not stored, and it is dropped
-   * if it cannot be sent within a second. With a `key`, it replaces a waiting cast that has the same key.
+   * Sends transient data, such as a cursor position, to a room's current occupants. It is not stored. With a `key`, it
+   * replaces a waiting cast that has the same key. Other casts wait for their turn, and a dropped one causes the error
+   * event `CAST_DROPPED`.
    */
   cast(to: string | { user: string }, body: unknown, how: CastOptions = {}): void {
     if (!this.#client.session.begun) return;

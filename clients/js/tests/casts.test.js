@@ -30,7 +30,7 @@ for (const [server, reply, least] of [["this release", { limits }, 450], ["relea
     assert.deepEqual([s.of("status").length, bodies(s).length >= least], [1, true]);
   });
 
-test("while casts wait, the latest of a key takes the place of the first, and all expire after a second", async () => {
+test("while casts wait, the latest of a key takes the place of the first, and expires after a second", async () => {
   const m = client();
   const s = await up(m, { limits });
   for (let i = 0; i < 32; i++) m.cast(ROOM, "unanswered");
@@ -38,7 +38,7 @@ test("while casts wait, the latest of a key takes the place of the first, and al
     m.cast(ROOM, body, how);
   await answerCasts(s);
   assert.deepEqual(bodies(s).slice(32), [4, 2, 3]);
-  for (let i = 0; i < 40; i++) m.cast(ROOM, "late");
+  for (let i = 0; i < 40; i++) m.cast(ROOM, "late", { key: `k${i}` });
   await pass(1_000);
   await answerCasts(s);
   assert.equal(bodies(s).length, 35 + 29);
@@ -49,7 +49,7 @@ test("RATE_LIMITED holds only casts, and reaches no listener", async () => {
   const m = client();
   const s = await up(m, { limits });
   const error = { code: 111, name: "RATE_LIMITED", retryable: true, retry_after_ms: 300 };
-  m.cast(ROOM, 1);
+  m.cast(ROOM, 1, { key: "a" });
   await answerCasts(s, { error });
   s.say({ error }); // for `typing`
   m.cast(ROOM, 2);
@@ -57,6 +57,34 @@ test("RATE_LIMITED holds only casts, and reaches no listener", async () => {
   assert.deepEqual([bodies(s), s.of("status").length], [[1], 1]);
   await pass(300);
   assert.deepEqual([bodies(s), m.events("error")], [[1, 2], []]);
+});
+
+const errorNames = (m) => m.events("error").map(({ name }) => name);
+
+for (const [server, reply] of [["this release", { limits }], ["release 0.3", {}]])
+  test(`${server} gets 400 casts without keys in order, and the keyed one behind them`, async () => {
+    const m = client();
+    const s = await up(m, reply);
+    const sent = Array.from({ length: 400 }, (_, i) => i);
+    for (const body of sent) m.cast(ROOM, body);
+    m.cast(ROOM, "done", { key: "state" });
+    for (let i = 0; i < 250 && bodies(s).at(-1) !== "done"; i++) {
+      await pass(100);
+      await answerCasts(s);
+    }
+    assert.deepEqual([bodies(s), errorNames(m)], [[...sent, "done"], []]);
+  });
+
+test("beyond 1,000 waiting casts the oldest are dropped with one error, and closing reports none", async () => {
+  const m = client();
+  const s = await up(m, { limits });
+  for (let i = 0; i < 32 + 1_005; i++) m.cast(ROOM, i);
+  await answerCasts(s);
+  assert.deepEqual([bodies(s)[32], errorNames(m)], [37, ["CAST_DROPPED"]]);
+  await pass(1_000);
+  m.close();
+  await pass(1);
+  assert.deepEqual(errorNames(m), ["CAST_DROPPED"]);
 });
 
 test("a cast waits until its room is entered, and holds up no other room's", async () => {

@@ -13,6 +13,7 @@ import (
 // Casts that wait for a congested socket or for a large room's next frame are bounded. Further casts are dropped.
 const (
 	maxWaitingCasts = 64
+	maxLargeCasts   = 128 // more than the default rate limit lets one connection send to a large room in a second
 	largeCastBytes  = 16 << 10
 	largeCastDelay  = time.Second
 )
@@ -71,7 +72,7 @@ func (sv *Service) batchCast(r *rooms.Room, m *wire.CastPush) {
 			sv.rooms.Broadcast(r, sv.renderCasts(due))
 		})
 	}
-	casts = appendCast(casts, m)
+	casts = appendCast(casts, m, maxLargeCasts)
 	bytes := 0
 	for _, c := range casts {
 		bytes += len(c.Body)
@@ -103,12 +104,12 @@ func (sv *Service) renderCasts(casts []*wire.CastPush) rooms.Render {
 }
 
 // appendCast adds a cast to a list of waiting ones. It replaces an earlier cast with the same room, sender and key.
-func appendCast(list []*wire.CastPush, m *wire.CastPush) []*wire.CastPush {
+func appendCast(list []*wire.CastPush, m *wire.CastPush, limit int) []*wire.CastPush {
 	list = slices.DeleteFunc(list, func(old *wire.CastPush) bool {
 		return m.Key != "" && !isAddressed(m) && !isAddressed(old) &&
 			old.Key == m.Key && old.From == m.From && old.Room == m.Room
 	})
-	if len(list) < maxWaitingCasts {
+	if len(list) < limit {
 		list = append(list, m)
 	}
 	return list
@@ -117,7 +118,7 @@ func appendCast(list []*wire.CastPush, m *wire.CastPush) []*wire.CastPush {
 // deferCasts keeps casts until a socket is writable.
 func (sv *Service) deferCasts(s *conn.Socket, casts ...*wire.CastPush) {
 	for _, m := range casts {
-		sv.lateCasts[s] = appendCast(sv.lateCasts[s], m)
+		sv.lateCasts[s] = appendCast(sv.lateCasts[s], m, maxWaitingCasts)
 	}
 	if sv.hub.Out.Writable(s) {
 		sv.sendLateCasts(s)

@@ -38,3 +38,17 @@ func TestLateCasts(t *testing.T) {
 		t.Errorf("%d wait", n)
 	}
 }
+
+// A cast's fan-out is charged after its reply, so one client can get about 100 casts into a large room's first frame.
+func TestLargeRoomKeepsOneSendersBurst(t *testing.T) {
+	g := hubtest.NewGroup(nil)
+	sv, r := New(Config{}, g, rooms.New(g), watch.New(g, 1))[0], new(rooms.Room)
+	for _, c := range []struct{ more, want int }{{100, 100}, {100, maxLargeCasts}} {
+		for range c.more {
+			sv.batchCast(r, &wire.CastPush{From: "ann", Body: "1"})
+		}
+		if n := len(sv.largeCasts[r]); n != c.want {
+			t.Errorf("%d casts wait, want %d", n, c.want)
+		}
+	}
+}

@@ -3,16 +3,19 @@ namespace Muster.Internal {
 	using System.Collections.Generic;
 
 	/// <summary>
-	/// Sends casts fresh or drops them. They wait in a line of their own, so they never delay a command, and are never
-	/// retried. A cast that is dropped, replaced or lost counts as done.
+	/// Sends casts from a line of their own, so that they never delay a command. The call of a cast that is dropped,
+	/// replaced or lost succeeds.
 	/// </summary>
 	sealed class Casts {
-		const int FreshMs = 1000, MaxUnanswered = 32;
+		const int FreshMs = 1000; // how long a cast waits for a connection, and a replaceable one for anything
+		const int StalledMs = 10000; // how long any other cast waits while the server accepts none
+		const int MaxWaiting = 1000, MaxUnanswered = 32, ReportEveryMs = 1000;
 
 		sealed class Waiting {
 			public JsonValue Body;
 			public string Room, Subject; // the subject is null if no later cast replaces this one
-			public long DropAt;
+			public long At;
+			public long Order; // increases with each cast, so that a rejected one returns to its place
 			public Action<MusterException> Done; // receives null, or an error that is not retryable
 		}
 
@@ -20,6 +23,9 @@ namespace Muster.Internal {
 		readonly LinkedList<Waiting> line = new LinkedList<Waiting>();
 		readonly Dictionary<string, Waiting> keyed = new Dictionary<string, Waiting>();
 		int unanswered;
+		long order;
+		long acceptedAt; // when the server last accepted a cast
+		long nextReportAt = long.MinValue;
 
 		public Casts(MusterClient client) { this.client = client; }
 
@@ -35,13 +41,15 @@ namespace Muster.Internal {
 			var subject = latestWins ? $"{cast.Room}\n{cast.User}\n{cast.Key}" : null;
 			var waiting = latestWins ? keyed.Find(subject) : null;
 			if (waiting == null) {
-				line.AddLast(waiting = new Waiting { Room = body["room"].AsString, Subject = subject });
+				waiting = new Waiting { Room = body["room"].AsString, Subject = subject, Order = order++ };
+				line.AddLast(waiting);
 				if (latestWins) keyed[subject] = waiting;
 			}
 			waiting.Done?.Invoke(null);
 			waiting.Body = body;
-			waiting.DropAt = client.Loop.Now + FreshMs;
+			waiting.At = client.Loop.Now;
 			waiting.Done = done;
+			if (line.Count > MaxWaiting) Drop(Remove(line.First), "too many are waiting");
 			if (client.Session.Begun) Poll();
 			else Clear();
 		}
@@ -50,13 +58,34 @@ namespace Muster.Internal {
 		public void Poll() {
 			var link = client.Session.Link;
 			var pace = client.Session.Pace;
+			var blocked = link == null;
 			for (var node = line.First; node != null;) {
 				var current = node;
 				node = node.Next;
-				if (client.Loop.Now >= current.Value.DropAt) Remove(current).Done(null);
-				else if (link == null || unanswered >= MaxUnanswered || !pace.MayCast) return;
-				else if (!client.Rooms.IsEntering(current.Value.Room)) Send(link, Remove(current));
+				var entering = client.Rooms.IsEntering(current.Value.Room);
+				blocked = blocked || unanswered >= MaxUnanswered || !pace.MayCast;
+				if (client.Loop.Now >= ExpiryOf(current.Value, entering)) {
+					Drop(Remove(current), link == null ? "there is no connection" : "it could not be sent in time");
+				} else if (!blocked && !entering) {
+					Send(link, Remove(current));
+				}
 			}
+		}
+
+		/// <summary>Waiting behind casts that the server accepts does not count.</summary>
+		long ExpiryOf(Waiting cast, bool entering) {
+			if (client.Session.Link == null) return cast.At + FreshMs;
+			var since = entering ? cast.At : Math.Max(cast.At, acceptedAt);
+			return since + (cast.Subject == null ? StalledMs : FreshMs);
+		}
+
+		/// <summary>Gives up on a cast, and reports that unless the next one replaces it.</summary>
+		void Drop(Waiting cast, string reason) {
+			if (cast.Subject == null && client.Session.Begun && client.Loop.Now >= nextReportAt) {
+				nextReportAt = client.Loop.Now + ReportEveryMs;
+				client.Report(new MusterException(ErrorNames.CastDropped, "a cast was dropped: " + reason, true));
+			}
+			cast.Done(null);
 		}
 
 		public void Clear() {
@@ -76,15 +105,32 @@ namespace Muster.Internal {
 				Method = "cast", Body = cast.Body, Transient = true,
 				Take = reply => {
 					unanswered--;
+					acceptedAt = client.Loop.Now;
 					cast.Done(null);
 					return true;
 				},
 				Failed = error => {
 					unanswered--;
-					if (error.Code == Codes.RateLimited) client.Session.Pace.PauseCasts((long)error.Reply.RetryAfterMs);
-					cast.Done(error.Retryable ? null : error);
+					Fail(cast, error);
 				},
 			});
+		}
+
+		void Fail(Waiting cast, MusterException error) {
+			var limited = error.Code == Codes.RateLimited;
+			var retries = (limited || error.Code == Codes.Busy) && cast.Subject == null; // it has had no effect
+			var delay = (long)error.Reply.RetryAfterMs;
+			if (limited || retries) client.Session.Pace.PauseCasts(delay > 0 ? delay : FreshMs);
+			if (retries) Requeue(cast);
+			else if (error.Retryable) Drop(cast, error.Message);
+			else cast.Done(error);
+		}
+
+		void Requeue(Waiting cast) {
+			var later = line.First;
+			while (later != null && later.Value.Order < cast.Order) later = later.Next;
+			if (later == null) line.AddLast(cast);
+			else line.AddBefore(later, cast);
 		}
 	}
 }

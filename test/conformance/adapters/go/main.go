@@ -185,6 +185,8 @@ func errorView(err error) object {
 		view["code"], view["name"] = uint32(e.Code), e.Name
 	} else if errors.Is(err, muster.ErrUserChanged) {
 		view["name"] = "WRONG_USER"
+	} else if errors.Is(err, muster.ErrCastDropped) {
+		view["name"] = "CAST_DROPPED"
 	}
 	return view
 }

@@ -119,9 +119,9 @@ final class Room {
     if (!_owner.isGone) _chat.sendTyping(room: id, stop: stop);
   }
 
-  /// Sends transient data to the current occupants, [to] one, or [only] to some. It never delays a command, and is
-  /// dropped if it can't be sent within a second. Of several waiting casts for everyone with one [key], only the latest
-  /// is sent. A lobby's host passes their [term].
+  /// Sends transient data to the current occupants, [to] one, or [only] to some. It never delays a command. Of several
+  /// waiting casts for everyone with one [key], only the latest is sent. Other casts wait for their turn, and a dropped
+  /// one causes the error `CAST_DROPPED`. A lobby's host passes their [term].
   ///
   /// [onDone] receives whether the server has accepted it. A rejection also appears in [MusterClient.errors].
   void cast(

@@ -9,28 +9,41 @@ import 'engine.dart';
 import 'link.dart';
 import 'scheduler.dart';
 
-typedef _Waiting = ({Cast request, Json body, int expiresAt, void Function(bool accepted)? onDone});
+/// `order` increases with each cast, so that a rejected one returns to its place.
+typedef _Waiting = ({Cast request, Json body, int at, int order, void Function(bool accepted)? onDone});
 
-/// The casts that wait to be sent. They have a line and a budget of their own, so they never delay a command. A cast is
-/// sent once within a second, or not at all.
+/// The casts that wait to be sent. They have a line and a budget of their own, so they never delay a command.
 final class Casts {
   Casts(this._engine);
 
-  static const _freshMs = 1000, _maxInFlight = 32, _maxWaiting = 1000;
+  static const _freshMs = 1000; // how long a cast waits for a connection, and a replaceable one for anything
+  static const _stalledMs = 10000; // how long any other cast waits while the server accepts none
+  static const _maxInFlight = 32, _maxWaiting = 1000, _reportEveryMs = 1000;
 
   final Engine _engine;
-  final _waiting = <Object, _Waiting>{}; // a cast that replaces another takes its place
+  final _waiting = <_Waiting>[]; // by order
   late final _pass = Batched(_sendReady);
-  int _inFlight = 0;
+  int _inFlight = 0, _order = 0;
+  int _acceptedAt = 0; // when the server last accepted a cast
+  int? _reportedAt;
   Alarm? _alarm;
 
+  /// Whether only the latest cast with the same key matters.
+  static bool _isReplaceable(Cast cast) => cast.key.isNotEmpty && cast.to.isEmpty && cast.only == null;
+
   void add(Cast request, void Function(bool accepted)? onDone) {
-    final latestWins = request.key.isNotEmpty && request.to.isEmpty && request.only == null;
-    final place = latestWins ? (request.room, request.key) : Object();
     final body = freeze(request);
-    _finish(_waiting[place], false);
-    _waiting[place] = (request: request, body: body, expiresAt: _engine.scheduler.now + _freshMs, onDone: onDone);
-    if (_waiting.length > _maxWaiting) _finish(_waiting.remove(_waiting.keys.first), false);
+    _Waiting inPlace(int order) =>
+        (request: request, body: body, at: _engine.scheduler.now, order: order, onDone: onDone);
+    bool isReplaced(Cast old) => _isReplaceable(old) && old.room == request.room && old.key == request.key;
+    final index = _isReplaceable(request) ? _waiting.indexWhere((cast) => isReplaced(cast.request)) : -1;
+    if (index < 0) {
+      _waiting.add(inPlace(_order++));
+    } else {
+      _finish(_waiting[index], false);
+      _waiting[index] = inPlace(_waiting[index].order);
+    }
+    if (_waiting.length > _maxWaiting) _drop(_waiting.removeAt(0), 'too many are waiting');
     schedule();
   }
 
@@ -40,29 +53,51 @@ final class Casts {
   void _sendReady() {
     _alarm?.cancel();
     final link = _engine.session.link, now = _engine.scheduler.now;
-    var wait = _freshMs, isBlocked = false;
-    for (final MapEntry(key: place, value: cast) in _waiting.entries.toList()) {
+    var wait = _freshMs, isBlocked = link == null;
+    final casts = [..._waiting];
+    _waiting.clear();
+    for (final cast in casts) {
       final room = _engine.rooms[cast.request.room];
-      if (room == null || now >= cast.expiresAt) {
-        _finish(_waiting.remove(place), false);
+      if (room == null) {
+        _finish(cast, false); // the application has left the room
         continue;
       }
-      wait = min(wait, cast.expiresAt - now);
       final isEntering = !room.isEntered && room.error.value == null; // only an occupant may cast
-      if (link == null || isBlocked || isEntering || _inFlight == _maxInFlight) continue;
-      final delay = _engine.session.pacer.admitCast();
-      isBlocked = delay > 0;
-      isBlocked ? wait = min(wait, delay) : _send(link, _waiting.remove(place)!);
+      final expiresAt = _expiryOf(cast, isEntering);
+      if (now >= expiresAt) {
+        _drop(cast, link == null ? 'there is no connection' : 'it could not be sent in time');
+        continue;
+      }
+      wait = min(wait, expiresAt - now);
+      if (isBlocked || isEntering || _inFlight == _maxInFlight) {
+        _waiting.add(cast);
+      } else if (_engine.session.pacer.admitCast() case final delay when delay > 0) {
+        isBlocked = true;
+        wait = min(wait, delay);
+        _waiting.add(cast);
+      } else {
+        _send(link!, cast);
+      }
     }
     if (_waiting.isNotEmpty) _alarm = _engine.scheduler.after(wait, _sendReady);
+  }
+
+  /// Waiting behind casts that the server accepts does not count.
+  int _expiryOf(_Waiting cast, bool isEntering) {
+    if (_engine.session.link == null) return cast.at + _freshMs;
+    final since = isEntering ? cast.at : max(cast.at, _acceptedAt);
+    return since + (_isReplaceable(cast.request) ? _freshMs : _stalledMs);
   }
 
   void _send(Link link, _Waiting cast) {
     void answered(MusterException? error) {
       _inFlight--;
-      if (error?.code == Codes.rateLimited) _engine.session.pacer.holdCasts(error!.reply.retryAfterMs);
-      if (error != null && !error.retryable) _engine.report(error);
-      _finish(cast, error == null);
+      if (error == null) {
+        _acceptedAt = _engine.scheduler.now;
+        _finish(cast, true);
+      } else {
+        _failed(cast, error);
+      }
       schedule();
     }
 
@@ -70,12 +105,39 @@ final class Casts {
     link.call(cast.request, body: cast.body, urgent: true, onReply: (_) => answered(null), onError: answered);
   }
 
-  static void _finish(_Waiting? cast, bool accepted) {
-    if (cast?.onDone case final onDone?) scheduleMicrotask(() => onDone(accepted));
+  void _failed(_Waiting cast, MusterException error) {
+    final isLimited = error.code == Codes.rateLimited;
+    final retries = (isLimited || error.code == Codes.busy) && !_isReplaceable(cast.request); // it has had no effect
+    final delay = error.reply.retryAfterMs;
+    if (isLimited || retries) _engine.session.pacer.holdCasts(delay > 0 ? delay : _freshMs);
+    if (retries) {
+      _waiting
+        ..add(cast)
+        ..sort((a, b) => a.order - b.order);
+    } else if (error.retryable) {
+      _drop(cast, error.message);
+    } else {
+      _engine.report(error);
+      _finish(cast, false);
+    }
+  }
+
+  /// Gives up on a cast, and reports that unless the next one replaces it.
+  void _drop(_Waiting cast, String reason) {
+    _finish(cast, false);
+    final now = _engine.scheduler.now;
+    final isDue = _reportedAt == null || now - _reportedAt! >= _reportEveryMs;
+    if (!isDue || _isReplaceable(cast.request) || _engine.term.ended != null) return;
+    _reportedAt = now;
+    _engine.report(clientError('CAST_DROPPED', 'a cast was dropped: $reason', retryable: true));
+  }
+
+  static void _finish(_Waiting cast, bool accepted) {
+    if (cast.onDone case final onDone?) scheduleMicrotask(() => onDone(accepted));
   }
 
   void clear() {
-    for (final cast in _waiting.values) {
+    for (final cast in _waiting) {
       _finish(cast, false);
     }
     _waiting.clear();
