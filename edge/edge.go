@@ -19,6 +19,7 @@ import (
 	"muster/edge/feature/watch"
 	"muster/edge/hub"
 	"muster/edge/pass"
+	"muster/edge/request"
 	"muster/edge/request/runner"
 	"muster/edge/session"
 	"muster/edge/transport/conn"
@@ -37,6 +38,7 @@ type Edge struct {
 
 	moderation      atomic.Pointer[runner.Moderation]
 	rejectedOrigins *repeats.Filter // log lines about rejected origins
+	ignored         request.IgnoredLog
 	answers         answerTimes
 	closed          sync.Once
 }
@@ -58,6 +60,9 @@ func New(cfg Config) (*Edge, error) {
 		return nil, fmt.Errorf("edge: %w", err)
 	}
 	e := &Edge{rejectedOrigins: newOriginFilter(), cfg: cfg, conns: conns}
+	if cfg.LogIgnored {
+		e.ignored = newIgnoredLog(cfg.Log)
+	}
 	e.SetModeration(cfg.Check)
 	e.passes = pass.New(cfg.GameSecrets, e.Call, cfg.Clock)
 	e.hubs = hub.NewGroup(hub.Config{
@@ -78,7 +83,7 @@ func New(cfg Config) (*Edge, error) {
 		Node: cfg.Node, Verify: cfg.Auth.Verify, Passes: e.passes, Level: cfg.Level, ClientRooms: cfg.ClientRooms,
 		Subscription: cfg.Subscription, MaxWatches: cfg.MaxWatches, PingInterval: cfg.PingInterval,
 		IdleAfter: cfg.IdleAfter, AttachTimeout: cfg.AttachTimeout, Files: cfg.Files, Log: cfg.Log, Tracer: cfg.Tracer,
-		TokenProfiles: cfg.TokenProfiles, Check: e.moderation.Load,
+		TokenProfiles: cfg.TokenProfiles, Check: e.moderation.Load, Ignored: e.ignored,
 	}, e.hubs, *f)
 
 	e.bots = bots.New(e.hubs.CallNow)
@@ -150,7 +155,7 @@ func (e *Edge) Hubs() hub.PerHub[*hub.Hub] { return e.hubs.Hubs }
 // Connect starts a session on a socket that uses another protocol, such as Pusher's. It acts like the command connect
 // with a token that has these claims. Call it at most once, within [conn.Speaker.Read].
 func (e *Edge) Connect(s *conn.Socket, claims *auth.Claims, m *wire.Connect) {
-	e.sessions.Connect(s, &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: m}}, claims)
+	e.sessions.Connect(s, &wire.Command{Id: 1, Method: &wire.Command_Connect{Connect: m}}, nil, claims)
 }
 
 // UnlessMuted is session.Dispatcher.UnlessMuted.

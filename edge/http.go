@@ -134,16 +134,17 @@ func (e *Edge) postFrame(w http.ResponseWriter, p *post) *wire.Error {
 // Relay runs a command that the backend sends with a user's own rights. See api.Relay.
 func (e *Edge) Relay(app, user, device string, c *wire.Command) (*wire.Reply, *wire.Error) {
 	claims := &auth.Claims{App: app, User: user, Caps: auth.All(), Issued: e.cfg.Clock()}
-	return e.sessions.RunSessionless("backend", claims, device, c)
+	return e.sessions.RunSessionless("backend", claims, device, c, nil)
 }
 
 // postCommand runs one command without a session, and answers with its reply.
 func (e *Edge) postCommand(w http.ResponseWriter, p *post) *wire.Error {
 	c := new(wire.Command)
-	if err := wire.Decode(p.body, c); err != nil {
+	unknown, err := wire.DecodeCommand(p.body, c)
+	if err != nil {
 		return wire.CodeBadRequest.Error("the body must be one command in JSON: "+err.Error(), 0)
 	}
-	r, bad := e.sessions.RunSessionless(p.RemoteAddr, &p.claims, p.URL.Query().Get("device_id"), c)
+	r, bad := e.sessions.RunSessionless(p.RemoteAddr, &p.claims, p.URL.Query().Get("device_id"), c, unknown)
 	if bad == nil {
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")

@@ -349,6 +349,7 @@ func (n *Node) edgeConfig() edge.Config {
 		DrainWindow: max(n.cfg.DrainWindow, 1), Limits: n.cfg.Edge, APIOnly: !n.cfg.isEdge(),
 		Processors: n.cfg.Processors, Subscription: n.cfg.subscriptionCheck(), GameSecrets: n.cfg.GameSecret,
 		Files: n.fileStore(), TokenProfiles: n.cfg.TokenProfiles, Clock: n.clock.Now, Log: n.log, Tracer: n.tracer,
+		LogIgnored: n.cfg.Dev,
 	}
 }
 

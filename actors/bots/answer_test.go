@@ -40,7 +40,7 @@ func TestAnOpenAnswerCannotBeEdited(t *testing.T) {
 	w.want(core.OK, "bot", edit, w.send("bot", `,"term":%d`, lease.Term), lease.Term)
 	w.want(core.OK, "bot", lastAppend, answer, lease.Term, "")
 	w.want(core.OK, "bot", edit, answer, lease.Term)
-	w.want(core.OK, "", edit, answer, 0)
+	w.want(core.OK, "", `"edit":{"offset":%d,"body":2,"keep_text":true}`, answer)
 	w.wantOutcome(answer, "done")
 }
 

@@ -132,6 +132,12 @@ func (s *Step) Execute() kernel.Reply {
 	if s.refersToLostEntry() {
 		return kernel.Reject(core.NotFound, "epoch: the message was lost with part of the room's history")
 	}
+	if r := s.checkSecrecy(me); !r.OK() {
+		return r
+	}
+	if r := s.ignoreLobbyFields(); !r.OK() {
+		return r
+	}
 	if r := s.checkStored(s.In.Command); !r.OK() {
 		return r
 	}

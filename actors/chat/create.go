@@ -34,6 +34,9 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 	if r := s.checkLocks(m.Settings); !r.OK() {
 		return r
 	}
+	if r := s.IgnoreReduced("settings", m.Settings); !r.OK() {
+		return r
+	}
 	s.initialize(m.Settings)
 	var owner []string
 	if s.In.User != "" {
@@ -52,6 +55,9 @@ func (s *Step) Create(m *wire.RoomCreate) kernel.Reply {
 		r = RejectFullList()
 	case m.Document != nil:
 		r = s.patchDocument(m.Document, s.rank(&schema.Member{Role: schema.Owner}))
+	}
+	if r.OK() {
+		r = s.ignoreLobbyFields()
 	}
 	if r.OK() {
 		r = s.admit(slices.Concat(owner, others), m)

@@ -39,6 +39,13 @@ func (s *Step) dispatchOnce() kernel.Reply {
 	return r
 }
 
+// WasApplied reports whether the command is a copy of one that the room has applied for the caller.
+func (s *Step) WasApplied() bool {
+	first := &kernel.DedupeRecord{}
+	known := !s.In.ClientID.IsZero() && s.room.Exists() && s.readDedupeRecord(first)
+	return known && first.Digest == s.In.Digest && !first.Rejected
+}
+
 // KeepRejection records the rejection of the current join under its client ID, so that a retry is rejected too.
 func (s *Step) KeepRejection() { s.keepRejection = true }
 

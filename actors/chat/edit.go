@@ -66,8 +66,9 @@ func (s *Step) handleDelete(me *schema.Member, m *wire.Delete) kernel.Reply {
 
 // editMessage applies an edit. A private one, from a user whom the peer has blocked, changes only their own view.
 func (s *Step) editMessage(me *schema.Member, target *schema.Entry, m *wire.Edit, private bool) kernel.Reply {
+	keepsText := s.keepsText(target, m)
 	edited := func(text string) *wire.RoomMessage {
-		if m.ClearText {
+		if !keepsText {
 			text = ""
 		}
 		return &wire.RoomMessage{
@@ -96,6 +97,17 @@ func (s *Step) editMessage(me *schema.Member, target *schema.Entry, m *wire.Edit
 	}
 	s.fetchRequired = s.room.isRestricted(m.Offset)
 	return s.appendMessage(me, &wire.RoomMessage{ClientId: m.ClientId, Edits: m.Offset}, s.In.User)
+}
+
+// keepsText reports whether an edit keeps the text of a streamed message. By default, the edit of another's finished
+// message does not: it is usually a redaction, by a caller who knows only of the body.
+func (s *Step) keepsText(target *schema.Entry, m *wire.Edit) bool {
+	if m.KeepText || m.ClearText {
+		return m.KeepText
+	}
+	byAuthor := target.Message.From == s.In.User && !target.Message.FromErased
+	streaming := target.Message.Open && s.findStream(m.Offset).GetOutcome() == ""
+	return byAuthor || streaming
 }
 
 // replaceAndLog replaces a message's content and appends an entry that refers to the message. The published entry

@@ -55,6 +55,9 @@ func (s *Step) handleSet(me *schema.Member, m *wire.RoomSet) (r kernel.Reply) {
 	if r.OK() {
 		r = s.checkLocks(m.Settings)
 	}
+	if r.OK() {
+		r = s.IgnoreReduced("settings", m.Settings)
+	}
 	if !r.OK() {
 		return r
 	}
@@ -136,14 +139,18 @@ func (s *Step) applySettings(change *wire.RoomSettings) *wire.RoomSettings {
 	return change
 }
 
+// settingsOrDefaults returns the room's settings, or those of its kind if it does not exist yet. Those may be nil.
+func (s *Step) settingsOrDefaults() *wire.RoomSettings {
+	if s.room.Exists() {
+		return s.room.settings
+	}
+	return s.Env.Defaults
+}
+
 // checkLocks rejects a client's change, which may be nil, of a setting that is locked for the room's kind. The current
 // values are always allowed, so a client can send back the settings that it received.
 func (s *Step) checkLocks(change *wire.RoomSettings) kernel.Reply {
-	current := s.room.settings
-	if !s.room.Exists() {
-		current = s.Env.Defaults
-	}
-	locked := s.Env.Locked.Changed(change, current)
+	locked := s.Env.Locked.Changed(change, s.settingsOrDefaults())
 	if len(locked) == 0 || s.isApplication() {
 		return kernel.Reply{}
 	}

@@ -87,6 +87,7 @@ type Step struct {
 	lastOffset    uint64              // of the log before the step
 	admitted      []string            // the users who have passed CheckAdmission, sorted
 	previousNamed []uint64            // Entry.PreviousNamed of the next entry
+	ignored       []string            // see Ignore
 	keepRejection bool                // see KeepRejection
 	hasEndings    bool                // see EndStream
 	fetchRequired bool                // not all subscribers may see the new entries
@@ -119,6 +120,7 @@ func (s *Step) Run() {
 		s.Out.Reply = s.handleMessage()
 	default:
 		s.Out.Reply = s.handleCommand()
+		s.Out.Reply.Ignored = s.ignored
 	}
 	s.settleBots()
 	if s.hasEndings && (s.In.Command != nil || s.In.Timer) {

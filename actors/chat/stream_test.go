@@ -67,7 +67,7 @@ func TestEditKeepsStreamedText(t *testing.T) {
 	w := streaming(t, "")
 	w.do("bob", `"edit":{"offset":2,"body":"second"}`)
 	w.wantMessage(2, `"second" so far done`)
-	if e := entries(w.do("", `"edit":{"offset":2,"body":"sources"}`))[0]; e.Text != "so far" || e.Outcome != "done" {
+	if e := entries(w.do("bob", `"edit":{"offset":2,"body":"sources"}`))[0]; e.Text != "so far" || e.Outcome != "done" {
 		t.Errorf("the edit is published as %v", e)
 	}
 	w.wantMessage(2, `"sources" so far done`)

@@ -145,7 +145,9 @@ func (s *step) handleOwner(m *wire.LobbyOwner) kernel.Reply {
 	}
 	r := s.seats().CheckOwner(m.User)
 	if r.OK() && len(m.Successors) > 0 {
-		_ = s.seats().NameSuccessors(m.Successors) // a list with a non-member is ignored, and the owner still changes
+		if named := s.seats().NameSuccessors(m.Successors); !named.OK() { // the owner still changes
+			r = s.chat.Ignore("successors", named.Message)
+		}
 	}
 	if r.OK() && m.User != s.room.Head().Owner {
 		s.chat.LogMembers(s.setOwner(nil, m.User))

@@ -168,6 +168,11 @@ func (s *step) joinAfterLookup(m *wire.RoomJoin) (r kernel.Reply) {
 	if m.Quick == nil || !s.room.Exists() {
 		return s.executeJoin()
 	}
+	if s.env.Founder {
+		if r = s.chat.IgnoreReduced("quick.create.settings", m.Quick.Create.Settings); !r.OK() {
+			return r
+		}
+	}
 	if seats := s.seats(); seats != nil && seats.HasSeat(s.caller()) || s.matchesSearch(m.Quick) {
 		r = s.executeJoin()
 	} else {

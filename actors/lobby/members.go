@@ -43,6 +43,11 @@ func (s *step) executeJoin() kernel.Reply {
 
 // Admit implements chat.Extension.
 func (s *step) Admit(users []string, request proto.Message) kernel.Reply {
+	if add, _ := request.(*wire.RoomAdd); add.GetRole() == "owner" && s.seats().Ownerless() {
+		if r := s.chat.Ignore("role", "no member can own this lobby"); !r.OK() {
+			return r
+		}
+	}
 	switch join, _ := request.(*wire.RoomJoin); {
 	case s.env.SessionFull:
 		return RejectFullSession()
@@ -86,6 +91,11 @@ func (s *step) seatFounders(m *wire.RoomCreate, wants []seating.Want) kernel.Rep
 	}
 	if r := s.chat.CheckClientID(); !in.ClientID.IsZero() && !r.OK() { // a late retry must not recreate an ended lobby
 		return r
+	}
+	if m.Settings.GetLobby().GetGroupSeats() != 0 && s.room.Settings().Lobby.Group == "" {
+		if r := s.chat.Ignore("settings.lobby.group_seats", "requires group"); !r.OK() {
+			return r
+		}
 	}
 	s.count(Created)
 	s.trackOverrides(m.Settings)

@@ -34,14 +34,15 @@ func (s *step) GameServer() string {
 	return ""
 }
 
-// authorizeServer checks a command from a game server, which then acts as the backend. It returns false after setting a
-// rejection. Commands from other callers pass.
+// authorizeServer checks a command from a game server, which then acts as the backend. It returns false after setting
+// the reply. Commands from other callers pass.
 func (s *step) authorizeServer() bool {
 	in := s.chat.In
 	switch _, isServer := wire.LaunchOf(in.User); {
 	case !isServer:
 	case !s.room.isCurrentServer(in.User, s.chat.Rows):
-		s.chat.Out.Reply = kernel.Reject(core.Ended, "the launch has ended")
+		s.chat.Out.Reply = s.answerFormerServer()
+		return false
 	case !allowedForServer(in.Command, s.room.Settings().Lobby.Owner == "server"):
 		s.chat.Out.Reply = kernel.Reject(core.Denied, "the game server may not do that")
 	default:
@@ -55,6 +56,22 @@ func (s *step) authorizeServer() bool {
 		s.chat.In, s.chat.GameServer = &asBackend, true
 	}
 	return s.chat.Out.Reply.OK()
+}
+
+// answerFormerServer rejects a command from the server of a launch that has ended, unless it is a retry of the command
+// that ended it. That succeeds, but without the lobby's state, which the server may no longer read.
+func (s *step) answerFormerServer() kernel.Reply {
+	in := s.chat.In
+	asBackend := *in
+	asBackend.Caller = kernel.Caller{Backend: true}
+	s.chat.In = &asBackend
+	isRetry := in.Command.GetLobbyServer().GetEnd() && s.chat.WasApplied()
+	s.chat.In = in
+	if !isRetry {
+		return kernel.Reject(core.Ended, "the launch has ended")
+	}
+	state := &wire.RoomState{Room: s.room.ID()}
+	return kernel.Reply{Body: &wire.Reply{Body: &wire.Reply_LobbyServer{LobbyServer: state}}}
 }
 
 // allowedForServer reports whether a game server may send a command. A new command is not allowed until it is listed.
@@ -72,7 +89,7 @@ func allowedForServer(c *wire.Command, ownsLobby bool) bool {
 }
 
 // ifServerDataChanges returns a chat.Rule that applies only to a lobby.server with new data, which is content that all
-// players receive. The rest of that command keeps a game running, or ends it and ignores the data.
+// players receive. The rest of that command keeps a game running. An end is never rejected for its data.
 func ifServerDataChanges(rule chat.Rule) chat.Rule {
 	return func(s *chat.Step, me *schema.Member) kernel.Reply {
 		m := s.In.Command.GetLobbyServer()
@@ -87,6 +104,12 @@ func ifServerDataChanges(rule chat.Rule) chat.Rule {
 func (s *step) handleServer(m *wire.LobbyServer) kernel.Reply {
 	if s.seats().UsesHook() && !s.chat.In.Backend {
 		return kernel.Reject(core.Denied, "only the game server or the backend can do that")
+	}
+	if denied := chat.CanWrite(&s.chat, s.chat.Member(s.caller())); m.End && m.Data != "" && !denied.OK() {
+		if r := s.chat.Ignore("data", denied.Message); !r.OK() {
+			return r
+		}
+		m = &wire.LobbyServer{Launch: m.Launch, End: true}
 	}
 	return s.finishLifecycleCommand(s.seats().ApplyServerUpdate(m))
 }

@@ -60,6 +60,7 @@ type Config struct {
 	Subscription func(token string) error // as in edge.Config
 	GameSecrets  []string                 // as in edge.Config
 	Files        request.FileStore        // as in edge.Config
+	Ignored      request.IgnoredLog       // receives the ignored fields of requests; optional
 	Relay        Relay                    // required for requests with a user's own rights
 
 	IsBot   func(app, user string) bool // reports whether a user is declared as a bot; nil if none is
@@ -246,6 +247,8 @@ func register[I, O any](a *API, route declaredRoute, op huma.Operation, f func(c
 	op.MaxBodyBytes = maxBody + 1
 	if op.Method != http.MethodGet && op.Path != "/v1/presence" { // POST /v1/presence only reads
 		op.Middlewares = append(op.Middlewares, a.strictQuery)
+	} else {
+		op.Middlewares = append(op.Middlewares, a.reportUnknownParameters)
 	}
 	op.Middlewares = append(op.Middlewares, acceptFloats)
 	huma.Register(a.huma, op, func(ctx context.Context, in *I) (*body[O], error) {
@@ -265,6 +268,7 @@ type caller struct {
 	key     Key    // zero for a game server, and for a route that needs no key
 	app     string // the app to act in; empty on an operator's route
 	bound   bool   // the caller can act only in that app
+	strict  bool   // see strictHeader
 
 	log    access.Log     // how the route is logged
 	action actions.Action // the entry for the action log, while the handler runs

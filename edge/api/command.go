@@ -18,12 +18,17 @@ func (a *API) checkCommand(ctx context.Context, from *request.Caller, c *wire.Co
 	from.App, from.Subscription = appOf(ctx), a.cfg.Subscription
 	from.Level, from.Files = a.cfg.Level, a.cfg.Files
 	from.Backend, from.Invisible = true, true // the user may be invisible
+	from.Ignored = a.cfg.Ignored
+	c.Strict = callerOf(ctx).strict
 	line := request.Of(c)
 	if err := restrictToServer(ctx, from, c); err != nil {
 		return err
 	}
 	if bad := line.Check(*from, c); bad != nil {
-		return Fail(bad.Code, bad.Retry, "body%s", strings.TrimPrefix(bad.Message, line.Name))
+		if field, inBody := strings.CutPrefix(bad.Message, line.Name); inBody {
+			bad.Message = "body" + field
+		}
+		return errorOf(bad.Wire())
 	}
 	if serverOf(ctx) == nil {
 		from.ReadAsUser(line)

@@ -213,7 +213,8 @@ func (a *API) admitRequest(w http.ResponseWriter, r *http.Request, route string)
 		return from, httpError(http.StatusNotFound, "no such path: an ID in the path is empty or invalid")
 	}
 	if route != "" {
-		return from, nil
+		from.strict, refused = isStrict(r)
+		return from, refused
 	}
 	if allow := a.allowedMethods(r); allow != "" {
 		w.Header().Set("Allow", allow)
@@ -298,12 +299,7 @@ func (a *API) strictQuery(ctx huma.Context, next func(huma.Context)) {
 		_ = huma.WriteErr(a.huma, ctx, http.StatusBadRequest, "query: "+err.Error())
 		return
 	}
-	var known []string
-	for _, p := range ctx.Operation().Parameters {
-		if p.In == "query" {
-			known = append(known, p.Name)
-		}
-	}
+	known := queryParameters(ctx.Operation())
 	for _, name := range slices.Sorted(maps.Keys(query)) {
 		why := ""
 		if !slices.Contains(known, name) {

@@ -31,9 +31,15 @@ func stateWord(w string) (state presence.State, ok bool) {
 
 func hidden(m *wire.Status) bool { return strings.EqualFold(m.State, "invisible") }
 
+// dropsText reports whether a status is accepted without its invalid text or emoji. Release 0.1 ignored both with the
+// state invisible, so its clients must still become invisible.
+func dropsText(m *wire.Status) bool {
+	return hidden(m) && (badText(m.Text) || len(m.Emoji) > wire.MaxEmoji)
+}
+
 func checkStatus(_ Caller, m *wire.Status) *Fault {
-	if hidden(m) && (badText(m.Text) || len(m.Emoji) > wire.MaxEmoji) {
-		m.Text, m.Emoji = "", "" // release 0.1 ignored both, so its clients must still become invisible
+	if dropsText(m) {
+		m.Text, m.Emoji = "", ""
 	}
 	_, ok := stateWord(m.State)
 	switch {

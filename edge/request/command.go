@@ -30,6 +30,9 @@ type Caller struct {
 
 	Resender *link.Resender // see link.Act.Resender
 
+	Unknown []wire.UnknownField // of the command that Check receives
+	Ignored IgnoredLog          // nil unless ignored fields are logged
+
 	Attributes   string // JSON, from the token
 	Linearizable bool   // a read must see every acknowledged write; it fails if the core node cannot confirm that
 
@@ -96,6 +99,12 @@ func (l *Command) Check(from Caller, c *wire.Command) *Fault {
 			return Denied(l.Name + ": only the backend can match tickets")
 		}
 		return Denied(l.Name + ": only the backend can send this command")
+	}
+	if bad := l.checkSecrecy(from, c); bad != nil {
+		return bad
+	}
+	if bad := l.checkIgnored(from, c); bad != nil {
+		return bad
 	}
 	if l.check != nil {
 		if bad := l.check(from, c); bad != nil {

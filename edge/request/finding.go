@@ -65,6 +65,9 @@ func checkQuick(from Caller, m *wire.RoomJoin) *Fault {
 	if m.Quick.Create == nil {
 		return nil
 	}
+	if lobby := m.Quick.Create.Settings.GetLobby(); lobby != nil && lobby.Listed != nil && !*lobby.Listed {
+		return Bad("room.join.quick.create.settings.lobby.listed: a lobby that a quick join creates is always listed")
+	}
 	create := m.Quick.Making("")
 	create.ClientId = m.ClientId
 	return checkRoomCreate(from, create).In("room.join.quick.create")

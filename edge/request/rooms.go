@@ -167,6 +167,9 @@ func checkRecipients(from Caller, only *wire.Recipients, room, user string) *Fau
 }
 
 func checkEdit(from Caller, m *wire.Edit) *Fault {
+	if m.KeepText && m.ClearText {
+		return Bad("edit: set either keep_text or clear_text, not both")
+	}
 	return cmp.Or(checkWritten(from, m).In("edit"), checkBody(from, m.Body).In("edit.body"))
 }
 

@@ -15,9 +15,12 @@ const maxHeld = 64 // commands that may wait for connect, or for an earlier comm
 // saidBye marks a socket whose client has sent bye.
 var saidBye = conn.NewFlag()
 
+// strict marks a socket whose connect has made all of its commands strict.
+var strict = conn.NewFlag()
+
 // Command implements [conn.Handler]. It checks a command's permission and arguments, and passes it to the home hub
 // unless it concerns only the socket.
-func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
+func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command, unknown []wire.UnknownField) {
 	if s.Is(conn.Sessionless) && !d.prepareSessionless(s, c) {
 		return
 	}
@@ -26,6 +29,8 @@ func (d *Dispatcher) Command(s *conn.Socket, c *wire.Command) {
 		return
 	}
 	entry, from := request.Of(c), d.caller(s)
+	from.Unknown = unknown
+	c.Strict = c.Strict || s.Is(strict)
 	local := localCommands[entry.Name]
 	if !d.checkCaps(s, entry, c) || local == nil && rejectIfOverdrawn(s, c) { // validation can be expensive too
 		return

@@ -47,7 +47,7 @@ type opener struct {
 }
 
 // Open implements [conn.Handler]. The first command of a socket must be a connect with a valid token.
-func (d *Dispatcher) Open(s *conn.Socket, c *wire.Command, bad *wire.FieldError) {
+func (d *Dispatcher) Open(s *conn.Socket, c *wire.Command, unknown []wire.UnknownField, bad *wire.FieldError) {
 	switch {
 	case bad != nil && strings.HasPrefix(bad.Path, "connect"):
 		s.Reject(bad.ID, wire.CodeBadRequest.Error(bad.Error(), 0))
@@ -57,13 +57,13 @@ func (d *Dispatcher) Open(s *conn.Socket, c *wire.Command, bad *wire.FieldError)
 	default:
 		claims, ok := d.authenticateSocket(s, c.Id, c.GetConnect().Token)
 		if ok && d.admitServer(s, c.Id, &claims) {
-			d.Connect(s, c, &claims)
+			d.Connect(s, c, unknown, &claims)
 		}
 	}
 }
 
 // Connect runs the command connect for an authenticated user. Call it once, in the socket's reading goroutine.
-func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claims) {
+func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, unknown []wire.UnknownField, claims *auth.Claims) {
 	m := c.GetConnect()
 	user := conn.UserKey{App: claims.App, ID: claims.User}
 	if wait := d.conns.WorkWait(user); wait > 0 { // first, so that this costs little and uses up no admission
@@ -71,7 +71,7 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 		s.Close(conn.CloseReason{Code: wire.CloseRateLimited, Retry: wait})
 		return
 	}
-	if bad := d.checkConnect(c, claims); bad != nil {
+	if bad := d.checkConnect(c, unknown, claims); bad != nil {
 		s.Reject(c.Id, bad.Wire())
 		switch {
 		case bad.Retry != 0:
@@ -100,10 +100,12 @@ func (d *Dispatcher) Connect(s *conn.Socket, c *wire.Command, claims *auth.Claim
 }
 
 // checkConnect adds the token's device, watches and rooms to a connect, and validates the result.
-func (d *Dispatcher) checkConnect(c *wire.Command, claims *auth.Claims) *request.Fault {
+func (d *Dispatcher) checkConnect(c *wire.Command, unknown []wire.UnknownField, claims *auth.Claims) *request.Fault {
 	m := c.GetConnect()
 	m.DeviceId = cmp.Or(m.DeviceId, claims.Device)
-	from := request.Caller{App: claims.App, User: claims.User, Level: d.cfg.Level}
+	from := request.Caller{
+		App: claims.App, User: claims.User, Level: d.cfg.Level, Unknown: unknown, Ignored: d.cfg.Ignored,
+	}
 	if bad := cmp.Or(request.Of(c).Check(from, c), request.Only(claims.Only).Check(from, c)); bad != nil {
 		return bad
 	}
@@ -157,6 +159,7 @@ func (d *Dispatcher) initSession(s *conn.Socket, m *wire.Connect, claims *auth.C
 	d.setToken(s, claims)
 	d.initIdle(s, m)
 	s.Set(conn.Inactive, m.Inactive)
+	s.Set(strict, m.Strict)
 	s.Set(resendsRejected, declaresResends(m))
 	s.DetectFirstGoClient(m)
 }

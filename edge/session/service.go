@@ -39,6 +39,7 @@ type Config struct {
 	Check        func() *runner.Moderation // returns the current hook, never nil
 	Subscription func(token string) error
 	Files        request.FileStore
+	Ignored      request.IgnoredLog
 	MaxWatches   int
 
 	TokenProfiles bool
@@ -180,6 +181,7 @@ func (d *Dispatcher) caller(s *conn.Socket) request.Caller {
 	return request.Caller{
 		App: s.User.Key.App, User: s.User.Key.ID, Device: s.Session.Device, Sessionless: s.Is(conn.Sessionless),
 		Level: d.cfg.Level, Watches: d.cfg.MaxWatches, Subscription: d.cfg.Subscription, Files: d.cfg.Files,
+		Ignored: d.cfg.Ignored,
 	}
 }
 

@@ -27,7 +27,7 @@ const (
 // RunSessionless runs one command for a client that has no session, and blocks until it is answered. The command gets
 // a socket of its own. That socket is never attached, so nobody sees the user come online. device may be empty.
 func (d *Dispatcher) RunSessionless(addr string, claims *auth.Claims, device string,
-	c *wire.Command) (*wire.Reply, *wire.Error) {
+	c *wire.Command, unknown []wire.UnknownField) (*wire.Reply, *wire.Error) {
 	device = cmp.Or(device, claims.Device)
 	if bad := d.checkSessionless(claims, device); bad != nil {
 		return nil, bad.Wire()
@@ -45,7 +45,7 @@ func (d *Dispatcher) RunSessionless(addr string, claims *auth.Claims, device str
 	events.SetReadDeadline(time.Now().Add(sessionlessTimeout))
 	c.Id = sessionlessID
 	if ok && s.JoinUser(user, conn.Live) {
-		s.HandleCommand(c, nil)
+		s.HandleCommand(c, unknown, nil)
 	}
 	r := awaitReply(events)
 	r.Id = id

@@ -153,9 +153,10 @@ func (r *run) target(s *step) *message {
 func messageEdited(r *run, s *step) {
 	m, body := r.target(s), s.args.str("body")
 	r.expect(s, !m.deleted, "the message is deleted")
+	redacts := !m.open && s.user != m.author && !s.args.flag("keep_text")
 	m.open = false
 	m.change(s, func(c *content) {
-		if c.body = body; s.args.flag("clear_text") {
+		if c.body = body; redacts || s.args.flag("clear_text") {
 			c.text = ""
 		}
 	})

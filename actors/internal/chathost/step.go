@@ -26,6 +26,9 @@ func contentOf(c *wire.Command) (content string, ok bool) {
 		if m.Edit.ClearText {
 			return fmt.Sprint(m.Edit.Offset, m.Edit.Body, " clear_text"), true
 		}
+		if m.Edit.KeepText {
+			return fmt.Sprint(m.Edit.Offset, m.Edit.Body, " keep_text"), true
+		}
 		return fmt.Sprint(m.Edit.Offset, m.Edit.Body), true
 	}
 	return "", false

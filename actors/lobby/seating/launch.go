@@ -44,6 +44,7 @@ func (s *Step) launch() {
 	}
 	id := sha256.Sum256(fmt.Append(nil, s.World.Name, " ", s.Now, " ", life.Launches))
 	life.Shown.Launch = hex.EncodeToString(id[:16])
+	life.Shown.Data = "" // the result of the previous game
 	s.updateGraces()
 	switch {
 	case life.Server == nowhere:
@@ -85,7 +86,10 @@ func (s *Step) returnToOpen(cause string) {
 	}
 	shown := life.Shown
 	s.launchChange = LaunchChange{Ended: shown.Launch, Failed: cause == failed, ServerGone: cause == ServerGone}
-	life.Server, shown.Launch, shown.Address, shown.Data, shown.Backfill = "", "", "", "", 0
+	life.Server, shown.Launch, shown.Address, shown.Backfill = "", "", "", 0
+	if was { // a cancelled ready check leaves the result of the previous game
+		shown.Data = ""
+	}
 	s.forgetDeductions()
 	s.enterPhase(wire.PhaseOpen, cause, wire.NoEnd)
 	if was {
@@ -121,7 +125,7 @@ func (s *Step) leaseEnds() int64 {
 
 func (s *Step) serverDeadline() int64 { return core.Earlier(s.nextHookCall(), s.leaseEnds()) }
 
-// ServerData returns the data of the current launch, as JSON.
+// ServerData returns the data of the current launch, or the result of the previous one, as JSON.
 func (s *Step) ServerData() string { return s.shown().Data }
 
 // ClearServerData removes the address and the data of the current game, which goes on.
@@ -136,11 +140,13 @@ func (s *Step) ApplyServerUpdate(m *wire.LobbyServer) kernel.Reply {
 	switch {
 	case !s.Running() || m.Launch != "" && m.Launch != shown.Launch:
 		return kernel.Reject(core.Ended, "the launch has ended")
-	case m.End && s.phase() == wire.PhaseInGame:
-		s.returnToOpen(gameOver)
-		return kernel.Reply{}
 	case m.End:
-		s.returnToOpen(failed)
+		cause := failed
+		if s.phase() == wire.PhaseInGame {
+			cause = gameOver
+		}
+		s.returnToOpen(cause)
+		shown.Data = m.Data
 		return kernel.Reply{}
 	}
 	s.leased, s.callHookAt = s.Now, 0

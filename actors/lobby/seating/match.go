@@ -118,7 +118,7 @@ func (s *Step) DeclineMatch(users []string) {
 // PoolForbidsMove reports whether a member's own move would change the sides of a match that no player controls.
 func (s *Step) PoolForbidsMove(w Want) bool {
 	from := s.seats[w.User].GetShown().GetType()
-	return s.head.Rules != nil && s.ownerless() && w.Type != from &&
+	return s.head.Rules != nil && s.Ownerless() && w.Type != from &&
 		(s.head.Rules.FixedTeams || w.Type == wire.Spectator || from == wire.Spectator)
 }
 
@@ -129,7 +129,7 @@ func (s *Step) lacksPlayers(counts func(user string) bool) bool { return s.missi
 // missingInMatch returns by how many.
 func (s *Step) missingInMatch(counts func(user string) bool) int {
 	missing := int(s.head.Rules.GetSize())
-	if missing == 0 || !s.ownerless() || s.Settings.GetMinReady() != 0 {
+	if missing == 0 || !s.Ownerless() || s.Settings.GetMinReady() != 0 {
 		return 0
 	}
 	for user := range s.seats {

@@ -14,8 +14,8 @@ const defaultOwnerGrace = 10_000 // ms
 // Term returns the owner's term, which increases with each change of owner.
 func (s *Step) Term() uint64 { return s.shown().Term }
 
-// ownerless reports whether the policy forbids a member to be the owner.
-func (s *Step) ownerless() bool { return s.Settings.Owner == "none" || s.Settings.Owner == "server" }
+// Ownerless reports whether the policy forbids a member to be the owner.
+func (s *Step) Ownerless() bool { return s.Settings.Owner == "none" || s.Settings.Owner == "server" }
 
 func (s *Step) ownerMovesAt(seat *Seat) int64 {
 	return seat.Lost + msOrDefault(s.Settings.OwnerMs, defaultOwnerGrace)
@@ -25,7 +25,7 @@ func (s *Step) ownerMovesAt(seat *Seat) int64 {
 func (s *Step) settleOwner(given string) string {
 	seat := s.seats[given]
 	switch {
-	case s.ownerless():
+	case s.Ownerless():
 		return s.setOwner("", "given")
 	case !s.IsMember(given) && s.life().Owned:
 		return s.setOwner(s.successor(false), Left)
@@ -112,7 +112,7 @@ func (s *Step) migrateGame() {
 // CheckOwner decides whether a user can be the owner or a successor.
 func (s *Step) CheckOwner(user string) kernel.Reply {
 	switch {
-	case s.ownerless():
+	case s.Ownerless():
 		return kernel.Reject(core.Denied, "no member owns this lobby: its owner is %s", s.Settings.Owner)
 	case !s.IsMember(user):
 		return kernel.Reject(core.NotMember, "only a member can own the lobby")

@@ -133,3 +133,9 @@ describe("chat features", { concurrency: true }, () => {
     assert.deepEqual(await until(() => casts[0]), { x: 1 });
   });
 });
+
+test("a strict client is told of a field that the server would ignore", async (t) => {
+  const status = { text: "out", colour: "red" };
+  await (await connected(t, "lenient")).setStatus(status);
+  await assert.rejects((await connected(t, "strict", { strict: true })).setStatus(status), /status\.colour/);
+});

@@ -225,17 +225,17 @@ func (s *Socket) decodeCommands(frame []byte) error {
 	}
 	for line := range lines {
 		c := new(wire.Command)
-		err := wire.Decode(line, c)
+		unknown, err := wire.DecodeCommand(line, c)
 		bad, _ := err.(*wire.FieldError)
 		switch {
 		case err != nil && bad == nil:
 			return err
 		case s.Phase() == Fresh:
-			s.server.handler.Open(s, c, bad)
+			s.server.handler.Open(s, c, unknown, bad)
 		case wire.IsPing(line): // a client that collects its lines, as over SSE, sends a pong among commands
 			s.chargeFrame()
 		default:
-			s.HandleCommand(c, bad)
+			s.HandleCommand(c, unknown, bad)
 		}
 		if s.Closing() {
 			break
@@ -246,7 +246,7 @@ func (s *Socket) decodeCommands(frame []byte) error {
 
 // HandleCommand applies the rate limits to a command of an authenticated socket, and passes it to the handler if it is
 // well-formed. Only the reading goroutine may call it.
-func (s *Socket) HandleCommand(c *wire.Command, bad *wire.FieldError) {
+func (s *Socket) HandleCommand(c *wire.Command, unknown []wire.UnknownField, bad *wire.FieldError) {
 	s.server.Count.Commands.Add(1)
 	wait, ok, abusive := s.chargeCommand(c)
 	switch {
@@ -266,6 +266,6 @@ func (s *Socket) HandleCommand(c *wire.Command, bad *wire.FieldError) {
 	case c.Method == nil:
 		s.Reject(c.Id, wire.CodeMethodNotFound.Error("", 0))
 	default:
-		s.server.handler.Command(s, c)
+		s.server.handler.Command(s, c, unknown)
 	}
 }

@@ -35,9 +35,9 @@ type Config struct {
 type Handler interface {
 	// Open receives the first command of a socket, and the error if one of its fields is invalid. It runs in the
 	// reading goroutine and may block.
-	Open(*Socket, *wire.Command, *wire.FieldError)
+	Open(*Socket, *wire.Command, []wire.UnknownField, *wire.FieldError)
 	// Command receives each later command that is well-formed and within the rate limits, in the reading goroutine.
-	Command(*Socket, *wire.Command)
+	Command(*Socket, *wire.Command, []wire.UnknownField)
 	// CheckIdle runs when the timer wheel visits a live socket. It returns when to run again in clock ms, or 0.
 	CheckIdle(s *Socket, now int64) int64
 	// Ended reports that a socket that had joined a user is closing. It is called once, from any goroutine.

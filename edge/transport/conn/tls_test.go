@@ -46,7 +46,7 @@ type echo struct {
 	Hubs
 }
 
-func (echo) Open(s *Socket, c *wire.Command, _ *wire.FieldError) {
+func (echo) Open(s *Socket, c *wire.Command, _ []wire.UnknownField, _ *wire.FieldError) {
 	s.Write(appendFrame(nil, opText, []byte(c.GetConnect().GetToken())))
 }
 func (echo) Ended(*Socket, link.Cause) {}

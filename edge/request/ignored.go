@@ -1,0 +1,143 @@
+package request
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"muster/clients/wire"
+)
+
+// A request may have fields that are unknown or have no effect. They are accepted, because released programs send them.
+// A strict request is rejected instead, and an IgnoredLog lists them. This file finds those that the request alone
+// reveals. A room finds those that depend on its state; see chat.Step.Ignore.
+
+// maxFieldPath bounds a field's path in a message, in characters. The sender chooses the name of an unknown field.
+const maxFieldPath = 128
+
+// IgnoredLog receives each ignored field as "path: reason", with the name of its request's command or route. It must
+// be safe for concurrent use. A nil log discards them.
+type IgnoredLog func(request, field string)
+
+// Add logs the ignored fields of a request.
+func (l IgnoredLog) Add(request string, fields []string) {
+	if l == nil {
+		return
+	}
+	for _, field := range fields {
+		l(request, field)
+	}
+}
+
+// Report returns the fault for a strict request that has ignored fields. Those of any other request are only logged.
+func (l IgnoredLog) Report(request string, strict bool, fields []string) *Fault {
+	if strict && len(fields) > 0 {
+		return &Fault{Code: wire.CodeIgnoredField, Message: fields[0]}
+	}
+	l.Add(request, fields)
+	return nil
+}
+
+// checkIgnored must precede the command's own validator, which may clear fields.
+func (l *Command) checkIgnored(from Caller, c *wire.Command) *Fault {
+	if !c.Strict && !c.GetConnect().GetStrict() && from.Ignored == nil {
+		return nil
+	}
+	var fields []string
+	for _, field := range from.Unknown {
+		fields = append(fields, pathOf(field)+": unknown field")
+	}
+	fields = appendOverridden(fields, l.Name, l.message(c).(proto.Message).ProtoReflect())
+	fields = append(fields, withoutEffect(from, c)...)
+	return from.Ignored.Report(l.Name, c.Strict || c.GetConnect().GetStrict(), fields)
+}
+
+// pathOf returns the path of an unknown field, for a message.
+func pathOf(field wire.UnknownField) string {
+	path := field.Name
+	if field.Path != "" {
+		path = field.Path + "." + path
+	}
+	return Abbreviate(path)
+}
+
+// Abbreviate shortens a name that the sender of a request has chosen, for a message.
+func Abbreviate(name string) string {
+	letters := []rune(name)
+	return string(letters[:min(len(letters), maxFieldPath)])
+}
+
+// overriders maps each field with the option ignored_with to the field that it names.
+var overriders = func() map[protoreflect.FieldDescriptor]protoreflect.FieldDescriptor {
+	all := map[protoreflect.FieldDescriptor]protoreflect.FieldDescriptor{}
+	messages := wire.File_clients_wire_muster_proto.Messages()
+	for i := range messages.Len() {
+		fields := messages.Get(i).Fields()
+		for j := range fields.Len() {
+			if name := proto.GetExtension(fields.Get(j).Options(), wire.E_IgnoredWith).(string); name != "" {
+				all[fields.Get(j)] = fields.ByName(protoreflect.Name(name))
+			}
+		}
+	}
+	return all
+}()
+
+// appendOverridden appends the fields of m, at any depth, that the option ignored_with applies to.
+func appendOverridden(ignored []string, path string, m protoreflect.Message) []string {
+	fields := m.Descriptor().Fields()
+	for i := range fields.Len() {
+		field := fields.Get(i)
+		if !m.Has(field) {
+			continue
+		}
+		inner := path + "." + string(field.Name())
+		if other := overriders[field]; other != nil && m.Has(other) {
+			ignored = append(ignored, inner+": has no effect with "+string(other.Name()))
+		}
+		for _, value := range messagesIn(field, m.Get(field)) {
+			ignored = appendOverridden(ignored, inner, value)
+		}
+	}
+	return ignored
+}
+
+// withoutEffect returns the ignored fields whose condition the schema cannot express.
+func withoutEffect(from Caller, c *wire.Command) (ignored []string) {
+	add := func(applies bool, field string) {
+		if applies {
+			ignored = append(ignored, field)
+		}
+	}
+	switch method := c.Method.(type) {
+	case *wire.Command_Status:
+		add(dropsText(method.Status), "status.text: the text or the emoji is too long, so both are dropped")
+	case *wire.Command_Audience:
+		for _, r := range rules(method.Audience) {
+			rule := (*r.rule).GetRule()
+			takesUsers := rule == "only" || rule == "contacts_except"
+			hasUsers := len((*r.rule).GetUsers()) > 0
+			add(hasUsers && !takesUsers, "audience.users: requires the rule only or contacts_except")
+		}
+	case *wire.Command_Block:
+		m := method.Block
+		removed := slices.Sorted(slices.Values(m.Remove))
+		add(slices.ContainsFunc(m.Add, func(user string) bool {
+			_, found := slices.BinarySearch(removed, user)
+			return found
+		}), "block.add: a user is also in remove")
+	case *wire.Command_RoomCreate:
+		m := method.RoomCreate
+		hasTwoKinds := m.Room != "" && m.Kind != "" && m.Kind != wire.KindOf(m.Room)
+		add(hasTwoKinds, "room.create.kind: differs from that of room")
+		add(m.Type != "" && from.User == "", "room.create.type: requires a user")
+	case *wire.Command_RoomJoin:
+		others := method.RoomJoin.Others
+		add(others.GetWatch() != "" || others.GetEnd(), "room.join.others: watch and end have no effect")
+	case *wire.Command_Send:
+		add(method.Send.To != "", "send.to: has no effect")
+	case *wire.Command_Cast:
+		add(method.Cast.Term != 0 && isEphemeralCast(method.Cast), "cast.term: requires a lobby")
+	}
+	return ignored
+}
