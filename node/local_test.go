@@ -1,7 +1,3 @@
-//go:build !race
-
-// Under the race detector three nodes need more CPU than a busy machine has to give.
-
 package node_test
 
 import (

@@ -1,5 +1,3 @@
-//go:build !race
-
 package node_test
 
 import (
@@ -27,7 +25,7 @@ const pusherScripts = "testdata/pusher"
 // nodeJS is a program that has Pusher's packages, and a few minutes.
 func nodeJS(t *testing.T, args ...string) *exec.Cmd {
 	if _, err := os.Stat(pusherScripts + "/node_modules"); err != nil {
-		t.Fatalf("run `npm ci` in node/%s, as `make test` does: %v", pusherScripts, err)
+		t.Fatalf("run `npm ci` in node/%s, as `make test-more` does: %v", pusherScripts, err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
 	t.Cleanup(cancel)
