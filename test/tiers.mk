@@ -142,7 +142,6 @@ test-services:
 
 test-js:
 	cd clients/js && npm test
-	cd clients/js && npm run test:package
 	cd edge/console && npm test
 
 test-cluster:
@@ -198,6 +197,7 @@ test-archive:
 	cd tools/release && $(call systest,archive) -run ServesTheDemo ./dist
 
 test-packages:
+	cd clients/js && npm run test:package
 	cd tools/release && $(call systest,packages) -timeout=2h -skip ServesTheDemo ./dist
 
 # The steps of `make test-release`. Each needs `make prepare-more` first.

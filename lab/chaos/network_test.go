@@ -44,11 +44,11 @@ func within(t *testing.T, ns string, f func() error) {
 func TestNetwork(t *testing.T) {
 	n, err := openNetwork(false)
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	defer n.close()
 	if !n.namespaces {
-		t.Skip(n.unsupported)
+		t.Fatal(n.unsupported)
 	}
 	a, b := nodeSpec{name: "ta"}, nodeSpec{name: "tb"}
 	for i, p := range []*nodeSpec{&a, &b} {
@@ -58,7 +58,7 @@ func TestNetwork(t *testing.T) {
 	}
 	n.detectRouterSupport(a, b)
 	if !n.supports[canDropByAddress] || !n.supports[canDropByPort] {
-		t.Skip(n.unsupported)
+		t.Fatal(n.unsupported)
 	}
 	var heard net.PacketConn
 	within(t, b.ns, func() error {
@@ -160,11 +160,11 @@ func TestNetwork(t *testing.T) {
 func TestADiskOfItsOwn(t *testing.T) {
 	n, err := openNetwork(false)
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	defer n.close()
 	if !n.supports[canMount] {
-		t.Skip(n.unsupported)
+		t.Fatal(n.unsupported)
 	}
 	dir := t.TempDir()
 	if err := n.mount(dir); err != nil {

@@ -21,23 +21,23 @@ func TestReadOnlyDirectory(t *testing.T) {
 	servedData(t, dir, func(api string) { ids = storeFor(t, api, "ann", 3) })
 	mounted := t.TempDir()
 	if err := syscall.Mount(dir, mounted, "", syscall.MS_BIND, ""); err != nil {
-		t.Skipf("cannot mount: %v", err)
+		t.Fatalf("cannot mount, which needs root: %v", err)
 	}
 	defer func() { _ = syscall.Unmount(mounted, syscall.MNT_DETACH) }()
 	if err := syscall.Mount("", mounted, "", syscall.MS_BIND|syscall.MS_REMOUNT|syscall.MS_RDONLY, ""); err != nil {
-		t.Skipf("cannot mount read-only: %v", err)
+		t.Fatalf("cannot mount read-only, which needs root: %v", err)
 	}
 	refused(t, mounted, []string{"STORE_READ_ONLY", "make it writable"})
 	_, url, _ := testkit.Serve(t, "--data", dir)
 	expectStored(t, url, "ann", ids)
 }
 
-// mountDisk mounts a small disk for a test; without the right to, the test is skipped.
+// mountDisk mounts a small disk for a test.
 func mountDisk(t *testing.T, size, kind string) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := syscall.Mount("none", dir, kind, 0, "size="+size); err != nil {
-		t.Skipf("cannot mount a small disk: %v", err)
+		t.Fatalf("cannot mount a small disk, which needs root: %v", err)
 	}
 	t.Cleanup(func() {
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
