@@ -1,7 +1,7 @@
 # The tiers of tests. docs/internals/testing.md says what belongs where.
 #
-# A step that leaves tests out names them in a variable, and a later tier runs the same variable. A test that is
-# renamed therefore moves to the earlier tier, and is never lost.
+# Where two steps share a package, one runs the tests that a variable names, and the other skips the same variable. A
+# test that is renamed therefore changes its step, and is never lost.
 
 SLOW   ?= 10s
 TIMES  := $(CURDIR)/bin/test-times
@@ -60,6 +60,13 @@ IDLE += TestSilentRoomIsTrimmed TestReportsExpireAndFreeTheirQuota TestDeletedMe
 IDLE += TestStatusEndsInvisibleAndIdle
 # Tests that reopen a copy of the store hundreds of times:
 EXHAUSTIVE := TestCrash TestDamagedFiles
+# The whole-server tests that run with it for every change. `make test-release` runs the others.
+RACE_NODE := TestStory TestZeroConfig TestKilledNodeComesBack TestNoDrainWindow TestClockFile TestFindDifferences
+RACE_NODE += TestConversations TestListedConversations TestConversationList TestStalledFollower TestDirectRoom TestCast
+RACE_NODE += TestOneDeviceIDForSeveralClients TestWatchWithMalformedIDs TestBotHearsAll ExampleStart
+RACE_NODE += TestOddKeysAreNamed TestTryingOutPushesOnlyWhenAsked TestDevModeKeepsClientEventsOff
+RACE_NODE += TestPusherMember.* TestPusherRefuses.* TestPusherSettings TestPusherSizeLimitsAreSettings
+RACE_NODE += TestPusherIsOffUnlessSet TestPusherPingsAndDrains TestPusherChannelOutlivesItsNode
 
 # By default, each test binary with the race detector sleeps for a second before it exits.
 RACE := CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(LESS_GC)
@@ -88,12 +95,13 @@ test-more:
 
 ## test-release: what is too slow for every change, such as all seeds and all earlier releases
 test-release:
-	@$(call lanes,prepare-more test-all-seeds test-old-releases test-rollout vet-macos,)
+	@$(call lanes,prepare-more test-all-seeds test-race-rest test-old-releases test-rollout vet-macos,)
 
 ## race: all tests of the server and the Go SDK, with the race detector
 race:
 	$(RACE) $(call gotest,race-all) $(RACE_FLAGS) -timeout=4h -p 1 -cpu 1 ./actors/... ./edge/... ./clients/go/...
-	$(RACE) $(call gotest,race-rest) $(RACE_FLAGS) -timeout=4h -p 1 ./cluster/... ./persistence/... ./node/...
+	$(RACE) $(call gotest,race-rest) $(RACE_FLAGS) -timeout=4h -p 1 -parallel 1 \
+	  ./cluster/... ./persistence/... ./node/...
 
 ## slowest: lists the tests that took longer than SLOW in the last run of each step
 slowest: $(RUNNER)
@@ -188,7 +196,8 @@ test-race:
 	  $(call except,./actors/... ./edge/... ./clients/go/...,$(PURE))
 	$(RACE) $(call gotest,race-cluster) $(RACE_FLAGS) -short -p 3 -parallel 6 \
 	  -skip $(call named,$(SIMULATORS) $(EXHAUSTIVE)) ./persistence/... ./cluster/... ./actors/presence
-	$(RACE) $(call gotest,race-node) $(RACE_FLAGS) -parallel 2 ./node/...
+	$(RACE) $(call gotest,race-node) $(RACE_FLAGS) -parallel 2 -run $(call named,$(RACE_NODE)) ./node
+	$(RACE) $(call gotest,race-services) $(RACE_FLAGS) -parallel 2 $(call except,./node/...,./node)
 
 test-site:
 	cd tools/site && npm test
@@ -208,6 +217,10 @@ test-all-seeds:
 
 test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
 	$(call systest,old-releases) -run $(call named,$(OLD_RELEASES)) $(SYSTEM)
+
+# -parallel 1: with the race detector, one cluster keeps two processors busy.
+test-race-rest:
+	$(RACE) $(call gotest,race-node-rest) $(RACE_FLAGS) -timeout=4h -parallel 1 -skip $(call named,$(RACE_NODE)) ./node
 
 test-rollout:
 	cd tools/release && $(call gotest,rollout) -count=1 .
