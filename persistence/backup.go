@@ -286,21 +286,3 @@ func missingDirs(vs vfs.FS, dir string) (list []string, err error) {
 		list, dir = append(list, dir), vs.PathDir(dir)
 	}
 }
-
-func (s *streamReader) origin() (b BackupOrigin, err error) {
-	if err := s.begin(streamBackup); err != nil {
-		return b, err
-	}
-	kind, payload, err := s.next()
-	if err != nil {
-		return b, err
-	}
-	if kind != chunkOrigin || json.Unmarshal(payload, &b) != nil || b.Format < 1 {
-		return b, damaged("the header cannot be read")
-	}
-	if b.Format > formatVersion {
-		return b, fail(ErrNewer, nil, "the backup has format %d, which needs release %v, but this build is %v",
-			b.Format, release.Level(b.Format), release.Current)
-	}
-	return b, nil
-}

@@ -2,7 +2,6 @@ package persistence
 
 import (
 	"encoding/binary"
-	"encoding/json"
 	"io"
 
 	"github.com/klauspost/compress/zstd"
@@ -32,22 +31,16 @@ func newBackupEncoder(w io.Writer, origin BackupOrigin, base *Manifest, files *f
 	if base != nil {
 		origin.Base = base.BackupRef
 	}
-	header, err := json.Marshal(origin)
-	if err != nil {
-		return nil, err
-	}
 	e := &backupEncoder{out: streamWriter{w: w}, base: base, inBase: map[chunkHash]int{}}
 	e.manifest.BackupRef = BackupRef{ID: origin.ID, Cluster: origin.Cluster, TakenAt: origin.TakenAt}
 	e.manifest.Positions, e.manifest.groups = map[uint32]LogPosition{}, map[uint32][]chunkHash{}
+	var err error
 	e.zstd, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
 		zstd.WithWindowSize(blockBytes), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true))
 	if err != nil {
 		return nil, err
 	}
-	if err := e.out.write([]byte{'m', 'u', 's', streamBackup, files.version(compressedVersion)}); err != nil {
-		return nil, err
-	}
-	return e, e.out.chunk(chunkOrigin, header)
+	return e, e.out.beginCompressedBackup(origin, files)
 }
 
 func (e *backupEncoder) beginGroup(h groupHead) error {

@@ -97,7 +97,7 @@ func (r *backupReader) nextGroup() (ok bool, err error) {
 	case err != nil:
 	case kind == chunkGroup:
 		err = r.beginGroup(payload)
-	case kind == chunkFiles && r.in.version > filesVersion:
+	case kind == chunkFiles && r.in.mayHaveFiles:
 		r.files.open = true
 	case kind == chunkLast:
 		r.done, err = true, r.checkEnd(payload)
@@ -276,7 +276,7 @@ func (r *backupReader) rows(put func(key, value []byte) error) error {
 // group it calls progress with the number of groups so far. The summary does not count rows.
 func CopyBackup(w io.Writer, r io.Reader, progress func(groups int)) (sum Summary, err error) {
 	in := &streamReader{r: io.TeeReader(r, w)}
-	if sum.BackupOrigin, err = in.origin(); err != nil {
+	if sum.BackupOrigin, err = in.anyOrigin(); err != nil {
 		return sum, err
 	}
 	for {

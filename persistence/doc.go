@@ -38,6 +38,7 @@
 //	manifest.go, chunker.go      the format of compressed and incremental backups
 //	backup_writer.go, backup_encoder.go  writing them
 //	backup_reader.go, backup_chain.go    reading and verifying backups of either format
+//	backup_header.go             the start of a backup, which the CLIs of earlier releases must accept
 //	chunk_cache.go               which rows have changed since the last backup
 //	mark.go, copies.go           detecting lost writes and copied directories
 //	space.go, pressure.go        a disk that is full or too slow

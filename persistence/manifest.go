@@ -15,7 +15,7 @@ import (
 
 // A compressed backup is version 2 of the backup stream. It uses the framing of stream.go:
 //
-//	backup   = 'm' 'u' 's' 'b' 2 origin group… [files] last manifest length(8)
+//	backup   = 'm' 'u' 's' 'b' 2 origin [guard] group… [files] last manifest length(8)
 //	group    = head block… end        groups ascend
 //	block    = zstd(item…)
 //	item     = uvarint(2n) rows(n)    a chunk
@@ -78,7 +78,7 @@ func (m *Manifest) checkNotOlder(group uint32, replica LogPosition) error {
 // It returns ErrBackup, ErrNewer, or ErrChain for an uncompressed backup, which has no manifest.
 func ReadManifest(file io.ReaderAt, size int64) (*Manifest, error) {
 	sr := &streamReader{r: io.NewSectionReader(file, 0, size)}
-	origin, err := sr.origin()
+	origin, err := sr.anyOrigin()
 	if err != nil {
 		return nil, err
 	}

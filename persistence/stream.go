@@ -143,6 +143,8 @@ type streamReader struct {
 	buf     bytes.Buffer
 
 	rowCount, byteCount int64
+
+	mayHaveFiles bool // set by anyOrigin
 }
 
 func (s *streamReader) begin(kind byte) error {
