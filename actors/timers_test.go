@@ -21,7 +21,6 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // timersConfig keeps a report for as long as an upload.
@@ -97,17 +96,15 @@ func (e *testEdge) endedTickets(user string) []*wire.Ticket {
 // rowsOf03 is the dump after storeExpiringRows on 0.3.
 const rowsOf03 = "testdata/rows-0.3.txt"
 
-// upgrade is a node whose cluster level and clock a test controls.
+// upgrade is a node whose clock a test controls.
 type upgrade struct {
 	*disk
 	*testEdge
-	level, ahead, deleted atomic.Int64
+	ahead, deleted atomic.Int64
 }
 
-func atLevel(t *testing.T, level release.Level, f func(*upgrade)) {
+func withClock(t *testing.T, f func(*upgrade)) {
 	u, cfg := &upgrade{}, timersConfig(t)
-	u.level.Store(int64(level))
-	cfg.Level = func() release.Level { return release.Level(u.level.Load()) }
 	cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(u.ahead.Load())) }
 	cfg.DeleteFiles = func(keys []string, done func(int)) {
 		u.deleted.Add(int64(len(keys)))
@@ -118,8 +115,6 @@ func atLevel(t *testing.T, level release.Level, f func(*upgrade)) {
 		f(u)
 	})
 }
-
-func (u *upgrade) setLevel(level release.Level) { u.level.Store(int64(level)) }
 
 // skip moves the node's clock forward, and gives its timers time to fire.
 func (u *upgrade) skip(d time.Duration) {
@@ -168,73 +163,44 @@ func (u *upgrade) expectExpiry(t *testing.T) {
 	}
 }
 
-func TestRowsExpireAtEveryLevel(t *testing.T) {
-	const v03, v04 = release.V03, release.V04
-	for _, test := range []struct {
-		name          string
-		of03          bool
-		before, after release.Level
-	}{
-		{"rows of 0.3 at level 0.3", true, v03, v03},
-		{"rows of 0.3 at level 0.4", true, v04, v04},
-		{"rows of 0.3 across the rise", true, v03, v04},
-		{"own rows at level 0.3", false, v03, v03},
-		{"own rows at level 0.4", false, v04, v04},
-		{"own rows across the rise", false, v03, v04},
-		{"the next leader has not heard of the rise", false, v04, v03},
-	} {
-		t.Run(test.name, func(t *testing.T) {
-			atLevel(t, test.before, func(u *upgrade) {
-				if test.of03 {
-					u.load(t, rowsOf03)
-				} else {
-					storeExpiringRows(u.testEdge)
-				}
-				u.setLevel(test.after)
-				if test.after < test.before {
-					u.failOver()
-				}
-				pass(5 * time.Second)
-				if n := u.oldUploadTimers(); (n > 0) != (max(test.before, test.after) == v03) {
-					t.Errorf("%d upload timers have the old format", n)
-				}
-				u.expectExpiry(t)
-			})
-		})
-	}
+func TestRowsExpire(t *testing.T) {
+	withClock(t, func(u *upgrade) {
+		storeExpiringRows(u.testEdge)
+		pass(5 * time.Second)
+		u.expectExpiry(t)
+	})
 }
 
-// A node of 0.3 must find its own rows. The exception is a stored timer for the review queue, which it fires like any
-// other and does not need.
-func TestLevel03WritesTheRowsOf03(t *testing.T) {
-	keysOfTimers := func(d *disk) (keys []string) {
-		for shard := range uint32(link.Shards) {
-			_ = d.Scan(shard, []byte{0}, []byte{0xff}, func(key, _ []byte) bool {
-				switch r := inventory.Identify(key, nil); {
-				case r.Kind == inventory.UploadTimer, r.Owner.Kind == "seats",
-					r.Kind == inventory.Expiry && r.Owner.Kind == files.UploadsKind:
-					keys = append(keys, string(key))
-				}
-				return true
-			})
-		}
-		return keys
-	}
-	var want []string
-	atLevel(t, release.V03, func(u *upgrade) {
+func TestRowsOf03Expire(t *testing.T) {
+	withClock(t, func(u *upgrade) {
 		u.load(t, rowsOf03)
-		want = keysOfTimers(u.disk)
-	})
-	atLevel(t, release.V03, func(u *upgrade) {
-		storeExpiringRows(u.testEdge)
-		if got := keysOfTimers(u.disk); len(got) != 2 || !slices.Equal(got, want) {
-			t.Errorf("got %q, want %q", got, want)
+		pass(5 * time.Second)
+		if n := u.oldUploadTimers(); n > 0 {
+			t.Errorf("%d upload timers have the old format", n)
 		}
+		u.expectExpiry(t)
 	})
+}
+
+// replaceUploadTimers gives the stored timers of uploads in shard 0 the format of 0.3.
+func (u *upgrade) replaceUploadTimers() {
+	var writes []row.Write
+	place := inventory.UploadTimer.Place
+	_ = u.Scan(0, row.Section('x').From, row.Section('x').To, func(key, _ []byte) bool {
+		if at, owner, _ := row.ParseExpiry(key); owner.Kind == files.UploadsKind {
+			old := core.Row{Kind: place.Prefix, ID: fmt.Sprintf("%012x%s %s", at, owner.App, owner.ID)}
+			writes = append(writes, row.Delete(slices.Clone(key)))
+			writes = row.Puts(writes, core.Actor{Kind: place.Actor}, []core.Put{{Row: old, Value: &wire.Empty{}}})
+		}
+		return true
+	})
+	for _, w := range writes {
+		u.put(0, w)
+	}
 }
 
 func TestUploadTimersMigrateInBatchesAcrossFailovers(t *testing.T) {
-	atLevel(t, release.V03, func(u *upgrade) {
+	withClock(t, func(u *upgrade) {
 		const uploads = 250
 		for i, n := 0, 0; n < uploads; i++ {
 			if room := fmt.Sprint("team:", i); roomShardOf(room) == 0 {
@@ -242,8 +208,9 @@ func TestUploadTimersMigrateInBatchesAcrossFailovers(t *testing.T) {
 				n++
 			}
 		}
+		u.replaceUploadTimers()
 		u.hold(true)
-		u.setLevel(release.V04)
+		u.lose(0, true)
 		pass(2 * time.Second)
 		u.lose(0, true) // with the first batch in flight
 		u.hold(false)
@@ -262,7 +229,7 @@ func TestUploadTimersMigrateInBatchesAcrossFailovers(t *testing.T) {
 }
 
 func TestOverdueUploadTimerIsMigrated(t *testing.T) {
-	atLevel(t, release.V04, func(u *upgrade) {
+	withClock(t, func(u *upgrade) {
 		u.skip(2 * files.UnsentFor)
 		u.load(t, rowsOf03)
 		u.expectGone(t, "-marker")
@@ -270,21 +237,20 @@ func TestOverdueUploadTimerIsMigrated(t *testing.T) {
 }
 
 func TestEndedTicketsOfBothFormatsAreMergedAndErased(t *testing.T) {
-	atLevel(t, release.V03, func(u *upgrade) {
-		u.code(u.attach(erasedID, erasedID, 1))
-		for _, level := range []release.Level{release.V03, release.V04, release.V03, release.V04} {
-			u.setLevel(level)
-			id := u.replied(u.orders(erasedID, "duel", `"queue.join":{"pool":"duel"}`)).GetQueueJoin().Id
-			u.replied(u.orders(erasedID, "duel", `"queue.leave":{"pool":"duel"}`))
-			pass(time.Second)
-			if ended := u.endedTickets(erasedID); len(ended) != 1 || ended[0].Id != id {
-				t.Errorf("at level %v, ticket %d has ended, but the list is %v", level, id, ended)
-			}
+	withClock(t, func(u *upgrade) {
+		u.load(t, rowsOf03)
+		u.code(u.attach("cid", "cid", 2))
+		id := u.replied(u.orders("cid", "duel", `"queue.join":{"pool":"duel"}`)).GetQueueJoin().Id
+		u.replied(u.orders("cid", "duel", `"queue.leave":{"pool":"duel"}`))
+		pass(time.Second)
+		if ended := u.endedTickets("cid"); len(ended) != 1 || ended[0].Id != id {
+			t.Errorf("ticket %d has ended, but the list is %v", id, ended)
 		}
-		u.expectKinds(t, erasedID, "ended tickets", "dedupe", "expiry")
-		u.erase(erasedID, true)
+		u.erase("cid", true)
 		pass(15 * time.Second)
-		u.expectGone(t, erasedID)
+		if rows := u.count(row.DurableOfKind("seats")); rows != 0 || len(u.endedTickets("cid")) != 0 {
+			t.Errorf("after the erasure, %d rows of seats are left:\n%s", rows, u.dump())
+		}
 	})
 }
 
@@ -306,7 +272,7 @@ func TestShorterSettingAppliesToStoredReports(t *testing.T) {
 }
 
 func TestStoredTimerOutlastsParking(t *testing.T) {
-	atLevel(t, release.V04, func(u *upgrade) {
+	withClock(t, func(u *upgrade) {
 		u.upload("team:a")
 		u.skip(files.UnsentFor - 20*time.Second)
 		u.node.inTurn(roomShardOf("team:a"), func(s *shard.Shard) {
@@ -321,7 +287,7 @@ func TestStoredTimerOutlastsParking(t *testing.T) {
 
 // The sweep deletes a range of the index, in which a timer that is only proposed must not be.
 func TestUncommittedTimerSurvivesTheSweep(t *testing.T) {
-	atLevel(t, release.V04, func(u *upgrade) {
+	withClock(t, func(u *upgrade) {
 		id, due := roomShardOf("team:a"), time.Now().UnixMilli()+1
 		uploads := core.Actor{Kind: files.UploadsKind, Key: core.Key{App: app, ID: "team:a"}}
 		u.put(id, row.Expiry(due+1, uploads))

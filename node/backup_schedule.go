@@ -15,7 +15,6 @@ import (
 	"muster/actors"
 	"muster/actors/ledger"
 	"muster/internal/bucket"
-	"muster/internal/release"
 	"muster/node/backups"
 	"muster/persistence"
 )
@@ -170,7 +169,7 @@ func (n *Node) flushLedger() {
 func (b *scheduledBackups) Leads() bool {
 	select {
 	case <-b.n.edgeStarted:
-		return b.n.core.Serves(ledger.SeriesShard) && b.n.level() >= release.V04
+		return b.n.core.Serves(ledger.SeriesShard)
 	default:
 		return false
 	}

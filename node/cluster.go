@@ -136,7 +136,7 @@ func nodeID(id uint64) string { return fmt.Sprintf("%016x", id) }
 // viewDoc merges the meta group's view of the core nodes with the members that gossip sees, which include edge nodes.
 func viewDoc(v meta.View, seen []gossip.Member) ClusterDoc {
 	doc := ClusterDoc{Cluster: v.Cluster.ID, BornAt: v.Cluster.Born.UnixMilli(), Records: v.Cluster.Writes()}
-	doc.Level = release.OfRecords(doc.Records).String()
+	doc.Level = max(release.OfRecords(doc.Records), release.Previous).String()
 	at, names := map[uint64]int{}, map[uint64]string{}
 	for _, n := range v.Nodes {
 		at[n.ID], names[n.ID] = len(doc.Nodes), n.Name

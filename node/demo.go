@@ -15,7 +15,6 @@ import (
 	"muster/edge/demo"
 	"muster/edge/demo/assistant"
 	"muster/edge/demo/sample"
-	"muster/internal/release"
 )
 
 // demoHandler serves the demo. Its sample data and its assistant appear only when a page asks for them.
@@ -26,9 +25,6 @@ func (n *Node) demoHandler(ctx context.Context, cfg api.Config) http.Handler {
 		ConsoleURL:     func() string { return n.APIURL() + console.Path },
 		StartAssistant: n.assistantStarter(ctx, ownAPI),
 		Seed: func(ctx context.Context, visitor, pictures string) (room string, err error) {
-			if n.level() < release.V04 { // the samples use settings of that release
-				return "", nil
-			}
 			client, err := ownAPI()
 			if err != nil {
 				return "", err

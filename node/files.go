@@ -101,7 +101,7 @@ func (n *Node) openFiles() (err error) {
 	}
 	if access, _ := c.FileBucket(); access != nil { // checkFiles has validated it
 		cfg.Bucket = filestore.NewBucket(filestore.BucketConfig{
-			Config: *access, PublicURL: c.FilePublicURL, Node: c.NodeName, Origins: c.Origin, Level: n.level,
+			Config: *access, PublicURL: c.FilePublicURL, Node: c.NodeName, Origins: c.Origin,
 		})
 	}
 	dir := filepath.Join(c.Data, persistence.FilesDir)

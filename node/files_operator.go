@@ -13,7 +13,6 @@ import (
 	"muster/edge/access"
 	"muster/edge/api"
 	"muster/edge/filestore"
-	"muster/internal/release"
 	"muster/node/attachments"
 )
 
@@ -49,7 +48,7 @@ func (n *Node) addFileCheckRoute(a *api.API) {
 
 // purgeFiles has every core node finish its deletions of attachments. Their replicas must have caught up.
 func (n *Node) purgeFiles(ctx context.Context) error {
-	if n.members == nil || n.level() < release.V04 { // release 0.3 does not know the call
+	if n.members == nil {
 		_, err := n.purgeOwnFiles(ctx, nil)
 		return err
 	}

@@ -79,7 +79,7 @@ func (n *Node) startMembers(store *persistence.Store) (err error) {
 		Expect: c.Expect, Secrets: c.Secrets, CA: c.readCA, Dir: c.Data, Store: store, Logger: n.log, Clock: n.clock,
 		Counters: n.encodeCounters, Release: c.release(), Level: max(n.storedLevel, release.Lowest), Needs: needs,
 		Setting: setting, Fatal: n.failMembership, Backups: n.backupStore, Replay: n.replayLocal,
-		Settings: n.agreement.announcement, Quota: n.quotas.Cluster, Files: c.hasBucket(),
+		Settings: n.agreement.announcement, Quota: n.quotas.Cluster,
 	})
 	return Fault(err)
 }

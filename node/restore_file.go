@@ -15,7 +15,6 @@ import (
 	"muster/edge/api"
 	"muster/edge/feature/archive"
 	"muster/edge/filestore"
-	"muster/internal/release"
 )
 
 // restoreFileRequest is a call of archive.FilePath.
@@ -43,9 +42,6 @@ func (n *Node) addRestoreFileRoute(a *api.API) {
 }
 
 func (n *Node) restoreFile(ctx context.Context, in *restoreFileRequest) (result archive.FileResult, err error) {
-	if err := n.level().Require(release.V04, "restoring a room"); err != nil {
-		return result, api.Fail(wire.CodeNotAvailable, 0, "%v", err)
-	}
 	if in.ID == "" || n.files == nil {
 		return result, nil
 	}

@@ -40,12 +40,13 @@ func (n *Node) explainUpgrade(doc *ClusterDoc, cores []meta.Node) {
 	}
 }
 
-// level returns the cluster level.
+// level returns the level that decides what this node does. It is never below release.Previous, because a node of an
+// older release gets no connection to this one, and joining raises the cluster's level that far.
 func (n *Node) level() release.Level {
 	if n.members != nil {
-		return n.members.Level()
+		return max(n.members.Level(), release.Previous)
 	}
-	return n.storedLevel
+	return max(n.storedLevel, release.Previous)
 }
 
 // loadLevel reads the level that the data directory has reached, and rejects a directory that is too new. Only replicas

@@ -17,7 +17,7 @@ func (w *Step) MessagePosted(s *chat.Step, m *wire.RoomMessage) {
 		w.holder.Answer = m.Offset
 	}
 	// The answer to a private message would be public, unless every worker took care.
-	if w.holder != nil || w.IsBot(m.From) || m.Only != nil || s.Env.Mixed {
+	if w.holder != nil || w.IsBot(m.From) || m.Only != nil {
 		return
 	}
 	candidates := m.Mentions

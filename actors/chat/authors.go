@@ -15,9 +15,6 @@ import (
 
 // recordAuthors makes the caller the author of the values that their patch has changed in the document.
 func (s *Step) recordAuthors(before, after *wire.RoomDocument) {
-	if s.Env.Mixed {
-		return
-	}
 	user, stored := s.In.User, &schema.DocumentAuthors{}
 	if user == "" && !s.In.Backend {
 		user = s.Env.Creator

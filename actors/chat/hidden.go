@@ -14,8 +14,6 @@ import (
 // which advances as the log's would if there were no block. Whatever it passes that only they could see is deleted, so
 // a room stores at most keep_bytes for each of them on top of the shared entries. A run of deleted hidden entries
 // leaves one row, from which schema.ReadEntry derives the placeholders that the peer has always seen.
-//
-// Release 0.3 can neither read such a gap nor keep the counts, so all of this waits for Env.Mixed to end.
 
 // gapBytes is the size of a gap between the hidden entries of the other member. Other gaps are free: there is at most
 // one for each shared entry.
@@ -33,10 +31,8 @@ func (s *Step) exceedsKeepBytes(p *schema.PrivateLog) bool {
 
 // markHidden records that a new entry exists only for the sake of one member.
 func (s *Step) markHidden(e *schema.Entry, member uint32) {
-	if !s.Env.Mixed {
-		e.EnsureView(member).Whole = true
-		s.measureHidden(e)
-	}
+	e.EnsureView(member).Whole = true
+	s.measureHidden(e)
 }
 
 // markIfPrivate is markHidden for a new anonymous entry, if it has news for only one member.
@@ -50,7 +46,7 @@ func (s *Step) markIfPrivate(e *schema.Entry) {
 
 // measureHidden counts how much of an entry's size is due to each of its views.
 func (s *Step) measureHidden(e *schema.Entry) {
-	if s.Env.Mixed || len(e.Views) == 0 {
+	if len(e.Views) == 0 {
 		return
 	}
 	for i, bytes := range e.MeasureViews() {

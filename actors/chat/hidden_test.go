@@ -195,17 +195,3 @@ func TestHiddenThreadsLeaveTheFirstPageToVisibleOnes(t *testing.T) {
 	}
 	w.do("bob", `"threads":{}`, `"replies":1`, `!"next"`)
 }
-
-// Release 0.3 may lead the room again, and cannot read a gap.
-func TestNoGapsInAMixedCluster(t *testing.T) {
-	w, blockAnn := smallDirectRoom(t)
-	blockAnn(true)
-	for range 20 {
-		in := w.input("ann", sendOfSize(3000, ""))
-		in.Env = &Env{Mixed: true}
-		w.expect(in)
-	}
-	if h := w.head(); h.HiddenBytes != 0 || h.Bytes > smallKeep || len(w.storedEntries()) != int(w.last-h.First+1) {
-		t.Errorf("the head is %v", h)
-	}
-}

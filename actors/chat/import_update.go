@@ -21,8 +21,6 @@ func (t importTarget) Settings() (current, defaults *wire.RoomSettings) {
 
 func (t importTarget) IsDirect() bool { return t.room.isDirect() }
 
-func (t importTarget) Mixed() bool { return t.Env.Mixed }
-
 func (t importTarget) Reconfigure(settings *wire.RoomSettings, patches *wire.RoomDocument) kernel.Reply {
 	change := &wire.RoomChange{}
 	if proto.Size(patches) > 0 {

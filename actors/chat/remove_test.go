@@ -21,14 +21,6 @@ func (w *world) removeContent(user string) (steps int) {
 	return steps
 }
 
-// doIn is do in a cluster that may be mixed, where a room records no authors.
-func (w *world) doIn(mixed bool, user, command string) {
-	w.t.Helper()
-	in := w.input(user, command)
-	in.Env = &Env{Mixed: mixed}
-	w.expect(in)
-}
-
 func (w *world) wantNoRowWith(text string) {
 	w.t.Helper()
 	for at, value := range w.rows {
@@ -69,13 +61,16 @@ func TestRemoveContentInSteps(t *testing.T) {
 }
 
 func TestRemoveOnlyOwnValues(t *testing.T) {
-	for _, mixed := range []bool{true, false} {
+	for _, recordsAuthors := range []bool{true, false} { // release 0.3 did not
 		w := newWorld(t)
-		w.doIn(mixed, "ann", `"room.create":{"members":["bob"],"document":{"public":{"topic":"cats","n":{"a":1}}}}`)
+		w.do("ann", `"room.create":{"members":["bob"],"document":{"public":{"topic":"cats","n":{"a":1}}}}`)
 		w.add("ann", "moderator", "bob")
-		w.doIn(mixed, "bob", `"room.set":{"document":{"public":{"title":"spam","spam key":{},"n":{"b":["spam"]}},`+
+		w.do("bob", `"room.set":{"document":{"public":{"title":"spam","spam key":{},"n":{"b":["spam"]}},`+
 			`"members":{"spam":{"deep":{"x":1}}}}}`)
-		w.doIn(mixed, "ann", `"room.set":{"document":{"public":{"title":"Cats"}}}`)
+		w.do("ann", `"room.set":{"document":{"public":{"title":"Cats"}}}`)
+		if !recordsAuthors {
+			delete(w.rows, schema.AuthorsRow())
+		}
 		w.removeContent("bob")
 		w.wantNoRowWith("spam")
 		w.do("ann", `"room.get":{}`, `"public":{"topic":"cats","n":{"a":1},"title":"Cats"}`)

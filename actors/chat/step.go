@@ -35,7 +35,6 @@ type Env struct {
 	Quota     quota.Gate         // on the bytes that a user stores
 	TextCheck *TextCheck         // nil if the moderation hook does not check the command's finished text
 	Bots      Bots               // nil if no bot can be concerned
-	Mixed     bool               // a node with release 0.3 may lead the room later
 
 	NamedUsers       int    // the limit of Member.Named; 0 for none
 	RoomsExhausted   bool   // the caller's clients may create no more rooms

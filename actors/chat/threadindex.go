@@ -22,10 +22,10 @@ func (r *Room) hasThreads() bool { return r.settings.GetThreads() && r.head.Thre
 // buildsThreadIndex reports whether entries from before the setting threads have yet to be indexed.
 func (r *Room) buildsThreadIndex() bool { return r.head.Threads.GetIndexedFrom() > 1 }
 
-// startThreads gives a room with the setting threads its ThreadState. Release 0.3 would not maintain that, so a room
-// that got the setting from the defaults of its kind during an upgrade starts with its first message afterwards.
+// startThreads gives a room with the setting threads its ThreadState. A room that got the setting at cluster level 0.3
+// has none until its next message.
 func (s *Step) startThreads() {
-	if h := s.head; h.Threads == nil && s.room.settings.GetThreads() && !s.Env.Mixed {
+	if h := s.head; h.Threads == nil && s.room.settings.GetThreads() {
 		last := &schema.LastMessage{Offset: h.LastMessage, At: h.At}
 		h.Threads, h.HasIndexes = &schema.ThreadState{IndexedFrom: h.Offset + 1, Last: last}, true
 		s.WriteHead()

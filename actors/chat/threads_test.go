@@ -195,14 +195,13 @@ func TestFollowNeedsTheSettingAndAMessage(t *testing.T) {
 	w.do("bob", `"thread.follow":{"reply_to":99}`, "refused: thread.follow.reply_to")
 }
 
-// Release 0.3 could lead the room later, and would not maintain the rows.
-func TestThreadsFromDefaultsWaitForTheUpgrade(t *testing.T) {
+// At cluster level 0.3, a room stored the setting but no threads.
+func TestThreadsStartInARoomThatHasOnlyTheSetting(t *testing.T) {
 	w := newWorld(t)
 	for _, command := range []string{`"room.create":{"members":["bob"]}`, hi, `"send":{"body":1,"reply_to":2}`} {
-		in := w.input("ann", command)
-		in.Env = &Env{Mixed: true, Defaults: &wire.RoomSettings{Threads: new(true)}}
-		w.expect(in)
+		w.do("ann", command)
 	}
+	w.rows.Put([]core.Put{{Row: schema.SettingsRow(), Value: &wire.RoomSettings{Threads: new(true)}}})
 	for _, span := range schema.ThreadRanges {
 		w.wantNoRowsOf(span[0].Kind)
 	}

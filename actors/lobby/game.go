@@ -125,7 +125,7 @@ func (s *step) checkTurnSettings(change *wire.LobbySettings) kernel.Reply {
 // advanceGame brings the game into agreement with the lobby's phase and seats, which must have been logged.
 func (s *step) advanceGame() {
 	game := s.game()
-	if game == nil || s.env.Mixed {
+	if game == nil {
 		return
 	}
 	seats := s.seats()

@@ -10,9 +10,9 @@ import (
 	"muster/clients/wire"
 )
 
-// newRing returns how the invites of a command ring, or nil if they don't. Release 0.3 would not stop them.
+// newRing returns how the invites of a command ring, or nil if they don't.
 func (s *step) newRing(m *wire.LobbyInvite) *seating.Ring {
-	if !s.seats().Settings.GetRing() || s.env.Mixed {
+	if !s.seats().Settings.GetRing() {
 		return nil
 	}
 	return &seating.Ring{Caller: s.caller(), Critical: m.Critical}

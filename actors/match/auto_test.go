@@ -74,14 +74,3 @@ func TestAutomaticBackfill(t *testing.T) {
 	w.wantTickets(t, joined, "cid")
 	w.wantSeats(t, room, "ann:red cid:blue")
 }
-
-func TestNoMatchWhileANodeLacksThePoolsRules(t *testing.T) {
-	w := pool("accept=auto")
-	w.upgrading = true
-	w.queue(t, "ann", "bob")
-	w.pass(2 * time.Second)
-	w.wantTickets(t, waiting, "ann")
-	w.upgrading = false
-	w.pass(2 * time.Second)
-	w.wantTickets(t, joined, "ann")
-}

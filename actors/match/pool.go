@@ -13,7 +13,6 @@ import (
 	"muster/actors/lobby/seating"
 	"muster/actors/match/search"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // Pool holds the rules by which tickets are matched.
@@ -259,21 +258,6 @@ func (p *Pool) numbers() (names []string) {
 		names = append(names, p.Balance)
 	}
 	return names
-}
-
-// Since returns the release that every node must run for the pool's rules to work, and the rule that needs it.
-func (p *Pool) Since() (release.Level, string) {
-	switch {
-	case len(p.Roles) > 0:
-		return release.V04, "role"
-	case len(p.PartySpread) > 0:
-		return release.V04, "party_spread"
-	case p.AutoAccept:
-		return release.V04, "accept=auto"
-	case p.CooldownMs != 0:
-		return release.V04, "cooldown_ms"
-	}
-	return 0, ""
 }
 
 // ttl returns the default and the longest time that a ticket waits, in ms.

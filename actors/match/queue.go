@@ -78,8 +78,7 @@ type QueueEnv struct {
 	Sessionless bool  // the caller is a client without a session
 	Opened      int64 // when the shard opened in its current term, in Unix ms
 
-	Pools     map[string]*Pool // the current rules; if nil, the queue keeps those that it has
-	Upgrading bool             // some node does not know the pool's rules yet, so no match may be made; see Pool.Since
+	Pools map[string]*Pool // the current rules; if nil, the queue keeps those that it has
 }
 
 // Effects is the Output.Effects of a queue and of a seats actor.

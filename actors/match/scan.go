@@ -6,7 +6,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
-	"muster/actors/kernel"
 	"muster/actors/lobby/seating"
 	"muster/actors/match/search"
 	"muster/clients/wire"
@@ -39,7 +38,7 @@ func (s *step) scanTickets() {
 	s.nextScan = s.now + 1
 	if s.checkTickets() && s.createMatches() {
 		s.nextScan = s.scannedAt + scanEvery
-		if !s.scan.changed && !s.upgrading() {
+		if !s.scan.changed {
 			s.nextScan = max(s.nextScan, s.nextChange())
 		}
 		if s.scan.changed && s.scannedAt != s.now { // tickets may have arrived during the scan
@@ -48,8 +47,6 @@ func (s *step) scanTickets() {
 		s.scan = scan{}
 	}
 }
-
-func (s *step) upgrading() bool { return kernel.EnvOf[QueueEnv](s.in).Upgrading }
 
 // nextChange returns the first time at which a scan could do something that this one has not, unless an input comes
 // first. The queue neither runs nor writes until then, so tickets that wait for days cost nothing.
@@ -109,7 +106,7 @@ func (s *step) checkTickets() bool {
 // createMatches reports whether it has created all matches of the scan. It skips a match if one of its tickets or its
 // vacancy has changed since the search.
 func (s *step) createMatches() bool {
-	if !s.scan.searched && s.pool != nil && !s.pool.Outside && !s.upgrading() {
+	if !s.scan.searched && s.pool != nil && !s.pool.Outside {
 		s.scan.searched = true
 		s.scan.matches, s.scan.resume = s.findMatches(s.scan.resume)
 		if len(s.scan.matches) > 0 {

@@ -34,7 +34,6 @@ func (l Limits) WithDefaults() Limits {
 // Env is a queue's Input.Env.
 type Env struct {
 	Limits
-	Indexes   bool // the cluster level allows index rows and kept files
 	Tombstone func(user string) *erasure.Tombstone
 
 	// For the command report:
@@ -167,7 +166,7 @@ func (l Limits) expiry(r *wire.OpenReport) uint64 { return r.At + uint64(l.KeepR
 func (s *step) handleTimer() {
 	head := core.Read[Head](s.rows, kernel.HeadRow())
 	next, indexed := s.expireReports(), false
-	if s.env.Indexes && head.Indexed < head.LastId {
+	if head.Indexed < head.LastId {
 		if indexed = len(s.out.Writes) == 0; indexed { // otherwise the rows still show the expired reports
 			s.indexReports(head)
 		}

@@ -33,7 +33,7 @@ func newFixture(t *testing.T) *fixture {
 		erased: map[string]*erasure.Tombstone{}, kept: map[uint64]bool{},
 	}
 	f.env = Env{
-		Limits: Limits{MaxReports: 2, KeepReports: time.Hour}, Indexes: true,
+		Limits:    Limits{MaxReports: 2, KeepReports: time.Hour},
 		Tombstone: func(user string) *erasure.Tombstone { return f.erased[user] },
 	}
 	return f
@@ -151,12 +151,13 @@ func TestReportsOfThePreviousReleaseAreIndexed(t *testing.T) {
 		r := &wire.OpenReport{Id: id, At: uint64(f.now.UnixMilli()), From: fmt.Sprint("u", id), User: "cat"}
 		f.Put([]core.Put{{Row: reportRow(id), Value: r}, {Row: kernel.HeadRow(), Value: &Head{LastId: id}}})
 	}
-	f.env.Indexes = false
-	picture := f.reportMessage("ann", "1", "")
-	if f.step(&kernel.Input{Timer: true}); HasIndexes(f) || len(f.kept) > 0 {
-		t.Fatal("the queue has stored what release 0.3 cannot maintain")
+	picture := uint64(reportsPerStep + 2)
+	withFile := &wire.OpenReport{
+		Id: picture, At: uint64(f.now.UnixMilli()), From: "ann", User: "bob", Room: "team:a",
+		Message: &wire.RoomMessage{Offset: 2, From: "bob", Files: []*wire.Attachment{{Id: "f"}}},
 	}
-	f.env.Indexes = true
+	f.Put([]core.Put{{Row: reportRow(picture), Value: withFile}})
+	f.Put([]core.Put{{Row: kernel.HeadRow(), Value: &Head{LastId: picture}}})
 	unfinished := f.step(&kernel.Input{Timer: true}).Unfinished
 	r := f.step(actorstest.Command("", `"report.list":{"room":"team:a"}`)).Reply
 	if !unfinished || r.Code != core.Busy {

@@ -38,7 +38,7 @@ func (s *step) handleReport(m *wire.Report, record *kernel.DedupeRecord) kernel.
 	// IDs follow the clock, so they reveal nothing about other users' reports and are not reused after a restore.
 	head := core.Read[Head](s.rows, kernel.HeadRow())
 	r.Id = max(head.LastId+1, uint64(s.now))
-	if s.env.Indexes && head.Indexed == head.LastId {
+	if head.Indexed == head.LastId {
 		head.Indexed = r.Id
 	}
 	head.LastId, record.Offset = r.Id, r.Id

@@ -88,9 +88,7 @@ func (s *step) replace(old, r *wire.OpenReport) {
 	if old.GetFrom() != "" && r.GetFrom() == "" {
 		s.write(quotaRow(old.From, old.Id), nil)
 	}
-	if s.env.Indexes {
-		s.reindex(old, r)
-	}
+	s.reindex(old, r)
 }
 
 // reindex changes what follows from one version of a report to what follows from the next. Either may be nil.
@@ -117,9 +115,6 @@ func (s *step) reindex(old, r *wire.OpenReport) {
 func (s *step) write(row core.Row, value proto.Message) {
 	s.out.Writes = append(s.out.Writes, core.Put{Row: row, Value: value})
 }
-
-// HasIndexes reports whether a queue has begun to index its reports.
-func HasIndexes(rows core.Rows) bool { return core.Read[Head](rows, kernel.HeadRow()).Indexed != 0 }
 
 // IsBehind reports whether a queue has reports from before level 0.4 that it has yet to index.
 func IsBehind(rows core.Rows) bool {

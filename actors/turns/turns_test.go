@@ -10,7 +10,6 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/core"
 	"muster/actors/kernel"
-	"muster/actors/lobby"
 	"muster/clients/wire"
 )
 
@@ -347,16 +346,4 @@ func TestChatCannotOverfillAHeldLog(t *testing.T) {
 	if head := m.load().Head(); head.First <= m.stored("").Start {
 		t.Errorf("the log still starts at %d", head.First)
 	}
-}
-
-// Defaults of a kind can enable turns while release 0.3 may still lead the lobby.
-func TestGameWaitsForTheClusterLevel(t *testing.T) {
-	m := newLobby(t, minute, "ann", "bob")
-	m.bug.in = func(in *kernel.Input) { in.Env.(*lobby.Env).Mixed = true }
-	m.ready("ann", "bob")
-	m.is("turn 0 []")
-	m.bug.in = nil
-	m.failover(0)
-	m.pass(0)
-	m.is("turn 1 [1]")
 }

@@ -53,12 +53,6 @@ type Member struct {
 	Draining    bool
 	Release     release.Level // of its build; 0 before 0.4
 	Level       release.Level // the cluster level, as far as it knows; 0 before 0.4
-
-	// Release 0.3 reads these to decide which features it can use. This build sets them, and reads only AnyUser, which
-	// 0.1 lacks.
-	Wire    [2]uint8 // the oldest and newest version of stream frames
-	AnyUser bool     // always true
-	Files   bool     // it has a bucket for attachments
 }
 
 const (
@@ -139,9 +133,9 @@ const (
 	fieldExpect
 	fieldDraining
 	fieldLeaving
-	fieldWire
-	fieldAnyUser
-	fieldFiles
+	_ // these three were for nodes of release 0.3
+	_
+	_
 	fieldRelease
 	fieldLevel
 )
@@ -169,9 +163,6 @@ func encodeMeta(m *Member, leaving bool) ([]byte, error) {
 	number(fieldExpect, uint64(m.Expect))
 	number(fieldDraining, protowire.EncodeBool(m.Draining))
 	number(fieldLeaving, protowire.EncodeBool(leaving))
-	number(fieldWire, uint64(m.Wire[0])<<8|uint64(m.Wire[1]))
-	number(fieldAnyUser, protowire.EncodeBool(m.AnyUser))
-	number(fieldFiles, protowire.EncodeBool(m.Files))
 	number(fieldRelease, uint64(m.Release))
 	number(fieldLevel, uint64(m.Level))
 	if len(b) > memberlist.MetaMaxSize {
@@ -233,12 +224,6 @@ func (m *Member) set(f protowire.Number, number uint64, text string) (leaving bo
 		m.Expect = int(uint16(number))
 	case fieldDraining:
 		m.Draining = number != 0
-	case fieldWire:
-		m.Wire = [2]uint8{uint8(number >> 8), uint8(number)}
-	case fieldAnyUser:
-		m.AnyUser = number != 0
-	case fieldFiles:
-		m.Files = number != 0
 	case fieldRelease:
 		m.Release = release.Level(number)
 	case fieldLevel:

@@ -76,7 +76,7 @@ Flags and environment variables cannot change while the process runs, but Muster
 
 The column Same on names the nodes that must have the same value. Nodes with the role ´both´ count as core and edge
 nodes. Core nodes compare these settings every 5 seconds, and report a difference in ´muster cluster´, in their logs and
-in the metric ´muster_setting_differs´. They never show secrets or URLs, and don't compare nodes of release 0.3.
+in the metric ´muster_setting_differs´. They never show secrets or URLs.
 `
 
 // inMarkdown formats the flags in a description as code, and escapes what has a meaning in a table cell.

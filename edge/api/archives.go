@@ -15,7 +15,6 @@ import (
 	"muster/edge/access"
 	"muster/edge/feature/archive"
 	"muster/edge/request"
-	"muster/internal/release"
 )
 
 type archiveStartRequest struct {
@@ -23,7 +22,7 @@ type archiveStartRequest struct {
 	Room string `query:"room"`
 	User string `query:"user"`
 
-	Needs string `query:"needs" enum:"update,files"` // lets the command fail before it has changed anything
+	Needs string `query:"needs" enum:"update,files"` // makes release 0.3 reject the job; ignored here
 }
 
 type archivePageRequest struct {
@@ -49,12 +48,6 @@ func (a *API) archiveService(ctx context.Context) archive.Service {
 			x := a.runCommand(ctx, request.Caller{User: user, Imported: true}, c)
 			return x.reply, x.err
 		},
-		Require: func(what string) error {
-			if bad := (request.Caller{Level: a.cfg.Level}).Require(release.V04, what); bad != nil {
-				return archive.Rejection{Code: wire.CodeNotAvailable, Message: bad.Message} // not worth a retry
-			}
-			return nil
-		},
 	}
 }
 
@@ -69,11 +62,6 @@ func addArchiveRoutes(a *API) {
 		describeArchive(ctx, in.Room, in.User)
 		if refused := a.routes[archiveRoutes[in.What]].refuse(from.key); refused != nil {
 			return empty{}, refused
-		}
-		if in.Needs != "" {
-			if err := a.archiveService(ctx).Require("--" + in.Needs); err != nil {
-				return empty{}, archiveError(err)
-			}
 		}
 		a.cfg.Actions.StartJob(from.app, from.key.Name, from.action)
 		return empty{}, nil

@@ -12,8 +12,6 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/edge/access"
-	"muster/edge/request"
-	"muster/internal/release"
 )
 
 type removalRequest struct {
@@ -63,9 +61,6 @@ func (a *API) addRemovalRoutes() {
 		OperationID: "content-removal", Method: http.MethodGet, Path: "/v1/users/{id}/content/removal", Tags: user,
 		Summary: "Check whether a user's content is still being removed",
 	}, func(ctx context.Context, in *removalRequest) (Removal, error) {
-		if err := a.requireModeration(); err != nil {
-			return Removal{}, err
-		}
 		pending, err := a.askRemoval(ctx, allShards, &link.Removal{User: in.ID, Room: in.Room, Check: true})
 		return Removal{Pending: len(pending) > 0}, err
 	})
@@ -101,14 +96,6 @@ func (a *API) addRestrictionRoutes() {
 	}, a.readRestrictions)
 }
 
-// requireModeration fails while the cluster has a node that knows neither removals nor restrictions.
-func (a *API) requireModeration() error {
-	if bad := (request.Caller{Level: a.cfg.Level}).Require(release.V04, "this operation"); bad != nil {
-		return Fail(bad.Code, bad.Retry, "%s", bad.Message)
-	}
-	return nil
-}
-
 // The response to a removal waits this long for rooms to finish, and asks their shards at this interval.
 const (
 	removalWait = 4 * time.Second
@@ -132,9 +119,6 @@ func (a *API) removeContent(ctx context.Context, in *removalRequest) (Removal, e
 
 // startRemoval makes a removal certain to happen, and returns the shards that are waiting for rooms.
 func (a *API) startRemoval(ctx context.Context, in *removalRequest) (pending []uint32, _ error) {
-	if err := a.requireModeration(); err != nil {
-		return nil, err
-	}
 	m := &link.Removal{User: in.ID, Room: in.Room}
 	if in.Room != "" {
 		shards := []uint32{userShard(ctx, in.ID), link.ShardOf(appOf(ctx), link.KindRoom, in.Room)}
@@ -187,9 +171,6 @@ func (a *API) liftWith(set restriction) func(context.Context, *UserPath) (empty,
 }
 
 func (a *API) restrictUser(ctx context.Context, user string, m *link.Restrict) error {
-	if err := a.requireModeration(); err != nil {
-		return err
-	}
 	return a.applyUserCommand(ctx, &link.Act{User: user, What: &link.Act_Restrict{Restrict: m}})
 }
 
@@ -205,11 +186,8 @@ func (a *API) readRestrictions(ctx context.Context, in *userRequest) (out Restri
 	return out, err
 }
 
-// readStanding returns a user's standing, or nil if it is empty. Before the cluster level is 0.4, it always is.
+// readStanding returns a user's standing, or nil if it is empty.
 func (a *API) readStanding(ctx context.Context, user string, linearizable bool) (*link.Standing, error) {
-	if a.requireModeration() != nil {
-		return nil, nil
-	}
 	ask := &link.Ask{Linearizable: linearizable, What: &link.Ask_Standing{Standing: user}}
 	answer, err := a.askUserShard(ctx, user, ask)
 	return answer.GetSelf().GetStanding(), err

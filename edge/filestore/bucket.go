@@ -12,16 +12,14 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"muster/internal/bucket"
-	"muster/internal/release"
 )
 
 // BucketConfig is how to reach a bucket.
 type BucketConfig struct {
 	bucket.Config
-	PublicURL string               // the URL for clients; empty if it is the same
-	Node      string               // this node's name, which keeps the probes of different nodes apart
-	Origins   []string             // of the pages that upload, for the probe
-	Level     func() release.Level // the cluster's
+	PublicURL string   // the URL for clients; empty if it is the same
+	Node      string   // this node's name, which keeps the probes of different nodes apart
+	Origins   []string // of the pages that upload, for the probe
 }
 
 // Bucket is the backend for an S3-compatible bucket.
@@ -42,11 +40,10 @@ func NewBucket(cfg BucketConfig) *Bucket {
 	return &Bucket{cfg: cfg, client: bucket.New(cfg.Config), probed: make(chan struct{})}
 }
 
-// isConditional reports whether uploads are known to be conditional PUT requests. A node of release 0.3 cannot complete
-// a multipart upload, so they also are while the cluster may have one.
+// isConditional reports whether uploads are known to be conditional PUT requests.
 func (b *Bucket) isConditional() bool {
 	support := b.support.Load()
-	return support != nil && *support == Enforced || b.cfg.Level() < release.V04
+	return support != nil && *support == Enforced
 }
 
 func (b *Bucket) sign(ctx context.Context, g grant) (ticket, error) {

@@ -29,7 +29,7 @@ type monitor struct {
 }
 
 func allCauses() []bucket.Cause {
-	return append(slices.Collect(maps.Keys(bucket.Explanations)), causeCORS, causeConditional, causeLocalFiles)
+	return append(slices.Collect(maps.Keys(bucket.Explanations)), causeCORS, causeLocalFiles)
 }
 
 func newMonitor() *monitor {

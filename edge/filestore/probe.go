@@ -13,7 +13,6 @@ import (
 
 	"muster/actors/link"
 	"muster/internal/bucket"
-	"muster/internal/release"
 )
 
 // Support is how a store treats a conditional write.
@@ -28,9 +27,8 @@ const (
 
 // The causes of problems, besides those of package bucket.
 const (
-	causeCORS        bucket.Cause = "cors"
-	causeConditional bucket.Cause = "conditional_writes"
-	causeLocalFiles  bucket.Cause = "local_files"
+	causeCORS       bucket.Cause = "cors"
+	causeLocalFiles bucket.Cause = "local_files"
 )
 
 const (
@@ -88,12 +86,7 @@ func (b *Bucket) probe(ctx context.Context, c *FileStoreCheck, origins []string)
 		_, err := b.size(ctx, g.key)
 		c.passed("look for a missing object, which needs the permission to list", err)
 	}
-	switch {
-	case c.ConditionalWrites == "" || c.ConditionalWrites == Enforced:
-	case b.cfg.Level() < release.V04:
-		c.add(causeConditional, "conditional writes are %s, so uploads fail or a sender can replace a file, until "+
-			"all nodes run release %v", c.ConditionalWrites, release.V04)
-	default:
+	if c.ConditionalWrites != "" && c.ConditionalWrites != Enforced {
 		c.passed(fmt.Sprintf("use a multipart upload, which is needed because conditional writes are %s",
 			c.ConditionalWrites), b.probeMultipart(ctx, g))
 	}

@@ -16,16 +16,15 @@ import (
 	"muster/actors/link"
 	"muster/clients/wire"
 	"muster/internal/bucket"
-	"muster/internal/release"
 )
 
 // storeFault is how an imitated store deviates from S3.
 type storeFault struct {
-	method          string // the requests that fail; empty for all
-	status          int
-	body            string
-	skew            time.Duration
-	ignores, noCORS bool // it ignores conditions; it has no CORS rule
+	method string // the requests that fail; empty for all
+	status int
+	body   string
+	skew   time.Duration
+	noCORS bool // it has no CORS rule
 }
 
 func (f storeFault) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -38,9 +37,9 @@ func (f storeFault) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Access-Control-Allow-Origin", r.Header.Get("Origin"))
 		w.Header().Set("Access-Control-Allow-Methods", "GET, PUT")
 		w.Header().Set("Access-Control-Allow-Headers", "Content-Type, If-None-Match")
-	case r.Method == http.MethodPut && isPresigned && !f.ignores && r.Header.Get("If-None-Match") != "":
+	case r.Method == http.MethodPut && isPresigned && r.Header.Get("If-None-Match") != "":
 		w.WriteHeader(http.StatusPreconditionFailed)
-	case r.Method == http.MethodPut && isPresigned && !f.ignores:
+	case r.Method == http.MethodPut && isPresigned:
 		w.WriteHeader(http.StatusForbidden)
 	case r.Method == http.MethodHead:
 		w.WriteHeader(http.StatusNotFound)
@@ -86,7 +85,6 @@ func TestProbeNamesTheCause(t *testing.T) {
 		{bucket.NotS3, storeFault{status: 405, body: "<html>"}},
 		{causeCORS, storeFault{noCORS: true}},
 		{causeCORS, storeFault{method: "OPTIONS", status: 403}},
-		{causeConditional, storeFault{ignores: true}},
 	} {
 		t.Run(string(c.want), func(t *testing.T) {
 			t.Parallel()
@@ -98,14 +96,10 @@ func TestProbeNamesTheCause(t *testing.T) {
 			}
 			endpoint.Start()
 			defer endpoint.Close()
-			level := release.Current
-			if c.want == causeConditional {
-				level = release.V03
-			}
 			var log bytes.Buffer
 			s := New(Config{Log: slog.New(slog.NewTextHandler(&log, nil)), Bucket: NewBucket(BucketConfig{
 				Config:  bucket.Config{URL: endpoint.URL + "/b", AccessKey: "a", Secret: "s"},
-				Origins: []string{"https://*.app.example"}, Level: func() release.Level { return level },
+				Origins: []string{"https://*.app.example"},
 			})})
 			defer s.Close()
 			check := s.Check(nil)

@@ -7,7 +7,6 @@ import (
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 const wantPool = "must be a pool name: 1 to 32 characters from A-Z a-z 0-9 . _ @ + = -"
@@ -53,9 +52,6 @@ func checkQueueJoin(from Caller, m *wire.QueueJoin) *Fault {
 	bad := cmp.Or(checkPreferences("queue.join", m), checkDistinctUsers(m.Members).In("queue.join.members"))
 	for _, member := range m.Members {
 		bad = cmp.Or(bad, checkPreferences("queue.join.members", member))
-	}
-	if bad == nil && m.TtlMs > wire.MaxTicketMs {
-		bad = from.Require(release.V04, "a queue.join.ttl_ms above one hour")
 	}
 	return cmp.Or(bad, requireUser(from).In("queue.join"), checkPartyID(m.Party).In("queue.join.party"))
 }

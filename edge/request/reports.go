@@ -1,14 +1,12 @@
 package request
 
 import (
-	"cmp"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/link"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // reviewQueue is the ID of the actor that holds an app's reports.
@@ -30,7 +28,7 @@ func checkReport(from Caller, m *wire.Report) *Fault {
 	case m.User == "" && m.Room == "":
 		return Bad("report: requires a room or a user")
 	case m.User == "":
-		return cmp.Or(checkPersistentID(m.Room).In("report.room"), from.Require(release.V04, "a report of a room"))
+		return checkPersistentID(m.Room).In("report.room")
 	case m.Room != "" && !wire.ValidRoom(m.Room) && !wire.ValidID(m.Room):
 		return Bad("report.room: " + wantRoom)
 	}
@@ -85,14 +83,12 @@ func EvidenceQueries(from Caller, m *wire.Report) (queries []*link.Up) {
 		a.App = from.App
 		queries = append(queries, &link.Up{Shard: link.ShardOf(from.App, kind, id), Body: &link.Up_Ask{Ask: a}})
 	}
-	if from.Require(release.V04, "") == nil {
-		if wire.ReportSubject(m) == wire.SubjectUser {
-			queries = ProfileQueries(from.App, []string{m.User})
-			ask(link.KindUser, m.User, &link.Ask{What: &link.Ask_User{User: m.User}})
-		}
-		if q := (&link.EvidenceQuery{Room: room, Reporter: from.User, Report: m}); room != "" {
-			ask(link.KindRoom, room, &link.Ask{What: &link.Ask_Evidence{Evidence: q}})
-		}
+	if wire.ReportSubject(m) == wire.SubjectUser {
+		queries = ProfileQueries(from.App, []string{m.User})
+		ask(link.KindUser, m.User, &link.Ask{What: &link.Ask_User{User: m.User}})
+	}
+	if q := (&link.EvidenceQuery{Room: room, Reporter: from.User, Report: m}); room != "" {
+		ask(link.KindRoom, room, &link.Ask{What: &link.Ask_Evidence{Evidence: q}})
 	}
 	c := &wire.Command{}
 	switch {

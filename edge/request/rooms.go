@@ -8,7 +8,6 @@ import (
 	"unicode/utf8"
 
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 const (
@@ -24,7 +23,7 @@ func checkRoomOrUser(from Caller, room, user string) *Fault {
 	case user != "" && from.User == "":
 		return Bad("user: a direct room requires a user to act as")
 	case user != "" && user == from.User:
-		return from.Require(release.V04, "a direct room with oneself")
+		return nil
 	case user != "":
 		return User(user).In("user")
 	}

@@ -28,9 +28,9 @@ const (
 	Current = V05
 	// Previous is the oldest release that can share a cluster with this build.
 	Previous = Current - 1
-	// Lowest is the level at which this build runs until it learns of a higher one. It is not Previous, because
-	// assuming a level records it in the data directory and announces it. A node that is started in a cluster of 0.3 by
-	// mistake would then lock 0.3 out.
+	// Lowest is the level that a node records and announces until it has joined its cluster. It is not Previous,
+	// because a node that is started in a cluster of 0.3 by mistake must exit without locking 0.3 out of its data
+	// directory or the cluster.
 	Lowest = V03
 )
 
@@ -46,5 +46,5 @@ func (l Level) Records() uint8 {
 	return uint8(l)
 }
 
-// OfRecords returns the level at which this build runs in a cluster that writes a record version.
+// OfRecords returns the level of a cluster that writes a record version, or Lowest if that is higher.
 func OfRecords(version uint8) Level { return max(Level(version), Lowest) }

@@ -88,7 +88,13 @@ func (w bootstrapPeers) Call(ctx context.Context, to bootstrap.Node, req []byte)
 }
 
 // join asks the reachable core nodes to admit this node. It retries until they admit it or reject it for good.
-func (n *Node) join(ctx context.Context) (meta.Joined, error) { return n.retryJoin(ctx, n.joinOnce) }
+func (n *Node) join(ctx context.Context) (meta.Joined, error) {
+	joined, err := n.retryJoin(ctx, n.joinOnce)
+	if err == nil {
+		n.assumePreviousLevel()
+	}
+	return joined, err
+}
 
 func (n *Node) retryJoin(ctx context.Context, once func(context.Context) (meta.Joined, error)) (meta.Joined, error) {
 	said := time.Now()
@@ -167,6 +173,7 @@ func (n *Node) FindCluster(ctx context.Context) (string, error) {
 	for {
 		switch cores, err := n.reachableCores(); {
 		case err == nil:
+			n.assumePreviousLevel()
 			return cores[0].Cluster, nil
 		case !errors.Is(err, errNoCore):
 			return "", err

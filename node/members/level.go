@@ -101,10 +101,15 @@ func (n *Node) observeReleases(members []gossip.Member) {
 			n.level.raise(m.Level)
 		}
 		if n.Level() < n.cfg.Release {
-			n.level.hold(m.Name, n.releaseOf(m), seenHold)
+			n.level.hold(m.Name, releaseOf(m.Release), seenHold)
 		}
 	}
 }
+
+// assumePreviousLevel raises the level of a cluster that this node has been allowed to join. This build never behaves
+// as at an older level, so the nodes of the previous release must stop doing that too, even if a core node that is down
+// keeps the meta group from raising the level.
+func (n *Node) assumePreviousLevel() { n.level.raise(release.Previous) }
 
 // mayRaise implements meta.Config.MayRaise.
 func (n *Node) mayRaise(records uint8) bool { return n.level.allows(release.OfRecords(records)) }
@@ -113,7 +118,7 @@ func (n *Node) mayRaise(records uint8) bool { return n.level.allows(release.OfRe
 func (n *Node) foundingLevel() release.Level {
 	oldest := n.cfg.Release
 	for _, m := range n.gossip.Members() {
-		oldest = min(oldest, n.releaseOf(m))
+		oldest = min(oldest, releaseOf(m.Release))
 	}
 	return max(oldest, n.Level())
 }

@@ -34,9 +34,6 @@ type remote struct {
 // edge has only one link to a core node at a time. A superseded core node gets no link, because its replacement has the
 // same name.
 func (n *Node) peerUp(p stream.Peer) {
-	if p.Release == 0 {
-		go n.probeConnected(p)
-	}
 	if n.superseded(p.Node) {
 		return
 	}

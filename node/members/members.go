@@ -46,7 +46,6 @@ type Config struct {
 	// Needs is the level that this node's settings need, and Setting is the name of one that does.
 	Needs   release.Level
 	Setting string
-	Files   bool        // this node has a bucket for attachments
 	Fatal   func(error) // called if the cluster rejects this node for good; nil: only log that
 
 	Dir    string             // where a core node keeps its bootstrap state
@@ -85,7 +84,6 @@ type Node struct {
 	shares      shares
 	checker     checker
 	level       level
-	probed      sync.Map // the release of each process that was probed, by presence.Edge
 
 	core    *actors.Node // set by Serve; nil on an edge node
 	edge    Edge         // set by Serve
@@ -132,9 +130,8 @@ func Start(cfg Config) (_ *Node, err error) {
 		}
 	}()
 	n.self = gossip.Member{
-		Release: cfg.Release, Wire: [2]uint8{stream.OldestWire, stream.NewestWire}, AnyUser: true, Files: cfg.Files,
 		Node: NewID(), Name: cfg.Name, Incarnation: uint64(time.Now().UnixNano()), Zone: cfg.Zone,
-		Version: cfg.Version, Expect: cfg.Expect,
+		Version: cfg.Version, Expect: cfg.Expect, Release: cfg.Release,
 	}
 	n.checker.monitor = health.NewMonitor(health.Peer{Name: cfg.Name, Core: cfg.Core})
 	n.checker.own = health.Status{Incarnation: n.self.Incarnation, Clients: cfg.Edge}
@@ -184,7 +181,7 @@ const (
 func (n *Node) openPorts() (err error) {
 	if n.actor, err = n.openPort(stream.Config{
 		Keys: n.credentials.streams, Classes: classes, Relay: true, PingEvery: actorPing, Silence: actorSilence,
-		Receive: n.receiveMessage, Up: n.peerUp, Down: n.peerDown, OnPong: n.receiveNote, Admit: n.admitActorPeer,
+		Receive: n.receiveMessage, Up: n.peerUp, Down: n.peerDown, OnPong: n.receiveNote, Admit: n.admitPeer,
 	}, "actor-port", n.cfg.ActorPort, &n.self.Actor); err != nil {
 		return err
 	}
@@ -196,7 +193,7 @@ func (n *Node) openPorts() (err error) {
 	n.raft, err = n.openPort(stream.Config{
 		Keys: n.credentials.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.encodeNote,
 		OnPong: n.receiveNote, OnStream: n.receiveStream,
-		Mark: n.encodeMark, Marked: n.checkMark, Admit: n.admitRaftPeer,
+		Mark: n.encodeMark, Marked: n.checkMark, Admit: n.admitPeer,
 	}, "raft-port", n.cfg.RaftPort, &n.self.Raft)
 	if err == nil {
 		n.transport = stream.Raft(n.raft)

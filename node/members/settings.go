@@ -8,7 +8,6 @@ import (
 
 	"muster/actors/presence"
 	"muster/cluster/stream"
-	"muster/internal/release"
 )
 
 // settingsMethod returns Config.Settings. The request is the SHA-256 of the response that the caller already has, and
@@ -35,12 +34,12 @@ func (n *Node) handleSettings() {
 }
 
 // Settings returns Config.Settings of the cluster's running nodes, including this one, by name. For a node that does
-// not respond before ctx is done, it returns the previous response, if any. Nodes before release 0.4 have none.
+// not respond before ctx is done, it returns the previous response, if any.
 func (n *Node) Settings(ctx context.Context) map[string][]byte {
 	cache, running := &n.settings, map[presence.Edge]bool{}
 	var asked sync.WaitGroup
 	for _, m := range newestProcesses(n.gossip.Members()) {
-		if m.Release < release.V04 || !n.inCluster(m) {
+		if n.Refusal(m) != nil || !n.inCluster(m) {
 			continue
 		}
 		process := presence.Edge{Name: m.Name, Incarnation: m.Incarnation}

@@ -31,7 +31,7 @@ type Core struct {
 type request struct {
 	Shard *uint32 `json:"shard,omitempty"`
 	Query Query   `json:"query"`
-	Files bool    `json:"files,omitempty"` // a node of release 0.3 ignores it
+	Files bool    `json:"files,omitempty"`
 }
 
 // Serve answers a request from Gather.

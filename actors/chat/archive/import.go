@@ -46,8 +46,6 @@ type Target interface {
 	// Settings returns the room's settings, and the defaults of its kind, which may be nil.
 	Settings() (current, defaults *wire.RoomSettings)
 	IsDirect() bool
-	// Mixed reports whether a release that knows no updates may lead the room.
-	Mixed() bool
 	// Reconfigure changes the settings and patches the document.
 	Reconfigure(settings *wire.RoomSettings, patches *wire.RoomDocument) kernel.Reply
 	// ChangeRole adds, removes, bans or unbans a user.
@@ -231,7 +229,7 @@ func (im *importer) importRoom(r *Room) {
 	}
 	im.room.Append(&wire.RoomMessage{At: uint64(r.CreatedAt)}, nil) // every log starts with the room's creation
 	h.At = r.CreatedAt
-	h.Imported = &schema.Imported{CreatedAt: r.CreatedAt, Offset: h.Offset, Tracked: !im.room.Mixed(), Room: base}
+	h.Imported = &schema.Imported{CreatedAt: r.CreatedAt, Offset: h.Offset, Tracked: true, Room: base}
 	h.Imported.Source, h.Imported.AcceptsInferred = im.sourceOf(r), r.InferredMembers
 	im.result.Rooms++
 }
@@ -267,8 +265,8 @@ func (im *importer) importMessage(r *Message) {
 			"this reply")
 	case im.used && !im.batch.Update:
 		im.withhold("the room has been used since its import")
-	case r.Only != nil && (im.room.Mixed() || im.room.IsDirect()):
-		im.stop("only: a private message requires that all nodes run release 0.4, and a room that is not direct")
+	case r.Only != nil && im.room.IsDirect():
+		im.stop("only: a private message requires a room that is not direct")
 	case im.batch.Withhold:
 		im.withhold("users who no longer have access would read them")
 	case expired:

@@ -14,7 +14,6 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // contentOf implements shard.Hooks.Content. Digests of these strings are stored, so their form never changes.
@@ -43,7 +42,6 @@ func (h *Host) prepare(step *roomhost.Step, now time.Time) {
 	env.NoConsent, env.Friends, env.Pages = act.GetNoConsent(), act.GetFriends(), int(act.GetPages())
 	env.BlockedBy = act.GetBlockedBy()
 	env.RoomsExhausted, env.LobbiesExhausted = act.GetRoomsExhausted(), act.GetLobbiesExhausted()
-	env.Mixed = h.shard.Config.Level() < release.V04
 	env.LowDisk = env.Search != nil && st.LowOnSpace()
 	if c := act.GetTextCheck(); c != nil {
 		env.TextCheck = &chat.TextCheck{Required: c.Required, Approved: c.Approved, Rejected: c.Rejected}

@@ -11,7 +11,6 @@ import (
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/shard"
-	"muster/internal/release"
 )
 
 // Ledger receives the entries of a node's shards. Its methods must not block.
@@ -54,7 +53,7 @@ func (h *host) addRevocation(p *shard.Proposal, k core.Key, r presence.Record, n
 }
 
 func (h *host) add(p *shard.Proposal, e *ledger.Entry) {
-	if !h.ledger.Recording() || h.shard.Config.Level() < release.V04 { // the first backup waits for that level too
+	if !h.ledger.Recording() {
 		return
 	}
 	e.Shard = h.shard.ID

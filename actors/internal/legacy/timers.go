@@ -1,8 +1,5 @@
-// Package legacy has the two formats that 0.3 used instead of a stored timer. Its functions take the place of
-// shard.RegisterDurable, so the state machines know only the stored timer.
-//
-// Below cluster level 0.4, it writes what 0.3 writes, because a node of 0.3 may lead the shard next. It reads both
-// formats at every level, because a new leader may learn of the level later than the previous one did.
+// Package legacy reads the two formats that were used instead of a stored timer before cluster level 0.4.
+// Its functions take the place of shard.RegisterDurable, so the state machines know only the stored timer.
 package legacy
 
 import (
@@ -20,23 +17,16 @@ import (
 	"muster/actors/match"
 	"muster/actors/row"
 	"muster/actors/shard"
-	"muster/clients/wire"
-	"muster/internal/release"
 )
 
-func writesOldFormat(s *shard.Shard) bool { return s.Config.Level() < release.V04 }
-
-// uploadTimers fires or migrates a shard's upload timer rows. Such a row sorts by its time, and stays until its actor
-// cancels it.
+// uploadTimers migrates a shard's upload timer rows. Such a row sorts by its time.
 type uploadTimers struct {
-	shard   *shard.Shard
-	uploads *shard.DurableKind
-
-	mayExist     bool   // false only if the shard has no such row, committed or proposed
-	writtenAfter uint64 // the last such row is in the proposal after this one, or in an earlier one
+	shard    *shard.Shard
+	uploads  *shard.DurableKind
+	mayExist bool // false once a scan in this term has found no such row
 }
 
-// timersPerFlush bounds the rows that are fired or migrated at once.
+// timersPerFlush bounds the rows that are migrated at once.
 const timersPerFlush = 100
 
 var timerOwner = core.Actor{Kind: inventory.UploadTimer.Place.Actor}
@@ -56,32 +46,23 @@ func parseUploadTimer(r core.Row) (at int64, room core.Key) {
 // RegisterUploads registers the kind of uploads actors. spec must have no Index.
 func RegisterUploads(s *shard.Shard, spec shard.DurableSpec) *shard.DurableKind {
 	u := &uploadTimers{shard: s}
-	spec.Index = u.storeTimer
+	spec.Index = u.cancelTimer
 	u.uploads = shard.RegisterDurable(s, spec)
-	s.On.Start.Add(func(shard.Start, time.Time) { u.noteWrite() }) // after a panic, proposals are still in flight
-	s.On.Flush.Add(u.handleRows)
+	s.On.Start.Add(func(shard.Start, time.Time) { u.mayExist = true })
+	s.On.Flush.Add(u.migrateEarliest)
 	return u.uploads
 }
 
-func (u *uploadTimers) noteWrite() { u.mayExist, u.writtenAfter = true, u.shard.Storage.Status().Seq }
-
-// storeTimer cancels a step's timer in both formats, and sets the new one in the old format if necessary.
-func (u *uploadTimers) storeTimer(step *shard.DurableStep, writes []row.Write) (all []row.Write, force bool) {
-	var puts []core.Put
-	timer := &step.Out.Timer
-	if timer.Cancel != 0 && u.mayExist {
-		puts = append(puts, core.Put{Row: uploadTimerRow(timer.Cancel, step.Key)})
+// cancelTimer deletes the row of a timer that a step cancels before it has been migrated.
+func (u *uploadTimers) cancelTimer(step *shard.DurableStep, writes []row.Write) (all []row.Write, force bool) {
+	if at := step.Out.Timer.Cancel; at != 0 && u.mayExist {
+		writes = append(writes, row.Delete(row.DurableKey(timerOwner, uploadTimerRow(at, step.Key))))
 	}
-	if timer.At != 0 && writesOldFormat(u.shard) {
-		puts = append(puts, core.Put{Row: uploadTimerRow(timer.At, step.Key), Value: &wire.Empty{}})
-		timer.At = 0
-		u.noteWrite()
-	}
-	return row.Puts(writes, timerOwner, puts), false
+	return writes, false
 }
 
-// handleRows fires or migrates the earliest rows.
-func (u *uploadTimers) handleRows(now time.Time) (busy bool) {
+// migrateEarliest migrates one batch of rows.
+func (u *uploadTimers) migrateEarliest(now time.Time) (busy bool) {
 	if !u.mayExist {
 		return false
 	}
@@ -91,23 +72,11 @@ func (u *uploadTimers) handleRows(now time.Time) (busy bool) {
 		batch = append(batch, r)
 		return len(batch) < timersPerFlush
 	})
-	switch status := st.Status(); {
-	case len(batch) == 0: // the scan sees only committed rows
-		u.mayExist = status.InFlight > 0 && status.Seq-uint64(status.InFlight) <= u.writtenAfter
-	case writesOldFormat(u.shard):
-		u.fireDue(batch, now)
-	case st.KeepsUp():
+	u.mayExist = len(batch) > 0
+	if u.mayExist && st.KeepsUp() {
 		u.migrate(batch, now)
 	}
-	return true
-}
-
-func (u *uploadTimers) fireDue(batch []core.Row, now time.Time) {
-	for _, r := range batch {
-		if at, room := parseUploadTimer(r); at <= now.UnixMilli() {
-			u.uploads.FireTimer(room, now)
-		}
-	}
+	return u.mayExist
 }
 
 // migrate replaces rows with stored timers in one write, so the rows that remain are all the progress that a new leader
@@ -126,27 +95,18 @@ func (u *uploadTimers) migrate(batch []core.Row, now time.Time) {
 func RegisterSeats(s *shard.Shard, spec shard.DurableSpec) *shard.DurableKind {
 	kind, restore := *spec.Kind, spec.Restore
 	kind.Restore = func(id string, rows core.Rows, generation uint64) kernel.Actor {
-		return &seats{restore(id, rows, generation), s}
+		return seats{restore(id, rows, generation)}
 	}
 	spec.Kind = &kind
 	return shard.RegisterDurable(s, spec)
 }
 
 // seats translates the rows of a seats actor.
-type seats struct {
-	kernel.Actor
-	shard *shard.Shard
-}
+type seats struct{ kernel.Actor }
 
 // Step implements kernel.Actor.
-func (a *seats) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
-	out := a.Actor.Step(now, in, seatsRows{rows})
-	for i, put := range out.Writes {
-		if put.Kind == match.OfEnded && put.Value != nil && writesOldFormat(a.shard) {
-			out.Writes[i].Row, out.Timer.At = endedDedupeRow(put.Offset), 0
-		}
-	}
-	return out
+func (a seats) Step(now time.Time, in *kernel.Input, rows core.Rows) kernel.Output {
+	return a.Actor.Step(now, in, seatsRows{rows})
 }
 
 // endedDedupeRow returns the row for the tickets that ended in an hour since 1970.

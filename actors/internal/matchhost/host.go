@@ -74,18 +74,14 @@ func Register(s *shard.Shard, cfg *Config, users *presencehost.Host) {
 	h.queues = shard.RegisterDurable(s, shard.DurableSpec{
 		Kind: match.Queues(nil), Owner: wire.CommandSpec_QUEUE, Urgent: true, Propose: h.recordTickets,
 		Activated: func(k core.Key) { h.loaded[k] = true },
-		Admit: func(k core.Key, in *kernel.Input) (link.Code, string) {
-			usesRules := in.Command.GetQueueJoin() != nil || in.Command.GetQueueCommit() != nil
-			if err := h.checkLevel(k); err != nil && usesRules {
-				return link.Code_UNAVAILABLE, err.Error()
-			}
+		Admit: func(_ core.Key, in *kernel.Input) (link.Code, string) {
 			return s.Storage.Admit(DiskNeed(in.Command))
 		},
 		Prepare: func(step *shard.DurableStep, _ time.Time) {
 			opened, _ := s.Opened()
 			step.In.Env = &match.QueueEnv{
 				Party: lobbyhost.PartyOf(step), Sessionless: step.Cause.GetAct().GetSessionless(),
-				Opened: opened.UnixMilli(), Pools: cfg.Pools(), Upgrading: h.checkLevel(step.Key) != nil,
+				Opened: opened.UnixMilli(), Pools: cfg.Pools(),
 			}
 		},
 	})
@@ -112,16 +108,6 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 		return shard.NeedsReserve
 	}
 	return shard.DeclaredNeed(c)
-}
-
-// checkLevel returns an error if some node does not know the rules of a queue's pool.
-func (h *host) checkLevel(queue core.Key) error {
-	pool := h.cfg.Pools()[queue.ID]
-	if pool == nil {
-		return nil
-	}
-	need, rule := pool.Since()
-	return h.shard.Config.Level().Require(need, "the pool rule "+rule)
 }
 
 // recordCooldown reports a new cooldown to the backend, if it gets the events of the pool's tickets.

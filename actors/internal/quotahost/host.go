@@ -13,7 +13,6 @@ import (
 	"muster/actors/quota"
 	"muster/actors/row"
 	"muster/actors/shard"
-	"muster/internal/release"
 )
 
 // Host keeps the tallies of one shard.
@@ -60,9 +59,9 @@ func (h *Host) talliesOf(app string) core.Key {
 	return core.Key{App: app, ID: h.env(app).Tallies[h.shard.ID]}
 }
 
-// Gate returns the gate for an application's commands. It has no limit until all nodes can read the quota's rows.
+// Gate returns the gate for an application's commands.
 func (h *Host) Gate(app string) quota.Gate {
-	if h.limit == 0 || h.shard.Config.Level() < release.V04 {
+	if h.limit == 0 {
 		return quota.Gate{}
 	}
 	return quota.Gate{Limit: h.limit, Tallies: h.tallies.Rows(h.talliesOf(app))}

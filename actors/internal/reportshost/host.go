@@ -18,7 +18,6 @@ import (
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
-	"muster/internal/release"
 )
 
 // Neighbors are the hosts that have what a report keeps.
@@ -35,8 +34,7 @@ type host struct {
 	erasures *erasurehost.Host
 	queues   *shard.DurableKind
 
-	unreviewed row.Range     // the queues that reviewTimers has yet to wake; From is nil if there are none
-	level      release.Level // the cluster level when the review began
+	unreviewed row.Range // the queues that reviewTimers has yet to wake; From is nil if there are none
 }
 
 const queuesPerFlush = 100
@@ -49,7 +47,7 @@ func Register(s *shard.Shard, limits reports.Limits, erasures *erasurehost.Host,
 		Admit:  func(_ core.Key, in *kernel.Input) (link.Code, string) { return s.Storage.Admit(DiskNeed(in.Command)) },
 		Events: func(string) bool { return s.Config.Events },
 	})
-	s.On.Start.Add(func(shard.Start, time.Time) { h.level = 0 })
+	s.On.Start.Add(func(shard.Start, time.Time) { h.unreviewed = row.DurableOfKind(reports.Queues.Name) })
 	s.On.Query.Add(h.answerQuery)
 	s.On.Flush.Add(h.reviewTimers)
 	erasures.Handle(inventory.Report, h.erase)
@@ -65,12 +63,11 @@ func DiskNeed(c *wire.Command) shard.DiskNeed {
 
 func (h *host) prepare(step *shard.DurableStep, now time.Time) {
 	act, rows := step.Cause.GetAct(), h.queues.Rows(step.Key)
-	indexes := h.shard.Config.Level() >= release.V04 || reports.HasIndexes(rows) // this node may learn the level late
-	if indexes && step.In.Command != nil && reports.IsBehind(rows) {
+	if step.In.Command != nil && reports.IsBehind(rows) {
 		step.RunFirst(kernel.Input{Timer: true}, now)
 	}
 	step.In.Env = &reports.Env{
-		Limits: h.limits, Indexes: indexes, Tombstone: h.tombstonesOf(step.Key.App),
+		Limits: h.limits, Tombstone: h.tombstonesOf(step.Key.App),
 		Reported: act.GetReported(), Content: act.GetEvidence().GetContent(), Author: act.GetEvidence().GetUser(),
 	}
 }
@@ -82,11 +79,8 @@ func (h *host) tombstonesOf(app string) func(string) *erasure.Tombstone {
 }
 
 // reviewTimers wakes each queue once in a term, so that it sets its timer. This node may keep reports for a shorter
-// time than the previous leader did, and 0.3 stored no timer. It does so again at a new level, for the indexes.
+// time than the previous leader did, and 0.3 stored no timer.
 func (h *host) reviewTimers(now time.Time) (busy bool) {
-	if level := h.shard.Config.Level(); level != h.level {
-		h.level, h.unreviewed = level, row.DurableOfKind(reports.Queues.Name)
-	}
 	for range queuesPerFlush {
 		if h.unreviewed.From == nil || !h.shard.Storage.KeepsUp() {
 			break

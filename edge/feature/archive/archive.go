@@ -52,8 +52,6 @@ type Service struct {
 	Checker
 
 	Files Store // nil if the node has none
-	// Require returns an error unless all nodes of the cluster run release 0.4 or later.
-	Require func(what string) error
 }
 
 // Rejection is an error for the caller of the HTTP API.

@@ -2,7 +2,6 @@ package archive
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -61,7 +60,7 @@ func (s Service) PutFile(
 	ctx context.Context, room string, message uint64, id string, content io.Reader,
 ) (result FileResult, err error) {
 	key, err := s.fileKey(room, id)
-	if err = cmp.Or(err, s.Require("importing the bytes of files")); err != nil {
+	if err != nil {
 		return result, err
 	}
 	size, err := s.askFileSize(room, message, id)

@@ -22,11 +22,6 @@ func (s Service) Import(room string, body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, Rejection{wire.CodeBadRequest, err.Error()}
 	}
-	if what := batch.NewFeature(); what != "" {
-		if err := s.Require(what); err != nil {
-			return nil, err
-		}
-	}
 	var cleared []string
 	if batch.Erased, cleared, err = s.findErasures(batch); err != nil {
 		return nil, err

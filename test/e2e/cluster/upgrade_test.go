@@ -113,12 +113,7 @@ func TestRollingUpgrade(t *testing.T) {
 // nodes are stopped, the cluster starts on this build.
 func TestUpgradeFromOlderReleases(t *testing.T) {
 	t.Parallel()
-	// How the refusals name the release. Only a core node can be asked whether it runs 0.2.
-	for from, named := range map[string]struct{ core, edge string }{
-		"0.1": {"0.1", "0.1"},
-		"0.2": {"0.2", "0.3 or older"},
-		"0.3": {"0.3 or older", "0.3 or older"},
-	} {
+	for _, from := range []string{"0.1", "0.2", "0.3"} {
 		t.Run(from, func(t *testing.T) {
 			old := testkit.ReleaseBinary(t, from)
 			f := newFleet(t, "n1", "n2", "n3")
@@ -127,7 +122,7 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
 			f.publish(n1, "before the upgrade")
 
-			refusal := "runs release " + named.core + ", but 0.5 shares a cluster only with 0.4; install 0.4"
+			refusal := "runs release 0.3 or older, but 0.5 shares a cluster only with 0.4; install 0.4"
 			f.expectExit(f.Add("n4", "--data", t.TempDir()), "", refusal)
 			f.expectExit(f.Add("e1", "--role", "edge"), "", refusal)
 			f.Stop(n3)
@@ -142,8 +137,8 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			f.startOn("", n1, n2) // n3 holds the level back meanwhile
 			f.publish(n2, "after the upgrade")
 			f.Start(forgotten)
-			forgotten.WaitLine("node e2 runs release " + named.edge)
-			f.awaitReport(n1, "e2 is refused: node e2 runs release "+named.edge)
+			forgotten.WaitLine("node e2 runs release 0.3 or older")
+			f.awaitReport(n1, "e2 is refused: node e2 runs release 0.3 or older")
 			forgotten.Signal(syscall.SIGTERM)
 			forgotten.Wait() // with an error if it never became ready
 			f.awaitGone(forgotten, n1, n2)
@@ -154,6 +149,50 @@ func TestUpgradeFromOlderReleases(t *testing.T) {
 			read("after the upgrade")
 		})
 	}
+}
+
+// A core node that went down during the upgrade to 0.4 keeps the level at 0.3. This build joins such a cluster, and
+// the features of 0.4 then work on all nodes. The node that was down can return on 0.4, but not on 0.3.
+func TestJoiningAClusterWhoseLevelWasNeverRaised(t *testing.T) {
+	t.Parallel()
+	v03, v04 := testkit.ReleaseBinary(t, "0.3"), testkit.ReleaseBinary(t, "0.4")
+	f := newFleet(t, "n1", "n2", "n3")
+	n1, n2, n3 := f.Nodes["n1"], f.Nodes["n2"], f.Nodes["n3"]
+	f.startOn(v03, n1, n2, n3)
+	f.Eventually("three voters", func() string { return f.CheckBalanced(n1, 3) })
+	f.publish(n1, "on 0.3")
+	for _, m := range []*testkit.Member{n1, n2, n3} {
+		m.Kill()
+	}
+	f.startOn(v04, n1, n2)
+	f.publish(n1, "on 0.4")
+	const removal = "/v1/users/ann/content/removal" // needs level 0.4
+	if status, body := f.Call(n1, node.DevSecret, removal, ""); !strings.Contains(body, "cluster level is 0.3") {
+		t.Fatalf("before this build has joined: status %d, %s", status, body)
+	}
+
+	n2.Kill()
+	f.startOn("", n2)
+	f.publish(n2, "beside 0.4")
+	for _, m := range []*testkit.Member{n1, n2} {
+		f.Eventually(m.Name+" to reach level 0.4", func() string {
+			if status, body := f.Call(m, node.DevSecret, removal, ""); status != http.StatusOK {
+				return fmt.Sprint(status, body)
+			}
+			return ""
+		})
+	}
+
+	n3.Binary = v03
+	f.Start(n3)
+	n3.WaitLine("node n3 runs release 0.3")
+	n3.Kill()
+	f.startOn(v04, n3)
+	f.awaitLevel(n1, release.Previous)
+	read := f.reader(n3, "u7")
+	read("on 0.3")
+	read("on 0.4")
+	read("beside 0.4")
 }
 
 // A standalone server has no node to wait for, so its first start ends the chance of a rollback.
