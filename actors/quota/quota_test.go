@@ -118,3 +118,33 @@ func TestFreeingSpaceLiftsTheLimitAtAPace(t *testing.T) {
 		t.Errorf("in 10 s, %d messages were accepted, with %d actor messages", accepted, c.messages)
 	}
 }
+
+func TestLimitIsLiftedTwoSecondsAfterItWasReached(t *testing.T) {
+	const limit = 1 << 20
+	c := newCluster(limit)
+	c.store(1, limit)
+	c.store(1, -limit/2)
+	c.pass(liftAfter*time.Millisecond - time.Millisecond)
+	if timer := core.Read[Account](c.account, kernel.HeadRow()).Timer; c.store(2, 1) || timer != c.now.UnixMilli()+1 {
+		t.Errorf("the limit is lifted early, or its timer is due in %d ms", timer-c.now.UnixMilli())
+	}
+	c.pass(time.Millisecond)
+	if !c.store(2, 1) {
+		t.Error("the limit is not lifted")
+	}
+}
+
+func TestTwiceTheLimitStopsOtherWritesAtOnce(t *testing.T) {
+	const limit = 1 << 20
+	c := newCluster(limit)
+	allows := func(at Threshold) bool { return Gate{c.limit, c.tallies[5]}.Check("ann", at).OK() }
+	c.store(1, limit)
+	if allows(AtLimit) || !allows(AtTwoTimes) {
+		t.Errorf("at the limit, content is allowed: %v, and other writes: %v", allows(AtLimit), allows(AtTwoTimes))
+	}
+	report := &Message{What: &Message_Report{Report: &Share{Shard: 2, Bytes: limit}}}
+	c.step(Accounts, 0, c.account, kernel.Input{Message: report})
+	if allows(AtTwoTimes) || !allows(Never) {
+		t.Errorf("at twice the limit, writes are allowed: %v, and deletions: %v", allows(AtTwoTimes), allows(Never))
+	}
+}

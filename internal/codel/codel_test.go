@@ -54,3 +54,22 @@ func TestBurstsAndPausesAreNotOverload(t *testing.T) {
 		}
 	}
 }
+
+// Rejections shorten the wait, which must not let in another interval of excess work.
+func TestOverloadOutlastsAShortWait(t *testing.T) {
+	const late = 4 * Target
+	for pause, want := range map[time.Duration]bool{hold - ms: true, hold: false} {
+		var q Queue
+		now := time.Second
+		for !q.Rejects(late, Target, now) {
+			now += ms
+		}
+		if now != time.Second+interval {
+			t.Fatalf("the first rejection comes after %v, want %v", now-time.Second, interval)
+		}
+		q.Rejects(0, Target, now)
+		if got := q.Rejects(late, Target, now+pause); got != want {
+			t.Errorf("%v after the last rejection, a late item is rejected: %v, want %v", pause, got, want)
+		}
+	}
+}
