@@ -124,9 +124,12 @@ func TestLimitIsLiftedTwoSecondsAfterItWasReached(t *testing.T) {
 	c := newCluster(limit)
 	c.store(1, limit)
 	c.store(1, -limit/2)
-	c.pass(liftAfter*time.Millisecond - time.Millisecond)
-	if timer := core.Read[Account](c.account, kernel.HeadRow()).Timer; c.store(2, 1) || timer != c.now.UnixMilli()+1 {
-		t.Errorf("the limit is lifted early, or its timer is due in %d ms", timer-c.now.UnixMilli())
+	if due := core.Read[Account](c.account, kernel.HeadRow()).Timer - c.now.UnixMilli(); due != liftAfter {
+		t.Errorf("the account's timer is due in %d ms, want %d", due, liftAfter)
+	}
+	c.pass((liftAfter - 1) * time.Millisecond)
+	if c.store(2, 1) {
+		t.Error("the limit is lifted early")
 	}
 	c.pass(time.Millisecond)
 	if !c.store(2, 1) {
