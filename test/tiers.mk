@@ -39,14 +39,15 @@ BROWSER := $(addprefix ./test/,testkit/chrome e2e/browser e2e/dart e2e/docs)
 
 # Tests
 
-# These need root, protoc or Prometheus, although the rest of their packages does not.
+# These need root, protoc, Prometheus or more npm packages, although the rest of their packages does not.
 NEEDS_MORE := TestGeneratedFilesAreCurrent TestAlertRules TestPrometheus TestNetwork TestADiskOfItsOwn
 NEEDS_MORE += TestPusherPackages TestPusherPackagesOutliveACore TestPusherGuide
+NEEDS_MORE += TestOpenAPIGeneratesUsableTypeScript TestEventSourcePackageResumesBeforeTheFirstEvent
 NEEDS_MORE_IN := ./clients/wire ./node ./lab/chaos
 # The cluster of processes that `make test` breaks.
 REAL_CLUSTER := TestClusterOfProcesses
 # These build releases before the last one.
-OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease
+OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease TestJoiningAClusterWhoseLevelWasNeverRaised
 
 # The race detector slows tests down tenfold, so only `make race` runs these with it.
 # Simulators that run in a single goroutine:
