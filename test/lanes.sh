@@ -25,7 +25,7 @@ mkdir -p bin
 run_steps "$when_idle" "$2" >bin/background.log 2>&1 &
 background=$!
 status=0
-run_steps "" "$1" || status=1
+(run_steps "" "$1") || status=1 # in a subshell, so that its times exclude the background
 wait $background || status=1
 cat bin/background.log
 rm bin/background.log
