@@ -91,10 +91,10 @@ test:
 ## test-more: the race detector, browsers, other SDKs, the last release, packages and proxies; installs what it lacks
 test-more:
 	@$(call lanes,prepare-more,)
-	@$(call lanes,test-system test-other-sdks test-needs-more test-archive test-race,\
+	@$(call lanes,test-system test-other-sdks test-needs-more test-last-release test-archive test-race,\
 	  compile-ahead test-site test-packages lint)
 
-## test-release: what is too slow for every change, such as all seeds and all earlier releases
+## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
 	@$(call lanes,prepare-more test-all-seeds test-race-rest test-old-releases test-rollout vet-macos,)
 
@@ -191,6 +191,9 @@ test-other-sdks:
 test-needs-more:
 	$(call gotest,needs-more) -run $(call named,$(NEEDS_MORE)) $(NEEDS_MORE_IN)
 
+test-last-release:
+	$(call systest,last-release) -tags released ./test/released
+
 # -cpu 1: in virtual time the race detector crashes when two threads fire timers at once (golang/go#78156).
 test-race:
 	@$(RACE) $(call gotest,race-actors) $(RACE_FLAGS) -short -cpu 1 -skip $(call named,$(REPETITIVE) $(IDLE)) \
@@ -218,6 +221,7 @@ test-all-seeds:
 
 test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
 	$(call systest,old-releases) -run $(call named,$(OLD_RELEASES)) $(SYSTEM)
+	$(call systest,released) -timeout=4h -tags released ./test/released -releases $(RELEASE)
 
 # -parallel 1: with the race detector, one cluster keeps two processors busy.
 test-race-rest:
