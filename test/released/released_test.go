@@ -27,12 +27,13 @@ type suite struct {
 // layout says where a release kept what the test needs.
 type layout struct {
 	suites []suite
+	flatJS bool // the built JavaScript was in clients/js instead of clients/js/dist
 }
 
 var (
 	guides = suite{
 		name: "guides", folder: "lab/e2e/docs",
-		run: "^Test(Pages|GuidesInBrowsers|LoginProviders|NextRoute)$",
+		run: "^Test(Pages|GuidesInBrowsers|DeskGuide|LoginProviders|NextRoute)$",
 	}
 	stories = suite{name: "stories", folder: "lab/conformance", run: "^TestConformance$", isStories: true}
 )
@@ -48,6 +49,11 @@ const (
 func isQuickRun() bool { return *releasesFlag == "" }
 
 var layouts = map[string]layout{
+	"0.1": {suites: []suite{
+		{name: "guides", folder: "cmd/muster", run: "^Test(ReadmeExample|WatchPrintsOneLinePerChange)$"},
+	}},
+	"0.2": {suites: []suite{{name: "guides", folder: "cmd/muster", run: guides.run}}, flatJS: true},
+	"0.3": {suites: []suite{guides, stories}},
 	"0.4": {suites: []suite{guides, stories}},
 }
 

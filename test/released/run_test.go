@@ -33,7 +33,9 @@ func (tr *tree) run(t *testing.T, s suite, pattern string) results {
 	}
 	cmd.Dir = tr.path(s.folder)
 	cmd.Env = append(environment(), "PATH="+tr.path("bin")+":"+os.Getenv("PATH"))
+	// From 0.3 on, the tests take muster from this variable. Earlier ones start their own os.Args[0].
 	cmd.Env = append(cmd.Env, "TEST_MUSTER_BINARY="+tr.muster())
+	cmd.Args[0] = tr.muster()
 
 	output, err := cmd.CombinedOutput()
 	results := parseResults(string(output))

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"muster/test/testkit"
@@ -109,6 +110,11 @@ func (tr *tree) upgradeSDKs(t *testing.T) {
 	check(t, err)
 	script := fmt.Sprintf(offlineNPM, testkit.Path("clients/js/package/install.js"), npm)
 	check(t, os.WriteFile(tr.path("bin/npm"), []byte(script), 0o755))
+	if layouts[tr.release.Name].flatJS {
+		command(t, tr.dir, "cp", "-R", "clients/js/dist/.", "clients/js")
+		manifest := strings.ReplaceAll(testkit.ReadFile(t, "package.json"), "clients/js/dist/", "clients/js/")
+		check(t, os.WriteFile(tr.path("package.json"), []byte(manifest), 0o644))
+	}
 }
 
 // environment returns the variables for commands in a tree.
