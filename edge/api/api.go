@@ -178,10 +178,11 @@ func humaConfig() huma.Config {
 		OpenAPI: &huma.OpenAPI{
 			OpenAPI: "3.1.0",
 			Info: &huma.Info{
-				Title:       "Muster HTTP API",
-				Version:     release.Version,
-				Description: "Query presence and manage users, rooms and lobbies from your backend.",
-				License:     &huma.License{Name: "Apache-2.0", Identifier: "Apache-2.0"},
+				Title:   "Muster HTTP API",
+				Version: release.Version,
+				Description: "Query presence and manage users, rooms and lobbies from your backend. " +
+					"With the header `" + strictHeader + ": true`, a request fails if Muster would ignore part of it.",
+				License: &huma.License{Name: "Apache-2.0", Identifier: "Apache-2.0"},
 			},
 			Components: &huma.Components{
 				Schemas: huma.NewMapRegistry("#/components/schemas/", huma.DefaultSchemaNamer),

@@ -15,7 +15,10 @@ import (
 	"muster/edge/actions"
 )
 
-const eventsRoute = "GET /v1/events"
+const (
+	eventsPath  = "/v1/events"
+	eventsRoute = "GET " + eventsPath
+)
 
 // Timing and limits of event streams.
 const (
@@ -35,6 +38,10 @@ func streamRequest(r *http.Request) *eventsRequest {
 
 // streamEvents sends events as they happen, until the request's context is done or the API is closed.
 func (a *API) streamEvents(w http.ResponseWriter, r *http.Request) {
+	if failure := a.checkParameters(r.Context(), a.huma.OpenAPI().Paths[eventsPath].Get, r.URL); failure != nil {
+		writeError(w, failure)
+		return
+	}
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	if a.openStreams.Add(1) > maxStreams {

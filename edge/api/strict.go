@@ -1,8 +1,10 @@
 package api
 
 import (
+	"context"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 
@@ -29,10 +31,22 @@ func isStrict(r *http.Request) (bool, *Error) {
 
 // reportUnknownParameters is middleware for operations that only read, which ignore unknown query parameters.
 func (a *API) reportUnknownParameters(ctx huma.Context, next func(huma.Context)) {
-	op, u, strict := ctx.Operation(), ctx.URL(), callerOf(ctx.Context()).strict
-	if !strict && a.cfg.Ignored == nil {
+	u := ctx.URL()
+	failure := a.checkParameters(ctx.Context(), ctx.Operation(), &u)
+	if failure == nil {
 		next(ctx)
 		return
+	}
+	ctx.SetHeader("Content-Type", "application/json")
+	ctx.SetStatus(failure.status)
+	_ = a.huma.Marshal(ctx.BodyWriter(), "application/json", failure)
+}
+
+// checkParameters reports the query parameters that an operation does not know. It fails only for a strict caller.
+func (a *API) checkParameters(ctx context.Context, op *huma.Operation, u *url.URL) *Error {
+	strict := callerOf(ctx).strict
+	if !strict && a.cfg.Ignored == nil {
+		return nil
 	}
 	var unknown []string
 	known := queryParameters(op)
@@ -41,15 +55,10 @@ func (a *API) reportUnknownParameters(ctx huma.Context, next func(huma.Context))
 			unknown = append(unknown, "query."+request.Abbreviate(name)+": unknown parameter")
 		}
 	}
-	bad := a.cfg.Ignored.Report(op.Method+" "+op.Path, strict, unknown)
-	if bad == nil {
-		next(ctx)
-		return
+	if bad := a.cfg.Ignored.Report(op.Method+" "+op.Path, strict, unknown); bad != nil {
+		return errorOf(bad.Wire())
 	}
-	failure := errorOf(bad.Wire())
-	ctx.SetHeader("Content-Type", "application/json")
-	ctx.SetStatus(failure.status)
-	_ = a.huma.Marshal(ctx.BodyWriter(), "application/json", failure)
+	return nil
 }
 
 // queryParameters returns the names of an operation's query parameters.

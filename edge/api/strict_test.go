@@ -2,6 +2,7 @@ package api
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -63,4 +64,18 @@ func TestNoBodyIgnoresUnknownFields(t *testing.T) {
 	if checked < 300 {
 		t.Errorf("only %d schemas were checked", checked)
 	}
+}
+
+func TestStrictStreamRejectsUnknownParameters(t *testing.T) {
+	a := newAPI(t, newFake(t))
+	stream := func(path string) *httptest.ResponseRecorder {
+		r := newRequest(http.MethodHead, path, "") // with GET, an accepted stream would never end
+		r.Header.Set("Accept", "text/event-stream")
+		r.Header.Set(strictHeader, "true")
+		return do(a, r)
+	}
+	if w := stream("/v1/events?app=default"); w.Header().Get("Content-Type") != "text/event-stream" {
+		t.Errorf("got %d %s, want a stream", w.Code, w.Body)
+	}
+	wantError(t, stream("/v1/events?type=online"), http.StatusBadRequest, wire.CodeIgnoredField)
 }
