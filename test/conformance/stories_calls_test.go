@@ -7,7 +7,7 @@ var callStories = storiesOf(sharedServers,
 	lateCopies, lostReplies, unawaitedCalls, offlineCalls, offlineCallsAndReload, reloadOnDyingSocket, closedTab,
 	twoEditsOnDyingSocket, withdrawnReaction, queueThenUnqueue, scheduleThenCancel, offlineDeleteAndScheduleAtReload,
 	cancelWhileOffline, cancelOnDyingSocket, cancelAfterLostReply, rejectedCall, queueBelongsToItsUser,
-	signOutDiscardsCalls, cancelledQueueJoin, lostRepliesToActions,
+	signOutDiscardsCalls, cancelledQueueJoin, lostRepliesToActions, strictClient,
 )
 
 // openPlayer opens a tab that shows the team and is in the lobby.
@@ -335,4 +335,17 @@ func signOutDiscardsCalls(r *run) {
 	}
 	t.reload()
 	t.send(team)
+}
+
+// A strict client does everything that another does, so the SDK itself sends no field that the server ignores.
+func strictClient(r *run) {
+	ann := r.openWith(object{"strict": true}, "ann", team)
+	ann.join(lobby)
+	ann.doEverything(r.allVariables("ann"), 1)
+	r.checkCalls()
+
+	rule := object{"rule": "nobody", "users": []string{"bob"}} // this rule has no use for users
+	if err := r.awaitFailure(ann.call("audience", object{"status": rule})); err.str("name") != "IGNORED_FIELD" {
+		r.fail("the call failed with %s", encode(err))
+	}
 }

@@ -61,6 +61,7 @@ final class App implements QueueStore {
         queueStore: this,
         cacheStore: start['cache'] == true ? _Cache(this) : null,
         uploadStall: Duration(milliseconds: start['stall_ms'] as int? ?? 60000),
+        strict: start['strict'] == true,
         maxBackoff: const Duration(milliseconds: 100),
         transport: IoTransport(createClient: _directClient),
       ),

@@ -24,7 +24,7 @@ const RECONNECT_MS = 50;
  * @property {UnreadThreadList} [unread_threads]
  *
  * @typedef {{ url: string, token: string, user?: string, stall_ms?: number } & Flags} Options
- * @typedef {{ listen?: boolean, cache?: boolean, threads?: boolean }} Flags
+ * @typedef {{ listen?: boolean, cache?: boolean, threads?: boolean, strict?: boolean }} Flags
  * @typedef {{ room: string, offset: number, at: number | null, visible: boolean }} ThreadScreen
  *
  * @typedef {object} ShownRoom
@@ -75,7 +75,7 @@ export class App {
    * @param {Options} options
    * @param {Map<string, string>} stored
    */
-  constructor(Client, newScreen, { url, token, listen, cache, user, stall_ms, threads }, stored) {
+  constructor(Client, newScreen, { url, token, listen, cache, user, stall_ms, threads, strict }, stored) {
     this.#token = token;
     let wake = () => {};
     const storage = {
@@ -92,6 +92,7 @@ export class App {
       storage,
       cache: cache ? { store: storage, user } : undefined,
       uploadStallMs: stall_ms,
+      strict,
       // The client has no option for its backoff, but reconnects at once when its app returns to the foreground.
       appState: { currentState: "active", addEventListener: (_, listener) => ((wake = listener), { remove() {} }) },
     });

@@ -28,6 +28,7 @@ import { PlainScreen } from "./plain.js";
  * @property {string} [error]
  * @property {boolean} [listen]
  * @property {boolean} [cache]
+ * @property {boolean} [strict]
  * @property {string} [user]
  * @property {number} [stall_ms]
  * @property {string} room

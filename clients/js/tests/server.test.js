@@ -238,3 +238,15 @@ for (const [method, args, field, cursor] of [
     assert.deepEqual(items, [1, 2]);
     assert.ok((sent[2].body ?? sent[2].target).includes(cursor));
   });
+
+test("only a strict backend asks for strictness", async () => {
+  const headers = [];
+  const fetch = async (_url, request) => {
+    headers.push(new Headers(request.headers).get("X-Muster-Strict"));
+    return new Response("{}");
+  };
+  for (const strict of [true, false, undefined]) {
+    await new Backend({ urls: ["http://a"], key: "k", fetch, strict }).send("team:1", { body: "hello" });
+  }
+  assert.deepEqual(headers, ["true", null, null]);
+});

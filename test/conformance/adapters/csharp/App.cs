@@ -30,6 +30,7 @@ sealed class App : IQueueStore {
 		token = start["token"].AsString;
 		var options = new MusterOptions {
 			Url = start["url"].AsString, Token = FetchToken, Conversations = true, QueueStore = this,
+			Strict = start["strict"].AsBool,
 		};
 		if (!start["stall_ms"].IsNull) options.UploadStallMs = start["stall_ms"].AsLong;
 		client = new MusterClient(options);

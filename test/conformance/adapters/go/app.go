@@ -19,6 +19,7 @@ type setup struct {
 	store   *store
 	listen  bool
 	threads bool
+	strict  bool
 	stall   time.Duration
 
 	tokenMu  sync.Mutex
@@ -94,7 +95,7 @@ func (a *app) dial() {
 	client, err := muster.Dial(a.ctx, a.url, muster.Options{
 		TokenFunc: a.getToken, Conversations: true, Queue: a.queue, Wait: true, Timeout: 3 * time.Second,
 		Backoff:     muster.Backoff{Min: 10 * time.Millisecond, Max: 100 * time.Millisecond},
-		UploadStall: a.stall, OnError: a.addError, OnConnection: a.handleConnection,
+		UploadStall: a.stall, Strict: a.strict, OnError: a.addError, OnConnection: a.handleConnection,
 	})
 	if err != nil {
 		a.addError(err)

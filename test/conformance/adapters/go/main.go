@@ -25,7 +25,7 @@ type request struct {
 	Call                            int
 	Params, At, To                  json.RawMessage
 	Error                           string
-	Listen, Threads                 bool
+	Listen, Threads, Strict         bool
 	Thread                          *threadScreen
 	Time                            int64
 	StallMs                         int `json:"stall_ms"`
@@ -75,6 +75,7 @@ func (a *adapter) handle(r request, reply object) error {
 		}
 		s := &setup{url: r.URL, store: a.stores[r.Storage], listen: r.Listen, threads: r.Threads, token: r.Token}
 		s.stall = time.Duration(r.StallMs) * time.Millisecond
+		s.strict = r.Strict
 		a.apps[r.Client] = startApp(s, nil, nil)
 	case r.Op == "stored":
 		reply["text"] = a.stores[r.Storage].text()
