@@ -4,6 +4,7 @@
 # Export both keys first. Keep --stop-timeout: a graceful shutdown takes about 30 s, and Docker's default is 10 s.
 # For scheduled backups, also pass MUSTER_BACKUP_LOCATION (the URL of a bucket), MUSTER_BACKUP_ACCESS_KEY and
 # MUSTER_BACKUP_SECRET_KEY.
+# To include the demo's chess page, run `make chess` before the build.
 FROM golang:1.26 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
