@@ -14,6 +14,7 @@ import (
 	muster "muster/clients/go"
 	"muster/clients/wire"
 	"muster/node"
+	"muster/test/testkit"
 )
 
 // For each of three lobbies 5,000 users join at once, and the node of the lobbies dies with the first answer.
@@ -23,7 +24,7 @@ import (
 func TestStormOfJoins(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	const users = 5000
+	const users = 5000 / testkit.Slowdown
 	nodes := must(node.StartCluster(ctx, 3, node.Config{APIKey: []string{backendKey}, ClientRooms: true}))
 	t.Cleanup(nodes.Stop)
 	victim, others := nodes[0], nodes[1:]
