@@ -32,6 +32,10 @@ FAST := ./test/repo ./internal/... ./actors/... ./edge/... ./clients/go/... ./cl
 # never wait in real time, so they can run in the background.
 PURE := $(addprefix ./actors/,chat chat/search/... core directory/... files lobby match/... notify occupancy presence)
 PURE += ./cluster/health ./actors/row/... ./clients/wire/... ./edge/request ./lab/matchsim ./tools/limitsgen
+# With the race detector, these need -cpu 1: in virtual time, it crashes when two threads fire timers at once
+# (golang/go#78156).
+VIRTUAL_TIME := ./actors/... ./edge/... ./clients/go/...
+REAL_TIME := ./persistence/... ./cluster/...
 # These start server processes, browsers and other programs.
 SYSTEM := ./test/e2e/... ./test/model ./clients/csharp
 # These import Chromium's DevTools protocol, which `make test` does not compile.
@@ -48,6 +52,9 @@ NEEDS_MORE_IN := ./clients/wire ./node ./lab/chaos
 REAL_CLUSTER := TestClusterOfProcesses
 # These build releases before the last one.
 OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease TestJoiningAClusterWhoseLevelWasNeverRaised
+# Drills for rare operations, each with a cluster of its own, and the Dart compiler for the web.
+SLOW_SYSTEM := TestSuccessor TestSecretIsReplaced TestCAIsReplaced TestClonedDisk TestOlderDisk TestRestoredTwice
+SLOW_SYSTEM += TestBackupOfFourCores TestBackupOfAStoppedCore TestChaos TestDemoCluster TestDartWebExample
 
 # The race detector slows tests down tenfold, so only `make race` runs these with it.
 # Simulators that run in a single goroutine:
@@ -61,6 +68,10 @@ IDLE += TestSilentRoomIsTrimmed TestReportsExpireAndFreeTheirQuota TestDeletedMe
 IDLE += TestStatusEndsInvisibleAndIdle
 # Tests that reopen a copy of the store hundreds of times:
 EXHAUSTIVE := TestCrash TestDamagedFiles
+# Tests of large amounts of data, which run with it in `make test-release`, as the HTTP API's do.
+RACE_BULK := TestCrowdedRoom TestSearchIsCharged TestFieldsOfClaimsArrive TestRoomShowsWhatMayBeSeen TestEraseMany
+RACE_BULK += TestPurge.* TestScrub.* TestReclaim.* TestLargeSnapshot TestSmallCacheCaches TestGrowth TestToFiveAndBack
+RACE_BULK += TestIncrementsFollowRandomChanges
 # The whole-server tests that run with it for every change. `make test-release` runs the others.
 RACE_NODE := TestStory TestZeroConfig TestKilledNodeComesBack TestNoDrainWindow TestClockFile TestFindDifferences
 RACE_NODE += TestConversations TestListedConversations TestConversationList TestStalledFollower TestDirectRoom TestCast
@@ -96,13 +107,13 @@ test-more:
 
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
-	@$(call lanes,prepare-more test-all-seeds test-race-rest test-old-releases test-rollout vet-macos,)
+	@$(call lanes,prepare-more test-all-seeds test-slow-system test-race-bulk test-race-node \
+	  test-old-releases test-released test-rollout vet-macos,)
 
 ## race: all tests of the server and the Go SDK, with the race detector
 race:
-	$(RACE) $(call gotest,race-all) $(RACE_FLAGS) -timeout=4h -p 1 -cpu 1 ./actors/... ./edge/... ./clients/go/...
-	$(RACE) $(call gotest,race-rest) $(RACE_FLAGS) -timeout=4h -p 1 -parallel 1 \
-	  ./cluster/... ./persistence/... ./node/...
+	$(RACE) $(call gotest,race-all) $(RACE_FLAGS) -timeout=4h -p 1 -cpu 1 $(VIRTUAL_TIME)
+	$(RACE) $(call gotest,race-rest) $(RACE_FLAGS) -timeout=4h -p 1 -parallel 1 $(REAL_TIME) ./node/...
 
 ## slowest: lists the tests that took longer than SLOW in the last run of each step
 slowest: $(RUNNER)
@@ -183,7 +194,8 @@ lint: vet
 	$(LESS_GC) $(GO) tool staticcheck $(TAGS) ./...
 
 test-system:
-	$(call systest,system) -p 2 -parallel 3 -skip $(call named,$(REAL_CLUSTER) $(OLD_RELEASES)) $(SYSTEM)
+	$(call systest,system) -p 2 -parallel 3 \
+	  -skip $(call named,$(REAL_CLUSTER) $(SLOW_SYSTEM) $(OLD_RELEASES)) $(SYSTEM)
 
 test-other-sdks:
 	$(call systest,other-sdks) ./test/conformance -sdk react,csharp,dart
@@ -194,12 +206,11 @@ test-needs-more:
 test-last-release:
 	$(call systest,last-release) -tags released ./test/released
 
-# -cpu 1: in virtual time the race detector crashes when two threads fire timers at once (golang/go#78156).
 test-race:
-	@$(RACE) $(call gotest,race-actors) $(RACE_FLAGS) -short -cpu 1 -skip $(call named,$(REPETITIVE) $(IDLE)) \
-	  $(call except,./actors/... ./edge/... ./clients/go/...,$(PURE))
+	@$(RACE) $(call gotest,race-actors) $(RACE_FLAGS) -short -cpu 1 \
+	  -skip $(call named,$(REPETITIVE) $(IDLE) $(RACE_BULK)) $(call except,$(VIRTUAL_TIME),$(PURE) ./edge/api)
 	$(RACE) $(call gotest,race-cluster) $(RACE_FLAGS) -short -p 3 -parallel 6 \
-	  -skip $(call named,$(SIMULATORS) $(EXHAUSTIVE)) ./persistence/... ./cluster/... ./actors/presence
+	  -skip $(call named,$(SIMULATORS) $(EXHAUSTIVE) $(RACE_BULK)) $(REAL_TIME) ./actors/presence
 	$(RACE) $(call gotest,race-node) $(RACE_FLAGS) -parallel 2 -run $(call named,$(RACE_NODE)) ./node
 	$(RACE) $(call gotest,race-services) $(RACE_FLAGS) -parallel 2 $(call except,./node/...,./node)
 
@@ -219,13 +230,23 @@ test-all-seeds:
 	@$(LESS_GC) $(call gotest,all-seeds) -p 2 \
 	  $(call except,./...,$(SYSTEM) $(BROWSER) ./node ./cmd/... ./test/conformance)
 
-test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
-	$(call systest,old-releases) -run $(call named,$(OLD_RELEASES)) $(SYSTEM)
-	$(call systest,released) -timeout=4h -tags released ./test/released -releases $(RELEASE)
+test-slow-system:
+	$(call systest,slow-system) -p 2 -parallel 3 -run $(call named,$(SLOW_SYSTEM)) $(SYSTEM)
+
+test-race-bulk:
+	$(RACE) $(call gotest,race-api) $(RACE_FLAGS) -short -cpu 1 -skip $(call named,$(REPETITIVE) $(IDLE)) ./edge/api
+	$(RACE) $(call gotest,race-bulk-actors) $(RACE_FLAGS) -short -cpu 1 -run $(call named,$(RACE_BULK)) ./actors ./edge
+	$(RACE) $(call gotest,race-bulk-cluster) $(RACE_FLAGS) -short -run $(call named,$(RACE_BULK)) $(REAL_TIME)
 
 # -parallel 1: with the race detector, one cluster keeps two processors busy.
-test-race-rest:
+test-race-node:
 	$(RACE) $(call gotest,race-node-rest) $(RACE_FLAGS) -timeout=4h -parallel 1 -skip $(call named,$(RACE_NODE)) ./node
+
+test-old-releases: $(addprefix bin/releases/,0.3 0.2 0.1)
+	$(call systest,old-releases) -run $(call named,$(OLD_RELEASES)) $(SYSTEM)
+
+test-released:
+	$(call systest,released) -timeout=4h -tags released ./test/released -releases all
 
 test-rollout:
 	cd tools/release && $(call gotest,rollout) -count=1 .
