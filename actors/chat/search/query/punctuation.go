@@ -2,12 +2,19 @@ package query
 
 import (
 	"bytes"
+	"regexp"
 	"unicode"
 	"unicode/utf8"
 )
 
 // maxInitials is the number of letters up to which a word counts as part of an abbreviation, as in AT&T.
 const maxInitials = 2
+
+// pause matches the punctuation that separates two words of prose without a space.
+var pause = regexp.MustCompile(`(\pL)(?:—|…|\.\.\.|、|。)(\pL)`)
+
+// spacePauses replaces each pause in a query with a space. It must precede folding, which turns a dash into a hyphen.
+func spacePauses(query string) string { return pause.ReplaceAllString(query, "$1 $2") }
 
 // separatesWords reports whether a character of a query, outside quotation marks, is no part of a term and so has the
 // meaning of a space. The rule applies only to queries: a text is indexed with all of its symbols.
@@ -20,6 +27,8 @@ func separatesWords(before []byte, r rune, after []byte) bool {
 		left := lastSpacedWord(bytes.TrimRightFunc(before, isOperator))
 		right := firstSpacedWord(bytes.TrimLeftFunc(after, isOperator))
 		return !bindsOperator(left) && !bindsOperator(right)
+	case r == '+' && startsPart(before) && isSpaced(firstRune(after)):
+		return !bindsOperator(firstSpacedWord(after)) // +lunch requires a word elsewhere, but +49 is a term
 	case isUnit(r) && isDigit(lastRune(bytes.TrimSpace(before))): // 100 €
 		return false
 	case isSymbol(r):
@@ -38,6 +47,9 @@ func bindsOperator(word []byte) bool {
 	isShort := len(word) > 0 && utf8.RuneCount(word) <= maxInitials
 	return isShort || bytes.ContainsFunc(word, isDigit)
 }
+
+// startsPart reports whether what follows a text is at the start of the query, or after a space.
+func startsPart(before []byte) bool { return len(before) == 0 || unicode.IsSpace(lastRune(before)) }
 
 func isUnit(r rune) bool        { return r == '%' || unicode.Is(unicode.Sc, r) }
 func isPunctuation(r rune) bool { return classOf(r) == separator && !unicode.IsSpace(r) }

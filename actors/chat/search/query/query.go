@@ -63,11 +63,14 @@ func Parse(m *wire.Search) (*Query, error) {
 		return nil, fmt.Errorf("must be at most %d bytes", MaxBytes)
 	}
 	q := &Query{MinAt: m.MinAt, MaxAt: cmp.Or(m.MaxAt, math.MaxUint64), request: m}
-	folded := new(folder).appendFolded(nil, []byte(m.Query))
+	folded := new(folder).appendFolded(nil, []byte(spacePauses(m.Query)))
 	if countSpacedWords(folded) > maxWords {
 		return nil, fmt.Errorf("must have at most %d words", maxWords)
 	}
 	parts := splitPhrases(folded)
+	if bytes.HasSuffix(folded, []byte("*")) && len(parts[len(parts)-1]) == 0 {
+		parts = parts[:len(parts)-1] // the word before a final wildcard is a prefix
+	}
 	for i, part := range parts {
 		q.addPhrase(part, i == len(parts)-1)
 	}

@@ -111,6 +111,7 @@ func TestPunctuationOutsideTermsSeparatesWords(t *testing.T) {
 		"lunch & friday", "lunch &friday", "lunch& friday", "lunch&friday", "lunch&fri", "lunch && friday", "lunch &",
 		"lunch - friday", "lunch + friday", "lunch -> friday", "lunch → friday", "lunch | friday", "lunch|friday",
 		"lunch,friday", "lunch;friday", "lunch*", "*lunch*", "**lunch** friday", "# lunch", `"friday is" & lunch`,
+		"lunch—friday", "lunch...friday", "lunch…friday", "lunch、friday", "+lunch +friday", "lun*", "friday lun*",
 	} {
 		for _, text := range []string{"Friday is for lunch", "Friday is: " + input} {
 			if !finds(input, text) {
@@ -133,6 +134,8 @@ func TestPunctuationInsideTermsMustMatch(t *testing.T) {
 		{"at t does r d on a and 2 3", "", "at&t|at&|r&d|a*|2*3|&|*"},
 		{"<div> key=value ctrl+alt @bob 100 €", "<div>|key=value|ctrl+alt|@bob|100 €", ""},
 		{"div key value ctrl alt bob 100", "", "<div>|key=value|ctrl+alt|@bob|100 €"},
+		{"+49 notepad++", "+49|notepad++", ""},
+		{"49 notepad", "", "+49|notepad++"},
 		{"lunch & friday", `"lunch & friday"|lunch "&"`, ""},
 		{"lunch friday", "", `"lunch & friday"|"lunch&friday"|lunch "&"`},
 	})
