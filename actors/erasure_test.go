@@ -270,6 +270,25 @@ func TestDeletedMessageLeavesNoPreview(t *testing.T) {
 	})
 }
 
+func TestEditedMessageLeavesOnlyItsNewPreview(t *testing.T) {
+	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {
+		e := c.edges[0]
+		pass(4 * time.Second)
+		for _, room := range []string{"pushed", "early"} {
+			e.replied(e.orders("ann", "team:"+room, `"room.create":{"members":["bob"]}`))
+			e.replied(e.orders("ann", "team:"+room, fmt.Sprintf(`"send":{"body":1,"preview":"%s-old"}`, room)))
+		}
+		e.replied(e.orders("ann", "team:early", `"edit":{"offset":2,"body":2,"preview":"early-new"}`))
+		pass(3 * time.Second)
+		d.expectKinds(t, "pushed-old", "event", "room entry")
+		e.replied(e.orders("ann", "team:pushed", `"edit":{"offset":2,"body":2}`))
+		pass(12 * time.Second)
+		d.expectGone(t, "pushed-old")
+		d.expectGone(t, "early-old")
+		d.expectKinds(t, "early-new", "event", "room entry")
+	})
+}
+
 // A purge does not wait for the passes that follow an erasure by themselves.
 func TestSettleFinishesAnErasure(t *testing.T) {
 	onDisk(t, 1, allEvents(), func(c *cluster, d *disk) {

@@ -3,6 +3,7 @@ package erasurehost
 import (
 	"bytes"
 	"encoding/json"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -24,8 +25,8 @@ const ErasedEvent = "erased"
 // A push event copies the preview of a message from another shard, and is not always told when that is deleted or
 // expires. Every preview is therefore removed after previewFor, by a pass that runs as often.
 const (
-	previewFor = time.Hour
-	maxDeleted = 10_000 // messages that wait for a pass
+	previewFor   = time.Hour
+	maxRetracted = 10_000 // messages that wait for a pass
 )
 
 // message identifies a message in a persistent room.
@@ -33,6 +34,9 @@ type message struct {
 	room   core.Key
 	offset uint64
 }
+
+// retractions has, for each message, the time in Unix ms before which its events must lose their preview.
+type retractions map[message]int64
 
 func isEvent(kind *inventory.Kind) bool {
 	return kind == inventory.Event || kind == inventory.DeadLetter
@@ -42,13 +46,21 @@ func hasPreview(value []byte) bool { return bytes.Contains(value, []byte(`"previ
 
 // MessageDeleted removes a message's preview from this shard's events soon, instead of after previewFor.
 func (h *Host) MessageDeleted(room core.Key, offset uint64, now time.Time) {
-	s := &h.sweeper
-	if s.deleted == nil {
-		s.deleted = map[message]bool{}
+	h.sweeper.retract(message{room, offset}, math.MaxInt64, now)
+}
+
+// MessageEdited does the same for the events before now. Later ones have the new preview.
+func (h *Host) MessageEdited(room core.Key, offset uint64, now time.Time) {
+	h.sweeper.retract(message{room, offset}, now.UnixMilli(), now)
+}
+
+func (s *sweeper) retract(m message, before int64, now time.Time) {
+	if s.retracted == nil {
+		s.retracted = retractions{}
 	}
 	s.planBy(now.Add(time.Second))
-	if len(s.deleted) < maxDeleted {
-		s.deleted[message{room, offset}] = true
+	if len(s.retracted) < maxRetracted {
+		s.retracted[m] = max(s.retracted[m], before)
 	}
 }
 
@@ -76,7 +88,7 @@ func (h *Host) redactEvent(p *shard.Proposal, r inventory.Row, now time.Time) {
 		var offset uint64
 		_ = json.Unmarshal(red.data["offset"], &offset) // a push event always has one
 		room := core.Key{App: e.App, ID: red.data.text("room")}
-		if purging || age >= previewFor || pass.deleted[message{room, offset}] {
+		if purging || age >= previewFor || e.At < pass.retracted[message{room, offset}] {
 			red.remove(red.data, "preview")
 		}
 	}

@@ -41,18 +41,18 @@ type sweeper struct {
 	purges    uint64    // the number of passes that purges have requested
 	purged    uint64    // the value of purges when the last complete pass began
 
-	previewsAt time.Time        // when previews are checked next
-	deleted    map[message]bool // messages whose previews the next pass removes
+	previewsAt time.Time   // when previews are checked next
+	retracted  retractions // the previews that the next pass removes
 }
 
 // pass is one search through the swept rows.
 type pass struct {
-	began   time.Time
-	spans   []row.Range // still to search; the first starts at the next row
-	rows    int
-	next    time.Time // of its next step
-	purges  uint64
-	deleted map[message]bool
+	began     time.Time
+	spans     []row.Range // still to search; the first starts at the next row
+	rows      int
+	next      time.Time // of its next step
+	purges    uint64
+	retracted retractions
 }
 
 // planBy makes sure that a pass begins at a time, or as soon afterwards as the pace allows.
@@ -91,8 +91,9 @@ func (s *sweeper) Deadline() (time.Time, bool) {
 // Fire implements shard.Timer. It runs one step.
 func (s *sweeper) Fire(now time.Time) {
 	if s.pass == nil {
-		s.pass = &pass{began: now, spans: sweptSpans(s.host.Tombstones.Len() > 0), purges: s.purges, deleted: s.deleted}
-		s.wanted, s.deleted = time.Time{}, nil
+		spans := sweptSpans(s.host.Tombstones.Len() > 0)
+		s.pass = &pass{began: now, spans: spans, purges: s.purges, retracted: s.retracted}
+		s.wanted, s.retracted = time.Time{}, nil
 	}
 	current, st := s.pass, &s.host.shard.Storage
 	current.next = now.Add(stepEvery)

@@ -226,10 +226,14 @@ func (h *Host) sweepNote(_ *shard.Proposal, r inventory.Row, now time.Time) {
 	h.notifiers.FireTimer(r.Owner.Key, now)
 }
 
-// retractPreviews removes the previews of deleted messages from the events that earlier steps have stored.
+// retractPreviews removes the previews of deleted and edited messages from the events that earlier steps have stored.
 func (h *Host) retractPreviews(step *shard.DurableStep, _ *shard.Proposal, now time.Time) {
 	m, _ := step.In.Message.(*notify.Message)
+	room := core.Key{App: step.Key.App, ID: step.In.From}
 	for _, offset := range slices.Concat(m.GetUnread().GetDeleted(), m.GetReplies().GetDeleted()) {
-		h.users.Erasures().MessageDeleted(core.Key{App: step.Key.App, ID: step.In.From}, offset, now)
+		h.users.Erasures().MessageDeleted(room, offset, now)
+	}
+	for _, offset := range slices.Concat(m.GetUnread().GetEdited(), m.GetReplies().GetEdited()) {
+		h.users.Erasures().MessageEdited(room, offset, now)
 	}
 }
