@@ -26,6 +26,10 @@ const (
 // The names of such fields, in the form that normalize returns.
 var (
 	hidingNames = strings.Fields(`private hidden hide invisible incognito anonymous whisper confidential`)
+	// Those of them that are unambiguous in connect.
+	invisibleNames = strings.Fields(`private invisible incognito`)
+	// Rooms have no passwords, so one would not keep anybody out.
+	passwordNames = strings.Fields(`password passcode passphrase`)
 	// These ask for secrecy if they are false.
 	showingNames = strings.Fields(`public visible visibility discoverable searchable`)
 	scopeNames   = strings.Fields(`visibility privacy`)
@@ -122,7 +126,8 @@ func (l *Command) secrecyOf(c *wire.Command, path, name string, value any) (aske
 	case isOneOf(object["rule"], narrowValues):
 		return accessRule
 	case c.GetConnect() != nil && path != "connect.rooms": // here, hidden and visible describe a browser's tab
-		return secrecyIf(private, (name == "invisible" || name == "incognito") && restricts || value == "invisible")
+		asksToHide := slices.Contains(invisibleNames, name) && restricts
+		return secrecyIf(private, asksToHide || value == "invisible")
 	case c.GetAudience() != nil && (restricts || isFalse(value)) && misspellsRule(path, name, value):
 		return accessRule
 	case strings.HasSuffix(path, ".document"), strings.HasSuffix(path, ".data"):
@@ -160,6 +165,8 @@ func secrecyOfSetting(name string, value any) secrecy {
 	switch {
 	case isOneOf(value, []string{"sincejoin"}), isTypo(name, "enter") && value == "moderators":
 		return accessRule
+	case slices.Contains(passwordNames, name):
+		return secrecyIf(private, isSet(value))
 	case isTypo(name, "join"), isTypo(name, "enter"):
 		return secrecyIf(private, isOneOf(value, narrowValues))
 	}

@@ -94,11 +94,15 @@ func TestSecrecyDependsOnTheRequest(t *testing.T) {
 			`"room.enter":{"room":"a","subscribe_only":true,"hidden":true}`,
 			`"room.join":{"room":"a:b","data":{"private":{"hand":1}}}`,
 			`"room.create":{"kind":"a","document":{"secret":{"seed":1}}}`,
+			`"room.create":{"kind":"a","password":""}`,
+			`"room.join":{"room":"a:b","password":"swordfish"}`,
 			`"scheduled":{"only":"failed"}`,
 			`"audience":{"lastseen":{"rule":"everyone"},"trace":"x"}`,
 		},
 		"rejected": {
 			`"connect":{"invisible":true}`,
+			`"connect":{"private":true}`,
+			`"room.join":{"quick":{"kind":"a","create":{"password":"swordfish"}}}`,
 			`"connect":{"status":"invisible"}`,
 			`"connect":{"rooms":[{"room":"a","hidden":true}]}`,
 			`"read":{"user":"bob","private":true}`,
@@ -122,6 +126,7 @@ func TestSecrecyDependsOnTheRequest(t *testing.T) {
 		},
 		"left to the room": {
 			`"room.create":{"kind":"a","private":true}`,
+			`"room.create":{"kind":"a","settings":{"lobby":{"password":"swordfish"}}}`,
 			`"room.create":{"kind":"a","lobby":{"listed":false}}`,
 			`"room.set":{"room":"a:b","settings":{"jion":"invite"}}`,
 			`"edit":{"room":"a:b","only":{"users":["bob"]}}`,
