@@ -1,6 +1,8 @@
 package request
 
 import (
+	"strings"
+
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -33,16 +35,24 @@ func (from Caller) checkLevel(request proto.Message) *Fault {
 func Since(m proto.Message) (need release.Level, path string) {
 	m.ProtoReflect().Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		if since := release.Level(proto.GetExtension(field.Options(), wire.E_Since).(uint32)); since > need {
-			need, path = since, field.JSONName()
+			need, path = since, wireName(field)
 		}
 		for _, inner := range messagesIn(field, value) {
 			if since, within := Since(inner.Interface()); since > need {
-				need, path = since, field.JSONName()+"."+within
+				need, path = since, wireName(field)+"."+within
 			}
 		}
 		return true
 	})
 	return need, path
+}
+
+// wireName returns the name of a request's field in JSON. Only commands, such as room.set, differ from the schema's.
+func wireName(field protoreflect.FieldDescriptor) string {
+	if strings.Contains(field.JSONName(), ".") {
+		return field.JSONName()
+	}
+	return string(field.Name())
 }
 
 // messagesIn returns the messages that a field holds directly.

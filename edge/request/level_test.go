@@ -40,13 +40,14 @@ func schemaWithNewFields(t *testing.T, fields ...string) func(text string) proto
 }
 
 func TestNewCommandsAndFieldsWaitForTheLevel(t *testing.T) {
-	parse := schemaWithNewFields(t, "Command.search", "Send.preview", "SeatType.min")
+	parse := schemaWithNewFields(t, "Command.search", "Send.preview", "Send.reply_to", "SeatType.min")
 	level := release.Previous
 	from := Caller{Level: func() release.Level { return level }}
 	for text, field := range map[string]string{
-		`{"search":{}}`:                         "search",
-		`{"send":{"room":"a:b"}}`:               "",
-		`{"send":{"room":"a:b","preview":"p"}}`: "send.preview",
+		`{"search":{}}`:                                                "search",
+		`{"send":{"room":"a:b"}}`:                                      "",
+		`{"send":{"room":"a:b","preview":"p"}}`:                        "send.preview",
+		`{"send":{"room":"a:b","reply_to":2}}`:                         "send.reply_to",
 		`{"room.set":{"settings":{"lobby":{"types":[{"type":"a"}]}}}}`: "",
 		`{"room.set":{"settings":{"lobby":{"types":[{},{"min":1}]}}}}`: "room.set.settings.lobby.types.min",
 	} {
