@@ -3,7 +3,7 @@
 // this checkout's SDKs and CLI, and with the release's.
 //
 //	go test -tags released -count=1 -timeout 1h ./test/released
-//	go test -tags released -count=1 -timeout 4h ./test/released -releases 0.4
+//	go test -tags released -count=1 -timeout 4h ./test/released -releases all
 //
 // The first command is for every change. It runs the last release's guides with both kinds of client, and all but its
 // costliest stories on this checkout's JavaScript and Go SDKs. The flag -releases runs everything, with every SDK.
