@@ -99,6 +99,16 @@ func TestRetriesOnlyWhatIsSafe(t *testing.T) {
 	}
 }
 
+// The server may have applied the request before it crashed.
+func TestPostWithoutABodyIsNotRepeated(t *testing.T) {
+	b := start(t, Options{}, crash, echo)
+	b.setHealth(1, NotReady)
+	r, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://muster.invalid/", nil)
+	if got := result(b.Transport(Clients).RoundTrip(r)); got != "broken" {
+		t.Errorf("got %q, want the first server's failure", got)
+	}
+}
+
 func TestServerWithFewestConnectionsGetsTheNext(t *testing.T) {
 	b := start(t, Options{}, hold, hold)
 	for pairs := 1; pairs <= 10; pairs++ {

@@ -3,6 +3,8 @@ package launch
 import (
 	"fmt"
 	"os"
+	"strings"
+	"syscall"
 	"testing"
 
 	"muster/test/testkit/wait"
@@ -36,9 +38,12 @@ func TestChildDiesWithItsParent(t *testing.T) {
 
 	parent.Kill()
 	wait.Until(t, "the child to die", func() bool { return !isAlive(child) })
-	if !isAlive(survivor) {
-		t.Error("the child with Outlive has died too")
-	}
+	// A process that was killed can still exist for a moment, but it cannot be stopped any more.
+	_ = syscall.Kill(survivor, syscall.SIGSTOP)
+	wait.Until(t, "the child with Outlive to stop", func() bool {
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", survivor))
+		return strings.Contains(string(status), "T (stopped)")
+	})
 }
 
 func isAlive(pid int) bool {

@@ -56,7 +56,9 @@ func TestMissingProgramDoesNotStart(t *testing.T) {
 
 func TestOnExitSeesAllOutputBeforeDone(t *testing.T) {
 	var seen string
-	p := startShell(t, "echo one; echo two >&2; printf three; exit 3", Options{OnExit: func(p *Process) {
+	// The subshell writes only after the shell has exited and been reaped.
+	const script = "echo one; echo two >&2; (while kill -0 $$ 2>/dev/null; do :; done; printf three) & exit 3"
+	p := startShell(t, script, Options{OnExit: func(p *Process) {
 		seen = fmt.Sprint(p.Lines(), p.Cmd.ProcessState.ExitCode(), p.Running())
 	}})
 	if err := p.Wait(); err == nil || seen != "[one two three] 3 true" {
