@@ -50,8 +50,17 @@ NEEDS_MORE += TestOpenAPIGeneratesUsableTypeScript TestEventSourcePackageResumes
 NEEDS_MORE_IN := ./clients/wire ./node ./lab/chaos
 # The cluster of processes that `make test` breaks.
 REAL_CLUSTER := TestClusterOfProcesses
+# `make test` leaves these to `make test-release`. Tests of thousands of users, messages or random inputs:
+HEAVY := TestStormOfJoins TestTenThousandPushesAndAKilledNode TestLargeRoomsOutliveNodes TestToFiveAndBack TestGrowth
+HEAVY += TestRankedPoolMeetsItsGoals TestRetentionAndTheEndOfARoomDeleteManyFiles TestRoundTripThroughAFailover
+HEAVY += TestCodecsAgree TestIndexProposesEveryMatch TestReadBack
+# Tests of the simulators' own checkers:
+HEAVY += TestBugs TestInjectedBugs TestSeveralBugs TestSimTurnsRed
+# Conformance stories, which `make test-more` still runs on the other SDKs and, through React, on JavaScript:
+HEAVY_STORIES := seed.* busyRoom catchUpAfterLongGap threadsAndForwardsWithHistory
 # These build releases before the last one.
-OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease TestJoiningAClusterWhoseLevelWasNeverRaised
+OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease
+OLD_RELEASES += TestJoiningAClusterWhoseLevelWasNeverRaised
 # Drills for rare operations, each with a cluster of its own, and the Dart compiler for the web.
 SLOW_SYSTEM := TestSuccessor TestSecretIsReplaced TestCAIsReplaced TestClonedDisk TestOlderDisk TestRestoredTwice
 SLOW_SYSTEM += TestBackupOfFourCores TestBackupOfAStoppedCore TestChaos TestDemoCluster TestDartWebExample
@@ -97,7 +106,7 @@ check: lint $(RUNNER)
 ## test: lint, the server, a real cluster with a failure, and the Go and JavaScript SDKs; needs only Go and Node
 test:
 	@$(call lanes,prepare,)
-	@$(call lanes,test-units test-node test-services test-js test-cluster test-conformance,test-pure vet)
+	@$(call lanes,test-units test-cluster test-node test-services test-js test-conformance,test-pure vet)
 
 ## test-more: the race detector, browsers, other SDKs, the last release, packages and proxies; installs what it lacks
 test-more:
@@ -107,7 +116,7 @@ test-more:
 
 ## test-release: what is too slow for every change, such as all seeds and upgrades from all releases
 test-release:
-	@$(call lanes,prepare-more test-all-seeds test-slow-system test-race-bulk test-race-node \
+	@$(call lanes,prepare-more test-all-seeds test-heavy test-slow-system test-race-bulk test-race-node \
 	  test-old-releases test-released test-rollout vet-macos,)
 
 ## race: all tests of the server and the Go SDK, with the race detector
@@ -144,20 +153,20 @@ vet:
 
 # -timeout: in the background, a test may get no processor for many minutes.
 test-pure:
-	$(LESS_GC) $(call gotest,pure) -timeout=2h -short -skip $(call named,$(NEEDS_MORE)) $(PURE)
+	$(LESS_GC) $(call gotest,pure) -timeout=2h -short -skip $(call named,$(NEEDS_MORE) $(HEAVY)) $(PURE)
 	$(LESS_GC) $(call gotest,raft-sim) -timeout=2h -short -run '^TestSim' ./cluster
 
 test-units:
-	@$(LESS_GC) $(call gotest,units) -short $(call except,$(FAST),$(PURE))
+	@$(LESS_GC) $(call gotest,units) -short -skip $(call named,$(HEAVY)) $(call except,$(FAST),$(PURE))
 
 # Package node runs alone, because its tests keep both processors busy.
 test-node:
-	$(LESS_GC) $(call gotest,node) -parallel 6 -skip $(call named,$(NEEDS_MORE)) ./node
+	$(LESS_GC) $(call gotest,node) -parallel 6 -skip $(call named,$(NEEDS_MORE) $(HEAVY)) ./node
 
 # -p 3: several of these packages mostly wait.
 test-services:
-	$(call gotest,raft) -short -parallel 6 -skip '^TestSim' ./cluster
-	@$(call gotest,services) -short -p 3 -parallel 6 -skip $(call named,$(NEEDS_MORE)) \
+	$(LESS_GC) $(call gotest,raft) -short -parallel 6 -skip $(call named,TestSim.* $(HEAVY)) ./cluster
+	@$(LESS_GC) $(call gotest,services) -short -p 3 -parallel 6 -skip $(call named,$(NEEDS_MORE) $(HEAVY)) \
 	  $(call except,./...,$(FAST) $(PURE) $(SYSTEM) $(BROWSER) ./cluster ./node ./test/conformance)
 
 test-js:
@@ -168,7 +177,7 @@ test-cluster:
 	$(call systest,cluster) -run $(call named,$(REAL_CLUSTER)) ./test/e2e/cluster
 
 test-conformance:
-	$(call systest,conformance) ./test/conformance -sdk js,go
+	$(call systest,conformance) -skip TestConformance/$(call named,$(HEAVY_STORIES)) ./test/conformance -sdk js,go
 
 # The steps of `make test-more`. Each needs `make prepare-more` first.
 
@@ -229,6 +238,11 @@ test-packages:
 test-all-seeds:
 	@$(LESS_GC) $(call gotest,all-seeds) -p 2 \
 	  $(call except,./...,$(SYSTEM) $(BROWSER) ./node ./cmd/... ./test/conformance)
+
+# The step above includes the heavy tests of its packages.
+test-heavy:
+	$(LESS_GC) $(call gotest,heavy) -run $(call named,$(HEAVY)) ./node ./cmd/...
+	$(call systest,heavy-stories) -run TestConformance/$(call named,$(HEAVY_STORIES)) ./test/conformance -sdk js,go
 
 test-slow-system:
 	$(call systest,slow-system) -p 2 -parallel 3 -run $(call named,$(SLOW_SYSTEM)) $(SYSTEM)
