@@ -60,7 +60,7 @@ HEAVY += TestBugs TestInjectedBugs TestSeveralBugs TestSimTurnsRed
 HEAVY_STORIES := seed.* busyRoom catchUpAfterLongGap threadsAndForwardsWithHistory
 # These build releases before the last one.
 OLD_RELEASES := TestUpgradeFromOlderReleases TestSearchIndexOfThePreviousRelease
-OLD_RELEASES += TestJoiningAClusterWhoseLevelWasNeverRaised
+OLD_RELEASES += TestJoiningAClusterWhoseLevelWasNeverRaised TestBackupWithAnEarlierCLI
 # Drills for rare operations, each with a cluster of its own, and the Dart compiler for the web.
 SLOW_SYSTEM := TestSuccessor TestSecretIsReplaced TestCAIsReplaced TestClonedDisk TestOlderDisk TestRestoredTwice
 SLOW_SYSTEM += TestBackupOfFourCores TestBackupOfAStoppedCore TestChaos TestDemoCluster TestDartWebExample
