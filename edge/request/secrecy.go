@@ -26,7 +26,7 @@ const (
 // The names of such fields, in the form that normalize returns.
 var (
 	hidingNames = strings.Fields(`private hidden hide invisible incognito anonymous whisper confidential`)
-	// Those of them that are unambiguous in connect.
+	// In connect, only these hiding names count, because others can describe a browser's tab.
 	invisibleNames = strings.Fields(`private invisible incognito`)
 	// Rooms have no passwords, so one would not keep anybody out.
 	passwordNames = strings.Fields(`password passcode passphrase`)

@@ -28,7 +28,7 @@ func separatesWords(before []byte, r rune, after []byte) bool {
 		right := firstSpacedWord(bytes.TrimLeftFunc(after, isOperator))
 		return !bindsOperator(left) && !bindsOperator(right)
 	case r == '+' && startsPart(before) && isSpaced(firstRune(after)):
-		return !bindsOperator(firstSpacedWord(after)) // +lunch requires a word elsewhere, but +49 is a term
+		return !bindsOperator(firstSpacedWord(after)) // +lunch is search syntax, but +49 is a term
 	case isUnit(r) && isDigit(lastRune(bytes.TrimSpace(before))): // 100 €
 		return false
 	case isSymbol(r):
