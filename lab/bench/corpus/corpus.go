@@ -30,8 +30,8 @@ type Language struct {
 	space string
 }
 
-// zipf returns a rank below n, with a probability that is inversely proportional to it.
-func zipf(random *rand.Rand, n int) int { return int(math.Pow(float64(n+1), random.Float64())) - 1 }
+// Zipf returns a rank below n, with a probability that is inversely proportional to it.
+func Zipf(random *rand.Rand, n int) int { return int(math.Pow(float64(n+1), random.Float64())) - 1 }
 
 // Latin returns a language with the letter frequencies of English, whose frequent words are short.
 func Latin() *Language {
@@ -47,7 +47,7 @@ func Latin() *Language {
 // Chinese returns a language without spaces, whose words consist of one or two of 3,500 ideographs.
 func Chinese() *Language {
 	return newLanguage("", func(random *rand.Rand, rank int) string {
-		ideograph := func() string { return string(rune(0x4E00 + 5*zipf(random, 3500))) }
+		ideograph := func() string { return string(rune(0x4E00 + 5*Zipf(random, 3500))) }
 		if rank < 100 {
 			return ideograph()
 		}
@@ -73,7 +73,7 @@ func (l *Language) Body(n int) string {
 	random := rand.New(rand.NewPCG(uint64(n), 2))
 	words := []string{[]string{Even, Odd}[n%2]}
 	for range 2 + random.IntN(23) {
-		words = append(words, l.words[zipf(random, Vocabulary)])
+		words = append(words, l.words[Zipf(random, Vocabulary)])
 	}
 	if n%NeedleEvery == 0 {
 		words = append(words, Needle(n/NeedleEvery))
