@@ -17,6 +17,9 @@ server on the first CPU core and generates load on the last. A baseline is a min
 does only the unavoidable I/O. JSON keys call it "floor".
 
 Scenarios:
+  app      how many users of the UI kit a cluster holds; with --conns, what that many cost
+  costs    CPU, proposals and log bytes of fixed chat workloads, and costs on 3 to 12 nodes
+  soak     an hour of "app" while nodes are killed; fails unless memory and backlogs level off
   floor    baseline cost of WebSocket writes on this machine
   idle     memory and CPU of idle connections
   connect  authenticated connects, then a reconnect of all clients within the grace period
@@ -44,6 +47,12 @@ Scenarios:
   push     100,000 push notifications and matches meanwhile, compared with an earlier release
   bots     the time until a question reaches a bot's worker, and the cost of an idle worker
 
+To size your own deployment, run "app" on another machine:
+  muster bench app --url wss://chat.example/v1/ws --jwt-key SECRET \
+    --api http://node1:8001,http://node2:8001,http://node3:8001 --api-key KEY
+It raises the load until deliveries are slow, so your real users would notice. Its users, rooms and
+messages stay in an app (tenant) of their own, which later runs reuse. It registers no push tokens.
+
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
 
@@ -60,6 +69,9 @@ func benchCommand() *cobra.Command {
 			ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
 			defer stop()
 			opt.Scenario = args[0]
+			if opt.Scenario != "app" {
+				opt.App = ""
+			}
 			if profile != "" {
 				end, err := profileSelf(profile)
 				if err != nil {
@@ -73,8 +85,11 @@ func benchCommand() *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.BoolVar(&opt.JSON, "json", false, "print one JSON line per run instead of a table")
-	f.StringVar(&opt.URL, "url", "", "benchmark a running server at ws://IP:PORT/v1/ws (requires --api)")
-	f.StringVar(&opt.API, "api", "", "HTTP API of the --url server, http://IP:PORT, used to read /metrics")
+	f.StringVar(&opt.URL, "url", "", "benchmark a running server at ws://IP:PORT/v1/ws (requires --api);\n"+
+		"app: ws:// or wss:// URLs, separated by commas")
+	f.StringVar(&opt.API, "api", "", "HTTP API of the --url server, http://IP:PORT, used to read /metrics;\n"+
+		"app: list every node, separated by commas")
+	f.StringVar(&opt.App, "app", "", "app (tenant) of the users (default: muster-bench for app with --url)")
 	f.StringVar(&opt.Key, "jwt-key", devSecret, "HS256 key for signing client tokens")
 	f.StringVar(&opt.APIKey, "api-key", devSecret, "API key of the --url server")
 	f.StringVar(&opt.Issuer, "issuer", "", "issuer (iss) of client tokens")
@@ -88,13 +103,19 @@ func benchCommand() *cobra.Command {
 		"release: watch, churn, memory, large, small, join, change, model, replicated, reconnect;\n"+
 		"lobby: model, arrivals, ends, storm, lists, slow, colyseus, leftovers; size: users, messages;\n"+
 		"latency: rooms, tls, tls-memory, replicas; turns: moves, waiting; bots: latency, idle;\n"+
-		"overload: messages, messages-cluster, reconnects, reconnects-cluster")
-	f.IntVar(&opt.Rounds, "rounds", 5, "rounds of a comparison, whose result is their median")
+		"overload: messages, messages-cluster, reconnects, reconnects-cluster;\n"+
+		"costs: rooms10, rooms50, absent, skew, nodes")
+	f.IntVar(&opt.Rounds, "rounds", 0,
+		"rounds of a comparison, whose result is their median (default 5; 1 for app and costs)")
+	f.IntVar(&opt.Nodes, "nodes", 0, "app, costs, soak: number of nodes (default 3, or depends on the part)")
+	f.IntVar(&opt.Registered, "registered", 0, "app, soak: registered users (default five times --conns)")
+	f.Uint64Var(&opt.Seed, "seed", 1, "app, costs, soak: seed of the users, their rooms and their actions")
 	f.StringVar(&opt.Release, "release", "",
 		"path to an earlier build of muster (default: muster-release in this program's directory);\n"+
-			"latency, overload: measure that build instead of this one; search: also measure it")
+			"latency, overload: measure that build instead of this one; app, costs, search: also measure it")
 	f.StringVar(&opt.Plot, "plot", "", "latency: write an SVG plot of latency against load to this file")
-	f.BoolVar(&opt.Verbose, "verbose", false, "latency, overload: print a line of progress for each turn or second")
+	f.BoolVar(&opt.Verbose, "verbose", false,
+		"app, soak, latency, overload: print a line of progress for each step, turn or second")
 	f.StringVar(&opt.Command, "command", "", "abuse: send only this command, or \"each\" for one run per command")
 	f.IntVar(&opt.Cores, "cores", 0,
 		"number of core nodes for across (default 1) and lobby (3); maximum for cluster (9)")
@@ -111,10 +132,12 @@ func benchCommand() *cobra.Command {
 // ignoreBenchFlags declares the flags that only some scenarios use.
 func ignoreBenchFlags(cmd *cobra.Command) {
 	for flag, scenarios := range map[string]string{
-		"half": "watch churn", "law": "growth", "plot": "latency", "verbose": "latency overload", "command": "abuse",
-		"peer": "peer room latency", "release": "release latency overload push search", "edges": "across cluster lobby release",
-		"rounds": "peer room lobby turns release latency", "cores": "across cluster lobby release size latency overload",
-		"part": "peer room lobby turns search release size latency overload bots",
+		"half": "watch churn", "law": "growth", "plot": "latency", "verbose": "app soak latency overload", "command": "abuse",
+		"peer": "peer room latency", "release": "app costs release latency overload push search",
+		"edges": "across cluster lobby release", "cores": "across cluster lobby release size latency overload",
+		"rounds": "app costs peer room lobby turns release latency",
+		"part":   "costs peer room lobby turns search release size latency overload bots",
+		"nodes":  "app costs soak", "seed": "app costs soak", "registered": "app soak", "app": "app",
 	} {
 		ignoreFlags(cmd, unlessScenario(strings.Fields(scenarios)...), flag)
 	}
@@ -123,7 +146,7 @@ func ignoreBenchFlags(cmd *cobra.Command) {
 	ignoreFlags(cmd, inScenario("which runs no Muster server", "match", "floor"),
 		"url", "api", "api-key", "jwt-key", "issuer", "audience", "serve")
 	ignoreFlags(cmd, without("url"), "api")
-	ignoreFlags(cmd, with("url"), "serve")
+	ignoreFlags(cmd, with("url"), "serve", "nodes")
 }
 
 // watchersCommand runs one generator process of `bench size`.

@@ -47,4 +47,6 @@
 //	schedule.go, journal.go, messengers.go              open loop: fixed rates, what became of each operation, senders
 //	latency.go, plot.go, tls.go                         latency against load; its plot; the generator's TLS
 //	overload.go, reconnectstorm.go                      three times the capacity, in messages or in reconnects
+//	app.go, costs.go, scale.go, appsoak.go              a chat app: users held, fixed workloads, more nodes, failures
+//	deployment.go, builds.go, app/                      their servers and sockets; two builds in turns; their users
 package bench

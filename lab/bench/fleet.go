@@ -95,11 +95,18 @@ func (f *fleet) add(user int, device string, watch ...int) (*member, error) {
 }
 
 func (f *fleet) sign(user int, now time.Time) (string, error) {
-	claims := auth.Claims{User: userName(user), Issuer: f.opt.Issuer, Issued: now, Expires: now.Add(6 * time.Hour), Caps: f.caps}
-	if f.opt.Audience != "" {
-		claims.Audience = []string{f.opt.Audience}
+	return f.opt.sign(userName(user), f.caps, now)
+}
+
+// sign returns a client token.
+func (o Options) sign(user string, caps []string, now time.Time) (string, error) {
+	claims := auth.Claims{
+		User: user, App: o.App, Issuer: o.Issuer, Issued: now, Expires: now.Add(6 * time.Hour), Caps: caps,
 	}
-	return auth.Sign(auth.Secret(f.opt.Key), claims)
+	if o.Audience != "" {
+		claims.Audience = []string{o.Audience}
+	}
+	return auth.Sign(auth.Secret(o.Key), claims)
 }
 
 // addFloor makes n members for a floor server.

@@ -32,15 +32,24 @@ func (r *runner) newFastPlayers(servers pair, side int) (*fastPlayers, error) {
 	if err != nil {
 		return nil, errors.Join(err, t.stop())
 	}
-	p := &fastPlayers{rooms: make([]string, max(r.conns(comparedPlayers)/lobbySeats, 1))}
+	p, err := addPlayers(f, r.conns(comparedPlayers))
+	if err != nil {
+		p.close()
+		return nil, err
+	}
+	return p, nil
+}
+
+// addPlayers creates about n players in an empty fleet.
+func addPlayers(f *fleet, n int) (*fastPlayers, error) {
+	p := &fastPlayers{rooms: make([]string, max(n/lobbySeats, 1))}
 	p.callers = &callers{fleet: f, calls: map[uint64]rawCall{}, lastID: 1, pushed: func(_ *member, text []byte) {
 		p.deliveries += bytes.Count(text, changeMark)
 	}}
 	for user := range lobbySeats * len(p.rooms) {
 		m, err := f.add(user, "d1")
 		if err != nil {
-			p.close()
-			return nil, err
+			return p, err
 		}
 		m.line = p.line
 	}
@@ -106,9 +115,17 @@ func (p *fastPlayers) connectAndJoin(m *member, then func()) {
 			then()
 		})
 	}
-	if err := p.e.dial(&m.client, p.t.addr); err != nil {
+	if err := p.e.dial(&m.client, p.t.entry(m.user)); err != nil {
 		p.fail(err)
 	}
+}
+
+// changeNext has the next player change their data.
+func (p *fastPlayers) changeNext(then func(*wire.Reply)) {
+	user := changingPlayer(p.changes, len(p.rooms))
+	seat := &wire.LobbySeat{Room: p.rooms[user/lobbySeats], Data: memberData(changeText(p.changes))}
+	p.changes++
+	p.must(p.members[user], &wire.Command{Method: &wire.Command_LobbySeat{LobbySeat: seat}}, then)
 }
 
 // changeData has the players change their data in turn for a time, and waits until every change has been delivered.
@@ -117,10 +134,7 @@ func (p *fastPlayers) changeData(d time.Duration, progress func(float64)) error 
 	begin := time.Now()
 	var sendChange func(int)
 	sendChange = func(int) {
-		user := changingPlayer(p.changes, len(p.rooms))
-		seat := &wire.LobbySeat{Room: p.rooms[user/lobbySeats], Data: memberData(changeText(p.changes))}
-		p.changes++
-		p.must(p.members[user], &wire.Command{Method: &wire.Command_LobbySeat{LobbySeat: seat}}, func(*wire.Reply) {
+		p.changeNext(func(*wire.Reply) {
 			if time.Since(begin) < d {
 				sendChange(0)
 			}

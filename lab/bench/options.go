@@ -9,7 +9,7 @@ import (
 var Scenarios = []string{
 	"floor", "idle", "connect", "watch", "churn", "slow", "growth", "send", "offline", "groups", "across", "cluster",
 	"peer", "room", "crowd", "lobby", "match", "turns", "abuse", "search", "release", "size", "latency",
-	"overload", "push", "bots",
+	"overload", "push", "bots", "app", "costs", "soak",
 }
 
 // Options of one call.
@@ -22,9 +22,10 @@ type Options struct {
 	APIKey   string // bearer key of the API
 	Audience string // aud and iss of the tokens, when the server wants them
 	Issuer   string
+	App      string        // the app (tenant) of the tokens; "": the default one
 	Conns    int           // sessions; 0: the scenario's own number
 	Duration time.Duration // of each measured run; 0: the scenario's own
-	Rounds   int           // of a comparison; 0: 5
+	Rounds   int           // of a comparison; 0: 5, or 1 for app and costs
 	Half     bool          // half of the load at which the server is full
 	Only     string        // growth: one law
 	Part     string        // one run of a scenario that has several
@@ -39,4 +40,9 @@ type Options struct {
 	Out      io.Writer     // results
 	Progress io.Writer     // progress and notes
 	Terminal bool          // Progress is a terminal
+
+	// For app, costs and soak. With these, URL and API can be lists, separated by commas.
+	Nodes      int    // 0: the scenario's own number
+	Registered int    // users, of whom Conns are online; 0: five times as many
+	Seed       uint64 // of the population and its actions
 }

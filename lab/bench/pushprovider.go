@@ -35,6 +35,7 @@ type pushProvider struct {
 	firstChat, lastChat time.Time
 	matches             map[string]matchPush // by token
 	connections         int
+	requests            int
 }
 
 // matchPush holds when Muster decided to notify a player, and when the provider got the notification.
@@ -84,6 +85,7 @@ func (p *pushProvider) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	_ = json.NewDecoder(r.Body).Decode(&payload) // a notification that is not understood counts as missing
 	m, token, now := payload.Muster, path.Base(r.URL.Path), time.Now()
 	p.mu.Lock()
+	p.requests++
 	switch _, told := p.matches[token]; {
 	case m.Kind != "notification":
 	case m.Event == "match" && !told:
@@ -103,4 +105,11 @@ func (p *pushProvider) counts() (chat, matches int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.chat), len(p.matches)
+}
+
+// received returns how many requests have arrived, including repeated notifications and cancellations.
+func (p *pushProvider) received() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.requests
 }

@@ -76,6 +76,11 @@ func writeTable(w io.Writer, results []*Result) {
 		if r.Notes["law"] != "" {
 			t.AppendRow(table.Row{r.Run, "expected growth", r.Notes["law"]})
 		}
+		for _, note := range []string{"limit", "errors"} {
+			if r.Notes[note] != "" {
+				t.AppendRow(table.Row{r.Run, note, r.Notes[note]})
+			}
+		}
 		if r.Error != "" {
 			t.AppendRow(table.Row{r.Run, "ERROR", r.Error})
 		}

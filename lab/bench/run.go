@@ -74,7 +74,7 @@ func Run(ctx context.Context, opt Options) error {
 		"crowd": (*runner).crowd, "lobby": (*runner).lobby, "match": (*runner).match, "abuse": (*runner).abuse,
 		"turns": (*runner).turns, "search": (*runner).search, "release": (*runner).release, "size": (*runner).size,
 		"latency": (*runner).latency, "overload": (*runner).overload, "push": (*runner).push,
-		"bots": (*runner).bots,
+		"bots": (*runner).bots, "app": (*runner).app, "costs": (*runner).costs, "soak": (*runner).soak,
 	}
 	scenario, ok := scenarios[opt.Scenario]
 	if !ok {

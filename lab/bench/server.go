@@ -25,6 +25,7 @@ import (
 // target is the server that is measured: a child, or a running one.
 type target struct {
 	addr   netip.AddrPort
+	host   string // for the Host header; "": addr
 	path   string
 	api    string
 	apiKey string

@@ -40,3 +40,26 @@ func TestBenchRuns(t *testing.T) {
 		})
 	}
 }
+
+// With --url, the simulated users exchange messages in an app of their own, and leave the server's real app alone.
+func TestBenchAppOnARunningServer(t *testing.T) {
+	t.Parallel()
+	_, url, api := testkit.Serve(t, "--search", "*:/text", "--log-level", "warn")
+	out, err := testkit.Run(t, "bench", "app", "--url", url+","+url, "--api", api, "--json",
+		"--conns", "100", "--registered", "200", "--duration", "4s")
+	var r struct {
+		Values map[string]float64
+		Notes  map[string]string
+	}
+	if err != nil || json.Unmarshal([]byte(out), &r) != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if r.Values["deliveries_per_message"] == 0 || r.Values["proposals_per_message"] == 0 || r.Notes["errors"] != "" {
+		t.Errorf("result: %s", out)
+	}
+	for app, want := range map[string]int{"muster-bench": 200, "default": 404} {
+		if status, body := testkit.Request(t, "muster-dev", api+"/v1/rooms/group:0-1?app="+app, ""); status != want {
+			t.Errorf("the first group in the app %s: status %d, want %d: %s", app, status, want, body)
+		}
+	}
+}
