@@ -28,10 +28,16 @@ func (g *group) recordContact(m *raftpb.Message) {
 	if answer && g.leading && m.GetTerm() == g.term {
 		g.lastResponse[m.GetFrom()] = g.host.now
 		if m.GetType() == raftpb.MsgHeartbeatResp {
-			g.yields[m.GetFrom()] = m.GetReject()
-			g.lowOnSpace[m.GetFrom()] = reportsLowSpace(m)
+			g.recordCondition(m.GetFrom(), m.GetReject(), reportsLowSpace(m))
 		}
 	}
+}
+
+// recordCondition records what a follower reports about its node.
+func (g *group) recordCondition(replica uint64, yields, lowOnSpace bool) {
+	g.yields[replica] = yields
+	g.lowOnSpace[replica] = lowOnSpace
+	g.host.sawLowFollower = g.host.sawLowFollower || lowOnSpace
 }
 
 // isLive reports whether a replica has responded to this leader recently and is not suspected.
@@ -48,6 +54,7 @@ func (h *Host) Late(d time.Duration) { h.late = d }
 func (g *group) beginLease() {
 	g.yields, g.lowOnSpace, g.appended = map[uint64]bool{}, map[uint64]bool{}, map[uint64]lastAppend{}
 	g.lastResponse, g.caughtUpSince = map[uint64]time.Duration{}, map[uint64]time.Duration{}
+	g.confirmedUntil = map[uint64]time.Duration{}
 	g.leaseEnd = g.host.now + g.host.cfg.Lease + g.host.late
 }
 

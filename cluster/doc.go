@@ -15,6 +15,7 @@
 //	truncate.go                   log truncation
 //	applied.go                    waiting for followers to apply their logs before a backup or a stop
 //	election.go, contact.go       when to campaign; failure detection and leader leases
+//	pulse.go                      the heartbeats of all groups, carried by the responses to pings
 //	handover.go                   leadership transfer
 //	change.go, recover.go         configuration changes; recovery from the loss of a majority
 //	reads.go, meanwhile.go        linearizable reads; work that continues during a disk write
@@ -80,6 +81,9 @@
 //
 // A starting node does not campaign until its peers' clocks confirm its own (HoldBack), so that it does not lead with a
 // wrong clock. If they are inconclusive, it waits until 2 s after it connected to the first peer.
+//
+// From level 0.5 on, the responses to pings carry the heartbeats of all groups (pulse.go). Raft sends its own only
+// while a follower is behind or silent.
 //
 // A leader steps down if no quorum has responded for 700 ms, because another leader may have been elected and its
 // in-memory state may be stale. After a stall of that length, the loop checks this before it handles any other input.

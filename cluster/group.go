@@ -31,6 +31,7 @@ type group struct {
 	leaderTruncated uint64 // the leader's truncation index, from its last heartbeat
 	expired         uint64 // see Host.ExpireLogs
 	answered        bool   // a heartbeat response arrived since the last Ready; see isCommitOnly
+	rest            rest
 
 	lead          uint64          // the leader's replica ID, as last reported by LeaderChanged
 	leading       bool            // this replica is the leader of term
@@ -51,6 +52,9 @@ type group struct {
 	pending       pendingTransfer
 
 	lowOnSpace map[uint64]bool // replica → its disk is low
+
+	confirmedUntil map[uint64]time.Duration // replica → until when its last beat replaces heartbeats
+	lastAtTick     uint64                   // the log's last index at the previous tick
 
 	seq            uint64             // seq of the last proposal in the open term
 	batches        []*batch           // not yet proposed; each becomes one entry

@@ -40,6 +40,7 @@ type Host struct {
 	quarantined    bool          // see Quarantine
 	stopping       bool          // incoming entries are dropped
 	holdsBack      bool          // see HoldBack
+	sawLowFollower bool          // a follower has reported low disk space at least once
 	lastTransferAt time.Duration // when yielding last began a transfer
 	budget         *budget
 	nextUpdates    []persistence.Update // for the next append turn
@@ -112,9 +113,7 @@ func (h *Host) markDirty(g *group) {
 // Tick advances raft's logical clock. Call it every 100 ms.
 func (h *Host) Tick() {
 	for _, g := range h.order {
-		if g.leading || !h.holdsBack { // a follower's tick could start a campaign
-			g.raft.Tick()
-		}
+		g.tick()
 		if len(h.suspects) > 0 && h.suspects[g.node(g.raft.BasicStatus().Lead)] {
 			g.forgetLeader()
 		}

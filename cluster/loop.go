@@ -7,13 +7,15 @@ import (
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
+
+	"muster/internal/aligned"
 )
 
 // run is the engine's goroutine.
 func (e *Engine) run() {
 	defer close(e.ended)
 	defer e.shutDown()
-	ticker := time.NewTicker(e.cfg.Tick)
+	ticker := time.NewTimer(aligned.Wait(e.cfg.Tick))
 	defer ticker.Stop()
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -28,7 +30,7 @@ func (e *Engine) run() {
 		case <-timer.C:
 			late = e.pollTick(ticker, &last)
 		case <-ticker.C:
-			late = e.lateness(&last)
+			late = e.scheduleTick(ticker, &last)
 		case err := <-e.written:
 			e.finishTurn(err)
 		case <-e.stop:
@@ -63,16 +65,18 @@ func (e *Engine) findWork() bool {
 
 // pollTick returns how late a pending tick is, or -1 if none is pending. Ticks must continue under constant load, or
 // heartbeats would stop and leases would expire.
-func (e *Engine) pollTick(ticker *time.Ticker, last *time.Time) time.Duration {
+func (e *Engine) pollTick(ticker *time.Timer, last *time.Time) time.Duration {
 	select {
 	case <-ticker.C:
-		return e.lateness(last)
+		return e.scheduleTick(ticker, last)
 	default:
 		return -1
 	}
 }
 
-func (e *Engine) lateness(last *time.Time) time.Duration {
+// scheduleTick schedules the next tick, and returns how late the current one is.
+func (e *Engine) scheduleTick(ticker *time.Timer, last *time.Time) time.Duration {
+	ticker.Reset(aligned.Wait(e.cfg.Tick))
 	late := max(0, time.Since(*last)-e.cfg.Tick)
 	*last = time.Now()
 	return late

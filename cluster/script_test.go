@@ -25,6 +25,8 @@ type script struct {
 	lose  func(m Message) bool
 	sync  time.Duration        // how long a disk takes for a write
 	until map[uint64]slowWrite // node → what its disk is busy with
+
+	pulses func(from, to uint64) bool // which pulses arrive; nil: none
 }
 
 type slowWrite struct {
@@ -168,6 +170,7 @@ func (s *script) run(most time.Duration, so func() bool) bool {
 			return false
 		}
 		s.now += step
+		s.exchangePulses()
 		for _, id := range s.order {
 			if h := s.hosts[id]; h != nil {
 				h.Wake(s.now)

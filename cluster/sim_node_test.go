@@ -138,8 +138,29 @@ func (n *vnode) ping() {
 			s.silences++
 			n.input(func() { n.host.Silent(p.id) })
 		}
-		s.carry(n, p, func() { p.input(func() { s.carry(p, n, func() { n.pong(p.id) }) }) })
+		s.carry(n, p, func() { p.input(func() { p.answerPing(n) }) })
 	}
+}
+
+// answerPing sends a pong with a pulse. In every third seed, half of the nodes do not send pulses yet.
+func (n *vnode) answerPing(from *vnode) {
+	var pulse []byte
+	var followers []replicaOf // for the checker, which does not trust the pulse
+	if n.sim.seed%3 != 0 || n.id%2 == 0 {
+		pulse = n.host.Pulse(from.id)
+		for _, g := range n.host.order {
+			if g.node(g.raft.BasicStatus().Lead) == from.id {
+				followers = append(followers, replicaOf{g.id, g.state.Replica})
+			}
+		}
+	}
+	n.sim.carry(n, from, func() {
+		for _, r := range followers {
+			n.sim.check.answers[answerOf{r, from.id}] = n.sim.now
+		}
+		from.input(func() { from.host.ReceivePulse(n.id, pulse) })
+		from.pong(n.id)
+	})
 }
 
 func (n *vnode) pong(from uint64) {

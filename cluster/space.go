@@ -49,6 +49,9 @@ func (e *Engine) LowOnSpace(shard uint32) bool {
 
 // checkFollowersSpace updates what LowOnSpace reports.
 func (e *Engine) checkFollowersSpace() {
+	if !e.host.sawLowFollower {
+		return
+	}
 	for _, g := range e.host.order {
 		if v := e.view(g.shard()); v != nil {
 			v.followersLow.Store(g.leading && g.needsLowFollower())

@@ -143,6 +143,9 @@ func (g *group) processReady(t *Turn) {
 			m.Index = new(g.state.Truncated) // raft does not use this field in heartbeats
 			g.send(&t.Before, m)
 		case raftpb.MsgHeartbeatResp:
+			if answersPulse(m) {
+				continue
+			}
 			if g.host.yield || g.host.quarantined {
 				m.Reject = new(true) // also unused by raft; here it means that the node is yielding
 			}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"muster/internal/aligned"
 	"muster/persistence"
 )
 
@@ -162,11 +163,9 @@ func (e *Engine) Behind() bool { return e.behind.Load() || e.writeTime() > stall
 // watchStore polls whether the store is falling behind. It runs outside the loop, because the check may block on the
 // disk.
 func (e *Engine) watchStore() {
-	ticker := time.NewTicker(e.cfg.Tick)
-	defer ticker.Stop()
 	for spares := false; ; {
 		select {
-		case <-ticker.C:
+		case <-time.After(aligned.Wait(e.cfg.Tick)):
 			behind, far := e.cfg.Store.Behind()
 			e.behind.Store(behind)
 			if far = far || e.diskFull.Load(); far != spares {

@@ -24,7 +24,7 @@
 // Pings are sent every 200 ms. The node's main loop answers them (Config.Ping), so a node with a hung disk appears
 // dead. A peer is silent after 700 ms without a response. If the local ping loop runs more than 200 ms late, that delay
 // is not counted against the peer. A peer whose recent responses were slow gets that much extra time. Each response
-// carries the peer's clock and a note (Config.Note).
+// carries the peer's clock and a note (Config.Note), and can follow a pulse (SendPulse).
 //
 // # Authentication
 //

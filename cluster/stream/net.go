@@ -42,9 +42,9 @@ type Class uint8
 
 // Config configures Listen. Zero durations and sizes select the defaults.
 //
-// Callbacks for one peer are serialized, except for OnPong, Ping, Silent, OnStream and call handlers. Receive may run
-// concurrently for different classes. Nothing is received from a peer between its Down and the next Up. Callbacks must
-// not call Stop.
+// Callbacks for one peer are serialized, except for OnPong, OnPulse, Ping, Silent, OnStream and call handlers. Receive
+// may run concurrently for different classes. Nothing is received from a peer between its Down and the next Up.
+// Callbacks must not call Stop.
 type Config struct {
 	Self     Peer
 	Cluster  string       // the cluster ID; while it is "", only open methods can be called
@@ -69,6 +69,8 @@ type Config struct {
 	Note func() []byte
 	// OnPong receives the note and the clock in a peer's pong, and the round-trip time.
 	OnPong func(from Peer, note []byte, clock time.Time, rtt time.Duration)
+	// OnPulse receives what a peer has passed to SendPulse. It must not block.
+	OnPulse func(from Peer, pulse []byte)
 	// Clock returns the system time to report in pongs. The default is time.Now.
 	Clock func() time.Time
 
@@ -207,6 +209,9 @@ func (cfg *Config) setDefaults() {
 	}
 	if cfg.Note == nil {
 		cfg.Note = func() []byte { return nil }
+	}
+	if cfg.OnPulse == nil {
+		cfg.OnPulse = func(Peer, []byte) {}
 	}
 	if cfg.OnPong == nil {
 		cfg.OnPong = func(Peer, []byte, time.Time, time.Duration) {}

@@ -11,6 +11,7 @@ const (
 	pongKind         // the ping's payload, the wall clock (Unix ns, 8 bytes) and a note
 	reachKind        // the nodes that the sender is connected to, 8 bytes each
 	goneKind         // the relayed epoch is unknown or has lost a message
+	pulseKind        // see SendPulse
 )
 
 const (
@@ -134,6 +135,14 @@ func (p *peer) ping(now time.Time, late time.Duration) (delay time.Duration) {
 	return delay
 }
 
+// SendPulse queues a small message with the pings and pongs, so that it shares a frame with a pong that follows. It is
+// dropped if the node is not connected. Release 0.4 skips it.
+func (n *Net) SendPulse(to uint64, pulse []byte) {
+	if e := n.epoch(to); e != nil {
+		_ = e.put(pingStream, envelope{kind: pulseKind, payload: pulse})
+	}
+}
+
 // handlePingEnvelope handles an envelope from the ping stream.
 func (e *epoch) handlePingEnvelope(v envelope) {
 	n := e.net
@@ -142,6 +151,8 @@ func (e *epoch) handlePingEnvelope(v envelope) {
 		e.recordReach(v.payload)
 	case v.kind == goneKind && e.via != nil:
 		e.fail(ErrLost)
+	case v.kind == pulseKind:
+		n.cfg.OnPulse(e.peer, v.payload)
 	case v.kind == pingKind && len(v.payload) == 8:
 		n.cfg.Ping(e.peer.Node, func() {
 			note := n.cfg.Note()

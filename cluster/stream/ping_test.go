@@ -122,3 +122,30 @@ func TestSlowAnswers(t *testing.T) {
 		}
 	}
 }
+
+func TestAPulseArrivesBeforeThePongThatFollowsIt(t *testing.T) {
+	arrivals := make(chan string, 2)
+	record := func(what string) {
+		select {
+		case arrivals <- what:
+		default:
+		}
+	}
+	a := startNode(t, 1, func(cfg *Config) {
+		cfg.OnPulse = func(_ Peer, pulse []byte) { record(string(pulse)) }
+		cfg.OnPong = func(Peer, []byte, time.Time, time.Duration) { record("pong") }
+	})
+	var responder atomic.Pointer[Net]
+	b := startNode(t, 2, func(cfg *Config) {
+		cfg.Ping = func(from uint64, pong func()) {
+			responder.Load().SendPulse(from, []byte("pulse"))
+			pong()
+		}
+	})
+	responder.Store(b.Net)
+	join(t, a, b)
+	wait.Until(t, "both arrive", func() bool { return len(arrivals) == 2 })
+	if first, second := <-arrivals, <-arrivals; first != "pulse" || second != "pong" {
+		t.Errorf("got %q, then %q", first, second)
+	}
+}

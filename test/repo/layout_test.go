@@ -170,7 +170,7 @@ var rules = map[string]rule{
 		},
 	},
 	"cluster": {
-		module:     []string{"persistence"},
+		module:     []string{"internal/aligned", "persistence"},
 		thirdParty: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys"},
 	},
 	"cluster/gossip": {
@@ -179,6 +179,7 @@ var rules = map[string]rule{
 	},
 	"cluster/bootstrap": {},
 	"cluster/health":    {},
+	"internal/aligned":  {},
 	"internal/nonblock": {},
 	"internal/codel":    {},
 	"internal/repeats":  {},
@@ -340,7 +341,9 @@ var rules = map[string]rule{
 		thirdParty: []string{"github.com/prometheus/client_golang"},
 	},
 	"node/members": {
-		module:     []string{"actors", "cluster", "persistence", "edge/transport/listen", "edge/secret"},
+		module: []string{
+			"actors", "cluster", "persistence", "edge/transport/listen", "edge/secret", "internal/aligned",
+		},
 		thirdParty: []string{"google.golang.org/protobuf"},
 	},
 	"lab": {
