@@ -25,8 +25,7 @@ const (
 func (p Path) Dials() bool { return p >= Client }
 
 const (
-	// The pause between the end of a probe and the next one is random, because a fixed one could stay in step with a
-	// periodic stall and miss it. The limits on waiting assume these bounds.
+	// The bounds of Pause, except on paths that dial. The limits on waiting assume them.
 	MinPause = 50 * time.Millisecond
 	MaxPause = 550 * time.Millisecond
 
@@ -53,6 +52,8 @@ type meter struct {
 	since        time.Duration
 	countFrom    time.Duration // the current wait counts only from here
 	excusedUntil time.Duration // it counts as silence only from here, but in full once it has ended
+	headStart    time.Duration // added to the silence, because earlier probes were omitted
+	endedAt      time.Duration
 	waits        []span
 }
 
@@ -74,13 +75,25 @@ func (m *meter) end(now time.Duration) {
 	m.waiting = false
 	m.countFrom = 0
 	m.excusedUntil = 0
+	m.headStart = 0
+	m.endedAt = now
+}
+
+// isWell reports whether the last probe succeeded, and no outage has been excused since.
+func (m *meter) isWell(now time.Duration) bool {
+	return m.reached && !m.waiting && now >= max(m.countFrom, m.excusedUntil)
+}
+
+// isDoubtful reports whether a path that used to work is overdue.
+func (m *meter) isDoubtful(now time.Duration) bool {
+	return m.reached && m.waiting && now-m.since > doubtAfter
 }
 
 func (m *meter) silence(now time.Duration) time.Duration {
 	if !m.waiting {
 		return 0
 	}
-	return max(0, now-max(m.since, m.countFrom, m.excusedUntil))
+	return max(0, now-max(m.since-m.headStart, m.countFrom, m.excusedUntil))
 }
 
 func (m *meter) delay(now time.Duration) Delay {

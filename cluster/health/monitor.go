@@ -44,8 +44,9 @@ type Observation struct {
 
 // Probe is the request on the paths Actor and Raft.
 type Probe struct {
-	Cores   []string `json:"cores"`
-	Board   Board    `json:"board"`
+	Cores   []string `json:"cores,omitempty"` // for an edge node
+	Board   Board    `json:"board,omitzero"`
+	Doubts  []string `json:"doubts,omitempty"`  // the nodes that have stopped accepting the sender's connections
 	Testify bool     `json:"testify,omitempty"` // the sender is the director, and wants observations
 }
 
@@ -65,6 +66,7 @@ type Monitor struct {
 	tickedAt  time.Duration
 	resumedAt time.Duration // when this process last resumed from a stall
 	directing bool
+	calm      bool // isCalm, as of the last Tick
 
 	board   Board
 	boardAt time.Duration // when the board was last renewed
@@ -82,6 +84,10 @@ type peer struct {
 	answeredAt  time.Duration
 	exited      bool // its port refuses connections
 
+	pongAt       time.Duration
+	slowUntil    time.Duration // a pong was slow, which is remembered until then
+	doubtedUntil time.Duration // another node's dial has failed, so this one dials regularly until then
+
 	testimony   map[string]Observation
 	testifiedAt time.Duration
 }
@@ -89,6 +95,8 @@ type peer struct {
 // bugs are defects that the simulator injects to prove its checkers.
 type bugs struct {
 	oneWitness, absoluteLimits, ignoreLoad, noRelapses, spareAny, dropBoard, blameStops, neverCutOff bool
+
+	ignoreDoubts bool
 }
 
 // NewMonitor returns the monitor of a process that has just started.
@@ -154,13 +162,6 @@ func (m *Monitor) Leaving(name string, incarnation uint64) {
 	}
 }
 
-// Begin records that a probe starts.
-func (m *Monitor) Begin(now time.Duration, name string, path Path) {
-	if p := m.peers[name]; p != nil {
-		p.meters[path].begin(now)
-	}
-}
-
 // End records that a probe has succeeded.
 func (m *Monitor) End(now time.Duration, name string, path Path) {
 	if p := m.peers[name]; p != nil {
@@ -173,8 +174,12 @@ func (m *Monitor) Probe(now time.Duration, to Peer) Probe {
 	board := m.Board(now)
 	if !to.Core {
 		board.Records = map[string]Record{to.Name: board.Records[to.Name]}
+		return Probe{Cores: m.cores, Board: board}
 	}
-	return Probe{Cores: m.cores, Board: board, Testify: m.directing && to.Core}
+	if m.calm && !m.directing {
+		board = Board{}
+	}
+	return Probe{Board: board, Doubts: m.doubts(now), Testify: m.directing}
 }
 
 // Answer handles another node's probe.
@@ -190,6 +195,11 @@ func (m *Monitor) Answer(now time.Duration, from string, probe Probe, own Status
 	if probe.Board.newerThan(m.board) {
 		m.board = probe.Board
 		m.boardAt = now
+	}
+	for _, name := range probe.Doubts {
+		if p := m.peers[name]; p != nil && !m.bugs.ignoreDoubts {
+			p.doubtedUntil = now + doubtLife
+		}
 	}
 	answer := Answer{Status: own}
 	if probe.Testify {
@@ -265,6 +275,7 @@ func (m *Monitor) Tick(now time.Duration, own Status, term uint64) (convicted []
 			p.reset(now)
 		}
 	}
+	m.calm = m.isCalm(now)
 	m.updateStanding(now, own, cutOff)
 	return convicted
 }

@@ -325,6 +325,7 @@ func injectedBugs() []simtest.Bug {
 		bug("relapses are not counted", "sick node is out", bugs{noRelapses: true}),
 		bug("a new director drops the board", "sick node is out", bugs{dropBoard: true}),
 		bug("an isolated node waits for its verdict", "sick node is out", bugs{neverCutOff: true}),
+		bug("a sentinel's doubts are ignored", "sick node is out", bugs{ignoreDoubts: true}),
 		bug("any node can be spared", "needed node serves", bugs{spareAny: true}),
 	}
 }

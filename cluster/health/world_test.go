@@ -45,6 +45,8 @@ type node struct {
 	started time.Duration
 	probes  []*probe
 	tickAt  time.Duration
+	clock   time.Duration // offsets its rounds
+	sent    [Paths]int    // probes
 }
 
 type probe struct {
@@ -58,9 +60,14 @@ func newWorld(seed uint64, b bugs) *world {
 	w := &world{rand: rand.New(rand.NewPCG(seed, 0)), bugs: b}
 	layouts := []struct{ cores, edges int }{{3, 0}, {3, 0}, {3, 2}, {5, 0}}
 	layout := layouts[w.rand.IntN(len(layouts))]
-	for i := range layout.cores + layout.edges {
-		n := &node{Peer: Peer{Name: fmt.Sprint("n", i+1), Core: i < layout.cores}}
-		n.status = Status{Clients: !n.Core || layout.edges == 0, CPU: 0.1}
+	w.populate(layout.cores, layout.edges)
+	return w
+}
+
+func (w *world) populate(cores, edges int) {
+	for i := range cores + edges {
+		n := &node{Peer: Peer{Name: fmt.Sprint("n", i+1), Core: i < cores}}
+		n.status = Status{Clients: !n.Core || edges == 0, CPU: 0.1}
 		w.nodes = append(w.nodes, n)
 		if n.Core {
 			w.cores = append(w.cores, n.Name)
@@ -69,7 +76,6 @@ func newWorld(seed uint64, b bugs) *world {
 	for _, n := range w.nodes {
 		w.start(n)
 	}
-	return w
 }
 
 func (w *world) start(n *node) {
@@ -77,6 +83,7 @@ func (w *world) start(n *node) {
 	n.status.Incarnation++
 	n.started = w.now
 	n.tickAt = w.now + w.between(0, TickEvery)
+	n.clock = RoundStep * time.Duration(w.rand.IntN(100))
 	n.monitor = NewMonitor(n.Peer)
 	n.monitor.bugs = w.bugs
 	n.probes = nil
@@ -136,6 +143,7 @@ func (w *world) run(length time.Duration, each func(since time.Duration)) {
 		for _, n := range w.nodes {
 			if n.runs() {
 				w.tick(n)
+				w.ping(n)
 				for _, p := range n.probes {
 					w.advanceProbe(n, p)
 				}
@@ -183,10 +191,26 @@ func (w *world) tick(n *node) {
 	}
 }
 
+// ping delivers the pongs of the Raft port, at once but with their delay.
+func (w *world) ping(from *node) {
+	if !from.Core || w.now%PingEvery != 0 {
+		return
+	}
+	for _, to := range w.nodes {
+		if to.Core && to.runs() && connected(from, to, Raft) {
+			from.monitor.Pong(w.now-from.started, to.Name, from.lag+to.lag)
+		}
+	}
+}
+
 func (w *world) advanceProbe(from *node, p *probe) {
 	now, to := w.now-from.started, p.to
 	if !p.pending && w.now >= p.due {
-		from.monitor.Begin(now, to.Name, p.path)
+		if !from.monitor.Begin(now, to.Name, p.path) {
+			p.due = w.now + Pause(w.now+from.clock, p.path, false)
+			return
+		}
+		from.sent[p.path]++
 		delay := from.lag + to.lag
 		if p.path == Commit {
 			delay += to.sync
@@ -199,7 +223,7 @@ func (w *world) advanceProbe(from *node, p *probe) {
 		return
 	}
 	p.pending = false
-	p.due = w.now + w.between(MinPause, MaxPause)
+	p.due = w.now + Pause(w.now+from.clock, p.path, true)
 	if !connected(from, to, p.path) {
 		return
 	}

@@ -1,0 +1,135 @@
+package health
+
+import (
+	"hash/crc32"
+	"slices"
+	"time"
+)
+
+// A node starts its probes together, in rounds, so that they share a wakeup and packets. A round omits the probes whose
+// result is known by cheaper means:
+//
+//   - Pings pass through the Raft loop too. While they are quick and nothing is amiss, they stand in for the path Raft.
+//   - One or two core nodes, a node's sentinels, dial it regularly. The others join in when anyone doubts its ports.
+
+const (
+	// RoundStep divides the time between any two rounds.
+	RoundStep = 100 * time.Millisecond
+	// PingEvery is how often Monitor.Pong is expected for each core node.
+	PingEvery = 200 * time.Millisecond
+
+	dialPause     = time.Second      // in addition to the usual pause, because each probe is a new connection
+	rareDialEvery = 10 * time.Second // by other nodes than the sentinels, which may be down or unaffected by a fault
+	maxSentinels  = 2
+
+	quickPong  = 30 * time.Millisecond  // less than would add up to slowLimit / slowFactor in a window
+	slowMemory = 20                     // a slower pong is remembered for this many times its round trip
+	doubtAfter = 200 * time.Millisecond // of silence on a path
+	doubtLife  = 2 * time.Second
+
+	// A fault is noticed later if it begins while probes are omitted, on average by this much. The next probe's silence
+	// starts that much earlier.
+	pingHeadStart = 150 * time.Millisecond
+	dialHeadStart = 400 * time.Millisecond
+)
+
+// rounds are the starts of the rounds in a cycle, and its end. Uneven gaps and a prime length, in steps, keep them from
+// staying in step with a periodic stall and missing it.
+var rounds = []time.Duration{0, 3 * RoundStep, 8 * RoundStep, 12 * RoundStep, 15 * RoundStep, 19 * RoundStep}
+
+// Pause returns how long to wait from the end of a path's turn until its next one. clock is the time since any moment,
+// and sent is the result of Begin.
+func Pause(clock time.Duration, path Path, sent bool) time.Duration {
+	least := MinPause
+	switch {
+	case path.Dials() && sent:
+		least += dialPause
+	case path == Raft:
+		clock += 2 * RoundStep // between the rounds of Actor, because both carry observations and verdicts
+	}
+	inCycle := (clock + least) % rounds[len(rounds)-1]
+	next, _ := slices.BinarySearch(rounds, inCycle)
+	return least + rounds[next] - inCycle
+}
+
+// Pong records the response to a ping on the Raft port.
+func (m *Monitor) Pong(now time.Duration, name string, rtt time.Duration) {
+	p := m.peers[name]
+	if p == nil {
+		return
+	}
+	p.pongAt = now
+	if rtt > quickPong {
+		p.slowUntil = max(p.slowUntil, now+min(slowMemory*rtt, window))
+	}
+}
+
+// Begin starts a path's turn in a round, and reports whether to send a probe.
+func (m *Monitor) Begin(now time.Duration, name string, path Path) (send bool) {
+	p := m.peers[name]
+	if p == nil {
+		return false
+	}
+	meter := &p.meters[path]
+	switch {
+	case !meter.isWell(now):
+	case path == Raft && m.calm && p.pongsQuickly(now):
+		meter.headStart = pingHeadStart
+		return false
+	case path.Dials() && now >= p.doubtedUntil && now-meter.endedAt < rareDialEvery && !m.isSentinel(name):
+		meter.headStart = dialHeadStart
+		return false
+	}
+	meter.begin(now)
+	return true
+}
+
+func (p *peer) pongsQuickly(now time.Duration) bool {
+	return now >= p.slowUntil && now-p.pongAt <= PingEvery+quickPong
+}
+
+// isSentinel reports whether this node is one of those that dial a node regularly.
+func (m *Monitor) isSentinel(name string) bool {
+	var witnesses, rank uint32
+	for _, core := range m.cores {
+		if core == name {
+			continue
+		}
+		witnesses++
+		if core < m.self.Name {
+			rank++
+		}
+	}
+	if witnesses < 2 {
+		return true
+	}
+	place := (rank + crc32.ChecksumIEEE([]byte(name))%witnesses) % witnesses
+	return place < min(witnesses/2, maxSentinels)
+}
+
+// doubts returns the nodes that have stopped accepting this node's connections.
+func (m *Monitor) doubts(now time.Duration) (names []string) {
+	for name, p := range m.peers {
+		if slices.ContainsFunc(p.meters[Client:], func(meter meter) bool { return meter.isDoubtful(now) }) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// isCalm reports whether all nodes have been well for a while, and no probe is overdue. The director then needs no help
+// to reach everybody, and no verdict is in a hurry.
+func (m *Monitor) isCalm(now time.Duration) bool {
+	for _, p := range m.peers {
+		if slices.ContainsFunc(p.meters[:], func(meter meter) bool { return meter.isDoubtful(now) }) {
+			return false
+		}
+	}
+	for _, r := range m.board.Records {
+		if r.Shown() != "" || r.WellFor < probation {
+			return false
+		}
+	}
+	return len(m.board.Records) > 0 && now-m.boardAt < stallAfter
+}

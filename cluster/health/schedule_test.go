@@ -1,0 +1,97 @@
+package health
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+)
+
+// calmWorld returns a cluster of core nodes that has been well for a while.
+func calmWorld(seed uint64, cores int) *world {
+	w := &world{rand: rand.New(rand.NewPCG(seed, 0))}
+	w.populate(cores, 0)
+	w.run(14*second+w.between(0, 2*second), idle)
+	return w
+}
+
+func TestProbesOfACalmCluster(t *testing.T) {
+	for _, c := range []struct{ cores, mostDials int }{{3, 10}, {9, 23}} {
+		w := calmWorld(1, c.cores)
+		for _, n := range w.nodes {
+			n.sent = [Paths]int{}
+		}
+		w.run(10*second, idle)
+		var dials, onRaftPort int
+		for _, n := range w.nodes {
+			dials += n.sent[Client]
+			onRaftPort += n.sent[Raft]
+		}
+		if dials/c.cores > c.mostDials || onRaftPort > 0 {
+			t.Errorf("%d nodes in 10 s: %d dials per client port, %d probes on Raft ports; want at most %d, and 0",
+				c.cores, dials/c.cores, onRaftPort, c.mostDials)
+		}
+	}
+}
+
+func TestOnlyTheDirectorSendsTheBoardOfACalmCluster(t *testing.T) {
+	w := calmWorld(1, 3)
+	senders := func() (count int) {
+		for _, n := range w.nodes {
+			if n.monitor.Probe(w.now, Peer{Core: true}).Board.Records != nil {
+				count++
+			}
+		}
+		return count
+	}
+	if got := senders(); got != 1 {
+		t.Errorf("%d nodes send the board of a calm cluster", got)
+	}
+	w.nodes[0].blocked[API] = true
+	w.run(10*second, idle)
+	if got := senders(); got != 3 {
+		t.Errorf("%d nodes send a board with a warning", got)
+	}
+}
+
+func TestPausesEndOnAStepAndKeepTheirBounds(t *testing.T) {
+	for clock := time.Duration(0); clock < 4*second; clock += 7 * time.Millisecond {
+		for _, path := range []Path{Actor, Raft} {
+			pause := Pause(clock, path, true)
+			if pause < MinPause || pause > MaxPause || (clock+pause)%RoundStep != 0 {
+				t.Fatalf("at %v, path %d pauses for %v", clock, path, pause)
+			}
+		}
+	}
+}
+
+// The limits are the mean times when every core node sends every probe, plus 100 ms for the few runs.
+func TestOmittedProbesDelayNoQuarantine(t *testing.T) {
+	const runs = 12
+	for _, c := range []struct {
+		name   string
+		cores  int
+		inject fault
+		most   time.Duration
+	}{
+		{"freeze", 3, freeze, 2350 * time.Millisecond},
+		{"Raft port", 3, block(Raft), 2450 * time.Millisecond},
+		{"client port", 3, block(Client), 5275 * time.Millisecond},
+		{"client port", 7, block(Client), 5050 * time.Millisecond},
+	} {
+		var total time.Duration
+		for seed := range uint64(runs) {
+			w := calmWorld(seed, c.cores)
+			n := w.pick(func(n *node) bool { return n != w.director })
+			began := w.now
+			c.inject(n, 0)
+			for !w.shown(n).Quarantined && w.now-began < time.Minute {
+				w.run(step, idle)
+			}
+			total += w.now - began
+		}
+		t.Logf("%s: quarantined after %v", c.name, total/runs)
+		if total/runs > c.most {
+			t.Errorf("%s: the limit is %v", c.name, c.most)
+		}
+	}
+}
