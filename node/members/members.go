@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"slices"
 	"strconv"
@@ -135,6 +136,7 @@ func Start(cfg Config) (_ *Node, err error) {
 	}
 	n.checker.monitor = health.NewMonitor(health.Peer{Name: cfg.Name, Core: cfg.Core})
 	n.checker.own = health.Status{Incarnation: n.self.Incarnation, Clients: cfg.Edge}
+	n.checker.roundOffset = health.RoundStep * rand.N[time.Duration](1000)
 	n.checker.targets = map[string]*target{}
 	n.level.init(cfg.Level, n.startedAt)
 	if cfg.Core {
@@ -192,7 +194,7 @@ func (n *Node) openPorts() (err error) {
 	}
 	n.raft, err = n.openPort(stream.Config{
 		Keys: n.credentials.streams, Classes: stream.RaftClasses, Ping: n.ping, Note: n.encodeNote,
-		OnPong: n.receiveNote, OnStream: n.receiveStream,
+		PingEvery: health.PingEvery, OnPong: n.receiveRaftPong, OnPulse: n.receivePulse, OnStream: n.receiveStream,
 		Mark: n.encodeMark, Marked: n.checkMark, Admit: n.admitPeer,
 	}, "raft-port", n.cfg.RaftPort, &n.self.Raft)
 	if err == nil {

@@ -236,12 +236,24 @@ func (n *Node) memberDead(m gossip.Member, left bool) {
 }
 
 // ping responds from the Raft engine's loop, so that a node with a hung disk appears dead.
-func (n *Node) ping(_ uint64, pong func()) {
-	if e := n.engine.Load(); e != nil {
-		e.Ping(pong)
+func (n *Node) ping(from uint64, pong func()) {
+	e := n.engine.Load()
+	if e == nil {
+		pong()
 		return
 	}
-	pong()
+	e.Ping(func() {
+		if n.Level() >= release.V05 {
+			n.raft.SendPulse(from, e.Pulse(from))
+		}
+		pong()
+	})
+}
+
+func (n *Node) receivePulse(from stream.Peer, pulse []byte) {
+	if e := n.engine.Load(); e != nil {
+		e.ReceivePulse(from.Node, pulse)
+	}
 }
 
 // encodeNote returns the data to attach to a pong: the storm guard's counts, and how far the disk is synced.
@@ -270,4 +282,10 @@ func (n *Node) receiveNote(from stream.Peer, note []byte, clock time.Time, rtt t
 		n.store.Load().SetPeer(from.Node, persistence.Mark{Start: from.Incarnation, At: at})
 	}
 	n.cfg.Clock.RecordPeerTime(from.Node, clock, rtt)
+}
+
+// receiveRaftPong is receiveNote for the Raft port, whose pings also serve as health probes.
+func (n *Node) receiveRaftPong(from stream.Peer, note []byte, clock time.Time, rtt time.Duration) {
+	n.withMonitor(func(m *health.Monitor, now time.Duration) { m.Pong(now, from.Name, rtt) })
+	n.receiveNote(from, note, clock, rtt)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"math/rand/v2"
 	"net"
 	"time"
 
@@ -19,7 +18,6 @@ const (
 
 	pathTimeout = 10 * time.Second
 	dialTimeout = 2 * time.Second
-	dialPause   = time.Second // in addition to the usual pause, because each probe is a new connection
 )
 
 // target is a node that this core node probes.
@@ -157,19 +155,17 @@ func (n *Node) startProbes(to gossip.Member) *target {
 func (n *Node) keepProbing(ctx context.Context, to gossip.Member, path health.Path) {
 	for ctx.Err() == nil {
 		var status health.Status
+		var send bool
 		n.withMonitor(func(m *health.Monitor, now time.Duration) {
-			m.Begin(now, to.Name, path)
+			send = m.Begin(now, to.Name, path)
 			status, _ = m.Status(to.Name)
 		})
-		if n.probePath(ctx, to, status, path) {
+		if send && n.probePath(ctx, to, status, path) {
 			n.withMonitor(func(m *health.Monitor, now time.Duration) { m.End(now, to.Name, path) })
 		}
-		pause := health.MinPause + rand.N(health.MaxPause-health.MinPause)
-		if path.Dials() {
-			pause += dialPause
-		}
+		clock := time.Duration(time.Now().UnixNano()) + n.checker.roundOffset
 		select {
-		case <-time.After(pause):
+		case <-time.After(health.Pause(clock, path, send)):
 		case <-ctx.Done():
 		}
 	}
@@ -217,7 +213,7 @@ func acceptsConnections(ctx context.Context, addr string) bool {
 	if addr == "" {
 		return false
 	}
-	dialer := net.Dialer{Timeout: dialTimeout}
+	dialer := net.Dialer{Timeout: dialTimeout, KeepAlive: -1}
 	conn, err := dialer.DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return false

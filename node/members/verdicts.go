@@ -10,12 +10,16 @@ import (
 	"muster/cluster/health"
 	"muster/cluster/meta"
 	"muster/cluster/stream"
+	"muster/internal/aligned"
 	"muster/internal/platform"
 )
 
 // checker holds this node's health monitor.
 type checker struct {
 	verdicts atomic.Uint64 // made by this node
+	// roundOffset is added to the wall clock to schedule probes. It is random, so that witnesses sample independently,
+	// but keeps the rounds on the ticks of the Raft loop, so that they need no wakeup of their own.
+	roundOffset time.Duration
 
 	mu      sync.Mutex
 	monitor *health.Monitor
@@ -41,13 +45,11 @@ func (n *Node) Verdicts() uint64 { return n.checker.verdicts.Load() }
 
 // watchHealth drives the monitor, and makes this node act on its own standing.
 func (n *Node) watchHealth() {
-	ticker := time.NewTicker(health.TickEvery)
-	defer ticker.Stop()
 	cpu := cpuMeter{at: time.Now(), used: platform.CPUTime()}
 	var before health.Standing
 	for {
 		select {
-		case <-ticker.C:
+		case <-time.After(aligned.Wait(health.TickEvery)):
 		case <-n.ctx.Done():
 			return
 		}
