@@ -89,7 +89,10 @@ func encodeAnswer(body any, err error) []byte {
 
 // decodeAnswer decodes an answer into body, or returns its error.
 func decodeAnswer(b []byte, body any) error {
-	var a answer
+	a := struct {
+		answer
+		Body any `json:"body"` // decoded in the same pass, because a View is large
+	}{Body: body}
 	if err := json.Unmarshal(b, &a); err != nil {
 		return fmt.Errorf("meta: cannot decode a response: %w", err)
 	}
@@ -99,9 +102,6 @@ func decodeAnswer(b []byte, body any) error {
 			r.cause = errorsByCode[a.Code]
 		}
 		return r
-	}
-	if err := json.Unmarshal(a.Body, body); err != nil {
-		return fmt.Errorf("meta: cannot decode a response: %w", err)
 	}
 	return nil
 }

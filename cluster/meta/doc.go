@@ -21,6 +21,7 @@
 //	advance.go, place.go, spread.go  moves in progress; required moves; rebalancing
 //	agent.go, round.go, director.go  the agent on each core node; the director on the leader of group 0
 //	report.go, call.go, handle.go    the calls between core nodes
+//	pack.go                          the compact form of reports
 //	view.go, safety.go, progress.go  what operators see: live voters, whether a node may stop, progress of moves
 //
 // # Wiring

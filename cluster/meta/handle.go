@@ -12,6 +12,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"muster/internal/release"
 	"muster/persistence"
 )
 
@@ -163,6 +164,10 @@ func (a *Agent) answerReport(_ context.Context, _ uint64, req json.RawMessage) (
 	}
 	if digestHoldings(holds) != t.Holds {
 		kick(a.holdingsDiffer)
+	}
+	if release.OfRecords(t.Cluster.Records) >= release.V05 {
+		r.Packed = packReplicas(r.Replicas)
+		r.Replicas = nil
 	}
 	return r, nil
 }

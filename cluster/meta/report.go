@@ -21,6 +21,7 @@ type Report struct {
 	Reason      string          `json:"reason,omitempty"` // why it is yielding
 	Probation   bool            `json:"-"`                // set by the requester; see Config.OnProbation
 	Replicas    []ReplicaReport `json:"replicas"`
+	Packed      []byte          `json:"packed,omitempty"` // replaces Replicas on the wire; see pack.go
 }
 
 // ReplicaReport describes one replica. Its Conf has been synced to disk.

@@ -170,7 +170,7 @@ func (a *Agent) requestReport(term, node uint64, req []byte) {
 	}()
 	asked := a.cfg.Now()
 	var r Report
-	if err := a.call(a.ctx, node, methodReport, req, &r); err != nil || r.Node != node {
+	if err := a.call(a.ctx, node, methodReport, req, &r); err != nil || r.Node != node || r.unpack() != nil {
 		return
 	}
 	r.Asked = asked
