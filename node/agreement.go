@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/sha256"
@@ -144,6 +145,9 @@ func canonicalValue(s config.Setting, value any) string {
 
 // findDifferences compares the encoded announcements of nodes, which are given by name.
 func findDifferences(nodes map[string][]byte) (list []DifferenceDoc) {
+	if distinct := slices.CompactFunc(slices.Collect(maps.Values(nodes)), bytes.Equal); len(distinct) <= 1 {
+		return nil // the usual case needs no decoding
+	}
 	type comparison struct{ setting, among string }
 	values := map[comparison]map[string]ValueDoc{} // by digest
 	for _, node := range slices.Sorted(maps.Keys(nodes)) {
