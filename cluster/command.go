@@ -89,8 +89,11 @@ func appendBytes(b, p []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(p))), p...)
 }
 
-// decodeCommand decodes an entry's payload. The result shares b's memory.
+// decodeCommand decodes an entry's payload. The result can share b's memory.
 func decodeCommand(b []byte) (c command, err error) {
+	if b, err = decompressCommand(b); err != nil {
+		return c, err
+	}
 	r := packed.Reader{Rest: b}
 	if v := r.Byte(); v != commandVersion {
 		return c, unsupportedError("version", v, commandVersion)

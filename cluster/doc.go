@@ -12,6 +12,7 @@
 //	host.go, group.go             input handling; one replica
 //	turn.go, apply.go             what to send and write; applying committed entries
 //	command.go, log.go            the encoding of entries; the log's tail in memory
+//	compress.go                   compressed entries
 //	truncate.go                   log truncation
 //	applied.go                    waiting for followers to apply their logs before a backup or a stop
 //	election.go, contact.go       when to campaign; failure detection and leader leases

@@ -152,6 +152,7 @@ func Start(cfg EngineConfig) (*Engine, error) {
 		cfg.Meta = nopLeading{}
 	}
 	cfg.Host.Node = cfg.Node
+	cfg.Host.Compress = cfg.Store.AllowsCompressedEntries
 	_, cfg.Host.TransferWaits = cfg.Leading.(Leaver)
 	cfg.Host.Rand = rand.New(rand.NewPCG(rand.Uint64(), cfg.Node))
 	if cfg.Host.Logger == nil {
@@ -214,11 +215,21 @@ func (e *Engine) post(f func()) {
 // It can fail with ErrNotLeader, ErrBusy, ErrNoRoom or ErrTooLarge. Even if it returns nil, the outcome is unknown if
 // the term ends before Committed.
 func (e *Engine) Propose(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error {
-	if v := e.view(shard); v == nil || term == 0 || v.open.Load() != term {
-		return ErrNotLeader
-	}
-	if e.diskFull.Load() {
+	if e.diskFull.Load() && e.isOpen(shard, term) {
 		return ErrNoRoom
+	}
+	return e.ProposeInReserve(shard, term, seq, at, ops)
+}
+
+func (e *Engine) isOpen(shard uint32, term uint64) bool {
+	v := e.view(shard)
+	return v != nil && term != 0 && v.open.Load() == term
+}
+
+// ProposeInReserve is like Propose, but may use the space that is kept free on a full disk.
+func (e *Engine) ProposeInReserve(shard uint32, term, seq uint64, at int64, ops []persistence.Op) error {
+	if !e.isOpen(shard, term) {
+		return ErrNotLeader
 	}
 	if err := e.host.Admit(shard, ops); err != nil {
 		return err

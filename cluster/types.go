@@ -52,6 +52,7 @@ type HostConfig struct {
 	TransferWaits bool          // a transfer waits for Left
 	Lease         time.Duration // how long a leader serves without a quorum's response; default: 700 ms
 	CompareEvery  uint64        // entries between comparisons of the replicas' hashes; default: 1024
+	Compress      func() bool   // reports whether all nodes can read compressed entries; nil: they cannot
 
 	bugs bugs
 }

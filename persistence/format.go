@@ -63,3 +63,6 @@ func (s *Store) RaiseFormat(level release.Level) error {
 	}
 	return s.writeFormat(format)
 }
+
+// AllowsCompressedEntries reports whether the format has reached the level from which log entries can be compressed.
+func (s *Store) AllowsCompressedEntries() bool { return s.format.Load() >= int64(release.V05) }

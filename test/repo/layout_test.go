@@ -155,7 +155,7 @@ var rules = map[string]rule{
 	},
 	"actors/row": {
 		module:     []string{"actors/core", "actors/row/internal", "persistence/packed"},
-		thirdParty: []string{"google.golang.org/protobuf"},
+		thirdParty: []string{"google.golang.org/protobuf", "github.com/klauspost/compress/s2"},
 	},
 	"actors/row/userrow": {
 		module:     []string{"actors/core", "actors/presence", "actors/row", "clients/wire"},
@@ -171,7 +171,9 @@ var rules = map[string]rule{
 	},
 	"cluster": {
 		module:     []string{"internal/aligned", "persistence"},
-		thirdParty: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys"},
+		thirdParty: []string{
+			"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys", "github.com/klauspost/compress/s2",
+		},
 	},
 	"cluster/gossip": {
 		module:     []string{"internal/repeats"},

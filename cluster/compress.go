@@ -1,0 +1,40 @@
+package cluster
+
+import "github.com/klauspost/compress/s2"
+
+// The rows of an entry repeat their keys' prefixes and much of their values, so a compressed entry takes a fraction of
+// the log and of the traffic to followers. Its first byte is compressedCommand, and the rest is an S2 block.
+const (
+	compressedCommand = 0x80 | commandVersion
+
+	minCompressed = 256 // bytes of a command; a smaller one would gain nothing
+	// maxRatio keeps raft's limits meaningful, which count the bytes of entries and not those of their rows.
+	maxRatio = 16
+)
+
+// compressCommand returns the compressed form of an encoded command, or the command if that is not worthwhile.
+func compressCommand(plain []byte) []byte {
+	if len(plain) < minCompressed {
+		return plain
+	}
+	block := s2.Encode(nil, plain)
+	if len(block) > len(plain)*7/8 || len(block) < len(plain)/maxRatio {
+		return plain
+	}
+	return append([]byte{compressedCommand}, block...) // a copy, because block has room for the worst case
+}
+
+// decompressCommand reverses compressCommand.
+func decompressCommand(b []byte) ([]byte, error) {
+	if len(b) == 0 || b[0] != compressedCommand {
+		return b, nil
+	}
+	if n, err := s2.DecodedLen(b[1:]); err != nil || n/maxRatio > len(b) {
+		return nil, ErrCommand
+	}
+	plain, err := s2.Decode(nil, b[1:])
+	if err != nil {
+		return nil, ErrCommand
+	}
+	return plain, nil
+}
