@@ -8,6 +8,7 @@ import (
 	"muster/actors/chat/schema"
 	"muster/actors/chat/unread"
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/notify"
 )
 
@@ -63,20 +64,38 @@ func (s *Step) runPushRound() {
 		if cached := s.room.members[user]; cached != nil {
 			m = cached
 		}
-		if m.IsMember() && scanner.NeedsReport(round, user, m, s.room.receiptOf(user, s.Rows).GetDelivered()) {
-			upTo := h.LastInRoom().Offset
-			if round.CorrectsOnly { // the member still has time to read newer messages
-				upTo = m.Notified
-			}
-			s.sendToNotifier(user, scanner.Report(user, m, upTo, round))
-			s.Write(at, m)
+		s.examineMember(scanner, round, user, m)
+	}
+	h.ReportedThrough = max(h.ReportedThrough, round.Through)
+	if round.From != "" { // the reports of the earlier steps have waited for this one
+		s.Out.Urgency = min(s.Out.Urgency, kernel.Soon)
+	}
+}
+
+// examineMember sends a round's report to a member's notifier if that needs one, and stores what has changed.
+func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user string, m *schema.Member) {
+	wasImplied := unread.ResolveNotified(s.head, user, m)
+	delivered := s.room.receiptOf(user, s.Rows).GetDelivered()
+	reports := m.IsMember() && scanner.NeedsReport(round, user, m, delivered)
+	if reports {
+		upTo := s.head.LastInRoom().Offset
+		if round.CorrectsOnly { // the member still has time to read newer messages
+			upTo = m.Notified
 		}
+		s.sendToNotifier(user, scanner.Report(user, m, upTo, round))
+	}
+	absent := wasImplied || reports && delivered < m.Notified && s.Env.ImpliesReports
+	m.FollowsRounds = absent && m.Notified != 0 && m.Notified == round.Through
+	stillImplied := wasImplied && m.FollowsRounds
+	if (reports || wasImplied) && !stillImplied {
+		s.Write(schema.MemberRow(user), m)
 	}
 }
 
 // updateNotifier corrects an earlier report after a member has read on or left. It does not wait for a round, because
 // the notifier may be about to push. The caller stores the member.
 func (s *Step) updateNotifier(user string, m *schema.Member) {
+	unread.ResolveNotified(s.head, user, m)
 	switch {
 	case m.Notified == 0:
 	case m.IsMember():

@@ -24,6 +24,9 @@ func init() {
 
 // handleRead advances the caller's read position. Reading a message that is marked as unread ends its effect on counts.
 func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
+	if !s.In.Backend { // clients show the new position without waiting for the reply
+		s.Out.Urgency = kernel.Soon
+	}
 	s.readRepliesWithRoom(me, m.Offset)
 	unmarked := me.Mark != nil && m.Offset > me.Mark.Read
 	if unmarked {

@@ -18,6 +18,7 @@ func init() {
 
 // handleAck records how far one of the caller's devices has received the log.
 func (s *Step) handleAck(me *schema.Member, m *wire.Ack) kernel.Reply {
+	s.Out.Urgency = kernel.Lazy
 	if Members(s, me) && len(m.Rooms) == 1 {
 		s.recordReceipt(me, min(m.Rooms[0].Offset, s.head.Offset), 0)
 	}
@@ -87,9 +88,16 @@ func (r *Room) hasEarlierMessages(m *schema.Member) bool {
 
 // flushReceipts stores the receipts and publishes the ticks, if any receipt has changed.
 func (s *Step) flushReceipts() {
-	if tracker := &s.room.receipts; tracker.DueAt() != 0 {
-		s.Write(schema.ReceiptsRow(), tracker.Row())
-		s.Out.Publishes = append(s.Out.Publishes, tracker.Flush(s.room.id, s.Now)...)
+	tracker := &s.room.receipts
+	if tracker.DueAt() == 0 {
+		return
+	}
+	s.Write(schema.ReceiptsRow(), tracker.Row())
+	throttled := tracker.Throttled()
+	ticks := tracker.Flush(s.room.id, s.Now)
+	s.Out.Publishes = append(s.Out.Publishes, ticks...)
+	if len(ticks) > 0 && !throttled { // as in a direct room, where the sender watches for the tick
+		s.Out.Urgency = kernel.Immediate
 	}
 }
 

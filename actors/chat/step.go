@@ -36,6 +36,7 @@ type Env struct {
 	TextCheck *TextCheck         // nil if the moderation hook does not check the command's finished text
 	Bots      Bots               // nil if no bot can be concerned
 
+	ImpliesReports   bool   // the cluster level allows Member.FollowsRounds
 	NamedUsers       int    // the limit of Member.Named; 0 for none
 	RoomsExhausted   bool   // the caller's clients may create no more rooms
 	LobbiesExhausted bool   // or no more lobbies
@@ -151,6 +152,7 @@ func (s *Step) Finish(extensionTimer int64) {
 	s.updateSearchIndex()
 	s.head.UpdateSeal()
 	s.setTimer(extensionTimer)
+	s.raiseUrgency()
 	s.flushStale()
 	s.redactPrivate()
 	first := s.firstPublish[:0]
@@ -167,6 +169,17 @@ func (s *Step) Finish(extensionTimer int64) {
 	s.room.idle.Touch(s.time, s.In)
 	if len(s.room.members) > membersCached {
 		s.room.members = nil
+	}
+}
+
+// raiseUrgency keeps a step whose commit may wait from delaying entries or other actors. The reports of a push round
+// leave together, after its last step.
+func (s *Step) raiseUrgency() {
+	switch {
+	case len(s.Effects.Entries) > 0 || s.Out.Unfinished:
+		s.Out.Urgency = kernel.Immediate
+	case len(s.Out.Messages) > 0 && s.head.Round == nil:
+		s.Out.Urgency = min(s.Out.Urgency, kernel.Soon)
 	}
 }
 

@@ -11,6 +11,9 @@ import (
 
 // handleTimer does the work that is due.
 func (s *Step) handleTimer() {
+	if s.room.Exists() && !s.room.IsLobby() && s.head.Bots == nil { // players and workers wait for their timers
+		s.Out.Urgency = kernel.Lazy
+	}
 	switch h := s.head; {
 	case h.MaintenanceAt == 0 || s.Now < h.MaintenanceAt:
 	case h.EndedAt != 0:

@@ -12,6 +12,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/erasure"
 	"muster/actors/link"
+	"muster/actors/notify"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
 	"muster/clients/wire"
@@ -67,6 +68,9 @@ func (r Row) lookUp(names string) []core.Key {
 		if m, err := r.decode(); err == nil && m != nil {
 			f.searchMessage(m.ProtoReflect())
 			app = appOf(m, app)
+			if _, isTransfer := m.(*row.Transfer); isTransfer {
+				f.searchTransfers(r.Value)
+			}
 		}
 	}
 	users := make([]core.Key, len(f.found))
@@ -110,6 +114,20 @@ type finder struct {
 func (f *finder) add(id string) {
 	if id != "" {
 		f.found = append(f.found, id)
+	}
+}
+
+// searchTransfers searches what the row of transfers holds in encoded form: a group, and the reports to notifiers.
+func (f *finder) searchTransfers(value []byte) {
+	transfers, _ := row.DecodeTransfers(value)
+	for _, t := range transfers {
+		f.searchMessage(t.ProtoReflect())
+		if t.ToKind != notify.NotifierKind {
+			continue
+		}
+		if m := notify.Notifiers.DecodeMessage(t.GetActorMessage()); m != nil {
+			f.searchMessage(m.ProtoReflect())
+		}
 	}
 }
 

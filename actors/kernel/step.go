@@ -65,6 +65,8 @@ type Output struct {
 	Publishes []Publish // in order
 	Reply     Reply
 
+	Urgency Urgency // how long the commit may wait for other writes
+
 	Wait       bool // do not reply yet: repeat the input after the actor's next message or timer
 	Redeliver  bool // Input.Message is only partly handled: do not acknowledge it
 	Unfinished bool // a deletion in batches has more to do: repeat the input as soon as the shard has capacity
@@ -74,6 +76,19 @@ type Output struct {
 
 	Effects any // what the shard must do for only this kind of actor; see EffectsOf
 }
+
+// Urgency is how soon a step must be committed. Steps that can wait share a proposal and a sync with other work, and
+// are just as durable: their output still waits for the commit.
+type Urgency uint8
+
+const (
+	// Immediate is for everything that a user is waiting to see, such as a message, a move or a status.
+	Immediate Urgency = iota
+	// Soon allows a delay that nobody notices.
+	Soon
+	// Lazy allows a delay until the shard's next flush. It counts as Soon if the step has a reply, a push or an event.
+	Lazy
+)
 
 // Message goes to another actor of the same application, usually in another shard. It is delivered exactly once, and
 // in order with other messages between the same two actors.

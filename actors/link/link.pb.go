@@ -4067,6 +4067,7 @@ type Transfer struct {
 	// A transfer can outlive a generation of its source. These are 0 if they equal generation.
 	OriginGeneration uint64 `protobuf:"varint,20,opt,name=origin_generation,json=originGeneration,proto3" json:"origin_generation,omitempty"` // the generation in which this transfer was created
 	FloorGeneration  uint64 `protobuf:"varint,21,opt,name=floor_generation,json=floorGeneration,proto3" json:"floor_generation,omitempty"`    // the generation in which the transfer at floor was created
+	Lazy             bool   `protobuf:"varint,22,opt,name=lazy,proto3" json:"lazy,omitempty"`                                                 // nobody waits for the outcome, so the recipient may delay its commit
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache
 }
@@ -4251,6 +4252,13 @@ func (x *Transfer) GetFloorGeneration() uint64 {
 		return x.FloorGeneration
 	}
 	return 0
+}
+
+func (x *Transfer) GetLazy() bool {
+	if x != nil {
+		return x.Lazy
+	}
+	return false
 }
 
 type isTransfer_What interface {
@@ -12127,7 +12135,7 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x02at\x18\x06 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05until\x18\a \x01(\x03R\x05until\x12\x1a\n" +
 	"\bcollapse\x18\b \x01(\tR\bcollapse\x12\x12\n" +
-	"\x04body\x18\t \x01(\tR\x04body\"\xc9\x04\n" +
+	"\x04body\x18\t \x01(\tR\x04body\"\xdd\x04\n" +
 	"\bTransfer\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x1e\n" +
 	"\n" +
@@ -12152,7 +12160,8 @@ const file_actors_link_link_proto_rawDesc = "" +
 	"\x04kind\x18\x11 \x01(\tR\x04kind\x12\x1b\n" +
 	"\tfrom_kind\x18\x12 \x01(\tR\bfromKind\x12+\n" +
 	"\x11origin_generation\x18\x14 \x01(\x04R\x10originGeneration\x12)\n" +
-	"\x10floor_generation\x18\x15 \x01(\x04R\x0ffloorGenerationB\x06\n" +
+	"\x10floor_generation\x18\x15 \x01(\x04R\x0ffloorGeneration\x12\x12\n" +
+	"\x04lazy\x18\x16 \x01(\bR\x04lazyB\x06\n" +
 	"\x04what\"\x7f\n" +
 	"\fTransferDone\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\rR\x06source\x12\x1e\n" +

@@ -88,6 +88,9 @@ func (n *notifier) Step(now time.Time, in *kernel.Input, rows core.Rows) (out ke
 		s.handleReport(in.From+wire.ThreadsKey, m.GetReplies())
 	}
 	s.finish()
+	if !slices.ContainsFunc(s.pushes, func(e *wire.PushEvent) bool { return e.Room == "" }) {
+		out.Urgency = kernel.Lazy // unlike a match or a ring, a room's message has already waited for its round
+	}
 	return out
 }
 

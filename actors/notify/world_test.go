@@ -91,7 +91,7 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	}
 	switch r.name.Kind {
 	case chat.RoomKind:
-		in.Env = &lobby.Env{Env: chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}}}
+		in.Env = &lobby.Env{Env: chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}, ImpliesReports: true}}
 	case chat.ListKind:
 		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}
 	case NotifierKind:

@@ -767,6 +767,7 @@ type Transfer struct {
 	//	*Transfer_Publish
 	//	*Transfer_Erased
 	//	*Transfer_ActorMessage
+	//	*Transfer_Group
 	What          isTransfer_What `protobuf_oneof:"what"`
 	Serial        uint64          `protobuf:"varint,10,opt,name=serial,proto3" json:"serial,omitempty"`                    // of the stanza
 	FromKind      string          `protobuf:"bytes,11,opt,name=from_kind,json=fromKind,proto3" json:"from_kind,omitempty"` // none: a user
@@ -895,6 +896,15 @@ func (x *Transfer) GetActorMessage() []byte {
 	return nil
 }
 
+func (x *Transfer) GetGroup() []byte {
+	if x != nil {
+		if x, ok := x.What.(*Transfer_Group); ok {
+			return x.Group
+		}
+	}
+	return nil
+}
+
 func (x *Transfer) GetSerial() uint64 {
 	if x != nil {
 		return x.Serial
@@ -951,6 +961,10 @@ type Transfer_ActorMessage struct {
 	ActorMessage []byte `protobuf:"bytes,13,opt,name=actor_message,json=actorMessage,proto3,oneof"`
 }
 
+type Transfer_Group struct {
+	Group []byte `protobuf:"bytes,15,opt,name=group,proto3,oneof"` // from level 0.5: a compressed TransferGroup, which replaces `to`
+}
+
 func (*Transfer_Stanza) isTransfer_What() {}
 
 func (*Transfer_BlockedBy) isTransfer_What() {}
@@ -962,6 +976,61 @@ func (*Transfer_Publish) isTransfer_What() {}
 func (*Transfer_Erased) isTransfer_What() {}
 
 func (*Transfer_ActorMessage) isTransfer_What() {}
+
+func (*Transfer_Group) isTransfer_What() {}
+
+// TransferGroup holds the transfers from one step to many actors of one kind. They have consecutive sequence numbers.
+type TransferGroup struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	To            []string               `protobuf:"bytes,1,rep,name=to,proto3" json:"to,omitempty"`
+	ActorMessages [][]byte               `protobuf:"bytes,2,rep,name=actor_messages,json=actorMessages,proto3" json:"actor_messages,omitempty"` // one for each recipient
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TransferGroup) Reset() {
+	*x = TransferGroup{}
+	mi := &file_actors_row_row_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TransferGroup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TransferGroup) ProtoMessage() {}
+
+func (x *TransferGroup) ProtoReflect() protoreflect.Message {
+	mi := &file_actors_row_row_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TransferGroup.ProtoReflect.Descriptor instead.
+func (*TransferGroup) Descriptor() ([]byte, []int) {
+	return file_actors_row_row_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *TransferGroup) GetTo() []string {
+	if x != nil {
+		return x.To
+	}
+	return nil
+}
+
+func (x *TransferGroup) GetActorMessages() [][]byte {
+	if x != nil {
+		return x.ActorMessages
+	}
+	return nil
+}
 
 type Event struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -977,7 +1046,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_actors_row_row_proto_msgTypes[11]
+	mi := &file_actors_row_row_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -989,7 +1058,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[11]
+	mi := &file_actors_row_row_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1002,7 +1071,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_actors_row_row_proto_rawDescGZIP(), []int{11}
+	return file_actors_row_row_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Event) GetApp() string {
@@ -1059,7 +1128,7 @@ type Guest struct {
 
 func (x *Guest) Reset() {
 	*x = Guest{}
-	mi := &file_actors_row_row_proto_msgTypes[12]
+	mi := &file_actors_row_row_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1071,7 +1140,7 @@ func (x *Guest) String() string {
 func (*Guest) ProtoMessage() {}
 
 func (x *Guest) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[12]
+	mi := &file_actors_row_row_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1084,7 +1153,7 @@ func (x *Guest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Guest.ProtoReflect.Descriptor instead.
 func (*Guest) Descriptor() ([]byte, []int) {
-	return file_actors_row_row_proto_rawDescGZIP(), []int{12}
+	return file_actors_row_row_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Guest) GetStay() int64 {
@@ -1119,7 +1188,7 @@ type Audience_Rule struct {
 
 func (x *Audience_Rule) Reset() {
 	*x = Audience_Rule{}
-	mi := &file_actors_row_row_proto_msgTypes[13]
+	mi := &file_actors_row_row_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1131,7 +1200,7 @@ func (x *Audience_Rule) String() string {
 func (*Audience_Rule) ProtoMessage() {}
 
 func (x *Audience_Rule) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[13]
+	mi := &file_actors_row_row_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1179,7 +1248,7 @@ type Audience_Grant struct {
 
 func (x *Audience_Grant) Reset() {
 	*x = Audience_Grant{}
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1191,7 +1260,7 @@ func (x *Audience_Grant) String() string {
 func (*Audience_Grant) ProtoMessage() {}
 
 func (x *Audience_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[14]
+	mi := &file_actors_row_row_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1238,7 +1307,7 @@ type Revoked_Token struct {
 
 func (x *Revoked_Token) Reset() {
 	*x = Revoked_Token{}
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1250,7 +1319,7 @@ func (x *Revoked_Token) String() string {
 func (*Revoked_Token) ProtoMessage() {}
 
 func (x *Revoked_Token) ProtoReflect() protoreflect.Message {
-	mi := &file_actors_row_row_proto_msgTypes[15]
+	mi := &file_actors_row_row_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1426,7 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x10\n" +
 	"\x03ttl\x18\x02 \x01(\x03R\x03ttl\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12\x16\n" +
-	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\xae\x03\n" +
+	"\x06hidden\x18\x04 \x01(\rR\x06hidden\"\xc6\x03\n" +
 	"\bTransfer\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -1371,6 +1440,7 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\apublish\x18\b \x01(\v2\x13.muster.row.PublishH\x00R\apublish\x12\x18\n" +
 	"\x06erased\x18\t \x01(\bH\x00R\x06erased\x12%\n" +
 	"\ractor_message\x18\r \x01(\fH\x00R\factorMessage\x12\x16\n" +
+	"\x05group\x18\x0f \x01(\fH\x00R\x05group\x12\x16\n" +
 	"\x06serial\x18\n" +
 	" \x01(\x04R\x06serial\x12\x1b\n" +
 	"\tfrom_kind\x18\v \x01(\tR\bfromKind\x12\x17\n" +
@@ -1378,7 +1448,10 @@ const file_actors_row_row_proto_rawDesc = "" +
 	"\n" +
 	"generation\x18\x0e \x01(\x04R\n" +
 	"generationB\x06\n" +
-	"\x04what\"\x85\x01\n" +
+	"\x04what\"F\n" +
+	"\rTransferGroup\x12\x0e\n" +
+	"\x02to\x18\x01 \x03(\tR\x02to\x12%\n" +
+	"\x0eactor_messages\x18\x02 \x03(\fR\ractorMessages\"\x85\x01\n" +
 	"\x05Event\x12\x10\n" +
 	"\x03app\x18\x01 \x01(\tR\x03app\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x12\n" +
@@ -1405,7 +1478,7 @@ func file_actors_row_row_proto_rawDescGZIP() []byte {
 	return file_actors_row_row_proto_rawDescData
 }
 
-var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_actors_row_row_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_actors_row_row_proto_goTypes = []any{
 	(*Claim)(nil),          // 0: muster.row.Claim
 	(*Invisible)(nil),      // 1: muster.row.Invisible
@@ -1418,17 +1491,18 @@ var file_actors_row_row_proto_goTypes = []any{
 	(*Publish)(nil),        // 8: muster.row.Publish
 	(*NotifyWhen)(nil),     // 9: muster.row.NotifyWhen
 	(*Transfer)(nil),       // 10: muster.row.Transfer
-	(*Event)(nil),          // 11: muster.row.Event
-	(*Guest)(nil),          // 12: muster.row.Guest
-	(*Audience_Rule)(nil),  // 13: muster.row.Audience.Rule
-	(*Audience_Grant)(nil), // 14: muster.row.Audience.Grant
-	(*Revoked_Token)(nil),  // 15: muster.row.Revoked.Token
+	(*TransferGroup)(nil),  // 11: muster.row.TransferGroup
+	(*Event)(nil),          // 12: muster.row.Event
+	(*Guest)(nil),          // 13: muster.row.Guest
+	(*Audience_Rule)(nil),  // 14: muster.row.Audience.Rule
+	(*Audience_Grant)(nil), // 15: muster.row.Audience.Grant
+	(*Revoked_Token)(nil),  // 16: muster.row.Revoked.Token
 }
 var file_actors_row_row_proto_depIdxs = []int32{
 	0,  // 0: muster.row.Invisible.claims:type_name -> muster.row.Claim
-	13, // 1: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
-	14, // 2: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
-	15, // 3: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
+	14, // 1: muster.row.Audience.rules:type_name -> muster.row.Audience.Rule
+	15, // 2: muster.row.Audience.grants:type_name -> muster.row.Audience.Grant
+	16, // 3: muster.row.Revoked.tokens:type_name -> muster.row.Revoked.Token
 	9,  // 4: muster.row.Transfer.notify_when:type_name -> muster.row.NotifyWhen
 	8,  // 5: muster.row.Transfer.publish:type_name -> muster.row.Publish
 	6,  // [6:6] is the sub-list for method output_type
@@ -1450,6 +1524,7 @@ func file_actors_row_row_proto_init() {
 		(*Transfer_Publish)(nil),
 		(*Transfer_Erased)(nil),
 		(*Transfer_ActorMessage)(nil),
+		(*Transfer_Group)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1457,7 +1532,7 @@ func file_actors_row_row_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_actors_row_row_proto_rawDesc), len(file_actors_row_row_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

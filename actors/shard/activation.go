@@ -7,6 +7,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/tracing"
 )
@@ -148,6 +149,7 @@ type Result struct {
 	To      core.Edge  // the recipient of Reply
 	Outcome *link.Up   // acknowledges the transfer that caused the step, after Publish; may be nil
 
+	urgency kernel.Urgency
 	respond func(*link.Down) // see DurableStep.Respond
 	held    *HeldReply       // has taken Reply; may be nil
 	term    uint64
@@ -180,6 +182,7 @@ func (a *Activation) Emit(step Step) {
 		r.commit = s.Config.Tracer.Continue("commit", r.trace)
 		q.steps = append(q.steps, step)
 		s.Stats.Gated.Add(1)
+		s.Storage.submitBy(r.urgency, s.Now())
 		return
 	}
 	step.Release()

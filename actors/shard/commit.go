@@ -55,6 +55,7 @@ type heldRead struct {
 // after the output of the proposals so far and before that of later ones.
 func (st *Storage) SendAfterCommit(to core.Edge, d *link.Down) {
 	st.reads = append(st.reads, heldRead{st.seq, to, d})
+	st.Expedite()
 }
 
 // applyCommit releases what waited for the committed proposals: first steps and reads, then transfers, then events.
@@ -62,11 +63,12 @@ func (st *Storage) applyCommit(m commit, now time.Time) {
 	s := st.shard
 	var queues []Queue
 	var transfers [][]*Transfer // of each proposal that has any
-	events := s.events.committed
-	for st.submitted > 0 && st.inFlight[0].seq <= m.seq {
+	events, through := s.events.committed, st.durable
+	for st.submitted > 0 && st.inFlight[0].submission <= m.seq {
 		p := st.inFlight[0]
+		through = p.seq
 		st.inFlight[0], st.inFlight, st.submitted = nil, st.inFlight[1:], st.submitted-1
-		st.addBytes(-p.size)
+		st.addBytes(-p.commandBytes())
 		if p.byCommand {
 			took := now.UnixMilli() - p.at
 			s.node.bytesInFlight.took.Store(took)
@@ -90,13 +92,13 @@ func (st *Storage) applyCommit(m commit, now time.Time) {
 	}
 	st.index = m.index
 	st.submit()
-	for len(st.reads) > 0 && st.reads[0].seq <= m.seq {
+	for len(st.reads) > 0 && st.reads[0].seq <= through {
 		r := st.reads[0]
 		st.reads[0], st.reads = heldRead{}, st.reads[1:]
 		st.releaseThrough(r.seq, queues, now)
 		s.Send(r.to, r.message)
 	}
-	st.releaseThrough(m.seq, queues, now)
+	st.releaseThrough(through, queues, now)
 	for _, committed := range transfers {
 		s.transfers.release(committed, now)
 	}

@@ -21,9 +21,11 @@
 //	shard.go, dispatch.go, query.go     a shard's turn, and how messages and queries reach a feature
 //	command.go, durable.go              the path of a command through a durable actor
 //	storage.go, proposal.go, commit.go  reads, proposals and commit queues
+//	submit.go                           when proposals go to the store, and how they are combined
 //	admission.go                        which inputs are accepted in overload, and when the disk is low or behind
 //	transfers.go, inbound.go, fanout.go exactly-once delivery to other shards
 //	paced.go                            fan-outs that nobody waits for, which yield to other work
+//	lazytransfers.go, transfergroup.go  how those share proposals and rows
 //	postponed.go                        transfers that arrive before they can be applied
 //	heldreply.go                        replies that wait for transfers
 //	term.go, handover.go                opening, closing and moving a shard
@@ -41,7 +43,8 @@
 //
 // A step's writes become a proposal immediately. Its output waits in the actor's commit queue until the proposal is
 // committed, and so does the output of the actor's later steps. Other actors are not held up. Deferred and lazy writes
-// hold up nothing: they go with the next flush, every two seconds, or with an earlier proposal.
+// hold up nothing: they go with the next flush, every two seconds, or with an earlier proposal. A step that nobody is
+// waiting for can have a kernel.Urgency that lets its proposal wait too, together with its output.
 //
 // Admission rejects commands before they change anything: as BUSY if they have waited too long in the mailbox or too
 // much is in flight, and as UNAVAILABLE while the disk is full. A disk that is only low still takes writes that free

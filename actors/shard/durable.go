@@ -255,15 +255,29 @@ func (step *DurableStep) Pushes() []*link.RoomEntries {
 	})
 }
 
+// urgency returns how soon the step must be committed, given who waits for its output.
+func (step *DurableStep) urgency() kernel.Urgency {
+	out, t := &step.Out, step.Cause.GetTransfer()
+	switch {
+	case t != nil && !t.Lazy:
+		return kernel.Immediate
+	case step.Cause.GetAct().GetCall() != 0 || len(out.Publishes)+len(out.Events) > 0:
+		return min(out.Urgency, kernel.Soon)
+	}
+	return out.Urgency
+}
+
 // run steps the actor, proposes its writes and emits its output.
 func (d *durable) run(step *DurableStep, now time.Time) {
 	k, s, out := d.of, d.shard, &step.Out
 	step.Key, step.Actor, step.Host, step.owner = d.Key, d.state, nil, d
 	workBefore := s.Storage.work
 	rejection := d.execute(step, now)
-	r := &durableResult{Result: Result{To: Sender(step.Cause)}, shard: s}
+	r := &durableResult{Result: Result{To: Sender(step.Cause), urgency: step.urgency()}, shard: s}
 	p := d.buildProposal(step, rejection, now)
 	if p != nil {
+		p.urgency = r.urgency
+		p.byCommand = p.urgency == kernel.Immediate // waiting must not look like a slow disk
 		var err error
 		if r.Seq, err = p.Propose(now); err != nil {
 			s.Reject(step.Cause, link.Code_UNAVAILABLE, Explain(err))
@@ -328,10 +342,7 @@ func (d *durable) buildProposal(step *DurableStep, rejection []row.Write, now ti
 	q.proposals++
 	p := s.Storage.NewProposal(writes)
 	p.atomic, p.parts = true, []Part{q}
-	for _, m := range out.Messages {
-		m.To.App = name.App
-		p.AddMessage(name, m.To, m.Body, now)
-	}
+	p.addMessages(name, out.Messages, now)
 	if spec.Propose != nil {
 		spec.Propose(step, p, now)
 	}

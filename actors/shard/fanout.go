@@ -37,9 +37,10 @@ func (ts *transfers) resume(now time.Time) {
 	ts.continueFanOut(now)
 }
 
-// hurryLine keeps a paced transfer from holding up a later one on its line, for which a reply may wait.
+// hurryLine keeps a lazy or paced transfer from holding up a later one on its line.
 func (ts *transfers) hurryLine(later *Transfer, now time.Time) {
-	if first := ts.lines[later.line()][0]; first.queued && !later.patient {
+	awaited := !later.patient || later.Held != nil
+	if first := ts.lines[later.line][0]; first.lazy || first.queued && awaited {
 		ts.send(first, now)
 	}
 }
@@ -47,13 +48,13 @@ func (ts *transfers) hurryLine(later *Transfer, now time.Time) {
 // release puts the transfers of a committed proposal on their lines, and sends or queues those that are first.
 func (ts *transfers) release(committed []*Transfer, now time.Time) {
 	f := &ts.fanOut
-	earlier := len(f.unsent)
+	earlier, lazily := len(f.unsent), ts.canSendLazily(len(committed))
 	for _, t := range committed {
 		switch {
 		case !ts.appendToLine(t):
 			ts.hurryLine(t, now)
-		case len(committed) <= maxGroup || t.urgent:
-			ts.send(t, now)
+		case len(committed) <= maxGroup || t.urgent || t.patient && lazily:
+			ts.sendFirst(t, now)
 		case t.patient:
 			ts.paced.add(t)
 		default:

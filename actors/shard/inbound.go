@@ -31,6 +31,9 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 	}
 	key := row.TakenKey(t.Source, generation, t.Seq)
 	if s.Storage.Changing(key) {
+		if !t.Lazy {
+			s.Storage.Expedite()
+		}
 		return // its outcome follows the commit
 	}
 	if !s.Storage.KeepsUp() && !s.Storage.full {

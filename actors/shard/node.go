@@ -127,6 +127,7 @@ type Node struct {
 	stats         Stats
 	bytesInFlight bytesInFlight
 	turns         turns
+	lazyTransfers atomic.Int64 // see maxLazy
 	stop          chan struct{}
 	loops         sync.WaitGroup
 

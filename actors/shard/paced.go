@@ -48,10 +48,13 @@ func (p *paced) step(ts *transfers, now time.Time) {
 			return
 		}
 		p.batch, p.until = p.takeBatch(), now.Add(maxTurn)
-		for _, t := range p.batch {
-			if t.queued && ts.open[t.seq] == t { // else it was hurried, or a copy from an earlier term was answered
-				ts.send(t, now)
-			}
+		p.batch = slices.DeleteFunc(p.batch, func(t *Transfer) bool {
+			return !t.queued || ts.open[t.seq] != t // it was hurried, or a copy from an earlier term was answered
+		})
+		for i, t := range p.batch {
+			// The last transfer to a target makes that commit those before it, all in one proposal.
+			ts.setLazy(t, i+1 < len(p.batch) && p.batch[i+1].target == t.target)
+			ts.transmit(t, now)
 		}
 	}
 }

@@ -1,13 +1,13 @@
 package shard
 
 import (
-	"errors"
 	"slices"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/row"
 )
 
@@ -18,6 +18,8 @@ type Proposal struct {
 
 	storage     *Storage
 	seq         uint64
+	submission  uint64 // the store's number for it, which it can share with others; see submissions
+	urgency     kernel.Urgency
 	at          int64 // Unix ms
 	parts       []Part
 	deferred    []row.Write // those of Writes that came from Defer
@@ -25,7 +27,8 @@ type Proposal struct {
 	transfers   []*Transfer // sent once it is committed
 	lastEvent   uint64      // 0 if it has no event
 	done        func(error) // may be nil
-	size        int64       // bytes that count as in flight
+	size        int         // of Writes
+	waited      bool        // it was accepted without asking the store
 	counted     bool        // it changes the counters
 	byCommand   bool        // it is not background work
 	atomic      bool        // its rows only make sense together, so it may be as large as the store allows
@@ -63,19 +66,30 @@ func (p *Proposal) AddEvent(about core.Key, kind string, at time.Time, data stri
 
 // AddTransfer adds a transfer between two actors of an application. content must have only its content set.
 func (p *Proposal) AddTransfer(from, to core.Actor, content *row.Transfer, now time.Time) {
+	seq := p.numberTransfer(from, to, content, now)
+	t := p.storage.shard.transfers.newTransfer(seq, content)
+	p.Writes = append(p.Writes, row.Put(row.TransferKey(t.seq), row.EncodeTransfer(content)))
+	p.transfers = append(p.transfers, t)
+}
+
+// numberTransfer completes a transfer's content, and returns its sequence number.
+func (p *Proposal) numberTransfer(from, to core.Actor, content *row.Transfer, now time.Time) uint64 {
 	st := p.storage
 	st.counters.Transfers++
+	p.counted = true
 	content.App, content.At, content.Generation = to.App, core.Millis(now), st.shard.generation
 	content.FromKind, content.From, content.ToKind, content.To = from.Kind, from.ID, to.Kind, to.ID
-	t := st.shard.transfers.newTransfer(st.counters.Transfers, content)
-	p.Writes = append(p.Writes, row.Put(row.TransferKey(t.seq), row.EncodeTransfer(content)))
-	p.transfers, p.counted = append(p.transfers, t), true
+	return st.counters.Transfers
 }
 
 // AddMessage adds a transfer that carries a message of package kernel.
 func (p *Proposal) AddMessage(from, to core.Actor, body proto.Message, now time.Time) {
+	p.AddTransfer(from, to, messageContent(body), now)
+}
+
+func messageContent(body proto.Message) *row.Transfer {
 	encoded, _ := proto.Marshal(body) // its strings were validated as UTF-8
-	p.AddTransfer(from, to, &row.Transfer{What: &row.Transfer_ActorMessage{ActorMessage: encoded}}, now)
+	return &row.Transfer{What: &row.Transfer_ActorMessage{ActorMessage: encoded}}
 }
 
 // AddDeferred adds writes that were waiting for the next flush.
@@ -107,11 +121,12 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 		p.Writes = p.Writes[n:]
 	}
 	st.enqueue(p, now)
-	st.submit()
+	st.submitBy(p.urgency, now)
 	if st.full {
 		st.withdraw(p, max(first, st.submitted))
 		return 0, ErrNoRoom
 	}
+	p.waited = p.seq > st.submissions.due
 	p.uncommitted = make([]string, 0, len(writes))
 	for _, w := range writes {
 		if w.End == nil && row.ReadUncommitted(w.Key) {
@@ -145,11 +160,20 @@ func sizeOf(w *row.Write) int { return 8 + len(w.Key) + len(w.End) + len(w.Value
 func (st *Storage) enqueue(p *Proposal, now time.Time) {
 	st.seq++
 	p.seq, p.at = st.seq, now.UnixMilli()
-	for i := 0; p.byCommand && i < len(p.Writes); i++ {
-		p.size += int64(sizeOf(&p.Writes[i]))
+	for i := range p.Writes {
+		p.size += sizeOf(&p.Writes[i])
 	}
 	st.inFlight = append(st.inFlight, p)
-	st.addBytes(p.size)
+	st.submissions.waiting += p.size
+	st.addBytes(p.commandBytes())
+}
+
+// commandBytes returns the size with which the proposal counts towards MaxBytesInFlight.
+func (p *Proposal) commandBytes() int64 {
+	if p.byCommand {
+		return int64(p.size)
+	}
+	return 0
 }
 
 // withdraw takes back a proposal, whose pieces are in inFlight from first on. Its deferred writes wait again.
@@ -157,43 +181,23 @@ func (st *Storage) withdraw(p *Proposal, first int) {
 	st.Defer(p.deferred...)
 	st.seq -= uint64(len(st.inFlight) - first)
 	for _, piece := range st.inFlight[first:] {
-		st.addBytes(-piece.size)
+		st.submissions.waiting -= piece.size
+		st.addBytes(-piece.commandBytes())
 	}
+	st.submissions.due = min(st.submissions.due, st.seq)
 	st.inFlight = st.inFlight[:first]
 	for _, part := range slices.Backward(p.parts) {
 		st.dropIfEmpty(part.Settle(false))
 	}
 }
 
-// submit gives the store the proposals that it has not accepted yet, in order.
-func (st *Storage) submit() {
-	s := st.shard
-	for st.submitted < len(st.inFlight) {
-		p := st.inFlight[st.submitted]
-		row.Stamp(p.Writes, s.Config.Level().Records())
-		err := s.Config.Store.Propose(s.ID, s.term, p.seq, p.at, p.Writes)
-		full := errors.Is(err, ErrNoRoom)
-		if full && !st.full {
-			s.Config.Logger.Warn("the disk is full; the shard rejects all durable writes", "shard", s.ID)
-		} else if !full && st.full {
-			s.Config.Logger.Info("the disk is no longer full; the shard accepts writes again", "shard", s.ID)
-		}
-		st.full = full
-		if err != nil {
-			s.Stats.Refused.Add(1)
-			return
-		}
-		p.Writes = nil
-		st.submitted++
-		s.Stats.Proposals.Add(1)
-	}
-}
-
 // Defer keeps writes that nobody waits for until the next flush. They are lost if the term ends first.
 func (st *Storage) Defer(writes ...row.Write) { st.deferred = append(st.deferred, writes...) }
 
-// Flush proposes all deferred and lazy writes. While the disk is full, it probes whether there is space again.
+// Flush proposes all deferred and lazy writes, and submits all proposals. While the disk is full, it probes whether
+// there is space again.
 func (st *Storage) Flush(now time.Time) {
+	defer st.Expedite()
 	st.submit()
 	for slices.ContainsFunc(st.shard.On.Lazy, LazyWriter.HasLazyWrites) || len(st.deferred) > 0 || st.full {
 		p := &Proposal{storage: st}
@@ -208,6 +212,7 @@ func (st *Storage) Flush(now time.Time) {
 
 // WhenDurable calls done once everything proposed so far is committed, or cannot be.
 func (st *Storage) WhenDurable(done func(error)) {
+	st.Expedite()
 	switch n := len(st.inFlight); {
 	case st.full:
 		done(ErrNoRoom)

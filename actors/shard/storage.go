@@ -31,6 +31,13 @@ type Store interface {
 	Confirm(shard uint32, done func(error))
 }
 
+// ReserveStore is a Store that keeps some space free on a full disk.
+type ReserveStore interface {
+	// ProposeInReserve is like Propose, but never returns ErrNoRoom. It is for the few writes that the shard accepted
+	// just before the disk became full.
+	ProposeInReserve(shard uint32, term, seq uint64, at int64, writes []row.Write) error
+}
+
 // The reasons for which a Store rejects a proposal.
 var (
 	ErrNotLeader = errors.New("actors: this node does not lead the shard in this term")
@@ -41,9 +48,9 @@ var (
 // Storage is an open shard's access to its Store: reads, proposals, commit queues and admission.
 //
 // Proposals are numbered consecutively, and are submitted and committed in that order. inFlight holds exactly those
-// that are not committed, and the store has accepted the first submitted of them. The rest are submitted again until it
-// does. A proposal that the store rejects for lack of space is withdrawn before Propose returns, and leaves no trace.
-// This state lasts for the term, and so survives a restart after a panic.
+// that are not committed, and the store has accepted the first submitted of them. The rest wait (see submissions), or
+// are submitted again until it does. A proposal that the store rejects for lack of space is withdrawn before Propose
+// returns, and leaves no trace. This state lasts for the term, and so survives a restart after a panic.
 type Storage struct {
 	Outcomes Outcomes
 
@@ -54,6 +61,7 @@ type Storage struct {
 	index       uint64       // of the last commit in the log
 	inFlight    []*Proposal
 	submitted   int
+	submissions submissions
 	bytes       int64 // of the commands in flight
 	full        bool  // the store has no space
 	work        int   // of all reads through Rows so far; see link.WorkPerRow
@@ -72,7 +80,7 @@ type uncommittedRow struct {
 
 // Status is a snapshot of a Storage.
 type Status struct {
-	Seq, LogIndex                     uint64
+	Seq, Submissions, LogIndex        uint64
 	InFlight, Queues, UncommittedRows int
 	NodeBytes                         int64 // of commands in flight, over all shards
 	Full                              bool
@@ -80,7 +88,7 @@ type Status struct {
 
 // Status returns the state of the shard's writes.
 func (st *Storage) Status() Status {
-	return Status{st.seq, st.index, len(st.inFlight), len(st.queues), len(st.uncommitted),
+	return Status{st.seq, st.submissions.seq, st.index, len(st.inFlight), len(st.queues), len(st.uncommitted),
 		st.shard.node.bytesInFlight.all.Load(), st.full}
 }
 

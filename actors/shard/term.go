@@ -130,6 +130,7 @@ func (s *Shard) restart(start Start) {
 func (s *Shard) rewind(now time.Time) {
 	s.skew, s.tidied, s.faults.failures = 0, time.Time{}, nil
 	s.events.answerLongPolls(now, true)
+	s.Storage.Expedite()
 	for _, t := range s.transfers.open {
 		t.next = now
 	}

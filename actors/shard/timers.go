@@ -56,6 +56,9 @@ func (t *timers) fire(now time.Time) {
 	for _, a := range due {
 		a.Post(Tick{})
 	}
+	if at := s.Storage.submissions.by; !at.IsZero() && !now.Before(at) {
+		s.Storage.Expedite()
+	}
 }
 
 // arm sets the timer to the earliest deadline, unless it fires before that anyway.
@@ -68,7 +71,9 @@ func (t *timers) arm() {
 		}
 	}
 	ts := &s.transfers
-	for _, due := range [...]time.Time{ts.due, ts.fanOut.due(), ts.paced.until, ts.postponed.due, s.backlog.due} {
+	for _, due := range [...]time.Time{
+		ts.due, ts.fanOut.due(), ts.paced.until, ts.postponed.due, s.backlog.due, s.Storage.submissions.by,
+	} {
 		if !due.IsZero() && (!ok || due.Before(at)) {
 			at, ok = due, true
 		}

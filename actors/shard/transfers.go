@@ -36,7 +36,7 @@ type transfers struct {
 // line identifies a sequence of transfers that keep their order.
 type line struct {
 	from, to core.Actor
-	lane     uint64 // replaces to for KindSpec.FanOut
+	lane     uint64 // replaces to for KindSpec.FanOut; see chooseLine
 }
 
 // lanes limits the transfers in flight from one actor to one shard, so that a large fan-out delays no others.
@@ -53,9 +53,12 @@ type Transfer struct {
 	urgent    bool
 	fanOut    bool
 	patient   bool
-	queued    bool      // it waits in paced
-	committed bool      // it is on its line
-	next      time.Time // when it is sent again
+	queued    bool // it waits in paced
+	committed bool // it is on its line
+	lazy      bool // it was last sent with link.Transfer.Lazy, and counts in Node.lazyTransfers
+	line      line
+	group     *transferGroup // nil if it has a row of its own
+	next      time.Time      // when it is sent again
 	wait      time.Duration
 	awaitedBy []*HeldReply // the replies that wait for it as part of a Hop
 }
@@ -72,11 +75,19 @@ func (p *Proposal) TransferWork() int { return link.WorkPerTransfer * len(p.tran
 // Digest returns the hash that is stored to compare requests, and that spreads transfers over lanes.
 func Digest(s string) uint64 { return xxhash.Sum64String(s) }
 
-func (t *Transfer) line() line {
-	if t.fanOut {
-		return line{from: t.From, lane: uint64(t.target)*lanes + Digest(t.To.ID)%lanes}
+// chooseLine returns the line on which a transfer follows all earlier ones between the same two actors. A patient one
+// needs no lane, because it is paced. It joins its lane only to follow what is there, such as the message that adds a
+// room to the same user's list.
+func (ts *transfers) chooseLine(t *Transfer) line {
+	own := line{from: t.From, to: t.To}
+	if !t.fanOut {
+		return own
 	}
-	return line{from: t.From, to: t.To}
+	lane := line{from: t.From, lane: uint64(t.target)*lanes + Digest(t.To.ID)%lanes}
+	if t.patient && (len(ts.lines[own]) > 0 || len(ts.lines[lane]) == 0) {
+		return own
+	}
+	return lane
 }
 
 // QueuedTransfers returns how many committed transfers between two actors have no outcome yet.
@@ -106,9 +117,11 @@ func (ts *transfers) load(s *Shard) {
 		floors: map[uint32]row.Floor{}, heard: map[uint32]row.Floor{}}
 	s.Storage.MustScan(row.Transfers(), func(key, v []byte) bool {
 		seq, err := row.ParseSeq(key)
-		stored, bad := row.DecodeTransfer(v)
+		stored, bad := row.DecodeTransfers(v)
 		s.Must(cmp.Or(err, bad))
-		ts.add(ts.newTransfer(seq, stored))
+		for _, t := range ts.newGroup(seq, stored) {
+			ts.add(t)
+		}
 		return true
 	})
 	s.Storage.MustScan(row.Floors(), func(key, v []byte) bool {
@@ -126,6 +139,9 @@ func (ts *transfers) abandon(s *Shard) {
 		if !h.answered() {
 			s.out.sendEvenIfCut(Sender(h.Command), unknownOutcome(h.Reply))
 		}
+	}
+	for _, t := range ts.open {
+		ts.setLazy(t, false)
 	}
 	s.Stats.Transfers.Add(-int64(len(ts.open)))
 	s.node.endTurn(s.ID)
@@ -150,9 +166,9 @@ func (ts *transfers) add(t *Transfer) {
 
 // appendToLine puts a committed transfer on its line, and reports whether it is the first.
 func (ts *transfers) appendToLine(t *Transfer) bool {
-	l := t.line()
-	queued := append(ts.lines[l], t)
-	ts.lines[l], t.committed = queued, true
+	t.line = ts.chooseLine(t)
+	queued := append(ts.lines[t.line], t)
+	ts.lines[t.line], t.committed = queued, true
 	return len(queued) == 1
 }
 
@@ -167,7 +183,13 @@ func (ts *transfers) lowestOpen() uint64 {
 	return ts.order[0]
 }
 
+// send sends a transfer and asks for its outcome at once.
 func (ts *transfers) send(t *Transfer, now time.Time) {
+	ts.setLazy(t, false)
+	ts.transmit(t, now)
+}
+
+func (ts *transfers) transmit(t *Transfer, now time.Time) {
 	s, least := ts.shard, firstRetry
 	if t.urgent {
 		least = urgentRetry
@@ -177,7 +199,7 @@ func (ts *transfers) send(t *Transfer, now time.Time) {
 	floor := ts.lowestOpen()
 	m := &link.Transfer{
 		Source: s.ID, Generation: s.generation, Seq: t.seq, App: t.To.App, User: t.To.ID, Kind: t.To.Kind,
-		From: t.From.ID, FromKind: t.From.Kind, At: t.Content.At, Floor: floor,
+		From: t.From.ID, FromKind: t.From.Kind, At: t.Content.At, Floor: floor, Lazy: t.lazy,
 		OriginGeneration: ts.earlierGeneration(t), FloorGeneration: ts.earlierGeneration(ts.open[floor]),
 	}
 	if message, ok := t.Content.What.(*row.Transfer_ActorMessage); ok {
@@ -226,7 +248,7 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 		return
 	}
 	defer ts.continueFanOut(now)
-	l, sender := t.line(), s.kindNamed(t.From.Kind)
+	l, sender := t.line, s.kindNamed(t.From.Kind)
 	queued := ts.lines[l]
 	if len(queued) == 0 || queued[0] != t {
 		return // it has not been sent
@@ -240,7 +262,8 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 		s.Config.Logger.Warn("transfer refused", "shard", s.ID, "to", t.target, "code", m.Code)
 	}
 	delete(ts.open, t.seq)
-	s.Storage.Defer(row.Delete(row.TransferKey(t.seq)))
+	ts.setLazy(t, false)
+	ts.deleteRow(t)
 	s.Stats.Transfers.Add(-1)
 	if rejected {
 		sender.Rejected(t, now)
@@ -256,7 +279,7 @@ func (ts *transfers) applyOutcome(m *link.TransferDone, now time.Time) {
 		return
 	}
 	ts.lines[l] = queued
-	ts.send(queued[0], now)
+	ts.sendFirst(queued[0], now)
 }
 
 func (st *Storage) admitsReserve() bool {

@@ -124,12 +124,24 @@ func (n *Node) Engine() *cluster.Engine { return n.engine }
 
 // Propose implements shard.Store.
 func (n *Node) Propose(shard uint32, term, seq uint64, at int64, writes []row.Write) error {
+	<-n.started // the engine may open shards before Start has returned
+	return translateError(n.engine.Propose(shard, term, seq, at, opsOf(writes)))
+}
+
+// ProposeInReserve implements shard.ReserveStore.
+func (n *Node) ProposeInReserve(shard uint32, term, seq uint64, at int64, writes []row.Write) error {
+	<-n.started
+	return translateError(n.engine.ProposeInReserve(shard, term, seq, at, opsOf(writes)))
+}
+
+var _ shard.ReserveStore = (*Node)(nil)
+
+func opsOf(writes []row.Write) []persistence.Op {
 	ops := make([]persistence.Op, len(writes))
 	for i, w := range writes {
 		ops[i] = persistence.Op(w)
 	}
-	<-n.started // the engine may open shards before Start has returned
-	return translateError(n.engine.Propose(shard, term, seq, at, ops))
+	return ops
 }
 
 // translateError wraps an error of the Raft engine in the corresponding error of package shard, if there is one.

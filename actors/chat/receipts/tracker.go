@@ -101,6 +101,9 @@ func (r *Receipt) confirmed(position, earlier uint64) uint64 {
 // ScheduleFlush makes a flush due as soon as the rate allows.
 func (t *Tracker) ScheduleFlush(now int64) { t.dueAt = max(now, t.flushedAt+flushEvery) }
 
+// Throttled reports whether the rate has delayed the flush that is due.
+func (t *Tracker) Throttled() bool { return t.dueAt == t.flushedAt+flushEvery }
+
 // DueAt returns when to call Flush, in Unix ms, or 0.
 func (t *Tracker) DueAt() int64 { return t.dueAt }
 

@@ -167,6 +167,8 @@ type Head struct {
 	Round *Round `protobuf:"bytes,31,opt,name=round,proto3" json:"round,omitempty"`
 	// when the last push round began
 	RoundAt int64 `protobuf:"varint,32,opt,name=round_at,json=roundAt,proto3" json:"round_at,omitempty"`
+	// Round.through of the last push round that has ended
+	ReportedThrough uint64 `protobuf:"varint,34,opt,name=reported_through,json=reportedThrough,proto3" json:"reported_through,omitempty"`
 	// the unfinished work of delete_all, in the order of its next steps
 	Deletions []*Deletion `protobuf:"bytes,175,rep,name=deletions,proto3" json:"deletions,omitempty"`
 	// when that continues
@@ -536,6 +538,13 @@ func (x *Head) GetRound() *Round {
 func (x *Head) GetRoundAt() int64 {
 	if x != nil {
 		return x.RoundAt
+	}
+	return 0
+}
+
+func (x *Head) GetReportedThrough() uint64 {
+	if x != nil {
+		return x.ReportedThrough
 	}
 	return 0
 }
@@ -1609,6 +1618,8 @@ type Member struct {
 	Imported *ImportedMember `protobuf:"bytes,206,opt,name=imported,proto3" json:"imported,omitempty"`
 	// the last message that the user's notifier knows to be unread
 	Notified uint64 `protobuf:"varint,22,opt,name=notified,proto3" json:"notified,omitempty"`
+	// from level 0.5: notified rises with each push round, without being stored; see unread.ResolveNotified
+	FollowsRounds bool `protobuf:"varint,23,opt,name=follows_rounds,json=followsRounds,proto3" json:"follows_rounds,omitempty"`
 	// the user has hidden the entries up to this offset from themselves
 	Cleared uint64 `protobuf:"varint,155,opt,name=cleared,proto3" json:"cleared,omitempty"`
 	// absent unless the user has marked the room as unread from a message
@@ -1905,6 +1916,13 @@ func (x *Member) GetNotified() uint64 {
 		return x.Notified
 	}
 	return 0
+}
+
+func (x *Member) GetFollowsRounds() bool {
+	if x != nil {
+		return x.FollowsRounds
+	}
+	return false
 }
 
 func (x *Member) GetCleared() uint64 {
@@ -3805,6 +3823,7 @@ type Round struct {
 	Finished      []uint64               `protobuf:"varint,370,rep,packed,name=finished,proto3" json:"finished,omitempty"`                      // the streamed messages that have ended since then, and notify only now
 	CorrectAt     int64                  `protobuf:"varint,226,opt,name=correct_at,json=correctAt,proto3" json:"correct_at,omitempty"`          // when deleted and edited are reported, if that is before the round starts
 	CorrectsOnly  bool                   `protobuf:"varint,227,opt,name=corrects_only,json=correctsOnly,proto3" json:"corrects_only,omitempty"` // the round reports only deleted and edited
+	Through       uint64                 `protobuf:"varint,5,opt,name=through,proto3" json:"through,omitempty"`                                 // the last message that the round reports to the members who follow rounds
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3893,6 +3912,13 @@ func (x *Round) GetCorrectsOnly() bool {
 		return x.CorrectsOnly
 	}
 	return false
+}
+
+func (x *Round) GetThrough() uint64 {
+	if x != nil {
+		return x.Through
+	}
+	return 0
 }
 
 // Message travels between a room and a user's conversation list. A room also accepts seating.Message, so the two must
@@ -4284,7 +4310,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xd8\x0f\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\x89\x10\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1f\n" +
@@ -4340,7 +4366,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"next_round\x18\x1e \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\tnextRound\x12.\n" +
 	"\x05round\x18\x1f \x01(\v2\x12.muster.chat.RoundB\x04\xa0\xbb\x18\x00R\x05round\x12\x1f\n" +
-	"\bround_at\x18  \x01(\x03B\x04\xa0\xbb\x18\x00R\aroundAt\x12:\n" +
+	"\bround_at\x18  \x01(\x03B\x04\xa0\xbb\x18\x00R\aroundAt\x12/\n" +
+	"\x10reported_through\x18\" \x01(\x04B\x04\xa0\xbb\x18\x00R\x0freportedThrough\x12:\n" +
 	"\tdeletions\x18\xaf\x01 \x03(\v2\x15.muster.chat.DeletionB\x04\xa0\xbb\x18\x00R\tdeletions\x12&\n" +
 	"\vdeletion_at\x18\xb0\x01 \x01(\x03B\x04\xa0\xbb\x18\x00R\n" +
 	"deletionAt\x129\n" +
@@ -4431,7 +4458,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x05named\x18\x01 \x03(\x04R\x05named\x12\x1c\n" +
 	"\tanonymous\x18\x02 \x03(\x04R\tanonymous\"!\n" +
 	"\aLateRef\x12\x16\n" +
-	"\x06offset\x18\x01 \x01(\x04R\x06offset\"\xc3\r\n" +
+	"\x06offset\x18\x01 \x01(\x04R\x06offset\"\xf0\r\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04role\x18\x01 \x01(\rR\x04role\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x04R\x05since\x12\x1c\n" +
@@ -4475,7 +4502,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\x11silenced_mentions\x18\xe8\x01 \x03(\x04B\x04\xa0\xbb\x18\x00R\x10silencedMentions\x12*\n" +
 	"\rimported_read\x18\xcd\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\fimportedRead\x12>\n" +
 	"\bimported\x18\xce\x01 \x01(\v2\x1b.muster.chat.ImportedMemberB\x04\xa0\xbb\x18\x00R\bimported\x12 \n" +
-	"\bnotified\x18\x16 \x01(\x04B\x04\xa0\xbb\x18\x00R\bnotified\x12\x19\n" +
+	"\bnotified\x18\x16 \x01(\x04B\x04\xa0\xbb\x18\x00R\bnotified\x12+\n" +
+	"\x0efollows_rounds\x18\x17 \x01(\bB\x04\xa0\xbb\x18\x00R\rfollowsRounds\x12\x19\n" +
 	"\acleared\x18\x9b\x01 \x01(\x04R\acleared\x12,\n" +
 	"\x04mark\x18\xc8\x01 \x01(\v2\x11.muster.chat.MarkB\x04\xa0\xbb\x18\x00R\x04mark\x12\x1f\n" +
 	"\areactor\x18\x9c\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\areactor\x12(\n" +
@@ -4642,7 +4670,7 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
 	"StreamTail\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
-	"\x02at\x18\x02 \x01(\x03R\x02at\"\xd7\x01\n" +
+	"\x02at\x18\x02 \x01(\x03R\x02at\"\xf1\x01\n" +
 	"\x05Round\x12\x0e\n" +
 	"\x02at\x18\x01 \x01(\x03R\x02at\x12\x14\n" +
 	"\x05fresh\x18\x02 \x01(\x04R\x05fresh\x12\x18\n" +
@@ -4652,7 +4680,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\bfinished\x18\xf2\x02 \x03(\x04R\bfinished\x12\x1e\n" +
 	"\n" +
 	"correct_at\x18\xe2\x01 \x01(\x03R\tcorrectAt\x12$\n" +
-	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\"\xd5\x04\n" +
+	"\rcorrects_only\x18\xe3\x01 \x01(\bR\fcorrectsOnly\x12\x18\n" +
+	"\athrough\x18\x05 \x01(\x04R\athrough\"\xd5\x04\n" +
 	"\aMessage\x12\x18\n" +
 	"\x06member\x18\x01 \x01(\bH\x00R\x06member\x12\x18\n" +
 	"\x06blocks\x18\x02 \x01(\bH\x00R\x06blocks\x12\x18\n" +

@@ -12,4 +12,5 @@
 //	deleted.go  the count without deleted messages, and with marked ones
 //	silenced.go the messages of authors whom a member has blocked
 //	rounds.go   push rounds
+//	reported.go what has been reported to absent members
 package unread

@@ -85,9 +85,12 @@ func StartRound(head *schema.Head, now int64) {
 	next := head.NextRound
 	if now >= next.At {
 		head.Round, head.NextRound, head.RoundAt = next, nil, now
+		next.Through = max(head.ReportedThrough, head.LastInRoom().Offset)
 		return
 	}
-	head.Round = &schema.Round{Deleted: next.Deleted, Edited: next.Edited, CorrectsOnly: true}
+	head.Round = &schema.Round{
+		Deleted: next.Deleted, Edited: next.Edited, CorrectsOnly: true, Through: head.ReportedThrough,
+	}
 	next.Deleted, next.Edited, next.CorrectAt = nil, nil, 0
 }
 
@@ -158,7 +161,7 @@ func (s *Scanner) Report(user string, m *schema.Member, upTo uint64, round *sche
 		u.Finished = s.lastFinished(user, m, round)
 		u.Hidden = u.Count - min(u.Count, countUndeleted(s.Head, m, s.Rows))
 	}
-	m.Notified = u.Last.GetOffset()
+	m.Notified, m.FollowsRounds = u.Last.GetOffset(), false
 	return u
 }
 

@@ -94,7 +94,7 @@ func (h *host) markDirty(k core.Key, now time.Time) {
 // the last write for the outage.
 func (h *host) markTime(time.Time) (busy bool) {
 	hasTimer := func(a kernel.Actor) bool { return a.(*lobby.Room).IsLobby() && a.(*lobby.Room).HasNearTimer() }
-	if seq := h.shard.Storage.Status().Seq; seq != h.marked || !h.rooms.AnyActive(hasTimer) {
+	if seq := h.shard.Storage.Status().Submissions; seq != h.marked || !h.rooms.AnyActive(hasTimer) {
 		busy, h.marked = seq != h.marked, seq
 		return busy
 	}

@@ -86,7 +86,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host, profiles *profil
 func (h *Host) knowsAuthor(k core.Key, message proto.Message, now time.Time) bool {
 	m, _ := message.(*notify.Message)
 	author := cmp.Or(m.GetUnread(), m.GetReplies()).GetLast().GetFrom()
-	if author == "" {
+	if author == "" || h.users.ActiveUntil(k) > now.UnixMilli() { // an active user gets no push yet
 		return true
 	}
 	return h.profiles.Prefetch(core.Key{App: k.App, ID: author}, now)

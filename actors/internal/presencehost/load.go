@@ -192,6 +192,14 @@ func (h *Host) Peek(k core.Key, now time.Time) *presence.User {
 	return u
 }
 
+// ActiveUntil returns presence.User.ActiveUntil without reading any rows. A user who is not in memory has no session.
+func (h *Host) ActiveUntil(k core.Key) int64 {
+	if u := h.users.Get(k); u != nil {
+		return u.state.ActiveUntil()
+	}
+	return 0
+}
+
 // park suspends a user whose rows cannot be read.
 func (h *Host) park(k core.Key, why error, now time.Time) {
 	h.shard.Config.Logger.Error("user cannot be loaded", "shard", h.shard.ID, "app", k.App, "id", k.ID, "error", why,

@@ -1,0 +1,213 @@
+package actors
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"muster/actors/link"
+	"muster/actors/row"
+	"muster/actors/shard"
+	"muster/clients/wire"
+	"muster/internal/release"
+)
+
+const sayHello = `"send":{"body":"1","preview":"hello"}`
+
+// createRoomOf creates a room with the members u0, u1 and so on, and waits until the node is quiet.
+func (e *testEdge) createRoomOf(room string, size int) {
+	members := make([]string, size)
+	for i := range members {
+		members[i] = fmt.Sprint("u", i)
+	}
+	e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}}))
+	pass(10 * time.Second)
+}
+
+// readHistory sends the command history without a client ID, so that it writes nothing.
+func (e *testEdge) readHistory(user, room string) uint64 {
+	act := e.roomAct(user, room, &wire.Command{Method: &wire.Command_History{History: &wire.History{}}})
+	act.Id, act.Session = nil, user
+	e.send(&link.Up{Shard: roomShardOf(room), Body: &link.Up_Act{Act: act}})
+	return act.Call
+}
+
+// storedPushes returns the recipients of the stored events of a type that are about a message, sorted.
+func (d *disk) storedPushes(t *testing.T, eventType string, offset int) (users []string) {
+	t.Helper()
+	span := row.EventsFrom(0)
+	for id := range uint32(link.Shards) {
+		_ = d.Scan(id, span.From, span.To, func(_, value []byte) bool {
+			e, err := row.DecodeEvent(value)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if e.Type == eventType && strings.Contains(e.Json, fmt.Sprintf(`"offset":%d,`, offset)) {
+				users = append(users, e.User)
+			}
+			return true
+		})
+	}
+	slices.Sort(users)
+	return users
+}
+
+func (d *disk) expectOnePushEach(t *testing.T, offset, recipients int) {
+	t.Helper()
+	users := d.storedPushes(t, wire.EventPushRequest, offset)
+	if all, distinct := len(users), len(slices.Compact(users)); all != recipients || distinct != recipients {
+		t.Errorf("message %d: %d pushes to %d users, want one to each of %d", offset, all, distinct, recipients)
+	}
+}
+
+func (c *cluster) proposalsDuring(work func()) uint64 {
+	before := c.node.stats.Proposals.Load()
+	work()
+	return c.node.stats.Proposals.Load() - before
+}
+
+func TestAbsentMembersCostAProposalPerShard(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 500)
+		for message := range 2 {
+			proposals := c.proposalsDuring(func() {
+				e.replied(e.orders("u0", "team:a", sayHello))
+				pass(1600 * time.Millisecond)
+				d.expectOnePushEach(t, 2, 499)
+				pass(12400 * time.Millisecond)
+			})
+			if proposals > 100 {
+				t.Errorf("message %d took %d proposals, want at most 100", message, proposals)
+			}
+		}
+		pass(4 * time.Second) // 30 s after the first push
+		d.expectOnePushEach(t, 3, 499)
+	})
+}
+
+func TestHeldReportsOfManyRoomsShareProposals(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e, rooms := c.edges[0], []string{"team:a", "team:b", "team:c", "team:d", "team:e"}
+		for _, room := range rooms {
+			e.createRoomOf(room, 50)
+		}
+		sendToAll := func() {
+			for _, room := range rooms {
+				e.replied(e.orders("u0", room, sayHello))
+				pass(200 * time.Millisecond)
+			}
+			pass(12 * time.Second)
+		}
+		sendToAll()
+		if proposals := c.proposalsDuring(sendToAll); proposals > 90 {
+			t.Errorf("245 reports that push nothing yet took %d proposals, want at most 90", proposals)
+		}
+	})
+}
+
+func TestGroupedReportsSurviveAFailover(t *testing.T) {
+	for _, level := range []release.Level{release.V04, release.V05} {
+		cfg := Config{Push: true}
+		cfg.Level = func() release.Level { return level }
+		onDisk(t, 1, cfg, func(c *cluster, d *disk) {
+			e := c.edges[0]
+			e.createRoomOf("team:a", 50)
+			e.replied(e.orders("u0", "team:a", sayHello))
+			for c.node.stats.Transfers.Load() == 0 || d.count(row.Transfers()) == 0 {
+				pass(time.Millisecond)
+			}
+			if rows, grouped := d.count(row.Transfers()), level == release.V05; grouped != (rows == 1) {
+				t.Errorf("level %v: the reports take %d rows", level, rows)
+			}
+			d.lose(shardOf("u1"), true) // loses what waited there
+			pass(500 * time.Millisecond)
+			d.lose(roomShardOf("team:a"), true) // sends all again
+			pass(15 * time.Second)
+			d.expectOnePushEach(t, 2, 49)
+			if rows := d.count(row.Transfers()); rows != 0 {
+				t.Errorf("level %v: %d rows of transfers are left", level, rows)
+			}
+		})
+	}
+}
+
+func TestReadsShareAProposalAndDelayNoMessage(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 10)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		var last uint64
+		proposals := c.proposalsDuring(func() {
+			for i := 1; i < 9; i++ {
+				last = e.orders(fmt.Sprint("u", i), "team:a", `"read":{"offset":2}`)
+				synctest.Wait()
+			}
+			pass(100 * time.Millisecond)
+		})
+		if e.replied(last); proposals != 1 {
+			t.Errorf("8 reads took %d proposals, want 1", proposals)
+		}
+		for _, command := range []func() uint64{
+			func() uint64 { return e.orders("u0", "team:a", sayHello) },
+			func() uint64 { return e.readHistory("u0", "team:a") },
+		} {
+			head := e.replied(e.orders("u0", "team:a", sayHello)).GetSend().Offset
+			read := e.orders("u9", "team:a", fmt.Sprintf(`"read":{"offset":%d}`, head))
+			e.replied(command()) // no time passes
+			e.replied(read)
+		}
+	})
+}
+
+func TestReadOvertakesAHeldPush(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 3)
+		e.replied(e.orders("u0", "team:a", sayHello)) // is pushed after 1.3 s, so the next push waits for 31.3 s
+		pass(29 * time.Second)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		pass(1500 * time.Millisecond) // the notifiers hold the message, and have not committed that
+		e.orders("u1", "team:a", `"read":{"offset":3}`)
+		pass(10 * time.Second)
+		if users := d.storedPushes(t, wire.EventPushRequest, 3); !slices.Equal(users, []string{"u2"}) {
+			t.Errorf("pushed to %v, want only the member who has not read the message", users)
+		}
+	})
+}
+
+// diskWithReserve is a disk that is full while it has a refusal, except for its reserve.
+type diskWithReserve struct{ *disk }
+
+func (d diskWithReserve) ProposeInReserve(id uint32, term, seq uint64, at int64, writes []row.Write) error {
+	d.refuse(nil)
+	defer d.refuse(shard.ErrNoRoom)
+	return d.Propose(id, term, seq, at, writes)
+}
+
+func TestWaitingProposalDoesNotBlockARoomOnAFullDisk(t *testing.T) {
+	d, cfg := diskWithReserve{&disk{}}, Config{}
+	cfg.Store = d
+	inBubble(t, 1, cfg, func(c *cluster) {
+		d.node = c.node
+		d.openAll()
+		synctest.Wait()
+		e := c.edges[0]
+		e.createRoomOf("team:a", 2)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		read := e.orders("u1", "team:a", `"read":{"offset":2}`)
+		synctest.Wait()
+		d.refuse(shard.ErrNoRoom)
+		if code := e.code(e.orders("u0", "team:a", sayHello)); code != link.Code_UNAVAILABLE {
+			t.Errorf("a message on a full disk: %v", code)
+		}
+		e.replied(read)
+		if page := e.replied(e.readHistory("u1", "team:a")).GetHistory(); page.To != 2 {
+			t.Errorf("the log ends at %d, want 2", page.To)
+		}
+		d.refuse(nil)
+	})
+}
