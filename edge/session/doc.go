@@ -22,5 +22,6 @@
 //	self.go, claims.go        the user's view of themselves; claims that end with the session
 //	idle.go                   becoming away, and returning
 //	outbox.go, publish.go     reading the user's outbox; writing to that of another user
+//	receipts.go               delivery acks, and who may see receipts
 //	sessionless.go            single commands over HTTP
 package session

@@ -136,7 +136,7 @@ func (sv *Service) postOutbox(s *conn.Socket, b *link.OutboxBatch) {
 func (sv *Service) ackCommand(s *conn.Socket, c *wire.Command) *request.Fault {
 	switch m := c.GetAck(); {
 	case len(m.Rooms) > 0:
-		sv.newSocketCommand(s, c).AckRooms(sv.caller(s), sv.hub.NotifyAny)
+		sv.ackRooms(s, c)
 	case s.Is(conn.Sessionless):
 		x, from := sv.newSocketCommand(s, c), sv.all.caller(s)
 		x.Route(from, c)

@@ -21,6 +21,7 @@ func (sv *Service) applySelf(u *conn.User, term uint64, v *link.SelfView) (chang
 	})
 	changed, st.selfSum = sum != st.selfSum, sum
 	sv.watch.SetHidden(u, v.Hidden)
+	sv.applyReceiptRule(u, v)
 	for _, s := range u.Sockets() {
 		if attached(s) {
 			stateOf(s).syncClaims(sv.hub.Now(), v.Claims)

@@ -97,6 +97,10 @@ type Service struct {
 	commands map[string]commandHandler
 	openers  map[uint64]*opener // by socket ID
 	span     *tracing.Span      // of the command of this turn, until a handler takes it
+
+	pendingAcks   []*link.Up // see ackEvery
+	acksDue       time.Time
+	announcements uint32 // how often the hub has announced its sessions to a shard
 }
 
 // New returns the dispatcher of an edge node, with a service for each hub.
@@ -133,6 +137,7 @@ func (sv *Service) receive(m *link.Down) bool {
 	case *link.Down_Resight:
 		if u := sv.hub.Conns.Users.Get(b.Resight.App, b.Resight.User); u != nil {
 			userOf(u).standing = b.Resight.Standing
+			sv.forgetViewers(u)
 		}
 		sv.rooms.ApplyResight(b.Resight)
 	case *link.Down_Outbox:
@@ -147,6 +152,7 @@ func (sv *Service) receive(m *link.Down) bool {
 
 // announce lists the attached sessions with their claims.
 func (sv *Service) announce(a *hub.Announcement) {
+	sv.announcements++
 	a.EachSocket(func(s *conn.Socket) {
 		at := sv.attachMessage(s, true)
 		at.Claims = stateOf(s).currentClaims(sv.hub.Now())

@@ -89,6 +89,7 @@ type userState struct {
 	rooms.Appearance
 
 	standing     *link.Standing // nil for most users
+	viewers      receiptViewers
 	invisible    bool
 	largeReplies uint8 // running commands; see hasLargeReply
 	searches     uint8 // running searches

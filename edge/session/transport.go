@@ -94,6 +94,10 @@ func (x *socketCommand) handOver(step func()) {
 }
 
 func (x *socketCommand) Gather(queries []*link.Up, then func([]*link.Down)) {
+	if len(queries) == 1 && queries[0].GetAsk().GetViewers() != "" && x.at == x.home {
+		x.gatherViewers(queries[0], then)
+		return
+	}
 	from, responses := x.at.hub, make([]*link.Down, len(queries))
 	all := &hub.Gather{Socket: x.s, Then: func() {
 		x.at = x.home
