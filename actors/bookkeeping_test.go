@@ -23,7 +23,8 @@ func (e *testEdge) createRoomOf(room string, size int) {
 	for i := range members {
 		members[i] = fmt.Sprint("u", i)
 	}
-	e.replied(e.tell(room, &wire.Command{Method: &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}}))
+	create := &wire.Command_RoomCreate{RoomCreate: &wire.RoomCreate{Members: members}}
+	e.replied(e.tell(room, &wire.Command{Method: create}))
 	pass(10 * time.Second)
 }
 

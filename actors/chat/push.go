@@ -10,6 +10,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/kernel"
 	"muster/actors/notify"
+	"muster/internal/release"
 )
 
 // membersPerRoundStep is the number of members that a push round examines in one step.
@@ -84,7 +85,7 @@ func (s *Step) examineMember(scanner *unread.Scanner, round *schema.Round, user 
 		}
 		s.sendToNotifier(user, scanner.Report(user, m, upTo, round))
 	}
-	absent := wasImplied || reports && delivered < m.Notified && s.Env.ImpliesReports
+	absent := wasImplied || reports && delivered < m.Notified && s.Env.Level >= release.V05
 	m.FollowsRounds = absent && m.Notified != 0 && m.Notified == round.Through
 	stillImplied := wasImplied && m.FollowsRounds
 	if (reports || wasImplied) && !stillImplied {

@@ -15,6 +15,7 @@ import (
 	"muster/actors/lobby"
 	. "muster/actors/notify"
 	"muster/clients/wire"
+	"muster/internal/release"
 )
 
 // town runs rooms, conversation lists and notifiers as shards do. Messages arrive once and in order. Deadlines apply
@@ -91,7 +92,8 @@ func (w *town) step(r *resident, in *kernel.Input) kernel.Output {
 	}
 	switch r.name.Kind {
 	case chat.RoomKind:
-		in.Env = &lobby.Env{Env: chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}, ImpliesReports: true}}
+		env := chat.Env{Push: !w.off, Viewers: &receipts.Viewers{Everyone: true}, Level: release.Current}
+		in.Env = &lobby.Env{Env: env}
 	case chat.ListKind:
 		in.Env = &conversations.Env{Quotas: quotas, IsContact: func(string) bool { return false }}
 	case NotifierKind:

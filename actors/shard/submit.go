@@ -22,8 +22,8 @@ type submissions struct {
 }
 
 const (
-	// soonEvery is the interval of the times at which proposals of kernel.Soon are due. They are the same in all shards,
-	// so that these share a sync and the packets between nodes.
+	// soonEvery is the interval of the times at which proposals of kernel.Soon are due. They are the same in all
+	// shards, so that these share a sync and the packets between nodes.
 	soonEvery = 100 * time.Millisecond
 
 	// No proposal waits while a shard has more uncommitted ones than this, or more bytes waiting.

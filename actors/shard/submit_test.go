@@ -15,7 +15,8 @@ func TestMergedProposalsKeepTheLastValueOfEachRow(t *testing.T) {
 		{Writes: []row.Write{deleteAll, put("d", "2")}},
 		{Writes: []row.Write{put("a", "3"), deleteB}},
 	})
-	if want := []row.Write{put("c", "1"), deleteAll, put("d", "2"), put("a", "3"), deleteB}; !reflect.DeepEqual(got, want) {
+	want := []row.Write{put("c", "1"), deleteAll, put("d", "2"), put("a", "3"), deleteB}
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("merged %q, want %q", got, want)
 	}
 }

@@ -64,7 +64,8 @@ func (ts *transfers) newGroup(first uint64, contents []*row.Transfer) []*Transfe
 func (ts *transfers) deleteRow(t *Transfer) {
 	seq := t.seq
 	if g := t.group; g != nil {
-		if g.open--; g.open > 0 {
+		g.open--
+		if g.open > 0 {
 			return
 		}
 		seq = g.first

@@ -132,6 +132,8 @@ type Head struct {
 	HasIndexes bool `protobuf:"varint,158,opt,name=has_indexes,json=hasIndexes,proto3" json:"has_indexes,omitempty"`
 	// absent if the room has no search index
 	Search *SearchIndex `protobuf:"bytes,200,opt,name=search,proto3" json:"search,omitempty"`
+	// from level 0.5: an earlier release has left no rows of an index behind, so without search there are none
+	SearchSwept bool `protobuf:"varint,35,opt,name=search_swept,json=searchSwept,proto3" json:"search_swept,omitempty"`
 	// a checksum of the log's state, which release 0.2 does not update; see CheckSeal
 	Seal uint64 `protobuf:"fixed64,201,opt,name=seal,proto3" json:"seal,omitempty"`
 	// while indexing: the last Reactor row that was compared with its member
@@ -407,6 +409,13 @@ func (x *Head) GetSearch() *SearchIndex {
 		return x.Search
 	}
 	return nil
+}
+
+func (x *Head) GetSearchSwept() bool {
+	if x != nil {
+		return x.SearchSwept
+	}
+	return false
 }
 
 func (x *Head) GetSeal() uint64 {
@@ -4310,7 +4319,7 @@ var File_actors_chat_schema_schema_proto protoreflect.FileDescriptor
 
 const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\n" +
-	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\x89\x10\n" +
+	"\x1factors/chat/schema/schema.proto\x12\vmuster.chat\x1a\x19clients/wire/muster.proto\x1a google/protobuf/descriptor.proto\"\xb2\x10\n" +
 	"\x04Head\x12\x1d\n" +
 	"\n" +
 	"created_at\x18\x01 \x01(\x03R\tcreatedAt\x12\x1f\n" +
@@ -4345,7 +4354,8 @@ const file_actors_chat_schema_schema_proto_rawDesc = "" +
 	"\findexed_from\x18\x9d\x01 \x01(\x04B\x04\xa0\xbb\x18\x00R\vindexedFrom\x12&\n" +
 	"\vhas_indexes\x18\x9e\x01 \x01(\bB\x04\xa0\xbb\x18\x00R\n" +
 	"hasIndexes\x127\n" +
-	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexB\x04\xa0\xbb\x18\x00R\x06search\x12\x19\n" +
+	"\x06search\x18\xc8\x01 \x01(\v2\x18.muster.chat.SearchIndexB\x04\xa0\xbb\x18\x00R\x06search\x12'\n" +
+	"\fsearch_swept\x18# \x01(\bB\x04\xa0\xbb\x18\x00R\vsearchSwept\x12\x19\n" +
 	"\x04seal\x18\xc9\x01 \x01(\x06B\x04\xa0\xbb\x18\x00R\x04seal\x120\n" +
 	"\x10reactors_checked\x18\xca\x01 \x01(\rB\x04\xa0\xbb\x18\x00R\x0freactorsChecked\x12\x18\n" +
 	"\amembers\x18\x05 \x01(\rR\amembers\x12\x14\n" +

@@ -31,6 +31,7 @@ type Step struct {
 	Out        *kernel.Output
 	Fields     *query.Fields // nil if the room's kind is not searchable
 	LowDisk    bool          // the index must not grow
+	Final      bool          // no release without search can lead the room any more
 	DeleteRows func(from, through core.Row)
 
 	// WakeAt is when the room wants a timer that is not stored, or 0. It is updated by Run. A lost one does no harm.
@@ -67,7 +68,7 @@ func NextTimer(h *schema.Head) int64 {
 // when the setting search changes, and after a release without search has led the room.
 func NeedsTimer(h *schema.Head, rows core.Rows, fields *query.Fields) bool {
 	if h.Search == nil {
-		return fields != nil && (isBehind(h) || hasRows(rows))
+		return fields != nil && (isBehind(h) || !h.SearchSwept && hasRows(rows))
 	}
 	return !isValid(h, fields) || isBehind(h)
 }
@@ -161,6 +162,8 @@ func (s *Step) handleTimer(wrote bool) {
 	if wrote {
 		if NeedsTimer(s.Head, s.Rows, s.Fields) { // this timer may have been the index's only one
 			s.WakeAt = core.Earlier(s.WakeAt, s.Now+batchDelay)
+		} else if h := s.Head; s.Final && s.Fields != nil && h.Search == nil && !h.SearchSwept && h.CreatedAt != 0 {
+			h.SearchSwept, s.changed = true, true // so that later timers need no reads
 		}
 		return
 	}
@@ -191,7 +194,7 @@ func (s *Step) handleTimer(wrote bool) {
 // restart deletes whatever index the room has, and begins a new one if the room needs it.
 func (s *Step) restart() {
 	h, old := s.Head, s.Head.Search
-	if old != nil || hasRows(s.Rows) {
+	if old != nil || !h.SearchSwept && hasRows(s.Rows) {
 		DeleteAll(s.DeleteRows)
 	}
 	h.Search = nil
