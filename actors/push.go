@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/presence"
 	"muster/actors/shard"
@@ -13,7 +14,7 @@ import (
 
 // PushEvents returns the reader of events for a push service.
 func (n *Node) PushEvents(service string) shard.Consumer {
-	return shard.Consumer{Node: n.Node, Name: service}
+	return shard.Consumer{Node: n.Node, Name: service, Urgency: kernel.Soon} // no delivery waits for a checkpoint
 }
 
 // ReviewPush checks whether a stored push event may still go to a device. It returns what may be shown of the event, or

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"muster/actors/core"
+	"muster/actors/kernel"
 	"muster/actors/link"
 	"muster/actors/row"
 )
@@ -130,18 +131,19 @@ func (n *Node) SetHookCursor(shard uint32, seq uint64, dead []*link.Event) error
 
 // write returns when rows of a shard are durable.
 func (n *Node) write(shard uint32, writes []row.Write) error {
-	return n.propose(shard, func(*Shard) []row.Write { return writes })
+	return n.propose(shard, kernel.Immediate, func(*Shard) []row.Write { return writes })
 }
 
 // propose is write for rows that are built in the shard's turn.
-func (n *Node) propose(shard uint32, writes func(*Shard) []row.Write) error {
+func (n *Node) propose(shard uint32, urgency kernel.Urgency, writes func(*Shard) []row.Write) error {
 	if n.stop == nil {
 		return ErrNotLeader
 	}
 	result := make(chan error, 1)
 	done := func(err error) { result <- err }
 	n.Do(shard, func(s *Shard, now time.Time) {
-		if _, err := (&Proposal{storage: &s.Storage, Writes: writes(s), done: done}).Propose(now); err != nil {
+		p := &Proposal{storage: &s.Storage, Writes: writes(s), done: done, urgency: urgency}
+		if _, err := p.Propose(now); err != nil {
 			done(err)
 		}
 	}, done)
@@ -160,6 +162,8 @@ type Consumer struct {
 
 	// SkipBacklog makes a consumer that has no cursor yet start with the events of the current term.
 	SkipBacklog bool
+	// Urgency is that of storing the progress.
+	Urgency kernel.Urgency
 }
 
 // ReadEvents is like Node.ReadEvents.
@@ -190,14 +194,18 @@ func (c Consumer) createCursor(shard uint32, key []byte) error {
 	if _, exists, err := c.Node.cfg.Store.Get(shard, key); exists || err != nil {
 		return err
 	}
-	return c.Node.propose(shard, func(s *Shard) []row.Write {
+	return c.Node.propose(shard, kernel.Immediate, func(s *Shard) []row.Write {
 		return []row.Write{row.Put(key, row.EncodeCursor(s.events.inherited))}
 	})
 }
 
 // SetHookCursor is like Node.SetHookCursor.
 func (c Consumer) SetHookCursor(shard uint32, seq uint64, _ []*link.Event) error {
-	return c.Node.write(shard, []row.Write{row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq))})
+	return c.storeProgress(shard, row.Put(row.PushCursorKey(c.Name), row.EncodeCursor(seq)))
+}
+
+func (c Consumer) storeProgress(shard uint32, w row.Write) error {
+	return c.Node.propose(shard, c.Urgency, func(*Shard) []row.Write { return []row.Write{w} })
 }
 
 // Waiting returns what SetWaiting last stored for a shard, or nothing.
@@ -215,7 +223,7 @@ func (c Consumer) Waiting(shard uint32) ([]byte, error) {
 // SetWaiting stores the consumer's list of events that its cursor has passed but that it has not finished. It returns
 // when that is durable.
 func (c Consumer) SetWaiting(shard uint32, list []byte) error {
-	return c.Node.write(shard, []row.Write{row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list))})
+	return c.storeProgress(shard, row.Put(row.PushWaitingKey(c.Name), row.EncodePushWaiting(list)))
 }
 
 // eventLog serves an open shard's events to edge nodes, and deletes old ones.
