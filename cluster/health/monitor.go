@@ -176,7 +176,7 @@ func (m *Monitor) Probe(now time.Duration, to Peer) Probe {
 		board.Records = map[string]Record{to.Name: board.Records[to.Name]}
 		return Probe{Cores: m.cores, Board: board}
 	}
-	if m.calm && !m.directing {
+	if !m.directing && board.allWell() {
 		board = Board{}
 	}
 	return Probe{Board: board, Doubts: m.doubts(now), Testify: m.directing}

@@ -118,18 +118,22 @@ func (m *Monitor) doubts(now time.Duration) (names []string) {
 	return names
 }
 
-// isCalm reports whether all nodes have been well for a while, and no probe is overdue. The director then needs no help
-// to reach everybody, and no verdict is in a hurry.
+// isCalm reports whether a director finds all nodes well, and no probe is overdue. No verdict is then in a hurry.
 func (m *Monitor) isCalm(now time.Duration) bool {
 	for _, p := range m.peers {
 		if slices.ContainsFunc(p.meters[:], func(meter meter) bool { return meter.isDoubtful(now) }) {
 			return false
 		}
 	}
-	for _, r := range m.board.Records {
+	return m.board.allWell() && now-m.boardAt < stallAfter
+}
+
+// allWell reports whether all nodes have been well for a while. The director then needs no help to reach them.
+func (b Board) allWell() bool {
+	for _, r := range b.Records {
 		if r.Shown() != "" || r.WellFor < probation {
 			return false
 		}
 	}
-	return len(m.board.Records) > 0 && now-m.boardAt < stallAfter
+	return len(b.Records) > 0
 }

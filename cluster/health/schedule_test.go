@@ -33,7 +33,7 @@ func TestProbesOfACalmCluster(t *testing.T) {
 	}
 }
 
-func TestOnlyTheDirectorSendsTheBoardOfACalmCluster(t *testing.T) {
+func TestOnlyTheDirectorSendsABoardWithoutVerdicts(t *testing.T) {
 	w := calmWorld(1, 3)
 	senders := func() (count int) {
 		for _, n := range w.nodes {
@@ -45,6 +45,17 @@ func TestOnlyTheDirectorSendsTheBoardOfACalmCluster(t *testing.T) {
 	}
 	if got := senders(); got != 1 {
 		t.Errorf("%d nodes send the board of a calm cluster", got)
+	}
+	for _, n := range w.nodes {
+		overload(n, 0)
+	}
+	w.run(3*second, func(time.Duration) {
+		if got := senders(); got != 1 {
+			t.Fatalf("%d nodes send the board of an overloaded cluster", got)
+		}
+	})
+	for _, n := range w.nodes {
+		n.condition = condition{}
 	}
 	w.nodes[0].blocked[API] = true
 	w.run(10*second, idle)
