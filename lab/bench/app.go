@@ -135,7 +135,8 @@ func (c *crowdRun) countStuck() (stuck int) {
 func findLimit(stats app.Stats, stuck, online int, generatorBusy float64) string {
 	p99 := time.Duration(stats.Delivery.ValueAtQuantile(99))
 	late := time.Duration(stats.Late.ValueAtQuantile(99))
-	failing := stuck > 1+online/100 || stats.Messages > 0 && stats.Delivery.TotalCount() == 0
+	undelivered := stats.Messages >= 100 && stats.Delivery.TotalCount() == 0 // a few may all be for absent members
+	failing := stuck > 1+online/100 || undelivered
 	switch {
 	case p99 < deliveryGoal && !failing:
 		return ""

@@ -1,7 +1,9 @@
 package app
 
 import (
-	"math"
+	"cmp"
+	"hash/crc32"
+	"slices"
 	"time"
 
 	"muster/lab/bench/corpus"
@@ -82,7 +84,8 @@ func (c *Crowd) visitor(index int) *User {
 	}
 	c.connected[name] = true
 	u := c.world.NewUser(Kit, name, c.token(name))
-	u.Ready = func() { c.switchRoom(u) }
+	choice := c.skewed() // drawn now, because users connect in any order
+	u.Ready = func() { openFavorite(u, choice) }
 	return u
 }
 
@@ -91,19 +94,26 @@ func (c *Crowd) dismiss(u *User) {
 	delete(c.connected, u.Name)
 }
 
-// skewed returns a number below n. The lowest tenth has a third of the probability.
-func (c *Crowd) skewed(n int) int { return int(float64(n) * math.Pow(c.world.random.Float64(), 2)) }
+// skewed returns a fraction. The lowest tenth has a third of the probability.
+func (c *Crowd) skewed() float64 {
+	x := c.world.random.Float64()
+	return x * x
+}
+
+func pick[T any](list []T, fraction float64) T { return list[int(fraction*float64(len(list)))] }
 
 // activeUser chooses who acts next. In each community, a few users do most.
 func (c *Crowd) activeUser() *User {
 	first := c.world.random.IntN(len(c.online)) / c.perSize * c.perSize
-	return c.online[first+c.skewed(min(c.perSize, len(c.online)-first))]
+	return pick(c.online[first:min(first+c.perSize, len(c.online))], c.skewed())
 }
 
-// switchRoom opens a conversation, most likely one that was active recently.
-func (c *Crowd) switchRoom(u *User) {
+// openFavorite opens a conversation. Each user ranks theirs in a fixed order, which no timing can change.
+func openFavorite(u *User, fraction float64) {
+	rank := func(r *room) uint32 { return crc32.ChecksumIEEE([]byte(cmp.Or(r.partner, r.id) + u.Name)) }
+	slices.SortFunc(u.list, func(a, b *room) int { return cmp.Compare(rank(a), rank(b)) })
 	if len(u.list) > 0 {
-		u.Open(u.list[c.skewed(len(u.list))].id)
+		u.Open(pick(u.list, fraction).id)
 	}
 }
 
@@ -115,7 +125,7 @@ func (c *Crowd) Start() (stop func()) {
 		stops = append(stops, w.repeat(interval/time.Duration(len(c.online)), act))
 	}
 	repeat(messageInterval, func(due time.Duration) { w.write(c.activeUser(), due, TypingTime) })
-	repeat(switchInterval, func(time.Duration) { c.switchRoom(c.activeUser()) })
+	repeat(switchInterval, func(time.Duration) { openFavorite(c.activeUser(), c.skewed()) })
 	repeat(scrollInterval, func(time.Duration) { c.activeUser().ScrollUp() })
 	repeat(searchInterval, func(time.Duration) {
 		u := c.activeUser()

@@ -42,7 +42,7 @@ type User struct {
 	timers   int
 
 	rooms    map[string]*room
-	list     []*room // the conversations, most recently active first as of the last connect
+	list     []*room // the conversations, as of the last connect
 	open     *room
 	profiles map[string]bool   // the users whose profiles it has requested on this socket
 	owedAcks map[string]uint64 // offsets, by room
