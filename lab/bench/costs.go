@@ -76,7 +76,12 @@ func (d *deployment) runSteady(res *Result, workload app.Steady) error {
 	if err != nil {
 		return err
 	}
-	d.report(res, used, idle)
+	// Idle CPU exceeds that of bare messages, so what the setup has left running must not count as idle.
+	idleAfter, err := d.measureIdle()
+	if err != nil {
+		return err
+	}
+	d.report(res, used, min(idle, idleAfter))
 	stats := d.world.Stats
 	arrived, want := int(stats.Delivery.TotalCount()), stats.Messages*(workload.RoomSize-1)
 	if fullRooms := workload.Users%workload.RoomSize == 0; workload.Client != app.Bare && fullRooms && arrived != want {

@@ -34,6 +34,7 @@ type deployment struct {
 	dials   int
 	frame   []byte // reused for each command
 	failure error  // of the generator
+	loss    error  // why a socket last failed
 
 	cluster  *processes    // nil with --url
 	provider *pushProvider // nil unless the cluster sends notifications
@@ -169,7 +170,10 @@ func (d *deployment) dial(u *app.User) app.Socket {
 	s.tlsConfig = entry.tls
 	s.opened = func(*client) { u.Opened() }
 	s.line = func(_ *client, text []byte) { u.Receive(text) }
-	s.gone = func(*client, error) { d.world.At(d.world.Now(), u.Closed) }
+	s.gone = func(_ *client, err error) {
+		d.loss = cmp.Or(err, d.loss)
+		d.world.At(d.world.Now(), u.Closed)
+	}
 	if err := d.e.dial(&s.client, entry.addr); err != nil && s.phase == fresh {
 		d.failure = err // the generator has no more sockets
 	} else if err != nil {
@@ -224,7 +228,10 @@ func (d *deployment) register(p app.Population) error {
 	if d.provider == nil {
 		p.Phones = nil // a real provider would receive their notifications
 	}
-	return d.beside("registering users", func() error { return p.Register(d.r.ctx, d.api) })
+	if err := d.beside("registering users", func() error { return p.Register(d.r.ctx, d.api) }); err != nil {
+		return fmt.Errorf("cannot register users: %w", err)
+	}
+	return nil
 }
 
 // awaitOnline waits until all users have connected and loaded what they show.
@@ -232,15 +239,31 @@ func (d *deployment) awaitOnline(users []*app.User) error {
 	busy := func(u *app.User) bool { return !u.Idle() }
 	limit := time.Minute + time.Duration(len(users))*20*time.Millisecond
 	stats := &d.world.Stats
-	rejected := func() bool { return len(stats.Errors) > 0 && !slices.ContainsFunc(users, (*app.User).Online) }
+	rejected := func() bool {
+		failing := len(stats.Errors) > 0 || stats.Lost > 3*len(users)
+		return failing && !slices.ContainsFunc(users, (*app.User).Online)
+	}
 	err := d.runUntil("connecting", limit, func() bool { return !slices.ContainsFunc(users, busy) || rejected() })
 	if err == nil && slices.ContainsFunc(users, busy) {
-		return fmt.Errorf("%w: %d sockets failed; errors: %v", errNotConnected, stats.Lost, stats.Errors)
+		return fmt.Errorf("%w: %s", errNotConnected, cmp.Or(d.describeErrors(), fmt.Sprint(cmp.Or(d.loss, errSlow))))
 	}
 	return err
 }
 
-var errNotConnected = errors.New("not all users could connect")
+var (
+	errNotConnected = errors.New("not all users could connect")
+	errSlow         = errors.New("the server did not answer in time")
+)
+
+// describeErrors lists the commands that were rejected for good.
+func (d *deployment) describeErrors() string {
+	var all []string
+	for name, count := range d.world.Stats.Errors {
+		all = append(all, fmt.Sprintf("%s (%d times)", name, count))
+	}
+	slices.Sort(all)
+	return strings.Join(all, ", ")
+}
 
 // settle waits for up to a minute until a cluster of its own has no more background work.
 func (d *deployment) settle() error {
@@ -369,14 +392,14 @@ func (d *deployment) report(res *Result, u reading, idle float64) {
 	}
 	res.set("generator_busy_%", 100*u.busy())
 	res.set("generator_late_p99_ms", quantileMillis(stats.Late, 99))
-	if len(stats.Errors) > 0 {
-		res.Notes["errors"] = fmt.Sprint(stats.Errors)
+	if failed := d.describeErrors(); failed != "" {
+		res.Notes["errors"] = failed
 	}
 }
 
 // checkErrors fails if a cluster of its own has rejected a command for good. Another one may have other settings.
 func (d *deployment) checkErrors() error {
-	if failed := d.world.Stats.Errors; len(failed) > 0 && d.cluster != nil {
+	if failed := d.describeErrors(); failed != "" && d.cluster != nil {
 		return fmt.Errorf("commands failed: %v", failed)
 	}
 	return nil

@@ -24,6 +24,7 @@ type room struct {
 	partner   string // the other user of a direct room
 	receipts  bool
 	head      uint64 // the last entry received; 0 if unknown
+	latest    uint64 // the last entry that is known to exist
 	read      uint64
 	oldest    uint64 // the first entry loaded, while the room is open; otherwise 0
 
@@ -122,7 +123,7 @@ func (u *User) update(c *wire.Conversation) {
 		r.head = c.Head
 	}
 	if c.Head > r.head {
-		u.catchUp(r)
+		u.catchUp(r, c.Head)
 	}
 	if c.Head > c.Acked {
 		u.acknowledge(r, c.Head)
@@ -136,7 +137,7 @@ func (u *User) deliver(entry *wire.RoomMessage) {
 		return
 	}
 	if r.head != 0 && entry.Offset > r.head+1 {
-		u.catchUp(r)
+		u.catchUp(r, entry.Offset)
 		return
 	}
 	r.head = entry.Offset
@@ -148,8 +149,9 @@ func (u *User) deliver(entry *wire.RoomMessage) {
 	u.showEntries(entry)
 }
 
-// catchUp fetches the entries that the client has missed.
-func (u *User) catchUp(r *room) {
+// catchUp fetches the entries that the client has missed, at least up to an offset.
+func (u *User) catchUp(r *room, offset uint64) {
+	r.latest = max(r.latest, offset)
 	if r.catchingUp || !u.online {
 		return
 	}
@@ -159,8 +161,8 @@ func (u *User) catchUp(r *room) {
 			u.deliver(entry)
 		}
 		r.catchingUp = false
-		if page.More {
-			u.catchUp(r)
+		if r.head < r.latest && len(page.Messages) > 0 {
+			u.catchUp(r, r.latest)
 		}
 	})
 }
