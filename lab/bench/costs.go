@@ -25,7 +25,7 @@ func (r *runner) costs() error {
 		part{"rooms50", func() error { return r.bareAndApp(50, 8) }},
 		part{"absent", func() error { return r.measureBuilds("500 absent members", r.measureAbsent) }},
 		part{"skew", func() error {
-			workload := app.Steady{Client: app.SDK, RoomSize: 10, PerSecond: 50, Skewed: true}
+			workload := app.Steady{Client: app.SDK, RoomSize: 10, PerSecond: 25, Skewed: true}
 			return r.measureSteady("skewed writers, app", 6, workload)
 		}},
 		part{"nodes", r.scale},

@@ -9,6 +9,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/netip"
 	"net/url"
@@ -171,6 +172,9 @@ func (d *deployment) dial(u *app.User) app.Socket {
 	s.opened = func(*client) { u.Opened() }
 	s.line = func(_ *client, text []byte) { u.Receive(text) }
 	s.gone = func(_ *client, err error) {
+		if s.code != 0 {
+			err = fmt.Errorf("close code %d", s.code)
+		}
 		d.loss = cmp.Or(err, d.loss)
 		d.world.At(d.world.Now(), u.Closed)
 	}
@@ -387,8 +391,14 @@ func (d *deployment) report(res *Result, u reading, idle float64) {
 		}
 		res.set("server_cpu_%", 100*u.cpu.Seconds()/u.wall.Seconds())
 		res.set("idle_cpu_per_node_%", 100*idle/float64(len(d.nodes)))
-		res.set("busiest_node_to_mean", float64(slices.Max(u.nodeCPU))*float64(len(d.nodes))/float64(max(u.cpu, 1)))
+		allAsBusy := cost{wall: u.wall, cpu: slices.Max(u.nodeCPU) * time.Duration(len(d.nodes))}
+		if work := u.cpuBeyond(idle); work > 0 { // idle CPU is the same everywhere, and would hide an imbalance
+			res.set("busiest_node_to_mean", allAsBusy.cpuBeyond(idle)/work)
+		}
 		res.set("rss_MB", u.rss/(1<<20))
+	}
+	if stats.Lost > 0 {
+		res.Notes["last disconnect"] = fmt.Sprint(cmp.Or(d.loss, io.EOF))
 	}
 	res.set("generator_busy_%", 100*u.busy())
 	res.set("generator_late_p99_ms", quantileMillis(stats.Late, 99))
