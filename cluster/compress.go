@@ -1,9 +1,9 @@
 package cluster
 
-import "github.com/klauspost/compress/s2"
+import "github.com/minio/minlz"
 
 // The rows of an entry repeat their keys' prefixes and much of their values, so a compressed entry takes a fraction of
-// the log and of the traffic to followers. Its first byte is compressedCommand, and the rest is an S2 block.
+// the log and of the traffic to followers. Its first byte is compressedCommand, and the rest is a MinLZ block.
 const (
 	compressedCommand = 0x80 | commandVersion
 
@@ -17,8 +17,8 @@ func compressCommand(plain []byte) []byte {
 	if len(plain) < minCompressed {
 		return plain
 	}
-	block := s2.Encode(nil, plain)
-	if len(block) > len(plain)*7/8 || len(block) < len(plain)/maxRatio {
+	block, err := minlz.Encode(nil, plain, minlz.LevelFastest)
+	if err != nil || len(block) > len(plain)*7/8 || len(block) < len(plain)/maxRatio {
 		return plain
 	}
 	return append([]byte{compressedCommand}, block...) // a copy, because block has room for the worst case
@@ -29,10 +29,10 @@ func decompressCommand(b []byte) ([]byte, error) {
 	if len(b) == 0 || b[0] != compressedCommand {
 		return b, nil
 	}
-	if n, err := s2.DecodedLen(b[1:]); err != nil || n/maxRatio > len(b) {
+	if n, err := minlz.DecodedLen(b[1:]); err != nil || n/maxRatio > len(b) {
 		return nil, ErrCommand
 	}
-	plain, err := s2.Decode(nil, b[1:])
+	plain, err := minlz.Decode(nil, b[1:])
 	if err != nil {
 		return nil, ErrCommand
 	}

@@ -962,7 +962,7 @@ type Transfer_ActorMessage struct {
 }
 
 type Transfer_Group struct {
-	Group []byte `protobuf:"bytes,15,opt,name=group,proto3,oneof"` // from level 0.5: a compressed TransferGroup, which replaces `to`
+	Group []byte `protobuf:"bytes,15,opt,name=group,proto3,oneof"` // from level 0.5: a TransferGroup as a MinLZ block, which replaces `to`
 }
 
 func (*Transfer_Stanza) isTransfer_What() {}

@@ -3,7 +3,7 @@ package row
 import (
 	"fmt"
 
-	"github.com/klauspost/compress/s2"
+	"github.com/minio/minlz"
 	"google.golang.org/protobuf/proto"
 
 	"muster/actors/row/internal/codec"
@@ -18,8 +18,12 @@ func EncodeTransfers(all []*Transfer) []byte {
 		group.ActorMessages = append(group.ActorMessages, t.GetActorMessage())
 	}
 	encoded, _ := proto.Marshal(group) // IDs are valid UTF-8
+	compressed, err := minlz.Encode(nil, encoded, minlz.LevelFastest)
+	if err != nil {
+		panic(err) // the limit of a block is many times that of a proposal
+	}
 	shared := withRecipient(all[0], "")
-	shared.What = &Transfer_Group{Group: s2.Encode(nil, encoded)}
+	shared.What = &Transfer_Group{Group: compressed}
 	return codec.Encode(shared)
 }
 
@@ -30,7 +34,7 @@ func DecodeTransfers(v []byte) ([]*Transfer, error) {
 		return []*Transfer{shared}, err
 	}
 	group := &TransferGroup{}
-	encoded, err := s2.Decode(nil, shared.GetGroup())
+	encoded, err := minlz.Decode(nil, shared.GetGroup())
 	if err != nil || proto.Unmarshal(encoded, group) != nil || len(group.To) != len(group.ActorMessages) {
 		return nil, fmt.Errorf("%w: a group of transfers", codec.ErrDamaged)
 	}

@@ -155,7 +155,7 @@ var rules = map[string]rule{
 	},
 	"actors/row": {
 		module:     []string{"actors/core", "actors/row/internal", "persistence/packed"},
-		thirdParty: []string{"google.golang.org/protobuf", "github.com/klauspost/compress/s2"},
+		thirdParty: []string{"google.golang.org/protobuf", "github.com/minio/minlz"},
 	},
 	"actors/row/userrow": {
 		module:     []string{"actors/core", "actors/presence", "actors/row", "clients/wire"},
@@ -170,9 +170,9 @@ var rules = map[string]rule{
 		},
 	},
 	"cluster": {
-		module:     []string{"internal/aligned", "persistence"},
+		module: []string{"internal/aligned", "persistence"},
 		thirdParty: []string{
-			"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys", "github.com/klauspost/compress/s2",
+			"go.etcd.io/raft/v3", "google.golang.org/protobuf", "golang.org/x/sys", "github.com/minio/minlz",
 		},
 	},
 	"cluster/gossip": {
