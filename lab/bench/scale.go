@@ -67,10 +67,12 @@ func (d *deployment) runScale(res *Result) (err error) {
 	if err := errors.Join(chat.f.err(), chat.verify()); err != nil {
 		return err
 	}
-	if err := s.measurePresence(max(clients/4, 2*scaleWatchers)); err != nil {
-		return err
+	// Many nodes on one CPU core can change leaders at these rates, and these clients don't repeat what fails then.
+	err = errors.Join(s.measurePresence(max(clients/4, 2*scaleWatchers)), s.measureLobbies(clients/4))
+	if err != nil {
+		res.Notes["errors"] = "statuses or lobby changes failed, so their figures are unreliable: " + err.Error()
 	}
-	if err := s.measureLobbies(clients / 4); err != nil {
+	if err := s.settle(); err != nil {
 		return err
 	}
 	return s.measurePeak(chat)
@@ -97,7 +99,8 @@ func (s *scaleRun) measurePresence(users int) error {
 	if err := s.measureRate("status", func(int64) { ring.change(ring.nextUser()) }); err != nil {
 		return err
 	}
-	return ring.settle(30 * time.Second)
+	err = ring.settle(30 * time.Second)
+	return cmp.Or(f.err(), err) // a rejected command is the cause of a missing update
 }
 
 func (s *scaleRun) measureLobbies(players int) error {
