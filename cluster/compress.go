@@ -12,6 +12,14 @@ const (
 	maxRatio = 16
 )
 
+// encodeEntry returns the payload of a new entry, in a form that all nodes can read.
+func (h *Host) encodeEntry(c *command) []byte {
+	if h.cfg.Compress != nil && h.cfg.Compress() {
+		return compressCommand(c.encode())
+	}
+	return c.encode()
+}
+
 // compressCommand returns the compressed form of an encoded command, or the command if that is not worthwhile.
 func compressCommand(plain []byte) []byte {
 	if len(plain) < minCompressed {

@@ -216,11 +216,7 @@ func (g *group) flush() {
 		if m := g.checkpoints[0]; m.index > g.lastCheckpoint {
 			c.checkpoint, g.lastCheckpoint = m, m.index
 		}
-		payload := c.encode()
-		if compress := g.host.cfg.Compress; compress != nil && compress() {
-			payload = compressCommand(payload)
-		}
-		if err := g.raft.Propose(payload); err != nil {
+		if err := g.raft.Propose(g.host.encodeEntry(&c)); err != nil {
 			g.batches = g.batches[i:] // this replica was removed from the configuration, so its term is ending
 			return
 		}
