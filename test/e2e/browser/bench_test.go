@@ -133,7 +133,8 @@ func serveChat(t *testing.T, browser *chrome.Browser) (*chrome.Browser, *backend
 		Groups: []app.Group{
 			{ID: "group:team", Members: []string{"ann", "bob", "cy"}},
 			{ID: "group:club", Members: []string{"ann", "dee", "eve"}},
-			{ID: "group:archive", Members: []string{"ann", "gil"}},
+			// Bob's profile is known by then, so it doesn't matter whether the kit renders the room's first entry.
+			{ID: "group:archive", Members: []string{"ann", "bob"}},
 		},
 		Pairs: [][2]string{{"fay", "ann"}},
 	}
