@@ -143,7 +143,7 @@ func (r *runner) visit(d *deployment, run func(*deployment) error) (err error) {
 		return err
 	}
 	defer d.e.close()
-	if _, err := d.read(); err != nil && d.cluster == nil {
+	if _, err := d.readMetrics(); err != nil && d.cluster == nil {
 		fmt.Fprintf(r.opt.Progress, "The results omit costs, because the metrics cannot be read: %v\n", err)
 		d.nodes = nil
 	}
@@ -304,7 +304,7 @@ var counterMetrics = [][2]string{
 	{"syncs", "muster_store_sync_seconds_count"}, {"log_bytes", logMetric},
 }
 
-func (d *deployment) read() (reading, error) {
+func (d *deployment) readMetrics() (reading, error) {
 	now := reading{counters: map[string]float64{}}
 	err := d.beside("reading metrics", func() error {
 		for _, node := range d.nodes {
@@ -320,9 +320,14 @@ func (d *deployment) read() (reading, error) {
 		}
 		return nil
 	})
-	if err == nil && d.cluster != nil { // the kernel's clock is finer
-		for i, node := range d.nodes {
-			now.nodeCPU[i] = node.cpu()
+	return now, err
+}
+
+// readLocal returns what needs no request to the nodes. It has their CPU time only in a cluster of its own.
+func (d *deployment) readLocal() (now reading) {
+	if d.cluster != nil {
+		for _, node := range d.nodes {
+			now.nodeCPU = append(now.nodeCPU, node.cpu())
 		}
 	}
 	if d.provider != nil {
@@ -330,22 +335,36 @@ func (d *deployment) read() (reading, error) {
 	}
 	now.wall = d.world.Now()
 	now.generator = selfCPU()
-	return now, err
+	return now
 }
 
-// measure returns what the nodes and the generator use while a function runs.
+// addMetrics completes the result of readLocal with that of readMetrics.
+func (r *reading) addMetrics(m reading) {
+	r.counters = m.counters
+	r.rss = m.rss
+	if r.nodeCPU == nil {
+		r.nodeCPU = m.nodeCPU
+	}
+}
+
+// measure returns what the nodes and the generator use while a function runs. The requests for metrics lie outside of
+// that time, because each costs as much as half a second of idling.
 func (d *deployment) measure(run func() error) (reading, error) {
-	before, err := d.read()
-	if err == nil {
-		err = run()
-	}
+	first, err := d.readMetrics()
 	if err != nil {
-		return before, err
+		return reading{}, err
 	}
-	u, err := d.read()
+	before := d.readLocal()
+	if err := run(); err != nil {
+		return reading{}, err
+	}
+	u := d.readLocal()
+	last, err := d.readMetrics()
 	if err != nil {
-		return u, err
+		return reading{}, err
 	}
+	before.addMetrics(first)
+	u.addMetrics(last)
 	u.wall -= before.wall
 	u.generator -= before.generator
 	u.pushes -= before.pushes

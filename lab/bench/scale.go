@@ -160,6 +160,10 @@ func (s *scaleRun) measurePeak(chat *messengers) error {
 	var perCPUSecond, generatorBusy float64
 	peak, err := findCapacity(float64(len(chat.clients))/4, func(perSecond, best float64) (float64, error) {
 		s.r.bar.Show(fmt.Sprintf("%s: %.0f messages a second", s.res.Run, perSecond), 0, 1)
+		// Queues fill first. Otherwise the step would pay for the messages in flight at its end, and not count them.
+		if err := s.e.offer(s.r.ctx, step, newDelays(), feed{perSecond, chat.send}); err != nil {
+			return 0, err
+		}
 		begin := s.e.now()
 		used, err := s.r.measured(chat.f, func() error {
 			return s.e.offer(s.r.ctx, step, newDelays(), feed{perSecond, chat.send})
