@@ -164,6 +164,22 @@ func TestReadsShareAProposalAndDelayNoMessage(t *testing.T) {
 	})
 }
 
+func TestReadOfAnOlderMessageDoesNotWait(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, _ *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 3)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		pass(2 * time.Second)
+		proposals := c.proposalsDuring(func() {
+			e.orders("u1", "team:a", `"read":{"offset":2}`)
+			synctest.Wait()
+		})
+		if proposals != 1 {
+			t.Errorf("%d proposals before any time has passed, want 1", proposals)
+		}
+	})
+}
+
 func TestReadOvertakesAHeldPush(t *testing.T) {
 	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
 		e := c.edges[0]

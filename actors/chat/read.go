@@ -22,9 +22,13 @@ func init() {
 	})
 }
 
+// readTogether is for how many ms after a message the reads of its room share commits. Everyone who has the room open
+// reads it then, and their clients don't wait for the reply. A program that catches up on many rooms may wait for each.
+const readTogether = 2000
+
 // handleRead advances the caller's read position. Reading a message that is marked as unread ends its effect on counts.
 func (s *Step) handleRead(me *schema.Member, m *wire.Read) kernel.Reply {
-	if !s.In.Backend { // clients show the new position without waiting for the reply
+	if !s.In.Backend && s.Now < s.head.At+readTogether {
 		s.Out.Urgency = kernel.Soon
 	}
 	s.readRepliesWithRoom(me, m.Offset)
