@@ -96,7 +96,8 @@ func (sv *Service) ackRooms(s *conn.Socket, c *wire.Command) {
 	}
 	switch now := time.Now(); {
 	case !now.Before(sv.acksDue) || len(sv.pendingAcks) >= maxPendingAcks:
-		sv.acksDue = now.Truncate(ackEvery).Add(ackEvery)
+		// Unlike Truncate, this keeps the monotonic reading, so setting the clock back cannot hold acks.
+		sv.acksDue = now.Add(ackEvery - time.Duration(now.UnixNano())%ackEvery)
 		sv.flushAcks()
 	case earlier == 0:
 		sv.hub.After(sv.acksDue.Sub(now), sv.flushAcks)
