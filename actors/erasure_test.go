@@ -310,6 +310,19 @@ func TestSettleFinishesAnErasure(t *testing.T) {
 	})
 }
 
+// An erased user's socket closes just after the erasure, and nobody else waits for the deletion of its rows.
+func TestSettleDeletesTheRowsOfOccupantsWhoLeft(t *testing.T) {
+	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.enter(erasedID, "desk", 1)
+		pass(4 * time.Second)
+		d.expectKinds(t, erasedID, "occupant")
+		e.leaveRoom(erasedID, "desk", 1, link.Cause_BYE)
+		e.answered(roomShardOf("desk"), &link.Ask{What: &link.Ask_Settle{Settle: &link.Settle{}}})
+		d.expectGone(t, erasedID)
+	})
+}
+
 func TestErasureSearchesALongLogForMentions(t *testing.T) {
 	onDisk(t, 1, Config{}, func(c *cluster, d *disk) {
 		e := c.edges[0]

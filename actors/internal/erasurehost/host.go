@@ -40,6 +40,8 @@ type Hooks struct {
 	Recorded shard.Hook[func(p *shard.Proposal, user core.Key, at int64, messages bool)]
 	// Retracting reports whether actors have yet to tell others of messages that were just deleted.
 	Retracting shard.Hook[func() bool]
+	// Flush proposes the writes that a feature holds back by itself, out of the reach of Storage.Flush.
+	Flush shard.Hook[func(now time.Time)]
 	// UserNeedsTimer reports whether a user's row in the expiry index is still in use. It must be set.
 	UserNeedsTimer func(user core.Key, key []byte) bool
 }

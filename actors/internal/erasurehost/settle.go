@@ -38,6 +38,9 @@ func (h *Host) answerQuery(q *shard.Query, now time.Time) bool {
 	}
 	r.asked = now
 	q.Answer.More = !h.settle(r, m.Sweep, now)
+	for _, flush := range h.On.Flush {
+		flush(now)
+	}
 	h.shard.Storage.Flush(now)
 	q.SendWhenDurable(link.Code_UNAVAILABLE)
 	return true

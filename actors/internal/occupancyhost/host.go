@@ -75,6 +75,7 @@ func New(s *shard.Shard, cfg *Config, users *presencehost.Host) *Host {
 	s.On.Second.Add(h.extendGraceInStorm)
 	s.On.Minute.Add(h.dropOldOffers)
 	s.On.EndTurn.Add(h.endSettling)
+	users.Erasures().On.Flush.Add(func(now time.Time) { h.places.flush(now) })
 	users.On.Counts.Add(func(counts map[string]uint64) { counts["rooms"] = uint64(h.rooms.Len()) })
 	return h
 }
