@@ -8,7 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"muster/actors/link"
+	"muster/actors/notify"
 	"muster/actors/row"
 	"muster/actors/shard"
 	"muster/clients/wire"
@@ -226,5 +229,97 @@ func TestWaitingProposalDoesNotBlockARoomOnAFullDisk(t *testing.T) {
 			t.Errorf("the log ends at %d, want 2", page.To)
 		}
 		d.refuse(nil)
+	})
+}
+
+func TestRecordsOfFewTransfersAreDeletedTogether(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 2)
+		for range 5 {
+			e.replied(e.orders("u0", "team:a", sayHello))
+			pass(time.Minute)
+		}
+		if floors := d.count(row.Floors()); floors != 0 {
+			t.Errorf("%d floors were stored for a few transfers", floors)
+		}
+		pass(10 * time.Minute)
+		if rows := d.count(row.AllTaken()); rows > 2 {
+			t.Errorf("%d records are left, want at most the last one for each member", rows)
+		}
+	})
+}
+
+func TestPushServicesShareAReadOfNewEvents(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, _ *disk) {
+		e := c.edges[0]
+		e.createRoomOf("team:a", 2)
+		read := func(service string, want int) []*link.Event {
+			t.Helper()
+			events, _, err := c.node.PushEvents(service).ReadEvents(shardOf("u1"), 0, 100)
+			if err != nil || len(events) != want {
+				t.Fatalf("%s reads %v, %v; want %d events", service, events, err, want)
+			}
+			return events
+		}
+		read("apns", 0)
+		e.replied(e.orders("u0", "team:a", sayHello))
+		pass(2 * time.Second)
+		if read("apns", 1)[0] != read("fcm", 1)[0] {
+			t.Error("each service has read the event from the store")
+		}
+	})
+}
+
+func TestTypingSkipsAnEdgeNodeThatHasOnlyTheTypist(t *testing.T) {
+	inBubble(t, 2, Config{}, func(c *cluster) {
+		own := c.edges[0]
+		other := c.edges[1]
+		typeInRoom := func() {
+			pass(5 * time.Second)
+			typing := &link.Typing{App: app, User: "ann", Conn: 1, Room: "desk"}
+			own.send(&link.Up{Shard: roomShardOf("desk"), Body: &link.Up_Typing{Typing: typing}})
+			synctest.Wait()
+		}
+		heard := func(e *testEdge) bool {
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			return slices.Contains(e.told, "typing ann→desk")
+		}
+		own.enter("ann", "desk", 1)
+		other.enter("bob", "desk", 2)
+		typeInRoom()
+		if heard(own) || !heard(other) {
+			t.Errorf("Ann's node is told: %t; Bob's node is told: %t", heard(own), heard(other))
+		}
+		own.enter("cid", "desk", 3)
+		typeInRoom()
+		if !heard(own) {
+			t.Error("Cid is not told, although he is in the room")
+		}
+	})
+}
+
+func TestNextLeaderRecognizesAnAppliedTransfer(t *testing.T) {
+	onDisk(t, 1, Config{Push: true}, func(c *cluster, d *disk) {
+		body, err := proto.Marshal(&notify.Message{What: &notify.Message_Outbox{Outbox: true}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		deliver := func() {
+			transfer := &link.Transfer{
+				Generation: 1, Seq: 7, App: app, User: "ann", Kind: notify.NotifierKind,
+				What: &link.Transfer_ActorMessage{ActorMessage: body},
+			}
+			c.node.Routed(&link.Up{Shard: shardOf("ann"), Body: &link.Up_Transfer{Transfer: transfer}})
+			pass(time.Second)
+		}
+		for _, want := range []uint64{1, 0} {
+			pass(10 * time.Second)
+			if proposals := c.proposalsDuring(deliver); proposals != want {
+				t.Errorf("the transfer took %d proposals, want %d", proposals, want)
+			}
+			d.lose(shardOf("ann"), true)
+		}
 	})
 }

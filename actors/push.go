@@ -14,7 +14,8 @@ import (
 
 // PushEvents returns the reader of events for a push service.
 func (n *Node) PushEvents(service string) shard.Consumer {
-	return shard.Consumer{Node: n.Node, Name: service, Urgency: kernel.Soon} // no delivery waits for a checkpoint
+	// No delivery waits for a checkpoint.
+	return shard.Consumer{Node: n.Node, Name: service, SharesReads: true, Urgency: kernel.Soon}
 }
 
 // ReviewPush checks whether a stored push event may still go to a device. It returns what may be shown of the event, or

@@ -36,6 +36,15 @@ func (s *Step) newScanner() *unread.Scanner {
 	}
 }
 
+// roundDue returns when the room needs a timer for its push rounds, in Unix ms, or 0.
+func (r *Room) roundDue() int64 {
+	at := unread.RoundDue(&r.head)
+	if r.head.Round != nil || r.head.NextRound.GetCorrectAt() != 0 {
+		return at
+	}
+	return kernel.AlignSoon(at)
+}
+
 // runPushRound starts or continues a push round, if one is due.
 func (s *Step) runPushRound() {
 	h := s.head

@@ -81,12 +81,12 @@ func (r *Room) NextDeadline(resident bool) int64 {
 		idleAt, _ := r.idle.Deadline()
 		at = idleAt.UnixMilli() + 1
 	}
-	return core.Earlier(core.Earlier(at, r.indexAt), core.Earlier(r.receipts.DueAt(), r.reactionsDue()))
+	return core.Earlier(core.Earlier(at, r.indexAt), core.Earlier(r.receiptsDue(), r.reactionsDue()))
 }
 
 // workDue returns when the work that keeps the room in memory continues, in Unix ms, or 0.
 func (r *Room) workDue() int64 {
-	at := core.Earlier(core.Earlier(unread.RoundDue(&r.head), r.head.DeletionAt), r.head.Threads.GetRoundAt())
+	at := core.Earlier(core.Earlier(r.roundDue(), r.head.DeletionAt), r.head.Threads.GetRoundAt())
 	return r.earlierOrBotsDue(core.Earlier(at, r.endingsDue()))
 }
 

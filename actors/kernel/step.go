@@ -84,11 +84,19 @@ type Urgency uint8
 const (
 	// Immediate is for everything that a user is waiting to see, such as a message, a move or a status.
 	Immediate Urgency = iota
-	// Soon allows a delay that nobody notices.
+	// Soon allows a delay until the next multiple of SoonEvery.
 	Soon
 	// Lazy allows a delay until the shard's next flush. It counts as Soon if the step has a reply, a push or an event.
 	Lazy
 )
+
+// SoonEvery is the interval of the times at which steps of urgency Soon are committed, in ms. These times are the same
+// in all shards, so that the steps share a sync and the packets between nodes.
+const SoonEvery = 100
+
+// AlignSoon rounds a time in Unix ms up to a multiple of SoonEvery. A timer whose step would wait for that anyway can
+// fire then, together with others, instead of waking the node by itself.
+func AlignSoon(at int64) int64 { return (at + SoonEvery - 1) / SoonEvery * SoonEvery }
 
 // Message goes to another actor of the same application, usually in another shard. It is delivered exactly once, and
 // in order with other messages between the same two actors.

@@ -3,6 +3,8 @@ package occupancy
 import (
 	"slices"
 	"time"
+
+	"muster/actors/core"
 )
 
 // A large room forwards at most maxTypists typing indicators per second, and the stops of these.
@@ -28,6 +30,22 @@ func (r *Room) typing(in Typing) []Send {
 		return nil
 	}
 	return []Send{{To: to, Typing: &in}}
+}
+
+// IsOnlySubscriber reports whether all of an edge node's subscribers are sessions in which a user occupies the room.
+// That node has nobody to whom it would show the user's typing indicator.
+func (r *Room) IsOnlySubscriber(user string, e core.Edge) bool {
+	m := r.members[user]
+	if m == nil {
+		return false
+	}
+	own := subscribers{edge: e}
+	for _, p := range m.places {
+		if p.subscribe && p.conn.Holder() == e {
+			own.n++
+		}
+	}
+	return own.n > 0 && slices.Contains(r.edges, own)
 }
 
 // showsTyping reports whether a large room forwards a typing indicator.

@@ -139,6 +139,9 @@ func TakenKey(source uint32, generation, seq uint64) []byte {
 		seq)
 }
 
+// AllTaken returns the range of the rows of all applied transfers.
+func AllTaken() Range { return withPrefix([]byte{kindTaken}) }
+
 // TakenBelow returns the range of the transfers taken from a source, of an earlier generation or before a seq of this
 // one.
 func TakenBelow(source uint32, generation, seq uint64) Range {

@@ -31,6 +31,18 @@ func ParseFloor(key []byte) (uint32, error) {
 	return uint32(n), p.End("a floor", key)
 }
 
+// ParseTaken parses the key of an applied transfer. ok is false for any other key.
+func ParseTaken(key []byte) (source uint64, position Floor, ok bool) {
+	if len(key) == 0 || key[0] != kindTaken {
+		return 0, position, false
+	}
+	p := codec.Parser{Rest: key[1:]}
+	source = p.Number()
+	position.Generation = p.Number()
+	position.Seq = p.Number()
+	return source, position, !p.Bad
+}
+
 // ParseExpiry parses the key of an expiry row.
 func ParseExpiry(key []byte) (at int64, a core.Actor, err error) {
 	p := codec.Parser{Rest: key}

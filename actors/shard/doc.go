@@ -24,6 +24,7 @@
 //	submit.go                           when proposals go to the store, and how they are combined
 //	admission.go                        which inputs are accepted in overload, and when the disk is low or behind
 //	transfers.go, inbound.go, fanout.go exactly-once delivery to other shards
+//	taken.go                            recognizing new transfers without a read
 //	paced.go                            fan-outs that nobody waits for, which yield to other work
 //	lazytransfers.go, transfergroup.go  how those share proposals and rows
 //	postponed.go                        transfers that arrive before they can be applied
@@ -34,7 +35,7 @@
 //	storedtimers.go                     timers that survive a failover
 //	outcomes.go                         recorded rejections, which delayed copies of a request get too
 //	freshids.go                         recognizing new client IDs without a read
-//	events.go                           the event log
+//	events.go, eventtail.go             the event log
 //	node.go, links.go, edges.go         the node, its links and leases, and announcements
 //	grace.go                            when the failure grace starts, and when it does not count
 //	mailbox.go, outlet.go               the way in and the way out

@@ -162,6 +162,8 @@ type Consumer struct {
 
 	// SkipBacklog makes a consumer that has no cursor yet start with the events of the current term.
 	SkipBacklog bool
+	// SharesReads promises that the consumer does not modify the events that it reads; see eventTail.
+	SharesReads bool
 	// Urgency is that of storing the progress.
 	Urgency kernel.Urgency
 }
@@ -170,6 +172,10 @@ type Consumer struct {
 func (c Consumer) ReadEvents(shard uint32, after uint64, limit int) ([]*link.Event, uint64, error) {
 	if !c.Node.Serves(shard) {
 		return nil, 0, ErrNotLeader
+	}
+	if c.SharesReads {
+		events, err := c.Node.readShared(shard, after, limit)
+		return events, 0, err
 	}
 	events, err := c.Node.readStored(shard, row.EventsFrom(after+1), limit)
 	return events, 0, err

@@ -40,11 +40,11 @@ func (ts *transfers) receive(m *link.Up, now time.Time) {
 		ts.postponed.add(m, now)
 		return
 	}
-	taken, known, err := s.Storage.GetCommitted(key)
-	s.Must(err)
+	position := row.Floor{Generation: generation, Seq: t.Seq}
+	outcome, known := s.Storage.taken.outcome(&s.Storage, t.Source, position)
 	ts.noteFloor(t)
-	if known || isHigher(ts.floors[t.Source], row.Floor{Generation: generation, Seq: t.Seq}) {
-		s.Route(Outcome(t, link.Code(row.DecodeTaken(taken))))
+	if known || isHigher(ts.floors[t.Source], position) {
+		s.Route(Outcome(t, outcome))
 		return
 	}
 	deliver(now)
@@ -72,12 +72,15 @@ func isHigher(f, than row.Floor) bool {
 	return f.Generation > than.Generation || f.Generation == than.Generation && f.Seq > than.Seq
 }
 
-// raiseFloors stores the new floors and deletes the records of the transfers below them.
+// raiseFloors stores new floors and deletes the records of the transfers below them. It runs once a minute.
 func (ts *transfers) raiseFloors() {
 	for source, f := range ts.heard {
+		if !ts.shard.Storage.taken.startCleanup(source) {
+			continue
+		}
+		delete(ts.heard, source)
 		ts.floors[source] = f
 		ts.shard.Storage.Defer(row.TakenBelow(source, f.Generation, f.Seq).Delete(),
 			row.Put(row.FloorKey(source), row.EncodeFloor(f)))
 	}
-	clear(ts.heard)
 }

@@ -7,6 +7,7 @@ import (
 
 	"muster/actors/core"
 	"muster/actors/link"
+	"muster/internal/aligned"
 )
 
 var _ link.Core = (*Node)(nil)
@@ -227,7 +228,8 @@ func (n *Node) awaitedEdges() (edges []core.Edge, all bool) {
 
 // run is the node's loop. It expires leases, and once a second sends beats and the storm guard's counts.
 func (n *Node) run() {
-	tick := time.NewTicker(turn / leasesPerTurn)
+	const step = turn / leasesPerTurn
+	tick := time.NewTimer(aligned.Wait(step)) // so that a flush shares the sync of kernel.Soon
 	defer tick.Stop()
 	for ticks := 1; ; ticks++ {
 		select {
@@ -235,6 +237,7 @@ func (n *Node) run() {
 			return
 		case <-tick.C:
 		}
+		tick.Reset(aligned.Wait(step))
 		n.expireLeases()
 		if ticks%leasesPerTurn != 0 {
 			continue
@@ -300,7 +303,7 @@ func (n *Node) shiftTimes(by time.Duration) {
 }
 
 const (
-	leasesPerTurn = 4
+	leasesPerTurn = 5
 	flushEvery    = 2                // turns
 	goneKept      = 10 * time.Minute // gossip has noticed by then
 )

@@ -136,6 +136,7 @@ type Node struct {
 	outlets     [link.Shards]atomic.Pointer[outlet]
 	terms       [link.Shards]atomic.Uint64 // 0 while the shard is closed
 	stormCounts [link.Shards]stormCounts
+	eventTails  [link.Shards]eventTail
 
 	created   time.Time
 	returning atomic.Int64 // see Shard.ClientsReturnBy; Unix ms

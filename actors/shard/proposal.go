@@ -14,7 +14,7 @@ import (
 // Proposal is a list of writes that are committed together, with the transfers and events among them. A proposal of
 // more than maxSplitBytes is split and committed in order.
 type Proposal struct {
-	Writes []row.Write // released once the store has accepted them
+	Writes []row.Write // released once they are committed
 
 	storage     *Storage
 	seq         uint64
@@ -115,6 +115,7 @@ func (p *Proposal) Propose(now time.Time) (seq uint64, err error) {
 	first, writes := len(st.inFlight), p.Writes
 	for i := range writes {
 		st.fresh.add(writes[i].Key)
+		st.taken.add(&writes[i])
 	}
 	for n := p.countFitting(); n < len(p.Writes); n = p.countFitting() {
 		st.enqueue(&Proposal{Writes: p.Writes[:n:n], byCommand: p.byCommand}, now)
@@ -163,6 +164,7 @@ func (st *Storage) enqueue(p *Proposal, now time.Time) {
 	for i := range p.Writes {
 		p.size += sizeOf(&p.Writes[i])
 	}
+	st.cache.Proposed(p.seq, p.Writes)
 	st.inFlight = append(st.inFlight, p)
 	st.submissions.waiting += p.size
 	st.addBytes(p.commandBytes())

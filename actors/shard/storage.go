@@ -9,6 +9,7 @@ import (
 	"muster/actors/core"
 	"muster/actors/link"
 	"muster/actors/row"
+	"muster/actors/shard/rowcache"
 )
 
 // Store keeps the rows of all shards. It calls Node.Opened, Node.Closed and Node.Committed, in order for each shard,
@@ -67,6 +68,8 @@ type Storage struct {
 	work        int   // of all reads through Rows so far; see link.WorkPerRow
 	uncommitted map[string]uncommittedRow
 	fresh       freshIDs
+	taken       takenRows
+	cache       *rowcache.Cache
 	deferred    []row.Write
 	queues      map[core.Actor]Queue
 	reads       []heldRead // in the order of their proposals
@@ -95,12 +98,15 @@ func (st *Storage) Status() Status {
 func (st *Storage) reset(s *Shard) {
 	*st = Storage{shard: s, uncommitted: map[string]uncommittedRow{}, queues: map[core.Actor]Queue{}}
 	st.Outcomes.shard = s
+	st.cache = rowcache.New(st)
 	st.addBytes(0)
 }
 
 func (st *Storage) open(s *Shard) {
 	st.reset(s)
 	st.fresh.open(st, s.Now())
+	st.taken.load(st)
+	s.node.eventTails[s.ID].reset()
 	v, ok, err := st.GetCommitted(row.CountersKey())
 	s.Must(err)
 	if ok {
@@ -117,8 +123,11 @@ func (st *Storage) Get(key []byte) (value []byte, ok bool, err error) {
 	if st.fresh.isFresh(key) {
 		return nil, false, nil
 	}
-	return st.GetCommitted(key)
+	return st.cache.GetCommitted(key)
 }
+
+// Cached returns a reader for committed rows that are likely to be read again soon.
+func (st *Storage) Cached() rowcache.Reader { return st.cache }
 
 // Changing reports whether Get sees an uncommitted change of a row.
 func (st *Storage) Changing(key []byte) bool { return st.uncommitted[string(key)].seq != 0 }
@@ -202,12 +211,13 @@ func (r actorRows) Each(from, to core.Row, visit func(core.Row, func(proto.Messa
 		}
 		return replaced
 	}
-	r.st.MustScan(span, func(key, v []byte) bool {
+	err := r.st.cache.Scan(span, func(key, v []byte) bool {
 		if !yieldProposed(key) {
 			yield(key, v)
 		}
 		return more
 	})
+	r.st.shard.Must(err)
 	yieldProposed(span.To)
 }
 

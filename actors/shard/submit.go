@@ -22,10 +22,6 @@ type submissions struct {
 }
 
 const (
-	// soonEvery is the interval of the times at which proposals of kernel.Soon are due. They are the same in all
-	// shards, so that these share a sync and the packets between nodes.
-	soonEvery = 100 * time.Millisecond
-
 	// No proposal waits while a shard has more uncommitted ones than this, or more bytes waiting.
 	maxWaiting      = MaxInFlight / 4
 	maxWaitingBytes = 128 << 10
@@ -45,7 +41,19 @@ func (st *Storage) submitBy(urgency kernel.Urgency, now time.Time) {
 	case urgency == kernel.Immediate || !st.canWait():
 		st.Expedite()
 	case urgency == kernel.Soon && sub.by.IsZero():
-		sub.by = now.Truncate(soonEvery).Add(soonEvery)
+		sub.by = time.UnixMilli(kernel.AlignSoon(now.UnixMilli() + 1))
+	}
+}
+
+// submitIfDue submits the proposals of kernel.Soon after a timer that was set for a time. If one of their times has
+// passed since, that includes those of the timer's own steps; see kernel.AlignSoon.
+func (st *Storage) submitIfDue(setFor, now time.Time) {
+	by := st.submissions.by
+	if by.IsZero() {
+		return
+	}
+	if !now.Before(by) || kernel.AlignSoon(setFor.UnixMilli()) <= now.UnixMilli() {
+		st.Expedite()
 	}
 }
 
@@ -57,7 +65,8 @@ func (st *Storage) canWait() bool {
 func (st *Storage) submit() {
 	sub := &st.submissions
 	for st.submitted < len(st.inFlight) && st.inFlight[st.submitted].seq <= sub.due {
-		sub.due, sub.by = st.seq, time.Time{}
+		sub.due = st.seq
+		sub.by = time.Time{}
 		batch := st.nextBatch()
 		err := st.submitBatch(batch, st.shard.Config.Store.Propose)
 		st.setFull(errors.Is(err, ErrNoRoom))
@@ -103,7 +112,6 @@ func (st *Storage) submitBatch(batch []*Proposal, propose proposeFunc) error {
 	}
 	sub.seq++
 	for _, p := range batch {
-		p.Writes = nil
 		p.submission = sub.seq
 		sub.waiting -= p.size
 	}

@@ -18,8 +18,9 @@ func (s *Shard) sweep(now time.Time) {
 	if now.Sub(s.tidied) < time.Minute {
 		return
 	}
-	s.tidied = now
+	s.tidied = now.Add(-s.tidyingOffset())
 	s.transfers.raiseFloors()
+	s.Storage.cache.Age()
 	s.Storage.Outcomes.dropCaches()
 	for _, f := range s.On.Minute {
 		f(now)
@@ -30,6 +31,15 @@ func (s *Shard) sweep(now time.Time) {
 		s.sweptHour = hour
 		s.Storage.Defer(row.IDsBefore(hour).Delete())
 	}
+}
+
+// tidyingOffset shortens the first minute of each shard by a different time. Shards that have opened together would
+// otherwise delete a minute's worth of rows together, and messages would wait behind that.
+func (s *Shard) tidyingOffset() time.Duration {
+	if !s.tidied.IsZero() {
+		return 0
+	}
+	return time.Minute * time.Duration(s.ID) / link.Shards
 }
 
 // idleAfter is how long a shard stays awake after its last work. Every periodic callback runs in that time.

@@ -33,6 +33,7 @@ func (t *timers) fire(now time.Time) {
 		s.ctx.Send(s.ctx.Self(), Tick{})
 		return
 	}
+	setFor := t.armed
 	t.requeued, t.armed = false, time.Time{}
 	for _, timer := range s.On.Timers {
 		if at, ok := timer.Deadline(); ok && !now.Before(at) {
@@ -56,9 +57,7 @@ func (t *timers) fire(now time.Time) {
 	for _, a := range due {
 		a.Post(Tick{})
 	}
-	if at := s.Storage.submissions.by; !at.IsZero() && !now.Before(at) {
-		s.Storage.Expedite()
-	}
+	s.Storage.submitIfDue(setFor, now)
 }
 
 // arm sets the timer to the earliest deadline, unless it fires before that anyway.

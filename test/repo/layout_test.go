@@ -145,6 +145,7 @@ var rules = map[string]rule{
 			"google.golang.org/protobuf", "github.com/cespare/xxhash",
 		},
 	},
+	"actors/shard/rowcache": {module: []string{"actors/row", "persistence/packed"}},
 	"actors/tracing": {
 		module:     []string{"actors/link"},
 		thirdParty: []string{"go.opentelemetry.io/otel", "github.com/cespare/xxhash"},
@@ -193,7 +194,7 @@ var rules = map[string]rule{
 		},
 	},
 	"cluster/meta": {
-		module:     []string{"cluster", "persistence"},
+		module:     []string{"cluster", "internal/aligned", "persistence"},
 		thirdParty: []string{"google.golang.org/protobuf", "go.etcd.io/raft/v3/raftpb", "github.com/cespare/xxhash"},
 	},
 	"tools/release/dist": { // of a module that the product does not depend on
@@ -405,7 +406,7 @@ var generic = map[string][]string{
 	"actors/kernel": {"actors/core", "clients/wire"},
 	"actors/shard": {
 		"actors/core", "actors/kernel", "actors/link", "actors/row", "actors/row/internal/codec", "actors/tracing",
-		"clients/wire", "internal/codel", "persistence/packed",
+		"actors/shard/rowcache", "clients/wire", "internal/aligned", "internal/codel", "persistence/packed",
 	},
 	"edge/hub": {
 		"actors/link", "actors/tracing", "clients/wire", "edge/admission", "edge/transport/conn",

@@ -78,7 +78,9 @@ func (r *room) step(in occupancy.Input, cause *link.Up, now time.Time) *occupanc
 	}
 	for _, send := range out.Sends {
 		for _, e := range send.To {
-			s.Send(e, encodeSend(r.Key, send))
+			if send.Typing == nil || !r.state.IsOnlySubscriber(send.Typing.User, e) {
+				s.Send(e, encodeSend(r.Key, send))
+			}
 		}
 	}
 	if c := cause.GetRoom(); c.GetCall() != 0 && out.Reply != nil {

@@ -11,11 +11,12 @@ import (
 	"muster/actors/presence"
 	"muster/actors/row"
 	"muster/actors/row/userrow"
+	"muster/actors/shard/rowcache"
 )
 
 // readProfile reads a user's committed profile.
-func (h *Host) readProfile(k core.Key) (p userrow.Profile, err error) {
-	v, ok, err := h.storage.GetCommitted(row.ProfileKey(k))
+func readProfile(rows rowcache.Reader, k core.Key) (p userrow.Profile, err error) {
+	v, ok, err := rows.GetCommitted(row.ProfileKey(k))
 	if err == nil && ok {
 		p, err = userrow.DecodeProfile(v)
 	}
@@ -51,13 +52,17 @@ func (h *Host) Erasing(k core.Key) bool {
 // readRecords returns all records of a user, in the order that Restore needs, and whether the user may have rows other
 // than the profile.
 func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, err error) {
+	return h.readRecordsFrom(h.storage, k)
+}
+
+func (h *Host) readRecordsFrom(rows rowcache.Reader, k core.Key) (records []presence.Record, more bool, err error) {
 	h.cfg.Stats.Loads.Add(1)
-	p, err := h.readProfile(k)
+	p, err := readProfile(rows, k)
 	if p.Marked {
 		records = append(records, p.Marker)
 	}
 	if err == nil && p.More {
-		records, err = h.scanRecords(k, records)
+		records, err = h.scanRecords(rows, k, records)
 	}
 	if err != nil {
 		return nil, false, err
@@ -80,9 +85,9 @@ func (h *Host) readRecords(k core.Key) (records []presence.Record, more bool, er
 }
 
 // scanRecords appends the records of all of a user's rows except the profile.
-func (h *Host) scanRecords(k core.Key, records []presence.Record) ([]presence.Record, error) {
+func (h *Host) scanRecords(rows rowcache.Reader, k core.Key, records []presence.Record) ([]presence.Record, error) {
 	var fault error
-	err := h.storage.Scan(row.AllButProfile(k), func(key, v []byte) bool {
+	err := rows.Scan(row.AllButProfile(k), func(key, v []byte) bool {
 		r, err := userrow.Decode(key, v)
 		fault = err
 		if err == nil {
@@ -183,7 +188,7 @@ func (h *Host) Peek(k core.Key, now time.Time) *presence.User {
 	if u := h.users.Get(k); u != nil {
 		return u.state
 	}
-	records, _, err := h.readRecords(k)
+	records, _, err := h.readRecordsFrom(h.storage.Cached(), k)
 	h.shard.Must(err)
 	u := h.restore(records, time.Time{})
 	if contacts := h.graph.contactsOf(k); contacts != nil {

@@ -159,7 +159,7 @@ func (rs *records) propose(p *shard.Proposal, b *batch, now time.Time) {
 	profile := userrow.Profile{More: b.moreRows}
 	if u == nil || !u.moreRows && userrow.NeedsMore(b.records) {
 		var err error
-		profile, err = h.readProfile(k)
+		profile, err = readProfile(h.storage, k)
 		h.shard.Must(err)
 		for r := range h.uncommittedRecords(k) {
 			profile.Note(r)

@@ -67,7 +67,7 @@ func (h *Host) finish(step *shard.DurableStep, _ *link.Result) func() {
 // committed returns a user's profile without the changes that are still in flight.
 func (h *Host) committed(k core.Key) *wire.Profile {
 	stored := &profiles.Stored{}
-	value, ok, err := h.shard.Storage.GetCommitted(row.DurableKey(h.profiles.Actor(k), kernel.HeadRow()))
+	value, ok, err := h.shard.Storage.Cached().GetCommitted(row.DurableKey(h.profiles.Actor(k), kernel.HeadRow()))
 	h.shard.Must(err)
 	if ok {
 		h.shard.Must(row.DecodeDurable(value, stored))
