@@ -20,6 +20,7 @@ func (e *Engine) Settle() {
 func (e *Engine) AwaitApplied() {
 	last := map[*group]uint64{}
 	behind := func() (err error) {
+		e.host.applyHeld()
 		for _, g := range e.host.order {
 			if _, known := last[g]; !known {
 				last[g] = g.log.last

@@ -11,6 +11,7 @@
 //	types.go                      the loop's inputs, events and errors
 //	host.go, group.go             input handling; one replica
 //	turn.go, apply.go             what to send and write; applying committed entries
+//	lazyapply.go                  when followers apply
 //	command.go, log.go            the encoding of entries; the log's tail in memory
 //	compress.go                   compressed entries
 //	truncate.go                   log truncation
@@ -40,9 +41,8 @@
 //
 // Committed entries are applied in a separate turn that needs no sync: Pebble's write-ahead log keeps batches in order,
 // and any that a crash loses are applied again from the Raft log. An acknowledgement therefore waits for one sync on a
-// quorum, and never for the sync of later proposals. A follower that keeps receiving entries applies them once per
-// heartbeat. This relies on raft's asynchronous storage writes, which separate the messages that may be sent before the
-// sync (a leader's appends) from those that may not (votes and responses).
+// quorum, and never for the sync of later proposals. This relies on raft's asynchronous storage writes, which separate
+// the messages that may be sent before the sync (a leader's appends) from those that may not (votes and responses).
 //
 // The Raft implementation is etcd's RawNode. It has no goroutine, so all groups can share a turn. Libraries that give
 // each group its own goroutines, timers and log use many times as much CPU when idle, and sync once per group.

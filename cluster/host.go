@@ -38,6 +38,7 @@ type Host struct {
 	refusing       string
 	yield          bool
 	quarantined    bool          // see Quarantine
+	sinceApply     int           // ticks; see applyEvery
 	stopping       bool          // incoming entries are dropped
 	holdsBack      bool          // see HoldBack
 	sawLowFollower bool          // a follower has reported low disk space at least once
@@ -112,13 +113,15 @@ func (h *Host) markDirty(g *group) {
 
 // Tick advances raft's logical clock. Call it every 100 ms.
 func (h *Host) Tick() {
+	h.sinceApply = (h.sinceApply + 1) % applyEvery
 	for _, g := range h.order {
 		g.tick()
 		if len(h.suspects) > 0 && h.suspects[g.node(g.raft.BasicStatus().Lead)] {
 			g.forgetLeader()
 		}
 		g.trims, g.receiving = g.hasLeftovers(), false
-		if g.trims || len(g.batches) > 0 || len(g.unwritten.applies) > 0 || g.raft.HasReady() {
+		applies := len(g.unwritten.applies) > 0 && !g.defersApplies()
+		if g.trims || len(g.batches) > 0 || applies || g.raft.HasReady() {
 			h.markDirty(g)
 		}
 		g.trackCaughtUp()

@@ -200,13 +200,6 @@ func (g *group) collectWrites(first, second *Turn) {
 	g.unwritten = unwritten{applies: g.unwritten.applies}
 }
 
-// defersApplies reports whether committed entries wait for the next heartbeat or tick. A follower serves no reads, and
-// applying many entries at once writes its state and its commit index once for all of them.
-func (g *group) defersApplies() bool {
-	return g.receiving && !g.leading && g.campaignAt == 0 && g.timeoutNow == nil && g.shard() != MetaShard &&
-		!slices.ContainsFunc(g.unwritten.appends, hasSnapshot)
-}
-
 // hasSnapshot reports whether a storage message contains a snapshot.
 func hasSnapshot(m *raftpb.Message) bool { return m.GetSnapshot().GetMetadata().GetIndex() != 0 }
 

@@ -40,7 +40,7 @@ func (s *Store) Maintain(dropLogs func(context.Context) error) {
 
 // recordChanges passes a batch that is about to be committed to the reclaimer. The caller holds mu.
 func (s *Store) recordChanges(b *pebble.Batch) {
-	if m := s.maintenance.Load(); m != nil {
+	if m := s.maintenance.Load(); m != nil && !b.Empty() {
 		m.reclaimer.changes.record(b)
 		m.reclaimer.written.raise()
 	}

@@ -125,6 +125,7 @@ func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
 	conf.AwarenessMaxMultiplier = 4
 	conf.RetransmitMult = 6 // in a small cluster, the default of four copies can all miss one member
 	conf.GossipInterval, conf.PushPullInterval = gossipInterval, pushPullInterval
+	conf.EnableCompression = false // it allocates 64 KiB for each packet, and most are too small to shrink
 	conf.TCPTimeout = streamTimeout
 	conf.Logger = log.New(memberlistLog{g.log}, "", 0)
 	d := delegate{g}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"muster/cluster"
+	"muster/internal/aligned"
 	"muster/persistence"
 )
 
@@ -146,7 +147,7 @@ func (a *Agent) Run(ctx context.Context, engine Engine) {
 		if a.round(ctx) {
 			next /= 10
 		}
-		timer.Reset(next)
+		timer.Reset(aligned.Wait(next))
 	}
 }
 
