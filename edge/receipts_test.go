@@ -36,6 +36,19 @@ func TestAcksOfABusyNodeArriveTogether(t *testing.T) {
 	})
 }
 
+func TestCommandDoesNotOvertakeItsUsersAck(t *testing.T) {
+	chatting(t, func(t *testing.T, _ *world, _, bob, _ *client) {
+		bob.asks(ack(1))
+		for _, offset := range []int{1, 2} {
+			bob.reply(bob.send(commandOf(t, ack(offset))))
+		}
+		reply := bob.reply(bob.send(commandOf(t, `"read":{"room":"x:1","offset":1}`)))
+		if reply.GetRead().GetAcked() != 2 {
+			t.Errorf("after the ack of offset 2, the room is %v", reply)
+		}
+	})
+}
+
 func TestReceiptsObeyAChangeAfterAnAck(t *testing.T) {
 	for name, hide := range map[string]func(ann, bob *client){
 		"rule":       func(_, bob *client) { bob.asks(`"audience":{"receipts":{"rule":"nobody"}}`) },

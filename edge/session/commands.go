@@ -123,6 +123,7 @@ func (sv *Service) runReleased(s *conn.Socket, c *wire.Command) {
 	if queueIfCastHeld(s, c) || sv.delayIfLarge(s, c) || !admitWork(s, c) || sv.enforceMute(s, c) {
 		return
 	}
+	sv.flushAcksBefore(s, c)
 	entry := request.Of(c)
 	input := sv.inputTime(entry, c)
 	if Invisible(s.User) { // a status may make the user visible, and must not show them as away first

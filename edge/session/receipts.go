@@ -94,6 +94,7 @@ func (sv *Service) ackRooms(s *conn.Socket, c *wire.Command) {
 	for _, at := range c.GetAck().Rooms {
 		sv.pendingAcks = append(sv.pendingAcks, request.RoomAck(from, at, known.GetAnswer().Viewers))
 	}
+	userOf(s.User).ackBatch = sv.ackBatches + 1
 	switch now := time.Now(); {
 	case !now.Before(sv.acksDue) || len(sv.pendingAcks) >= maxPendingAcks:
 		// Unlike Truncate, this keeps the monotonic reading, so setting the clock back cannot hold acks.
@@ -110,4 +111,12 @@ func (sv *Service) flushAcks() {
 		sv.hub.NotifyAny(m)
 	}
 	sv.pendingAcks = nil
+	sv.ackBatches++
+}
+
+// flushAcksBefore keeps a command from overtaking its user's acks, which have already been answered.
+func (sv *Service) flushAcksBefore(s *conn.Socket, c *wire.Command) {
+	if len(sv.pendingAcks) > 0 && c.GetAck() == nil && userOf(s.User).ackBatch == sv.ackBatches+1 {
+		sv.flushAcks()
+	}
 }

@@ -100,6 +100,7 @@ type Service struct {
 
 	pendingAcks   []*link.Up // see ackEvery
 	acksDue       time.Time
+	ackBatches    uint32 // how often pendingAcks was flushed
 	announcements uint32 // how often the hub has announced its sessions to a shard
 }
 

@@ -90,6 +90,7 @@ type userState struct {
 
 	standing     *link.Standing // nil for most users
 	viewers      receiptViewers
+	ackBatch     uint32 // the batch that has the user's last ack; see Service.ackBatches
 	invisible    bool
 	largeReplies uint8 // running commands; see hasLargeReply
 	searches     uint8 // running searches
