@@ -83,11 +83,43 @@ var overriders = func() map[protoreflect.FieldDescriptor]protoreflect.FieldDescr
 	return all
 }()
 
+// overridable lists the fields of each message that have the option ignored_with, or may contain one that has. Most
+// commands have none, and so need no reflection.
+var overridable = func() map[protoreflect.MessageDescriptor][]protoreflect.FieldDescriptor {
+	all := map[protoreflect.MessageDescriptor][]protoreflect.FieldDescriptor{}
+	messages := wire.File_clients_wire_muster_proto.Messages()
+	for i := range messages.Len() {
+		message := messages.Get(i)
+		for j := range message.Fields().Len() {
+			field := message.Fields().Get(j)
+			if leadsToOverrider(field, map[protoreflect.MessageDescriptor]bool{}) {
+				all[message] = append(all[message], field)
+			}
+		}
+	}
+	return all
+}()
+
+func leadsToOverrider(field protoreflect.FieldDescriptor, visited map[protoreflect.MessageDescriptor]bool) bool {
+	if overriders[field] != nil {
+		return true
+	}
+	message := field.Message()
+	if message == nil || visited[message] {
+		return false
+	}
+	visited[message] = true
+	for i := range message.Fields().Len() {
+		if leadsToOverrider(message.Fields().Get(i), visited) {
+			return true
+		}
+	}
+	return false
+}
+
 // appendOverridden appends the fields of m, at any depth, that the option ignored_with applies to.
 func appendOverridden(ignored []string, path string, m protoreflect.Message) []string {
-	fields := m.Descriptor().Fields()
-	for i := range fields.Len() {
-		field := fields.Get(i)
+	for _, field := range overridable[m.Descriptor()] {
 		if !m.Has(field) {
 			continue
 		}
