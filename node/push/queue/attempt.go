@@ -34,8 +34,14 @@ type push struct {
 	event   *link.Event // nil for a test
 }
 
+// noDevices is in the JSON of an event for a user without a push token. In a user's text, its quotes would be escaped.
+const noDevices = `"devices":[]`
+
 // pushesOf returns an event's pushes for this service.
 func (l *lane) pushesOf(e *link.Event) (pushes []*push) {
+	if strings.Contains(e.Json, noDevices) { // every lane reads every event, and decoding is most of that
+		return nil
+	}
 	n := Notification{App: e.App, User: e.User, Cancel: e.Type == wire.EventPushCancel, At: time.UnixMilli(e.At)}
 	if !n.Cancel && e.Type != wire.EventPushRequest || json.Unmarshal([]byte(e.Json), &n.PushEvent) != nil {
 		return nil
