@@ -19,7 +19,7 @@ const (
 	// delayedWork is how long after a message its last push notifications are decided, with a second to spare.
 	delayedWork = 13 * time.Second
 
-	firstOnline         = 200
+	firstOnline         = 1000
 	registeredPerOnline = 5
 	stepDuration        = 30 * time.Second
 	benchTenant         = "muster-bench"

@@ -67,10 +67,9 @@ func (d *deployment) runScale(res *Result) (err error) {
 	if err := errors.Join(chat.f.err(), chat.verify()); err != nil {
 		return err
 	}
-	// Many nodes on one CPU core can change leaders at these rates, and these clients don't repeat what fails then.
 	err = errors.Join(s.measurePresence(max(clients/4, 2*scaleWatchers)), s.measureLobbies(clients/4))
 	if err != nil {
-		res.Notes["errors"] = "statuses or lobby changes failed, so their figures are unreliable: " + err.Error()
+		return err
 	}
 	if err := s.settle(); err != nil {
 		return err
