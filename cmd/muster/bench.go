@@ -52,6 +52,7 @@ To size your own deployment, run "app" on another machine:
     --api http://node1:8001,http://node2:8001,http://node3:8001 --api-key KEY
 It raises the load until deliveries are slow, so your real users would notice. Its users, rooms and
 messages stay in an app (tenant) of their own, which later runs reuse. It registers no push tokens.
+Costs and memory are sums over the nodes.
 
 The command fails if an update is lost or a client ends with the wrong state.
 See docs/internals/performance.md for the method and published results.`
@@ -88,7 +89,7 @@ func benchCommand() *cobra.Command {
 	f.StringVar(&opt.URL, "url", "", "benchmark a running server at ws://IP:PORT/v1/ws (requires --api);\n"+
 		"app: ws:// or wss:// URLs, separated by commas")
 	f.StringVar(&opt.API, "api", "", "HTTP API of the --url server, http://IP:PORT, used to read /metrics;\n"+
-		"app: list every node, separated by commas")
+		"app: also creates the rooms; list every node, separated by commas")
 	f.StringVar(&opt.App, "app", "", "app (tenant) of the users (default: muster-bench for app with --url)")
 	f.StringVar(&opt.Key, "jwt-key", devSecret, "HS256 key for signing client tokens")
 	f.StringVar(&opt.APIKey, "api-key", devSecret, "API key of the --url server")

@@ -40,7 +40,6 @@ func (r *runner) app() error {
 			return errors.New("--release needs servers of its own, and cannot be used with --url")
 		}
 		r.opt.App = cmp.Or(r.opt.App, benchTenant)
-		fmt.Fprintf(r.opt.Progress, "The benchmark's users, rooms and messages will stay in the app %q.\n", r.opt.App)
 	}
 	run, measure := "users held", (*crowdRun).findMost
 	if r.opt.Conns > 0 {
@@ -62,6 +61,9 @@ type crowdRun struct {
 }
 
 func (r *runner) withCrowd(online int, run func(*crowdRun) error) error {
+	if min(r.opt.Conns, r.opt.Nodes) < 0 || r.opt.Duration < 0 {
+		return errors.New("--conns, --nodes and --duration must not be negative")
+	}
 	registered := cmp.Or(r.opt.Registered, registeredPerOnline*online)
 	if registered < 2*online {
 		return errors.New("--registered must be at least twice --conns")

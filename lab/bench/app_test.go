@@ -74,3 +74,10 @@ func TestSoakFailsOnlyOnLastingGrowth(t *testing.T) {
 		t.Errorf("a leak: %v", err)
 	}
 }
+
+func TestNegativeNumberOfUsersStartsNoSearch(t *testing.T) {
+	r := &runner{opt: Options{URL: "ws://127.0.0.1:1", Conns: -1}}
+	if err := r.app(); err == nil || !strings.Contains(err.Error(), "--conns") {
+		t.Errorf("got %v, want an error that names --conns", err)
+	}
+}

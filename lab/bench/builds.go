@@ -4,12 +4,16 @@ package bench
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 )
 
 // measureBuilds reports a measurement of this build. With --release, it also reports that build and the ratios. The
 // builds take turns, each on new servers, and every value is the median of the rounds.
 func (r *runner) measureBuilds(run string, measure func(*Result) error) error {
+	if r.opt.Rounds < 0 {
+		return errors.New("--rounds must not be negative")
+	}
 	programs := []string{""}
 	if r.opt.Release != "" {
 		programs = append(programs, r.opt.Release)

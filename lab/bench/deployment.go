@@ -9,7 +9,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"net/url"
@@ -68,6 +67,7 @@ func (r *runner) withApp(run func(*deployment) error) error {
 		if err != nil {
 			return err
 		}
+		fmt.Fprintf(r.opt.Progress, "The benchmark's users, rooms and messages will stay in the app %q.\n", r.opt.App)
 		return r.visit(d, run)
 	}
 	dir, err := os.MkdirTemp("", "muster-bench-push")
@@ -136,7 +136,7 @@ func (r *runner) visit(d *deployment, run func(*deployment) error) (err error) {
 		options.URLs = append(options.URLs, node.api)
 	}
 	if d.api, err = backend.New(options); err != nil {
-		return err
+		return d.blame("--api", err)
 	}
 	defer d.api.Close()
 	if d.e, err = newEngine(); err != nil {
@@ -233,7 +233,7 @@ func (d *deployment) register(p app.Population) error {
 		p.Phones = nil // a real provider would receive their notifications
 	}
 	if err := d.beside("registering users", func() error { return p.Register(d.r.ctx, d.api) }); err != nil {
-		return fmt.Errorf("cannot register users: %w", err)
+		return d.blame("--api and --api-key", fmt.Errorf("cannot register users: %w", err))
 	}
 	return nil
 }
@@ -249,9 +249,18 @@ func (d *deployment) awaitOnline(users []*app.User) error {
 	}
 	err := d.runUntil("connecting", limit, func() bool { return !slices.ContainsFunc(users, busy) || rejected() })
 	if err == nil && slices.ContainsFunc(users, busy) {
-		return fmt.Errorf("%w: %s", errNotConnected, cmp.Or(d.describeErrors(), fmt.Sprint(cmp.Or(d.loss, errSlow))))
+		why := cmp.Or(d.describeErrors(), fmt.Sprint(cmp.Or(d.loss, errSlow)))
+		return d.blame("--url, --jwt-key, --issuer and --audience", fmt.Errorf("%w: %s", errNotConnected, why))
 	}
 	return err
+}
+
+// blame adds the flags that can cause an error, if the servers are those of --url.
+func (d *deployment) blame(flags string, err error) error {
+	if d.cluster != nil {
+		return err
+	}
+	return fmt.Errorf("%w; check %s", err, flags)
 }
 
 var (
@@ -282,148 +291,6 @@ func (d *deployment) settle() error {
 		}
 	}
 	return nil
-}
-
-// reading is what the nodes have used, either since their start or between two readings.
-type reading struct {
-	cost
-	nodeCPU  []time.Duration
-	counters map[string]float64 // summed over the nodes
-	rss      float64            // the sum at the end, in bytes
-	pushes   int
-}
-
-const (
-	proposalsMetric = "muster_core_proposals_total"
-	logMetric       = "muster_store_wal_bytes_total"
-)
-
-// counterMetrics maps the names of results to their metrics.
-var counterMetrics = [][2]string{
-	{"commands", "muster_edge_commands_total"}, {"proposals", proposalsMetric},
-	{"syncs", "muster_store_sync_seconds_count"}, {"log_bytes", logMetric},
-}
-
-func (d *deployment) readMetrics() (reading, error) {
-	now := reading{counters: map[string]float64{}}
-	err := d.beside("reading metrics", func() error {
-		for _, node := range d.nodes {
-			m, err := node.metrics()
-			if err != nil {
-				return err
-			}
-			for _, counter := range counterMetrics {
-				now.counters[counter[1]] += m[counter[1]]
-			}
-			now.rss += m["process_resident_memory_bytes"]
-			now.nodeCPU = append(now.nodeCPU, time.Duration(m["process_cpu_seconds_total"]*float64(time.Second)))
-		}
-		return nil
-	})
-	return now, err
-}
-
-// readLocal returns what needs no request to the nodes. It has their CPU time only in a cluster of its own.
-func (d *deployment) readLocal() (now reading) {
-	if d.cluster != nil {
-		for _, node := range d.nodes {
-			now.nodeCPU = append(now.nodeCPU, node.cpu())
-		}
-	}
-	if d.provider != nil {
-		now.pushes = d.provider.received()
-	}
-	now.wall = d.world.Now()
-	now.generator = selfCPU()
-	return now
-}
-
-// addMetrics completes the result of readLocal with that of readMetrics.
-func (r *reading) addMetrics(m reading) {
-	r.counters = m.counters
-	r.rss = m.rss
-	if r.nodeCPU == nil {
-		r.nodeCPU = m.nodeCPU
-	}
-}
-
-// measure returns what the nodes and the generator use while a function runs. The requests for metrics lie outside of
-// that time, because each costs as much as half a second of idling.
-func (d *deployment) measure(run func() error) (reading, error) {
-	first, err := d.readMetrics()
-	if err != nil {
-		return reading{}, err
-	}
-	before := d.readLocal()
-	if err := run(); err != nil {
-		return reading{}, err
-	}
-	u := d.readLocal()
-	last, err := d.readMetrics()
-	if err != nil {
-		return reading{}, err
-	}
-	before.addMetrics(first)
-	u.addMetrics(last)
-	u.wall -= before.wall
-	u.generator -= before.generator
-	u.pushes -= before.pushes
-	for i := range u.nodeCPU {
-		u.nodeCPU[i] -= before.nodeCPU[i]
-		u.cpu += u.nodeCPU[i]
-	}
-	for name := range u.counters {
-		u.counters[name] -= before.counters[name]
-	}
-	return u, nil
-}
-
-// measureIdle returns the CPU cores that all nodes use while the users do nothing.
-func (d *deployment) measureIdle() (cores float64, err error) {
-	if err := d.settle(); err != nil {
-		return 0, err
-	}
-	u, err := d.measure(func() error { return d.runFor("idle", min(d.r.duration(time.Minute), 10*time.Second)) })
-	return u.cpu.Seconds() / u.wall.Seconds(), err
-}
-
-// cpuBeyond returns the CPU time in seconds, without what idle cores would have used.
-func (c cost) cpuBeyond(idle float64) float64 { return c.cpu.Seconds() - idle*c.wall.Seconds() }
-
-// report sets the users' statistics, and the costs of a message beyond idle CPU.
-func (d *deployment) report(res *Result, u reading, idle float64) {
-	stats := d.world.Stats
-	messages := float64(max(stats.Messages, 1))
-	res.set("messages", float64(stats.Messages))
-	res.set("deliveries_per_message", float64(stats.Delivery.TotalCount())/messages)
-	res.set("p50_ms", quantileMillis(stats.Delivery, 50))
-	res.set("p99_ms", quantileMillis(stats.Delivery, 99))
-	res.set("retries", float64(stats.Retries))
-	res.set("sockets_lost", float64(stats.Lost))
-	if len(d.nodes) > 0 {
-		res.set("cpu_per_message_ms", 1000*u.cpuBeyond(idle)/messages)
-		for _, counter := range counterMetrics {
-			res.set(counter[0]+"_per_message", u.counters[counter[1]]/messages)
-		}
-		if d.provider != nil {
-			res.set("pushes_per_message", float64(u.pushes)/messages)
-		}
-		res.set("server_cpu_%", 100*u.cpu.Seconds()/u.wall.Seconds())
-		res.set("idle_cpu_per_node_%", 100*idle/float64(len(d.nodes)))
-		allAsBusy := cost{wall: u.wall, cpu: slices.Max(u.nodeCPU) * time.Duration(len(d.nodes))}
-		if work := u.cpuBeyond(idle); work > 0 { // idle CPU is the same everywhere, and would hide an imbalance
-			res.set("busiest_node_to_mean", allAsBusy.cpuBeyond(idle)/work)
-		}
-		res.set("rss_MB", u.rss/(1<<20))
-	}
-	if stats.Lost > 0 {
-		res.Notes["last disconnect"] = fmt.Sprint(cmp.Or(d.loss, io.EOF))
-	}
-	res.set("generator_busy_%", 100*u.busy())
-	res.set("generator_late_p99_ms", quantileMillis(stats.Late, 99))
-	if failed := d.describeErrors(); failed != "" {
-		res.Notes["errors"] = failed
-	}
 }
 
 // checkErrors fails if a cluster of its own has rejected a command for good. Another one may have other settings.

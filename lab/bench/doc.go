@@ -49,4 +49,5 @@
 //	overload.go, reconnectstorm.go                      three times the capacity, in messages or in reconnects
 //	app.go, costs.go, scale.go, appsoak.go              a chat app: users held, fixed workloads, more nodes, failures
 //	deployment.go, builds.go, app/                      their servers and sockets; two builds in turns; their users
+//	reading.go                                          what their servers have used
 package bench

@@ -292,7 +292,8 @@ func (e *engine) receive(c *client, data []byte) {
 			return
 		}
 		if !bytes.HasPrefix(data, []byte("HTTP/1.1 101")) {
-			e.drop(c, fmt.Errorf("%w: %.200s", errUpgradeRejected, data))
+			status, _, _ := bytes.Cut(data, []byte("\r\n"))
+			e.drop(c, fmt.Errorf("%w: %.200s", errUpgradeRejected, status))
 			return
 		}
 		c.phase = live

@@ -76,7 +76,7 @@ func writeTable(w io.Writer, results []*Result) {
 		if r.Notes["law"] != "" {
 			t.AppendRow(table.Row{r.Run, "expected growth", r.Notes["law"]})
 		}
-		for _, note := range []string{"limit", "errors", "last disconnect"} {
+		for _, note := range []string{"limit", "errors", "unreliable", "incomplete", "last disconnect"} {
 			if r.Notes[note] != "" {
 				t.AppendRow(table.Row{r.Run, note, r.Notes[note]})
 			}
