@@ -66,7 +66,7 @@ func New(cfg Config) (*Edge, error) {
 	e.SetModeration(cfg.Check)
 	e.passes = pass.New(cfg.GameSecrets, e.Call, cfg.Clock)
 	e.hubs = hub.NewGroup(hub.Config{
-		Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
+		Node: cfg.Node, Hubs: cfg.Hubs, CallTimeout: cfg.AttachTimeout, ShortTimeout: cfg.SnapshotWait,
 		Sessions: func() int64 { return e.sessions.Count.Sessions.Load() }, ObserveCall: e.answers.add,
 		Refusing: func() bool { return cfg.APIOnly || conns.Refusal() != "" },
 		Log:      cfg.Log, Tracer: cfg.Tracer,

@@ -19,6 +19,7 @@ const MaxHubs = 16
 
 // Config configures a [Group].
 type Config struct {
+	Node         string        // this node's name
 	Hubs         int           // a power of two up to MaxHubs
 	CallTimeout  time.Duration // of Hub.Call, Hub.CallNow and Group.Call
 	ShortTimeout time.Duration // of Hub.CallShort

@@ -150,8 +150,23 @@ func (c *coreLink) Beat(b *link.Beat) {
 
 // Down receives a message from the core node.
 func (c *coreLink) Down(m *link.Down) {
-	if m.Shard < link.Shards {
-		c.group.Hubs.Of(m.Shard).enqueue(m)
+	if m.Shard >= link.Shards {
+		return
+	}
+	if m.Node != c.group.cfg.Node && c.group.Conns.Thawing() {
+		c.dropBacklog(m.Shard)
+	}
+	c.group.Hubs.Of(m.Shard).enqueue(m)
+}
+
+// dropBacklog closes a shard, so that its hub ignores what the core node sent during a long pause of this process. That
+// could show a user as offline who has long since returned. A later beat opens the shard with its current state.
+func (c *coreLink) dropBacklog(shard uint32) {
+	l := &c.group.links
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.routes[shard].leader == c {
+		c.group.dropRoute(shard)
 	}
 }
 
