@@ -80,9 +80,9 @@ func TestAbsentMembersCostAProposalPerShard(t *testing.T) {
 		for message := range 2 {
 			proposals := c.proposalsDuring(func() {
 				e.replied(e.orders("u0", "team:a", sayHello))
-				pass(1600 * time.Millisecond)
+				pass(1300 * time.Millisecond)
 				d.expectOnePushEach(t, 2, 499)
-				pass(12400 * time.Millisecond)
+				pass(12700 * time.Millisecond)
 			})
 			if proposals > 100 {
 				t.Errorf("message %d took %d proposals, want at most 100", message, proposals)

@@ -39,7 +39,8 @@ func (s *Step) newScanner() *unread.Scanner {
 // roundDue returns when the room needs a timer for its push rounds, in Unix ms, or 0.
 func (r *Room) roundDue() int64 {
 	at := unread.RoundDue(&r.head)
-	if r.head.Round != nil || r.head.NextRound.GetCorrectAt() != 0 {
+	severalSteps := r.head.Round != nil || r.head.Members > membersPerRoundStep // their reports leave together
+	if severalSteps || r.head.NextRound.GetCorrectAt() != 0 {
 		return at
 	}
 	return kernel.AlignSoon(at)
@@ -78,7 +79,7 @@ func (s *Step) runPushRound() {
 	}
 	h.ReportedThrough = max(h.ReportedThrough, round.Through)
 	if round.From != "" { // the reports of the earlier steps have waited for this one
-		s.Out.Urgency = min(s.Out.Urgency, kernel.Soon)
+		s.Out.Urgency = kernel.Immediate
 	}
 }
 

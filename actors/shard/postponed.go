@@ -43,6 +43,10 @@ func (p *postponed) add(m *link.Up, now time.Time) {
 	p.bytes += proto.Size(m)
 }
 
+// RetryPostponed offers the postponed transfers to their actors again. Call it when DurableSpec.Ready may agree now, so
+// that later transfers of the same batch do not overtake them.
+func (s *Shard) RetryPostponed(now time.Time) { s.transfers.postponed.step(s, now) }
+
 // step applies a group of transfers, which share a log entry. It leaves most of the store's capacity to commands and
 // to transfers that have just arrived.
 func (p *postponed) step(s *Shard, now time.Time) {

@@ -79,6 +79,7 @@ func (h *Host) handleLookup(up *link.Up, now time.Time) bool {
 		for _, arrived := range waiters {
 			arrived(now)
 		}
+		h.shard.RetryPostponed(now) // see Prefetch
 	}
 	return true
 }
