@@ -12,7 +12,7 @@ import (
 // With a small heap, a busy server would collect garbage many times a second, which takes a sixth of its CPU time.
 // Unless gogc is set, it therefore lets garbage grow for garbageTime, up to maxGarbage.
 const (
-	garbageTime = 20 * time.Second
+	garbageTime = 8 * time.Second
 	maxGarbage  = 96 << 20
 )
 
@@ -21,7 +21,7 @@ const calmSeconds = 15
 
 // rateStep keeps a short burst from getting the extra memory. Objects that survive it, such as new connections, would
 // be scattered over pages that can then not be returned.
-const rateStep = 2 << 20
+const rateStep = 4 << 20
 
 // allocationRate is the sustained rate of allocation, in bytes per second. It rises by at most rateStep a second.
 type allocationRate struct {

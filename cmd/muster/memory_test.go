@@ -112,7 +112,7 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 		percent    int
 	}{
 		{"core", "default", 0, 120}, {"core", "flag", 0, 24}, {"core", "GOGC", 0, 24},
-		{"both", "default", 0.5, 24}, {"both", "default", 2, 50},
+		{"both", "default", 1, 24}, {"both", "default", 5, 50},
 		{"edge", "default", 500, 120}, {"both", "flag", 500, 24},
 	} {
 		cfg := Config{GOGC: 60}
@@ -128,7 +128,7 @@ func TestBusyServersAndCoreNodesCollectSeldom(t *testing.T) {
 func TestAllocationRateIgnoresShortBursts(t *testing.T) {
 	var r allocationRate
 	for _, c := range []struct{ seconds, mib, want uint64 }{
-		{2, 100, 4}, {9, 15, 15}, {calmSeconds - 1, 0, 15}, {1, 0, 0},
+		{2, 100, 8}, {9, 15, 15}, {calmSeconds - 1, 0, 15}, {1, 0, 0},
 	} {
 		for range c.seconds {
 			r.addSecond(c.mib << 20)
