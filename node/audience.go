@@ -28,10 +28,14 @@ func parseReciprocal(fields []string) (m presence.Mask, err error) {
 	return m, nil
 }
 
-// parseDefaultAudience parses FIELD=RULE pairs. Fields that are not listed are visible to everyone.
-func parseDefaultAudience(pairs []string) (*presence.Audience, error) {
+// defaultAudience parses Config.DefaultAudience. Fields that it does not name keep their default rules. In development
+// mode there are none, and an empty list asks for none.
+func (c *Config) defaultAudience() (*presence.Audience, error) {
 	var rules []presence.FieldRule
-	for _, pair := range pairs {
+	if !c.Dev && len(c.DefaultAudience) > 0 {
+		rules = append(rules, presence.DefaultAudience().Rules()...)
+	}
+	for _, pair := range c.DefaultAudience {
 		name, rule, ok := strings.Cut(pair, "=")
 		field, known := audienceFields[name]
 		if !ok || !known {

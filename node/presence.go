@@ -25,6 +25,6 @@ func (c *Config) presenceConfig() (*presence.Config, error) {
 	if p.Reciprocal, err = parseReciprocal(c.Reciprocal); err != nil {
 		return nil, err
 	}
-	p.Audience, err = parseDefaultAudience(c.DefaultAudience)
+	p.Audience, err = c.defaultAudience()
 	return &p, err
 }
