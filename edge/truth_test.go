@@ -243,6 +243,7 @@ func TestHidingIsAGoodbye(t *testing.T) {
 func observed(t *testing.T, hubs func(*edge.Config), before, end func(a, other *client)) string {
 	var all strings.Builder
 	inBubble(t, func(t *testing.T, w *world) {
+		time.Sleep(time.Until(time.Now().Truncate(time.Second).Add(time.Second / 2))) // versions show the time
 		enter := func(c *client) {
 			if r := c.reply(
 				c.send(

@@ -199,3 +199,9 @@ func FromMillis(ms int64) time.Time {
 	}
 	return time.UnixMilli(ms).UTC()
 }
+
+// VersionAt raises a version number to the time in microseconds. A plain counter would let a viewer count the changes
+// that are hidden from them. The result is exact in a JavaScript number.
+func VersionAt(now time.Time, version uint64) uint64 {
+	return max(version, uint64(max(now.UnixMicro(), 0)))
+}

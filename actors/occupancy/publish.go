@@ -15,7 +15,7 @@ func (r *Room) changeMember(m *member, f func()) {
 	f()
 	is := m.isVisible()
 	if was != is || is && differs(before, m.now) {
-		r.version++
+		r.raiseVersion()
 	}
 	if was != is {
 		r.noteMembership(m.now.User)
@@ -72,8 +72,7 @@ func (r *Room) publish(all []core.Edge) (sends []Send) {
 	}
 	all = slices.DeleteFunc(all, func(e core.Edge) bool { return !r.subscribed(e) })
 	if len(all) > 0 {
-		c := &Change{Mode: r.mode, Enter: r.initialList(), All: true}
-		c.Version, c.Count = r.listVersion()
+		c := &Change{Version: r.version, Count: r.listCount(), Mode: r.mode, Enter: r.initialList(), All: true}
 		sends = append(sends, Send{To: all, Change: c})
 	}
 	return sends
@@ -82,12 +81,17 @@ func (r *Room) publish(all []core.Edge) (sends []Send) {
 // hasPendingChange reports whether the next tick has something to publish.
 func (r *Room) hasPendingChange() bool { return len(r.dirty) > 0 || r.nextMode() != r.mode }
 
-// listVersion returns the version and the count that accompany a list.
-func (r *Room) listVersion() (version uint64, count int) {
+func (r *Room) raiseVersion() {
+	r.version++
+	r.changed = r.version
+}
+
+// listCount returns the count that accompanies a list.
+func (r *Room) listCount() int {
 	if r.mode > Full {
-		return r.published, len(r.roster)
+		return len(r.roster)
 	}
-	return r.version, r.visible
+	return r.visible
 }
 
 // initialList returns the occupants that a new subscriber receives.
@@ -111,10 +115,11 @@ func (r *Room) flushChange(was Mode, skip []core.Edge) []Send {
 	slices.SortFunc(due, byUser)
 	c := r.markPublished(due)
 	if max(was, r.mode) > Full { // a new mode or a delayed change needs a new version
-		r.version++
+		r.raiseVersion()
 	}
-	r.published, r.flushed = r.version, r.now
-	c.Version, c.Count = r.listVersion()
+	r.flushed = r.now
+	c.Version = r.changed // a subscriber whose list is newer drops the change
+	c.Count = r.listCount()
 	if len(to) == 0 || r.mode == Counted && c.Count == before {
 		return nil
 	}

@@ -16,7 +16,8 @@ import (
 type Room struct {
 	cfg              Config
 	now              time.Time
-	version          uint64
+	version          uint64 // of a list that is sent now; see core.VersionAt
+	changed          uint64 // the version of the last visible change
 	places           map[holder]*place
 	members          map[string]*member // by user: occupants, and those whose leave is not published yet
 	visible          int
@@ -30,12 +31,11 @@ type Room struct {
 	moved            map[string]bool     // users who joined or left a channel
 	updated          map[string]bool     // members of a channel whose info changed
 
-	mode      Mode               // of the last change
-	published uint64             // its version
-	roster    roster             // with Config.Grows
-	dirty     map[*member]uint64 // members with unpublished changes, and the version of the first
-	flushed   time.Time
-	settling  bool // the shard is waiting for announcements, so nothing is published
+	mode     Mode               // of the last change
+	roster   roster             // with Config.Grows
+	dirty    map[*member]uint64 // members with unpublished changes, and the version of the first
+	flushed  time.Time
+	settling bool // the shard is waiting for announcements, so nothing is published
 }
 
 // holder identifies a place. It includes the user because a tab keeps its session ID when another user signs in.
@@ -94,7 +94,7 @@ func New(cfg Config, version uint64, settling bool) *Room {
 	return r
 }
 
-// Version returns the number of the last visible change.
+// Version returns the highest version that the room has used.
 func (r *Room) Version() uint64 { return r.version }
 
 // Occupant returns a user's current occupancy, and false if they are absent or invisible.
@@ -118,6 +118,7 @@ func (r *Room) Step(now time.Time, in Input) (out Output) {
 		now = r.now
 	}
 	r.now = now
+	r.version = core.VersionAt(now, r.version)
 	var all []core.Edge // edge nodes that need the full list
 	switch in := in.(type) {
 	case Enter:
@@ -381,7 +382,8 @@ func (r *Room) fillReply(in Input, reply *Reply) {
 	if _, enters := in.(Enter); !lists && (!enters || reply.Code != core.OK) {
 		return
 	}
-	reply.Version, reply.Count = r.listVersion()
+	reply.Version = r.version
+	reply.Count = r.listCount()
 	reply.Mode = r.mode
 	reply.Partial = r.settling && (!r.cfg.Stored || r.isLarge())
 	switch {

@@ -11,13 +11,16 @@ import (
 	"muster/actors/core"
 )
 
+// firstVersion is ahead of the clock, so that the versions in a story count its changes.
+const firstVersion = 1 << 60
+
 var start = time.Date(2030, 1, 2, 3, 0, 0, 0, time.UTC)
 
 // TestStories runs testdata/story: a room told by what happens and what everyone is sent.
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata/story", func(t *testing.T, path string) {
 		s := &story{now: start}
-		s.room = New(Config{}, 0, false)
+		s.room = New(Config{}, firstVersion, false)
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
 			return s.run(t, d)
 		})
@@ -36,7 +39,7 @@ func (s *story) run(t *testing.T, d *datadriven.TestData) string {
 		if d.HasArg("occupants") {
 			d.ScanArgs(t, "occupants", &cfg.Occupants)
 		}
-		s.room = New(cfg, 0, d.HasArg("settling"))
+		s.room = New(cfg, firstVersion, d.HasArg("settling"))
 		return ""
 	case "wait":
 		return s.wait(duration(t, d, d.CmdArgs[0].Key))
@@ -177,7 +180,7 @@ func render(out Output) string {
 				continue
 			}
 			c := s.Change
-			fmt.Fprintf(&b, "v%d of %d", c.Version, c.Count)
+			fmt.Fprintf(&b, "v%d of %d", c.Version-firstVersion, c.Count)
 			if c.All {
 				b.WriteString(" all")
 			}
@@ -192,7 +195,7 @@ func render(out Output) string {
 			fmt.Fprintf(&b, "refused %d: %s\n", r.Code, r.Message)
 			return b.String()
 		}
-		fmt.Fprintf(&b, "reply: v%d of %d", r.Version, r.Count)
+		fmt.Fprintf(&b, "reply: v%d of %d", r.Version-firstVersion, r.Count)
 		if r.Partial {
 			b.WriteString(" partial")
 		}

@@ -74,7 +74,7 @@ func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects)
 	}
 	u := s.ensureUser(w.Key)
 	pending := s.pending(u)
-	changed := &Remask{App: u.key.App, User: u.key.ID, Version: u.version}
+	changed := &Remask{App: u.key.App, User: u.key.ID, Version: s.version}
 	for i, by := range w.Watchers {
 		if !validID(by.User) {
 			continue
@@ -102,13 +102,14 @@ func (s *Shard) confirmWatches(now int64, slot uint16, w *Watched, out *Effects)
 		s.sendToEdge(to, changed, out)
 	}
 	views := u.viewsForEdge(slot, func(m Mask) *View { v := u.currentView().Masked(m, instant(now)); return &v })
-	s.sendToEdge(to, &Change{App: u.key.App, User: u.key.ID, Version: u.version, Views: views, Again: true}, out)
+	s.sendToEdge(to, &Change{App: u.key.App, User: u.key.ID, Version: s.version, Views: views, Again: true}, out)
 }
 
-// viewFor returns the view of a user for watchers with the given mask.
+// viewFor returns the view of a user for watchers with the given mask. It has the current version, because that of the
+// user's last change would reveal a hidden one.
 func (s *Shard) viewFor(now int64, u *watchedUser, m Mask) UserView {
 	// A watcher who may not see the state must not learn that it is pending.
-	r := UserView{User: u.key.ID, Mask: m, Version: u.version, Pending: m&FieldState != 0 && s.pending(u)}
+	r := UserView{User: u.key.ID, Mask: m, Version: s.version, Pending: m&FieldState != 0 && s.pending(u)}
 	if r.Pending || u.view == nil {
 		return r
 	}

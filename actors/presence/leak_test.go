@@ -85,10 +85,11 @@ func observe(t *testing.T, idle time.Duration, end func(w *world, a, b *client))
 			return m, true
 		}
 		said := encodeMessage(m.Message)
-		if c, ok := m.Message.(*Change); ok && c.Again && said == last { // an edge does not pass on what it has told
+		_, views, _ := strings.Cut(said, "[")
+		if c, ok := m.Message.(*Change); ok && c.Again && views == last { // an edge does not pass on what it has told
 			return m, true
 		}
-		last = said
+		last = views
 		fmt.Fprintf(&b, "%d %s\n", w.now.UnixMilli(), said)
 		return m, true
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"muster/actors/core"
 )
 
 // onlineIndex is a list of users sorted by ID. It is split into chunks, so that an insertion or removal does not move
@@ -144,8 +146,16 @@ func (s *Shard) Load(now time.Time) (sessions, lost uint64) {
 // Term returns the term in which the shard was opened.
 func (s *Shard) Term() uint64 { return s.term }
 
-// Version returns the version of the shard's latest visible change.
+// Version returns the highest version that the shard has used.
 func (s *Shard) Version() uint64 { return s.version }
+
+// SelfVersion returns the version of a user's own view.
+func (s *Shard) SelfVersion(k Key) uint64 {
+	if u := s.users[k]; u != nil {
+		return u.version
+	}
+	return s.version
+}
 
 // Settling reports whether the shard is still waiting for announcements.
 func (s *Shard) Settling() bool { return s.settling }
@@ -167,6 +177,7 @@ func (s *Shard) LastSeen(k Key) time.Time {
 
 // ViewFor returns what a watcher currently sees of a user. An empty watcher gets the unfiltered view.
 func (s *Shard) ViewFor(now time.Time, k Key, w Watcher) UserView {
+	s.version = core.VersionAt(now, s.version)
 	u := s.users[k]
 	if u == nil {
 		u = &watchedUser{key: k, version: s.version}
@@ -180,6 +191,9 @@ func (s *Shard) ViewFor(now time.Time, k Key, w Watcher) UserView {
 		return r
 	}
 	r := UserView{User: k.ID, Mask: AllFields, Version: u.version, Pending: s.pending(u)}
+	if u.state() == Offline { // or the backend could tell that an invisible user stays in memory
+		r.Version = s.version
+	}
 	if !r.Pending && u.view != nil {
 		v := *u.view
 		r.View = &v

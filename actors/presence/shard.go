@@ -14,7 +14,7 @@ type Shard struct {
 	cfg            *Config
 	names          *Names
 	term           uint64
-	version        uint64 // the version of the last visible change
+	version        uint64 // at least that of the last visible change; see core.VersionAt
 	opened         int64  // Unix ms
 	users          map[Key]*watchedUser
 	apps           map[string]*app
@@ -97,6 +97,7 @@ func NewShard(cfg *Config, names *Names, open Open) *Shard {
 // blocks, and equal inputs give equal effects.
 func (s *Shard) Step(now time.Time, in ShardInput) (out Effects) {
 	t := now.UnixMilli()
+	s.version = core.VersionAt(now, s.version)
 	switch in := in.(type) {
 	case Deliver:
 		s.deliver(in, &out)

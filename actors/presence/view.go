@@ -21,8 +21,8 @@ func (v *View) Empty() bool {
 }
 
 // Masked returns what a watcher with mask m sees at time now. Without FieldState, the user appears offline as if after
-// a goodbye. LastSeen is rounded down to the minute. For an offline user, Since is withheld whenever LastSeen is,
-// because it would reveal that time.
+// a goodbye. LastSeen is rounded down to the minute. For a user who is offline or away, Since is withheld whenever
+// LastSeen is, because it would reveal that time.
 func (v *View) Masked(m Mask, now time.Time) View {
 	if m&FieldState == 0 {
 		return View{Reason: ReasonExplicit}
@@ -38,6 +38,9 @@ func (v *View) Masked(m Mask, now time.Time) View {
 	if m&FieldDevices == 0 {
 		w.Devices = nil
 	}
+	if v.State == Away && m&FieldLastSeen == 0 {
+		w.Since = time.Time{}
+	}
 	if v.State != Offline {
 		return w
 	}
@@ -48,7 +51,8 @@ func (v *View) Masked(m Mask, now time.Time) View {
 		w.LastSeen = v.LastSeen.Truncate(lastSeenResolution)
 		w.Since = v.Since.Truncate(lastSeenResolution)
 	case m&FieldBucket != 0:
-		w.Bucket = bucketOf(now.Sub(v.LastSeen))
+		// Buckets change only at midnight, or the moment of a change would reveal the time.
+		w.Bucket = bucketOf(now.Truncate(24 * time.Hour).Sub(v.LastSeen))
 	}
 	return w
 }

@@ -77,6 +77,9 @@ func setStatus(from Caller, m *wire.Status) *link.Act {
 // show comes last, so that a user who is seen again shows the new status at once. A deduplicated status always
 // includes it, or a retry could undo that another device has made the user invisible since the first attempt.
 func show(from Caller, m *wire.Status) *link.Act {
+	if m.State == "" { // only an explicit state ends invisibility
+		return nil
+	}
 	if hidden(m) || !from.Invisible && (m.ClientId == "" || !statusIn(from, m).Durable) {
 		return nil
 	}

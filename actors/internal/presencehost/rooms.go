@@ -74,7 +74,7 @@ func (h *Host) publishRoomChange(k core.Key, change *roomChange, now time.Time) 
 	m := change.message
 	if m.Occupant != nil {
 		m.Occupant.Term = h.shard.Term()
-		m.Occupant.Version = h.state.ViewFor(now, k, presence.Watcher{}).Version
+		m.Occupant.Version = h.state.SelfVersion(k)
 	}
 	if earlier := h.roomChanges[k]; earlier != nil {
 		change.merge(earlier)

@@ -215,7 +215,7 @@ func (r *result) Publish(now time.Time) {
 		h.step(presence.Passivate{Key: u.Key, Seen: r.seen}, nil, now)
 	}
 	if self := r.Reply.GetAttached().GetSelf(); self != nil {
-		self.Version = h.state.ViewFor(now, u.Key, presence.Watcher{}).Version
+		self.Version = h.state.SelfVersion(u.Key)
 	}
 	if r.effects == nil {
 		h.shard.SendReply(&r.Result)
